@@ -64,6 +64,8 @@ mod schema;
 #[cfg(not(target_arch = "wasm32"))]
 mod second_opinion;
 #[cfg(not(target_arch = "wasm32"))]
+mod sessions;
+#[cfg(not(target_arch = "wasm32"))]
 mod terms;
 #[cfg(not(target_arch = "wasm32"))]
 mod theory;
@@ -71,6 +73,8 @@ mod theory;
 mod tries;
 #[cfg(not(target_arch = "wasm32"))]
 mod types;
+#[cfg(not(target_arch = "wasm32"))]
+mod whole_run;
 
 // In a worker, where the page runs the engine too: the driver would take a test of half a minute on the thread of the page
 // for a hang.

@@ -55,12 +55,13 @@ Examples:
 Consistency models for key operations, strongest first:
   linearizable         one order of the operations on each key, consistent with real time
   sequential           one order of all operations, consistent with each process's program order
-  causal               an order for each process, in which no effect comes before its causes
+  causal               no process sees an effect before its causes: causal memory or causal convergence
   read-your-writes     a process reads its own writes, or newer values
   monotonic-reads      a process never reads an older value than it has already read
   monotonic-writes     a process's writes become visible in the order issued
   writes-follow-reads  a write becomes visible after the values that its process had read
   Causal and weaker models need unique written values, so that each read identifies its write.
+  Processes with the same \"session\" field count as one process.
 
 Isolation levels of list-append and rw-register, as named by Elle, and the anomalies each forbids:
   read-uncommitted     G0

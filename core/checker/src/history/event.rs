@@ -12,6 +12,8 @@ pub(super) struct HistoryEvent {
     pub(super) line: u32,
     pub(super) process: String,
     pub(super) kind: Kind,
+    /// The session, if it may span several processes.
+    pub(super) session: Option<String>,
     pub(super) function: Function,
     pub(super) key: Option<Form>,
     pub(super) value: Option<Form>,

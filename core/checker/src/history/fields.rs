@@ -5,12 +5,16 @@ use netsplit_base::params::{Issue, shorten};
 use super::error::at_line;
 use super::event::{Function, HistoryEvent, Kind, PlainEvent, UNNAMED, wrong};
 use super::form::Form;
+use super::operation::WriteOrder;
 use super::options::ReadOptions;
 
 /// The fields that mean something.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Field {
     Process,
+    Session,
+    EndToEnd,
+    WriteOrder,
     Type,
     Function,
     Key,
@@ -28,13 +32,16 @@ pub(super) enum Field {
 }
 
 /// Number of [`Field`]s.
-const FIELDS: usize = 14;
+const FIELDS: usize = 17;
 
 impl Field {
     /// The field of that name. Of records, which libraries in many languages write, case and underscores do not matter.
     fn of(name: &str) -> Option<Self> {
         let exact = match name {
             "process" => Some(Self::Process),
+            "session" => Some(Self::Session),
+            "end-to-end" => Some(Self::EndToEnd),
+            "write-order" => Some(Self::WriteOrder),
             "type" => Some(Self::Type),
             "f" => Some(Self::Function),
             "key" => Some(Self::Key),
@@ -57,6 +64,9 @@ impl Field {
     fn name(self) -> &'static str {
         match self {
             Self::Process => "process",
+            Self::Session => "session",
+            Self::EndToEnd => "end-to-end",
+            Self::WriteOrder => "write-order",
             Self::Type => "type",
             Self::Function => "f",
             Self::Key => "key",
@@ -184,6 +194,10 @@ impl<'o> Fields<'o> {
     /// A register, key-value or lock event, or `None` for a nemesis event.
     pub(super) fn event(mut self) -> Result<Option<HistoryEvent>, Issue> {
         let line = self.line;
+        // Tests also keep objects of their own under this name.
+        let session = self
+            .take(Field::Session)
+            .and_then(|form| process(line, Field::Session, form).ok());
         let process = match self.required(Field::Process)? {
             form if form.name() == Some("nemesis") => return Ok(None),
             form => process(line, Field::Process, form)?,
@@ -199,12 +213,40 @@ impl<'o> Fields<'o> {
             process,
             kind,
             function,
+            session,
             key: self.take(Field::Key),
             value,
             error: self.take(Field::Error).filter(is_error),
             time: self.whole(Field::Time, "a non-negative integer (nanoseconds)")?,
             index: self.whole(Field::Index, "a non-negative integer")?,
         }))
+    }
+
+    /// The order that the field `write-order` declares, if there is one.
+    pub(super) fn write_order(mut self) -> Result<Option<WriteOrder>, Issue> {
+        let order = self.take(Field::WriteOrder).map(|form| match form.name() {
+            Some("causal") => Ok(WriteOrder::Causal),
+            Some("real-time") => Ok(WriteOrder::RealTime),
+            _ => Err(wrong(
+                self.line,
+                "write-order",
+                &form,
+                "causal or real-time",
+            )),
+        });
+        order.transpose()
+    }
+
+    /// The event in the field `end-to-end`, if there is one.
+    pub(super) fn end_to_end(mut self) -> Result<Option<HistoryEvent>, Issue> {
+        let Some(Form::Map(entries)) = self.take(Field::EndToEnd) else {
+            return Ok(None);
+        };
+        let mut inner = Self::new(self.line, self.options);
+        for (name, form) in entries {
+            inner.put(name.name().unwrap_or_default(), form)?;
+        }
+        inner.event()
     }
 
     /// The value that a read returned. None is no nil: the value may stand elsewhere.

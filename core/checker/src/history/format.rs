@@ -7,7 +7,7 @@ use super::error::at_line;
 use super::event::HistoryEvent;
 use super::fields::Fields;
 use super::keys::{self, Keys};
-use super::operation::History;
+use super::operation::{History, WriteOrder};
 use super::options::ReadOptions;
 use super::{edn_maps, jepsen_log, json, pairing};
 
@@ -45,6 +45,34 @@ pub fn read_with(bytes: &[u8], options: &ReadOptions) -> Result<ReadHistory, Iss
         Format::JepsenLog => jepsen_log::entries(text, options)?,
     };
     history(entries, options)
+}
+
+/// Reads the end-to-end events that a history has beside the operations of its store. Without any, reads those operations.
+pub(crate) fn read_sessions(bytes: &[u8], options: &ReadOptions) -> Result<ReadHistory, Issue> {
+    let events = values_of(bytes, "end-to-end", Fields::end_to_end)?;
+    if events.is_empty() {
+        return read_with(bytes, options);
+    }
+    history(events.into_iter().map(Entry::Event).collect(), options)
+}
+
+/// The order of writes that a history declares.
+pub(crate) fn write_order(bytes: &[u8]) -> Result<WriteOrder, Issue> {
+    let declared = values_of(bytes, "write-order", Fields::write_order)?;
+    Ok(declared.first().copied().unwrap_or(WriteOrder::Causal))
+}
+
+/// The values of an optional field. A history that never mentions it is not parsed.
+fn values_of<T>(
+    bytes: &[u8],
+    field: &str,
+    of: fn(Fields<'static>) -> Result<Option<T>, Issue>,
+) -> Result<Vec<T>, Issue> {
+    let text = text(bytes)?;
+    if !text.contains(field) || matches!(format(text)?, Format::JepsenLog) {
+        return Ok(Vec::new());
+    }
+    events(bytes, of)
 }
 
 /// Options for histories whose checkers know where keys and values are.

@@ -11,11 +11,21 @@ pub struct History {
     /// Unit of its moments.
     pub clock: Clock,
     /// Names of the processes (the clients, one thing at a time each), by index; none if each is known by the request that it made.
+    /// Processes with the same name are one session.
     pub processes: Vec<String>,
     /// Names of the keys, by index; a history of one register has the one key [`Value::Nil`].
     pub keys: Vec<Value>,
     /// The operations, in the order of their invocations.
     pub operations: Vec<Operation>,
+}
+
+/// What a history knows about the order of the writes of a key.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum WriteOrder {
+    /// A write replaces the writes that causally precede it.
+    Causal,
+    /// It also replaces those that completed before it was invoked.
+    RealTime,
 }
 
 /// Unit of moments.

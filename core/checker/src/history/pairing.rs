@@ -52,7 +52,7 @@ pub(super) fn history_of_records(mut records: Vec<Record>) -> Result<History, Is
         let process = if !has_client || overlapping.contains(&invocation.process) {
             pairing.new_process(invocation.process.clone())
         } else {
-            pairing.process(&invocation.process)
+            pairing.process(&invocation)
         };
         pairing.invoke(process, Order::Time.moment(&invocation, 0), invocation)?;
         if let Some(event) = record.completion {
@@ -92,7 +92,7 @@ struct Pairing {
 
 impl Pairing {
     fn add(&mut self, at: Moment, event: HistoryEvent) -> Result<(), Issue> {
-        let process = self.process(&event.process);
+        let process = self.process(&event);
         match event.kind {
             Kind::Invoke => self.invoke(process, at, event),
             Kind::Ok | Kind::Fail | Kind::Info => self.complete(process, at, &event),
@@ -104,7 +104,7 @@ impl Pairing {
         let mut turns: Vec<Turns> = Vec::new();
         let mut places = BTreeMap::new();
         for event in events {
-            let process = self.process(&event.process);
+            let process = self.process(&event);
             let place = *places.entry(process).or_insert(turns.len());
             if place == turns.len() {
                 turns.push(Turns::default());
@@ -124,12 +124,14 @@ impl Pairing {
         Ok(())
     }
 
-    fn process(&mut self, name: &str) -> u32 {
+    /// The index of the process of an event. A new process takes the name of its session, if it has one.
+    fn process(&mut self, event: &HistoryEvent) -> u32 {
+        let name = &event.process;
         if let Some(index) = self.indices.get(name) {
             return *index;
         }
-        let index = self.new_process(name.to_owned());
-        self.indices.insert(name.to_owned(), index);
+        let index = self.new_process(event.session.as_ref().unwrap_or(name).clone());
+        self.indices.insert(name.clone(), index);
         index
     }
 

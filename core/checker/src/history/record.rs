@@ -51,6 +51,7 @@ impl Record {
         let has_client = client.is_some();
         let function = function(&input, line)?;
         let invocation = HistoryEvent {
+            session: None,
             line,
             process: client.unwrap_or_else(|| format!("the client on line {line}")),
             kind: Kind::Invoke,

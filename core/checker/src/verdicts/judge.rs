@@ -11,7 +11,7 @@ use super::linearizability::{Finding, Model, Options};
 use super::settings;
 use super::workloads::{self, Judgement, Workload};
 use crate::history::workload::Step;
-use crate::history::{self, History, Keys, ReadOptions};
+use crate::history::{self, History, Keys, ReadOptions, WriteOrder};
 
 /// Checker of a history.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -233,7 +233,16 @@ pub fn check(
         let steps = history::workload::read(bytes)?;
         return judge_workload(workload, steps, question, consistency, begins);
     }
-    let read = history::read_with(bytes, &question.reading);
+    let (read, order) = match consistency {
+        Some(ConsistencyModel::Keys(guarantee)) if guarantee != Guarantee::Linearizable => (
+            history::read_sessions(bytes, &question.reading),
+            history::write_order(bytes)?,
+        ),
+        Some(_) | None => (
+            history::read_with(bytes, &question.reading),
+            WriteOrder::Causal,
+        ),
+    };
     // A history that has other operations than those on keys may be a workload.
     let is_plain = read.as_ref().is_ok_and(|read| !read.has_nested_lists);
     if !is_plain
@@ -245,7 +254,14 @@ pub fn check(
     }
     let read = read?;
     Ok(Report {
-        judged: judge_keys(read.history, read.keys, question, consistency, begins)?,
+        judged: judge_keys(
+            read.history,
+            read.keys,
+            order,
+            question,
+            consistency,
+            begins,
+        )?,
         level: None,
         anomalies: Vec::new(),
     })
@@ -307,6 +323,7 @@ fn unfit(consistency: ConsistencyModel, of: &str, allowed: &str) -> Issue {
 fn judge_keys(
     history: History,
     keys: Keys,
+    order: WriteOrder,
     question: &Question,
     consistency: Option<ConsistencyModel>,
     begins: impl FnOnce(usize),
@@ -329,7 +346,8 @@ fn judge_keys(
         model,
         ..question.options.clone()
     };
-    let mut finding = guarantees::check(&history, &options, guarantee).map_err(by_line)?;
+    let mut finding =
+        guarantees::check_in_order(&history, &options, guarantee, order).map_err(by_line)?;
     let mut operations = history.operations.iter();
     if finding.holds == Holds::Yes && !operations.any(|one| options.observes_state(one)) {
         finding.holds = Holds::Undecided;

@@ -5,8 +5,13 @@
 //! {:type :ok,     :f :write, :value [7 3], :process 0, :time 2500000}
 //! ```
 //!
-//! Values are pairs of a key and a value, as in `jepsen.independent`. A process has one operation at a time, and whoever does not know how one
-//! ended is a new process from then on. Source: the documentation of `jepsen.history`.
+//! Values are pairs of a key and a value, as in `jepsen.independent`. A process is a user, and has one operation at a time. After an unknown
+//! outcome, or for overlapping operations, the user gets another process, whose `session` names the first.
+//!
+//! If the run checks session guarantees and its requests differ from the store's calls, the requests are added as `end-to-end` events of the
+//! nemesis, which is not a client to other checkers. Source: the documentation of `jepsen.history`.
+
+use std::collections::BTreeMap;
 
 use netsplit_analysis::experiment::Run;
 use netsplit_analysis::views::Lanes;
@@ -17,7 +22,7 @@ use netsplit_checker::history::Completion;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::{Outcome, Verb};
-use netsplit_model::evaluation::{completion, deciding_history};
+use netsplit_model::evaluation::{completion, deciding_history, session_history, users_of};
 use serde_json::{Value, json};
 
 /// An event of the history.
@@ -28,13 +33,20 @@ pub(super) struct Event {
     /// The key, and with it nothing, a value, or the expected one with the new one.
     value: Value,
     process: u32,
+    /// The user's first process, if this is another.
+    session: Option<u32>,
+    is_end_to_end: bool,
+    /// True for the event that declares the order of writes on which the run's verdicts rest.
+    declares_order: bool,
     /// Why it failed, where that says nothing about the value that was there.
     error: Option<&'static str>,
 }
 
-/// The history on which the run's verdict `linearizable` rests, one event a line: a checker of it must agree with the run.
+/// The history on which the run's consistency verdicts rest, one event a line: a checker of it must agree with the run.
 pub(super) fn history(run: &Run, line: fn(&Event) -> String) -> Result<String, Issue> {
-    let Some(calls) = deciding_history(&Facts::new(&run.plan, &run.recording)) else {
+    let facts = Facts::new(&run.plan, &run.recording);
+    let mut requests = session_history(&facts).filter(|requests| !requests.is_empty());
+    let Some(calls) = deciding_history(&facts).or_else(|| requests.take()) else {
         return Err(Issue::whole(
             "this run has no calls to a store, so there is no history to export",
         ));
@@ -45,14 +57,28 @@ pub(super) fn history(run: &Run, line: fn(&Event) -> String) -> Result<String, I
             "cannot export the history of a truncated run, because it could pass a check that the complete run would fail. {why}"
         )));
     }
-    let lines = events(calls.iter()).iter().map(line).collect::<Vec<_>>();
-    Ok(lines.join("\n") + "\n")
+    let mut all = events(run, &calls, false);
+    if let Some(first) = all.first_mut() {
+        first.declares_order = true;
+    }
+    let seen = |call: &StoreCall| StoreCall {
+        store: 0,
+        attempts: 0,
+        ..*call
+    };
+    if let Some(requests) = requests.filter(|own| own.iter().map(seen).ne(calls.iter().map(seen))) {
+        all.extend(events(run, &requests, true));
+    }
+    sort::by_key(&mut all, |event| (event.at, event.kind != "invoke"));
+    Ok(all.iter().map(line).collect::<Vec<_>>().join("\n") + "\n")
 }
 
-fn events<'a>(calls: impl Iterator<Item = &'a StoreCall>) -> Vec<Event> {
-    let mut events = Vec::new();
-    let mut processes = Lanes::default();
-    for call in calls {
+fn events(run: &Run, calls: &[StoreCall], is_end_to_end: bool) -> Vec<Event> {
+    let users = users_of(&run.recording, calls);
+    let user_count = users.iter().max().map_or(0, |last| last + 1);
+    let (mut events, mut extra_processes) = (Vec::new(), BTreeMap::new());
+    let mut lanes: BTreeMap<u32, Lanes> = BTreeMap::new();
+    for (call, user) in calls.iter().zip(users) {
         let end = end(call);
         // Operations that touch at one instant are concurrent, so they need different processes.
         let until = if end == "info" || call.completed == Instant::NEVER {
@@ -60,13 +86,20 @@ fn events<'a>(calls: impl Iterator<Item = &'a StoreCall>) -> Vec<Event> {
         } else {
             call.completed + Span(1)
         };
-        let process = processes.give(call.store, call.invoked, until);
+        let next = user_count + extra_processes.len() as u32;
+        let process = match lanes.entry(user).or_default().give(0, call.invoked, until) {
+            0 => user,
+            lane => *extra_processes.entry((user, lane)).or_insert(next),
+        };
         let event = |at, kind, value| Event {
             at,
             kind,
             function: function(call.kind),
             value: json!([call.key, value]),
             process,
+            session: (process != user).then_some(user),
+            is_end_to_end,
+            declares_order: false,
             error: None,
         };
         let asked = match call.kind {
@@ -87,7 +120,6 @@ fn events<'a>(calls: impl Iterator<Item = &'a StoreCall>) -> Vec<Event> {
             });
         }
     }
-    sort::by_key(&mut events, |event| (event.at, event.kind != "invoke"));
     events
 }
 
@@ -130,10 +162,22 @@ pub(super) fn edn(event: &Event) -> String {
     let value = form(&event.value);
     let error = event.error.map(|why| format!(", :error \"{why}\""));
     let error = error.unwrap_or_default();
-    format!(
-        "{{:type :{kind}, :f :{function}, :value {value}, :process {process}, :time {}{error}}}",
-        at.0
-    )
+    let session = event.session.map(|first| format!(", :session {first}"));
+    let order = if event.declares_order {
+        ", :write-order :real-time"
+    } else {
+        ""
+    };
+    let (session, time) = (session.unwrap_or_default(), at.0);
+    let line = format!(
+        "{{:type :{kind}, :f :{function}, :value {value}, :process {process}{session}, :time {time}{error}{order}}}"
+    );
+    if event.is_end_to_end {
+        return format!(
+            "{{:type :info, :f :request, :process :nemesis, :time {time}, :end-to-end {line}}}"
+        );
+    }
+    line
 }
 
 /// A value as EDN writes it.
@@ -152,6 +196,15 @@ pub(super) fn json(event: &Event) -> String {
     let mut line = json!({ "type": event.kind, "f": event.function, "value": event.value, "process": event.process, "time": event.at.0 });
     if let Some(why) = event.error {
         line["error"] = why.into();
+    }
+    if event.declares_order {
+        line["write-order"] = "real-time".into();
+    }
+    if let Some(first) = event.session {
+        line["session"] = first.into();
+    }
+    if event.is_end_to_end {
+        line = json!({ "type": "info", "f": "request", "process": "nemesis", "time": event.at.0, "end-to-end": line });
     }
     line.to_string()
 }

@@ -22,7 +22,7 @@ mod totals;
 #[doc(hidden)]
 pub use missed_faults::missed_faults;
 #[doc(hidden)]
-pub use stores::{completion, deciding_history};
+pub use stores::{completion, deciding_history, session_history, users_of};
 pub use totals::{node_summaries, route_summaries};
 
 use netsplit_base::panel::StateTimeline;

@@ -5,15 +5,18 @@ use std::collections::BTreeMap;
 use netsplit_base::params::Issue;
 
 use super::Guarantee;
-use crate::history::{Call, Completion, History, Operation, Value};
+use crate::history::{Call, Completion, History, Operation, Value, WriteOrder};
 use crate::verdicts::linearizability::{FailedCas, Model, Nil, Options, text};
+use crate::verdicts::minimal;
 
 /// An operation that may tell something.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Deed {
     /// Index of the operation in the history.
     pub(super) operation: u32,
-    pub(super) process: u32,
+    pub(super) session: u32,
+    /// The place of the first deed that was invoked after it had completed; `u32::MAX` if its outcome is unknown.
+    pub(super) successor: u32,
     pub(super) key: u32,
     /// The value that it found.
     pub(super) found: Option<u32>,
@@ -39,16 +42,20 @@ pub(super) enum Source {
 /// All operations that may tell something, in the order of their invocations.
 pub(super) struct Deeds {
     pub(super) list: Vec<Deed>,
+    /// The places of the deeds of each session.
+    pub(super) sessions: Vec<Vec<u32>>,
     /// The value of each key at first.
     pub(super) initial: Vec<u32>,
     /// Number of values.
     pub(super) values: usize,
+    pub(super) write_order: WriteOrder,
 }
 
 /// Numbers of values, each of a key.
 struct Numbers<'o> {
     options: &'o Options,
-    of: BTreeMap<(u32, Value), u32>,
+    of: Vec<BTreeMap<Value, u32>>,
+    count: u32,
 }
 
 impl Numbers<'_> {
@@ -57,8 +64,9 @@ impl Numbers<'_> {
             Model::KeyValue => Value::Text(text(value).into_owned()),
             Model::Register | Model::CasRegister | Model::Mutex => value.clone(),
         };
-        let next = self.of.len() as u32;
-        *self.of.entry((key, value)).or_insert(next)
+        let number = *self.of[key as usize].entry(value).or_insert(self.count);
+        self.count = self.count.max(number + 1);
+        number
     }
 }
 
@@ -71,10 +79,12 @@ impl Deeds {
         history: &History,
         options: &Options,
         guarantee: Guarantee,
+        write_order: WriteOrder,
     ) -> Result<Self, Issue> {
         let mut numbers = Numbers {
             options,
-            of: BTreeMap::new(),
+            of: vec![BTreeMap::new(); history.keys.len()],
+            count: 0,
         };
         let keys = 0..history.keys.len() as u32;
         let initial = keys.map(|key| numbers.of(key, &options.initial)).collect();
@@ -91,9 +101,11 @@ impl Deeds {
             list.extend(numbers.deed(index, operation));
         }
         Ok(Self {
+            sessions: assign_sessions(history, &mut list),
             list,
             initial,
-            values: numbers.of.len(),
+            write_order,
+            values: numbers.count as usize,
         })
     }
 
@@ -171,7 +183,8 @@ impl Numbers<'_> {
         let key = operation.key;
         let deed = Deed {
             operation: index,
-            process: operation.process,
+            session: 0,
+            successor: u32::MAX,
             key,
             found: None,
             missed: None,
@@ -212,6 +225,30 @@ impl Numbers<'_> {
             }
         }
     }
+}
+
+/// Sets the session and the successor of each deed, and returns the deeds of each session. Processes with one name are one session.
+fn assign_sessions(history: &History, deeds: &mut [Deed]) -> Vec<Vec<u32>> {
+    let mut names = BTreeMap::new();
+    let named = history.processes.iter().zip(0..);
+    let named: Vec<u32> = named
+        .map(|(name, process)| *names.entry(name).or_insert(process))
+        .collect();
+    let operation = |deed: &Deed| &history.operations[deed.operation as usize];
+    let invoked: Vec<_> = deeds.iter().map(|deed| operation(deed).invoked).collect();
+    let mut sessions: Vec<Vec<u32>> = Vec::new();
+    for (place, deed) in deeds.iter_mut().enumerate() {
+        let own = operation(deed);
+        deed.session = *named.get(own.process as usize).unwrap_or(&own.process);
+        if let Some(completed) = own.known() {
+            let successor =
+                minimal::first(place + 1, invoked.len(), |next| invoked[next] >= completed);
+            deed.successor = successor as u32;
+        }
+        sessions.resize(sessions.len().max(deed.session as usize + 1), Vec::new());
+        sessions[deed.session as usize].push(place as u32);
+    }
+    sessions
 }
 
 /// Refuses an operation that a guarantee cannot be judged with.

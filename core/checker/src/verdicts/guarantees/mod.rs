@@ -5,18 +5,22 @@
 //! ```
 //!
 //! Each model implies those to its right. Only linearizability uses real time; the others use each client's program order and the values
-//! that it read. Keys are therefore checked together, not one by one.
+//! that it read. Keys are therefore checked together, not one by one. A history that declares a real-time order of
+//! writes makes the session guarantees stricter, so that only linearizability implies them.
 //!
-//! Causal consistency means causal memory: each client has its own serialization that explains its reads, and every serialization respects
-//! program order and reads-from. If written values are unique, causal consistency (`past`) and the session guarantees (`sessions`) are
-//! decided exactly; otherwise the history is rejected. Sequential consistency needs one total order, which requires a search (`order`).
+//! If written values are unique, causal consistency (`causal`) and the session guarantees (`sessions`) are decided on the causal order
+//! (`graph`); otherwise the history is rejected. Sequential consistency needs one total order, which requires a search: `backjumping` for
+//! reads and writes of unique values, and `order` for any history.
 //!
 //! Sources: Ahamad, Neiger, Burns, Kohli and Hutto 1995, "Causal memory"; Lamport 1979, "How to make a multiprocessor computer that correctly executes
 //! multiprocess programs"; and those cited in the submodules.
 
+mod backjumping;
+mod causal;
+mod decision;
 mod deeds;
+mod graph;
 mod order;
-mod past;
 mod sessions;
 mod shown;
 #[cfg(test)]
@@ -30,10 +34,12 @@ use netsplit_base::summary::Holds;
 
 use super::linearizability::{self, Finding, Options, Violation};
 use super::minimal::{self, Oracle};
-use crate::history::History;
+use crate::history::{History, WriteOrder};
+use decision::{Decider, STEPS_PER_OPERATION};
 use deeds::{Deeds, Source};
-use order::Found;
-use past::Past;
+
+#[doc(hidden)]
+pub use decision::Decision;
 
 /// Promise of a store on operations on its keys.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
@@ -104,11 +110,21 @@ impl Guarantee {
 /// # Errors
 /// An operation that the model does not have, or that the promise cannot be judged with: with its line, and what is allowed.
 pub fn check(history: &History, options: &Options, guarantee: Guarantee) -> Result<Finding, Issue> {
+    check_in_order(history, options, guarantee, WriteOrder::Causal)
+}
+
+/// As [`check`], for a history that declares the order of its writes.
+pub(super) fn check_in_order(
+    history: &History,
+    options: &Options,
+    guarantee: Guarantee,
+    order: WriteOrder,
+) -> Result<Finding, Issue> {
     if guarantee == Guarantee::Linearizable {
         return linearizability::check(history, options);
     }
     linearizability::allowed(history, options)?;
-    let deeds = Deeds::new(history, options, guarantee)?;
+    let deeds = Deeds::new(history, options, guarantee, order)?;
     let sources = deeds.sources(history, guarantee);
     let sources = if guarantee == Guarantee::Sequential {
         sources.ok()
@@ -118,7 +134,7 @@ pub fn check(history: &History, options: &Options, guarantee: Guarantee) -> Resu
     let mut judge = Judge {
         guarantee,
         deeds: &deeds,
-        sources,
+        sources: sources.as_deref(),
         steps: options.steps,
         budget: options.steps,
         minimal: true,
@@ -140,6 +156,46 @@ pub fn check(history: &History, options: &Options, guarantee: Guarantee) -> Resu
     })
 }
 
+/// Decides several guarantees weaker than linearizability, for a history whose writes are ordered in real time. The search
+/// budget is linear in the history, and the evidence is not minimised. It is fastest with the strongest guarantee first.
+///
+/// # Errors
+/// An operation that a register does not have, or a value that is read and was written twice.
+#[doc(hidden)]
+pub fn decide(history: &History, guarantees: &[Guarantee]) -> Result<Vec<Decision>, Issue> {
+    let deeds = Deeds::new(
+        history,
+        &Options::default(),
+        Guarantee::Causal,
+        WriteOrder::RealTime,
+    )?;
+    let sources = deeds.sources(history, Guarantee::Causal)?;
+    let counts = vec![true; deeds.list.len()];
+    let steps = STEPS_PER_OPERATION * counts.len() as u64;
+    let decider = Decider::new(&deeds, Some(&sources), &counts, steps);
+    let decide = |&guarantee: &Guarantee| {
+        let mut decision = decider.decide(guarantee);
+        if let Decision::Violated(places) = &mut decision {
+            if places.is_empty() {
+                let mut judge = Judge {
+                    guarantee,
+                    deeds: &deeds,
+                    sources: Some(&sources),
+                    steps,
+                    budget: steps,
+                    minimal: false,
+                };
+                places.push(judge.first_violation(history).0 as u32);
+            }
+            for place in places {
+                *place = deeds.list[*place as usize].operation;
+            }
+        }
+        decision
+    };
+    Ok(guarantees.iter().map(decide).collect())
+}
+
 /// Most steps of one search while the evidence is made smaller, and the budget of all of them as a multiple of that.
 const STEPS: (u64, u64) = (500_000, 40);
 
@@ -148,7 +204,7 @@ struct Judge<'d> {
     guarantee: Guarantee,
     deeds: &'d Deeds,
     /// Whose value each deed found, if every write has a value of its own.
-    sources: Option<Vec<Option<Source>>>,
+    sources: Option<&'d [Option<Source>]>,
     /// Limit of steps of one search, and of all.
     steps: u64,
     budget: u64,
@@ -158,43 +214,22 @@ struct Judge<'d> {
 impl Judge<'_> {
     /// Says if the promise is kept by the deeds that count, whatever became of the others.
     fn holds(&mut self, counts: &[bool]) -> Holds {
-        match self.by_values(counts) {
-            Some(true) => Holds::Yes,
-            Some(false) => Holds::No,
-            None if self.guarantee == Guarantee::Sequential => self.in_one_order(counts),
-            None => Holds::Undecided,
+        let steps = self.steps.min(self.budget);
+        let decider = Decider::new(self.deeds, self.sources, counts, steps);
+        let decision = decider.decide(self.guarantee);
+        // For other guarantees the search is only a shortcut.
+        if self.guarantee == Guarantee::Sequential {
+            self.budget -= steps - decider.steps.get();
+        }
+        match decision {
+            Decision::Satisfied { .. } => Holds::Yes,
+            Decision::Violated(_) => Holds::No,
+            Decision::Exhausted => Holds::Undecided,
         }
     }
 
-    /// The answer that values give, where they tell who wrote them.
-    fn by_values(&self, counts: &[bool]) -> Option<bool> {
-        let sources = self.sources.as_ref()?;
-        let mut past = Past::new(&self.deeds.list, sources, counts)?;
-        match self.guarantee {
-            // What is sound may still have no order.
-            Guarantee::Linearizable | Guarantee::Sequential => {
-                (!past.is_sound(|_| true)).then_some(false)
-            }
-            Guarantee::Causal => Some(is_causal(&mut past, self.deeds)),
-            session => Some(past.is_sound(|_| false) && !sessions::is_broken(session, &past)),
-        }
-    }
-
-    fn in_one_order(&mut self, counts: &[bool]) -> Holds {
-        let mut steps = self.steps.min(self.budget);
-        let before = steps;
-        let found = order::search(self.deeds, counts, &mut steps);
-        self.budget -= before - steps;
-        match found {
-            Found::Order => Holds::Yes,
-            Found::Nothing => Holds::No,
-            Found::Undecided => Holds::Undecided,
-        }
-    }
-
-    /// The finding on a history that breaks the promise: the operations that show it, and no more.
-    fn violated(&mut self, history: &History) -> Finding {
-        (self.steps, self.budget) = (STEPS.0, STEPS.0 * STEPS.1);
+    /// The first deed whose completion violates the guarantee, and the deeds that completed before it.
+    fn first_violation(&mut self, history: &History) -> (usize, Vec<usize>) {
         let deeds = &self.deeds.list;
         let operation = |place: usize| &history.operations[deeds[place].operation as usize];
         let end = |place: &usize| {
@@ -206,11 +241,19 @@ impl Judge<'_> {
         let first = minimal::first(0, ended.len() - 1, |middle| {
             self.is_violation(&ended[..=middle], &[])
         });
-        let mut needed = minimal::needed(self, ended[first], &ended[..first]);
+        (ended[first], ended[..first].to_vec())
+    }
+
+    /// The finding on a history that breaks the promise: the operations that show it, and no more.
+    fn violated(&mut self, history: &History) -> Finding {
+        (self.steps, self.budget) = (STEPS.0, STEPS.0 * STEPS.1);
+        let deeds = &self.deeds.list;
+        let (first, earlier) = self.first_violation(history);
+        let mut needed = minimal::needed(self, first, &earlier);
         sort::ascending(&mut needed);
         let index = |place: usize| deeds[place].operation as usize;
         let operations: Vec<usize> = needed.into_iter().map(index).collect();
-        let last = index(ended[first]);
+        let last = index(first);
         let says = shown::broken(history, &operations, last);
         Finding {
             holds: Holds::No,
@@ -239,23 +282,4 @@ impl Oracle for Judge<'_> {
     fn is_exhausted(&self) -> bool {
         self.budget == 0
     }
-}
-
-/// True if each client can explain what it found, in an order that keeps causes before effects.
-fn is_causal(past: &mut Past<'_>, deeds: &Deeds) -> bool {
-    if !past.is_sound(|_| false) {
-        return false;
-    }
-    let causes = past.clocks();
-    // One order that may explain what all of them found is one for each.
-    if past.is_sound(|_| true) {
-        return true;
-    }
-    let mut clients: Vec<u32> = deeds.list.iter().map(|deed| deed.process).collect();
-    sort::ascending(&mut clients);
-    clients.dedup();
-    clients.into_iter().all(|client| {
-        past.reset(&causes);
-        past.is_sound(|deed| deed.process == client)
-    })
 }

@@ -13,8 +13,6 @@
 //!
 //! An operation that may or may not have taken effect is ordered only where a read needs its value, or another than the present one.
 
-use std::collections::BTreeMap;
-
 use super::deeds::{Deed, Deeds};
 use crate::verdicts::linearizability::Memo;
 
@@ -32,9 +30,8 @@ pub(super) enum Found {
 /// A deed that may have taken effect.
 struct Maybe {
     deed: u32,
-    /// The client that must have come so far before.
-    client: u32,
-    place: u32,
+    /// True if it must follow the earlier operations of its session.
+    is_in_session: bool,
 }
 
 /// Numbers of deeds that are not ordered yet, by what they do to a value.
@@ -69,7 +66,9 @@ struct Search<'d> {
     deeds: &'d [Deed],
     /// The deeds of each client whose outcome is known.
     clients: Vec<Vec<u32>>,
-    /// Number of them that are ordered.
+    /// The clients of each session: a session with overlapping operations is split into sequential clients.
+    sessions: Vec<Vec<usize>>,
+    /// Number of ordered deeds of each client.
     places: Vec<u32>,
     maybes: Vec<Maybe>,
     used: Vec<bool>,
@@ -117,6 +116,7 @@ impl<'d> Search<'d> {
         let mut search = Self {
             deeds: &deeds.list,
             clients: Vec::new(),
+            sessions: vec![Vec::new(); deeds.sessions.len()],
             places: Vec::new(),
             maybes: Vec::new(),
             used: Vec::new(),
@@ -128,33 +128,35 @@ impl<'d> Search<'d> {
             memo: Memo::new(),
             key: Vec::new(),
         };
-        let mut clients = BTreeMap::new();
         for (place, deed) in (0..).zip(&deeds.list) {
-            search.add(place, deed, counts[place as usize], &mut clients);
+            search.add(place, deed, counts[place as usize]);
         }
         search.places = vec![0; search.clients.len()];
         search.used = vec![false; search.maybes.len()];
         search
     }
 
-    fn add(&mut self, place: u32, deed: &Deed, counts: bool, clients: &mut BTreeMap<u32, u32>) {
+    fn add(&mut self, place: u32, deed: &Deed, counts: bool) {
         if !counts && deed.left.is_none() {
             return;
         }
-        let client = *clients.entry(deed.process).or_insert_with(|| {
-            self.clients.push(Vec::new());
-            self.clients.len() as u32 - 1
-        });
-        let own = &mut self.clients[client as usize];
         if counts && deed.is_known {
-            own.push(place);
+            let session = &mut self.sessions[deed.session as usize];
+            let has_ended = |last: &u32| self.deeds[*last as usize].successor <= place;
+            let mut clients = session.iter();
+            if let Some(idle) =
+                clients.find(|client| self.clients[**client].last().is_some_and(has_ended))
+            {
+                self.clients[*idle].push(place);
+            } else {
+                session.push(self.clients.len());
+                self.clients.push(vec![place]);
+            }
             self.open += 1;
         } else {
-            let before = if counts { own.len() } else { 0 };
             self.maybes.push(Maybe {
                 deed: place,
-                client,
-                place: before as u32,
+                is_in_session: counts,
             });
         }
         self.count(deed, counts && deed.is_known, true);
@@ -187,8 +189,17 @@ impl<'d> Search<'d> {
         (0..self.clients.len()).find_map(|client| {
             let place = *next(client)?;
             let deed = &self.deeds[place as usize];
-            let may = deed.left.is_none() && self.fits(deed);
+            let may = deed.left.is_none() && self.fits(deed) && self.is_due(place);
             may.then_some((Next::Client(client as u32), place))
+        })
+    }
+
+    /// True if all deeds that precede a deed in its session are ordered.
+    fn is_due(&self, place: u32) -> bool {
+        let session = &self.sessions[self.deeds[place as usize].session as usize];
+        session.iter().all(|client| {
+            let next = self.clients[*client].get(self.places[*client] as usize);
+            next.is_none_or(|next| self.deeds[*next as usize].successor > place)
         })
     }
 
@@ -207,7 +218,7 @@ impl<'d> Search<'d> {
         let sure = (0..self.clients.len()).filter_map(|client| {
             let place = *next(client)?;
             let deed = &self.deeds[place as usize];
-            let may = place >= from && deed.left.is_some() && self.fits(deed);
+            let may = place >= from && deed.left.is_some() && self.fits(deed) && self.is_due(place);
             (may && !self.loses(deed, true)).then_some((Next::Client(client as u32), place))
         });
         let first = self.maybes.partition_point(|maybe| maybe.deed < from);
@@ -228,7 +239,7 @@ impl<'d> Search<'d> {
         let is_useful = wanted.find + wanted.look > 0 || self.misses[deed.key as usize] > 0;
         is_useful
             && self.values[deed.key as usize] != brings
-            && self.places[maybe.client as usize] >= maybe.place
+            && (!maybe.is_in_session || self.is_due(maybe.deed))
             && self.fits(deed)
             && !self.loses(deed, false)
     }

@@ -1,109 +1,326 @@
-//! The four guarantees of a session, which is here all that one client did.
+//! The session guarantees. Each requires a read to reflect certain writes of its key.
 //!
-//! | guarantee | a read must not find an older value than |
+//! | guarantee | a read must not return a value older than |
 //! |---|---|
-//! | read your writes | its client had written |
-//! | monotonic reads | its client had found |
-//! | monotonic writes | somebody had written before a write that its client had seen |
-//! | writes follow reads | somebody had found before a write that its client had seen |
+//! | read your writes | a write of its session |
+//! | monotonic reads | a write that its session had read |
+//! | monotonic writes | an earlier write by the author of a write that its session had read |
+//! | writes follow reads | a write that such an author had read before writing |
+//! | causal consistency | any write that causally precedes it |
 //!
-//! A value is older than another if it was there before by what clients did and found; of two that nobody has compared, either may be the
-//! newer one. Sources: Terry, Demers, Petersen, Spreitzer, Theimer and Welch 1994, "Session guarantees for weakly consistent replicated
-//! data"; the consistency models of Jepsen.
+//! A value is older than a write if it causally precedes that write. For the session guarantees it is also older if it was
+//! acknowledged before that write began, provided that the history declares [`WriteOrder::RealTime`]. The required writes of a session
+//! only grow, so one traversal serves all of its reads.
+//!
+//! Source: Terry, Demers, Petersen, Spreitzer, Theimer and Welch 1994, "Session guarantees for weakly consistent replicated data".
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use super::Guarantee;
-use super::deeds::Source;
-use super::past::Past;
+use super::graph::{Exhausted, Graph};
+use super::{Decision, Guarantee};
+use crate::history::WriteOrder;
 
-/// True if some read breaks the guarantee. The pasts are complete.
-pub(super) fn is_broken(guarantee: Guarantee, past: &Past<'_>) -> bool {
-    if guarantee == Guarantee::MonotonicReads && goes_back(past) {
-        return true;
+/// The relation of a node to the reading session.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Role {
+    /// It belongs to the session.
+    Own,
+    /// It is a write that the session has read.
+    Seen,
+    /// Such a write depends on it.
+    Dependency,
+    /// It is a write that reads must reflect.
+    Required,
+}
+
+/// A node in a role, and the session's operation that led to it.
+type Visit = (u32, Role, u32);
+
+/// Follows the edges that a guarantee takes into account, one step back.
+fn expand(graph: &Graph<'_>, guarantee: Guarantee, visit: Visit, stack: &mut Vec<Visit>) {
+    use Guarantee::{Causal, MonotonicReads, MonotonicWrites, ReadYourWrites, WritesFollowReads};
+    let (node, role, via) = visit;
+    let via = if role == Role::Own { node } else { via };
+    let [previous, source] = graph.after[node as usize];
+    let mut push = |next: Option<u32>, role| stack.extend(next.map(|next| (next, role, via)));
+    if matches!(role, Role::Own | Role::Dependency) {
+        push(previous, role);
     }
-    // Whoever misses something that it must have seen misses what was before.
-    let mut stale = past.finders().filter(|index| past.is_stale(*index));
-    stale.any(|index| misses(guarantee, past, index))
-}
-
-/// True if a client found a value, then another, and then the first one again.
-fn goes_back(past: &Past<'_>) -> bool {
-    let mut seen: BTreeMap<(u32, u32), (Source, BTreeSet<u32>)> = BTreeMap::new();
-    past.finders().any(|index| {
-        let found = past.source(index).unwrap_or(Source::Nobody);
-        let place = (past.client(index), past.key(index));
-        let (last, all) = seen.entry(place).or_insert((found, BTreeSet::new()));
-        let is_other = *last != found;
-        *last = found;
-        match found {
-            Source::Deed(write) => !all.insert(write) && is_other,
-            Source::Start | Source::Nobody => is_other,
+    if graph.is_join(node) {
+        return push(source, role);
+    }
+    let write = graph.is_write(node).then_some(node);
+    match (role, guarantee) {
+        (Role::Own | Role::Dependency, Causal) => {
+            push(source, Role::Dependency);
+            push(write, Role::Required);
         }
-    })
+        (Role::Own, ReadYourWrites) | (Role::Dependency, MonotonicWrites) => {
+            push(write, Role::Required)
+        }
+        (Role::Own, MonotonicReads) => push(source, Role::Required),
+        (Role::Own, _) => push(source, Role::Seen),
+        (Role::Seen, MonotonicWrites) => push(previous, Role::Dependency),
+        // A compare-and-set reads before it writes.
+        (Role::Seen, _) => push(write, Role::Dependency),
+        (Role::Dependency, WritesFollowReads) => {
+            push(source, Role::Dependency);
+            push(source, Role::Required);
+        }
+        (Role::Dependency | Role::Required, _) => {}
+    }
 }
 
-/// True if a deed found an older value than the guarantee allows.
-fn misses(guarantee: Guarantee, past: &Past<'_>, index: u32) -> bool {
-    let (key, found) = (past.key(index), past.source(index));
-    let Some(found) = found else {
-        return false;
+/// A depth-first traversal that skips the nodes that it has visited under the same mark.
+struct Traversal<'g> {
+    graph: &'g Graph<'g>,
+    guarantee: Guarantee,
+    marks: Vec<[u32; 4]>,
+    stack: Vec<Visit>,
+}
+
+impl<'g> Traversal<'g> {
+    fn new(graph: &'g Graph<'g>, guarantee: Guarantee) -> Self {
+        Self {
+            graph,
+            guarantee,
+            marks: vec![[0; 4]; graph.after.len()],
+            stack: Vec::new(),
+        }
+    }
+
+    fn advance(&mut self, mark: u32, min_rank: u32) -> Result<Option<Visit>, Exhausted> {
+        while let Some(visit @ (node, role, _)) = self.stack.pop() {
+            self.graph.spend(1)?;
+            let known = &mut self.marks[node as usize][role as usize];
+            if *known != mark && self.graph.ranks[node as usize] >= min_rank {
+                *known = mark;
+                expand(self.graph, self.guarantee, visit, &mut self.stack);
+                return Ok(Some(visit));
+            }
+        }
+        Ok(None)
+    }
+
+    /// One of the `writes` that depends on the write `old`.
+    fn find_newer(&mut self, writes: &[Write], old: u32) -> Result<Option<Write>, Exhausted> {
+        let rank = self.graph.ranks[old as usize];
+        for write in writes.iter().rev().take_while(|write| write.rank > rank) {
+            self.stack.push((write.node, Role::Seen, 0));
+            while let Some((node, role, _)) = self.advance(rank, rank)? {
+                if (node, role) == (old, Role::Required) {
+                    // A mark means that a node does not lead to `old`.
+                    *self = Self::new(self.graph, self.guarantee);
+                    return Ok(Some(*write));
+                }
+            }
+        }
+        Ok(None)
+    }
+}
+
+/// A write that a session knows of through its operation `via`.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Write {
+    rank: u32,
+    node: u32,
+    via: u32,
+}
+
+/// A session's knowledge of a key. Writes are sorted by rank.
+#[derive(Clone, Default)]
+struct KeyState {
+    session: u32,
+    required: Vec<Write>,
+    seen: Vec<Write>,
+    /// Of the required writes, the last one to be invoked.
+    newest: Option<Write>,
+    /// Of the completed reads, the last one to be invoked, and the last one with another value.
+    latest: [Option<u32>; 2],
+}
+
+struct Scan<'g> {
+    graph: &'g Graph<'g>,
+    /// The current session, from 1.
+    session: u32,
+    keys: Vec<KeyState>,
+    /// For each write, the session's first completed read of it.
+    first_reads: BTreeMap<u32, u32>,
+    past: Traversal<'g>,
+    causes: Traversal<'g>,
+    dependencies: Traversal<'g>,
+    /// Reads that had to reflect a write.
+    cases: usize,
+}
+
+/// Finds the first read that violates a guarantee.
+pub(super) fn check(graph: &Graph<'_>, guarantee: Guarantee) -> Result<Decision, Exhausted> {
+    let mut scan = Scan {
+        graph,
+        session: 0,
+        keys: vec![KeyState::default(); graph.deeds.initial.len()],
+        first_reads: BTreeMap::new(),
+        past: Traversal::new(graph, guarantee),
+        causes: Traversal::new(graph, Guarantee::Causal),
+        dependencies: Traversal::new(graph, guarantee),
+        cases: 0,
     };
-    let is_newer = |write: &u32| past.key(*write) == key && past.is_older(found, *write);
-    let seen = || earlier(past, past.before(index)).filter_map(|other| written(past, other));
-    match guarantee {
-        Guarantee::ReadYourWrites => {
-            let mut own = earlier(past, past.before(index)).filter(|own| past.writes(*own));
-            own.any(|own| is_newer(&own))
-        }
-        Guarantee::MonotonicReads => seen().any(|write| is_newer(&write)),
-        Guarantee::MonotonicWrites | Guarantee::WritesFollowReads => {
-            let same_key = seen().filter(|write| past.key(*write) == key);
-            behind(guarantee, past, seen()).iter().any(is_newer)
-                || written(past, index)
-                    .is_some_and(|write| behind(guarantee, past, same_key).contains(&write))
-        }
-        Guarantee::Linearizable | Guarantee::Sequential | Guarantee::Causal => false,
-    }
-}
-
-/// A deed and all that its client did before, the last first.
-fn earlier(past: &Past<'_>, from: Option<u32>) -> impl Iterator<Item = u32> {
-    std::iter::successors(from, |index| past.before(*index))
-}
-
-/// The write whose value a deed found.
-fn written(past: &Past<'_>, index: u32) -> Option<u32> {
-    match past.source(index)? {
-        Source::Deed(write) => Some(write),
-        Source::Start | Source::Nobody => None,
-    }
-}
-
-/// The writes that whoever has seen some writes must have seen, too.
-fn behind(guarantee: Guarantee, past: &Past<'_>, seen: impl Iterator<Item = u32>) -> BTreeSet<u32> {
-    let follows_reads = guarantee == Guarantee::WritesFollowReads;
-    let mut open: Vec<u32> = seen.collect();
-    let (mut found, mut walked) = (BTreeSet::new(), BTreeSet::new());
-    while let Some(write) = open.pop() {
-        // A compare-and-set finds a value before it writes.
-        let from = if follows_reads {
-            Some(write)
-        } else {
-            past.before(write)
-        };
-        for index in earlier(past, from) {
-            if !walked.insert(index) {
+    let (mut end, mut violation) = (u32::MAX, None);
+    for reads in &graph.reads {
+        scan.session += 1;
+        scan.first_reads.clear();
+        for &read in &reads[..reads.partition_point(|read| *read < end)] {
+            let found = match scan.missed(read) {
+                Ok(found) => found,
+                Err(exhausted) => return violation.ok_or(exhausted),
+            };
+            if let Some([cause, via]) = found {
+                let all = [
+                    graph.source(read),
+                    Some(cause),
+                    graph.source(via),
+                    Some(via),
+                ];
+                violation = Some(Decision::violated(all.into_iter().flatten(), read));
+                end = read;
                 break;
             }
-            if !follows_reads {
-                found.extend(past.writes(index).then_some(index));
-            } else if let Some(source) = written(past, index)
-                && found.insert(source)
+        }
+    }
+    Ok(violation.unwrap_or(Decision::Satisfied { cases: scan.cases }))
+}
+
+/// False if the real-time order of writes adds no violation to a causally consistent history.
+///
+/// It searches back from each read only as far as the writes that replaced its value, and gives up where [`check`] would be cheaper.
+pub(super) fn may_fail_in_real_time(
+    graph: &Graph<'_>,
+    guarantee: Guarantee,
+) -> Result<bool, Exhausted> {
+    if graph.deeds.write_order == WriteOrder::Causal {
+        return Ok(false);
+    }
+    // For each key, from the last write to the first: the write, and the lowest rank so far.
+    let mut keys: Vec<Vec<(u32, u32)>> = vec![Vec::new(); graph.deeds.initial.len()];
+    for node in (0..graph.deeds.list.len() as u32).rev() {
+        let rank = graph.ranks[node as usize];
+        if rank > 0 && graph.is_write(node) {
+            let writes = &mut keys[graph.deed(node).key as usize];
+            writes.push((node, writes.last().map_or(rank, |later| later.1.min(rank))));
+        }
+    }
+    let mut past = Traversal::new(graph, guarantee);
+    let mut steps = graph.after.len() as u64 * graph.reads.len() as u64;
+    for &read in graph.reads.iter().flatten() {
+        let (Some(previous), Some(source)) = (graph.previous(read), graph.source(read)) else {
+            continue;
+        };
+        let (key, first) = (graph.deed(read).key, graph.deed(source).successor);
+        let writes = &keys[key as usize];
+        let newer = &writes[..writes.partition_point(|(write, _)| *write >= first)];
+        let min_rank = newer.last().map_or(u32::MAX, |(_, rank)| *rank);
+        past.stack.push((previous, Role::Own, previous));
+        while let Some((node, role, _)) = past.advance(read + 1, min_rank)? {
+            steps -= 1;
+            if steps == 0 || role == Role::Required && node >= first && graph.deed(node).key == key
             {
-                open.push(source);
+                return Ok(true);
             }
         }
     }
-    found
+    Ok(false)
+}
+
+impl Scan<'_> {
+    fn key_of(&mut self, operation: u32) -> &mut KeyState {
+        let state = &mut self.keys[self.graph.deed(operation).key as usize];
+        if state.session != self.session {
+            (state.session, state.latest) = (self.session, [None; 2]);
+            state.required.clear();
+            state.seen.clear();
+            state.newest = None;
+        }
+        state
+    }
+
+    /// Adds everything that the session has learned since its previous read.
+    fn catch_up(&mut self, read: u32) -> Result<(), Exhausted> {
+        let previous = self.graph.previous(read);
+        self.past
+            .stack
+            .extend(previous.map(|node| (node, Role::Own, node)));
+        let mut writes = Vec::new();
+        while let Some((node, role, via)) = self.past.advance(self.session, 0)? {
+            let rank = self.graph.ranks[node as usize];
+            match role {
+                Role::Required | Role::Seen => {
+                    writes.push((Write { rank, node, via }, role == Role::Seen))
+                }
+                Role::Own if self.past.guarantee == Guarantee::MonotonicReads => {
+                    self.add_read(node)
+                }
+                Role::Own | Role::Dependency => {}
+            }
+        }
+        writes.sort_unstable();
+        for (write, is_seen) in writes {
+            let state = self.key_of(write.node);
+            if !is_seen && state.newest.is_none_or(|newest| newest.node < write.node) {
+                state.newest = Some(write);
+            }
+            let list = if is_seen {
+                &mut state.seen
+            } else {
+                &mut state.required
+            };
+            list.insert(list.partition_point(|other| other.rank < write.rank), write);
+        }
+        Ok(())
+    }
+
+    fn add_read(&mut self, node: u32) {
+        let graph = self.graph;
+        let Some(write) = graph.source(node).filter(|_| !graph.is_join(node)) else {
+            return;
+        };
+        let first = self.first_reads.entry(write).or_insert(node);
+        if graph.deed(node).successor < graph.deed(*first).successor {
+            *first = node;
+        }
+        let [last, other] = &mut self.key_of(node).latest;
+        if last.is_some_and(|last| graph.source(last) != Some(write)) {
+            *other = Some(node).min(*last).max(*other);
+        }
+        *last = Some(node).max(*last);
+    }
+
+    /// If a read is a violation: the operation that it contradicts, and the session's operation that had revealed it.
+    fn missed(&mut self, read: u32) -> Result<Option<[u32; 2]>, Exhausted> {
+        self.catch_up(read)?;
+        self.cases += usize::from(!self.key_of(read).required.is_empty());
+        let graph = self.graph;
+        let state = &self.keys[graph.deed(read).key as usize];
+        let evidence = |write: Write| [write.node, write.via];
+        let Some(source) = graph.source(read) else {
+            return Ok(state.required.last().copied().map(evidence));
+        };
+        if graph.deeds.write_order == WriteOrder::RealTime
+            && self.past.guarantee != Guarantee::Causal
+            && state
+                .newest
+                .is_some_and(|newest| graph.deed(source).successor <= newest.node)
+            && graph.completed.binary_search(&source).is_ok()
+        {
+            return Ok(state.newest.map(evidence));
+        }
+        let required = self.causes.find_newer(&state.required, source)?;
+        let replaced = self.dependencies.find_newer(&state.seen, source)?;
+        // A session that reads a, then b, then a goes back in time, whichever value is newer.
+        let returned = self.first_reads.get(&source).and_then(|&first| {
+            let mut reads = state.latest.into_iter().flatten();
+            let between = reads.find(|other| graph.source(*other) != Some(source))?;
+            (graph.deed(first).successor <= between).then_some([first, between])
+        });
+        Ok(required.or(replaced).map(evidence).or(returned))
+    }
 }

@@ -37,9 +37,9 @@ const MOST: usize = 10;
 
 /// The sentence for operations that break a promise: who did what, and whoever shows it last.
 pub(super) fn broken(history: &History, operations: &[usize], last: usize) -> String {
-    let process = |index: &usize| history.operations[*index].process;
+    let process = |index: &usize| &history.processes[history.operations[*index].process as usize];
     let named = &operations[operations.len().saturating_sub(MOST)..];
-    let mut clients: Vec<u32> = Vec::new();
+    let mut clients: Vec<&String> = Vec::new();
     for client in named.iter().map(process) {
         if !clients.contains(&client) {
             clients.push(client);
@@ -51,7 +51,7 @@ pub(super) fn broken(history: &History, operations: &[usize], last: usize) -> St
         let deeds: Vec<String> = deeds
             .map(|index| deed(history, &history.operations[*index]))
             .collect();
-        let name = client(&history.processes[*own as usize]);
+        let name = client(own);
         format!("{name} {}", deeds.join(", then "))
     });
     let mut told: Vec<String> = told.collect();

@@ -6,11 +6,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::{Derived, Facts, Judgement};
+use netsplit_engine::observer::{Derived, Facts};
 use netsplit_engine::plan::DataPath;
 use netsplit_engine::recording::{ClientRequest, Recording, StoreCall};
 use netsplit_engine::vocabulary::{Observed, RequestKind, TransactionChange, Verb, written_by};
 
+use super::history;
 use super::staleness::{Read, dated_reads, is_read, share};
 
 /// Every successful read of a client, with the type of the request.
@@ -36,24 +37,16 @@ fn path(facts: &Facts<'_>, (client, kind, writes): Source) -> DataPath {
     DataPath::new(shape, settings, route, verb, kind)
 }
 
-/// Runs a check of the values that clients read. It is inconclusive if a backend without values, such as a database, answered reads.
-pub(super) fn if_reads_have_values(
-    facts: &Facts<'_>,
-    check: fn(&Facts<'_>) -> Judgement,
-) -> Judgement {
+/// False if a backend without values, such as a service, answered reads.
+pub(super) fn reads_have_values(facts: &Facts<'_>) -> bool {
     let requests = (0..).zip(&facts.recording.operations);
     let reads = requests.filter(|(_, own)| own.is_full() && !own.kind.mutates());
     let sources: BTreeSet<_> = reads
         .map(|(request, _)| source(facts.recording, request))
         .collect();
-    if sources
+    sources
         .into_iter()
         .all(|source| path(facts, source).has_values())
-    {
-        return check(facts);
-    }
-    let says = "Session guarantees cannot be checked, because some reads go to nodes for which the simulator does not track stored values.";
-    Judgement::inconclusive(says.to_owned())
 }
 
 /// The requests of clients as calls to stores: one store for each distinct read path, which gets every write that concerns it.
@@ -88,19 +81,12 @@ fn store_call(store: u16, request: u32, own: &ClientRequest, path: &DataPath) ->
     let is_from_backend = own.value == 0 && !path.has_values();
     StoreCall {
         store,
-        attempts: 1,
-        request,
-        kind: own.kind,
-        key: own.key,
         value: if is_from_backend {
             written_by(request)
         } else {
             own.value
         },
-        expected: 0,
-        invoked: own.arrived,
-        completed: own.completed,
-        outcome: own.outcome,
+        ..history::as_call(request, own)
     }
 }
 

@@ -16,8 +16,8 @@ use netsplit_engine::observer::{Facts, Judgement, VerdictDefinition};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::StoreCall;
 
-use super::promises;
 use super::staleness::{Read, is_read, reads};
+use super::{history, promises};
 use crate::stores::counted;
 
 /// Judged where a store promises a bound.
@@ -64,7 +64,7 @@ fn first_late(
     bound: Span,
     versions: Option<u32>,
 ) -> Option<Evidence> {
-    let calls: Vec<StoreCall> = facts.calls_of(store).into_iter().copied().collect();
+    let calls = history::of_store(facts, store);
     let judged = reads(&calls);
     let asked = calls.iter().filter(|call| is_read(call));
     let late = |(_, read): &(&StoreCall, &Read)| {

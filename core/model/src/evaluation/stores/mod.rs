@@ -2,19 +2,21 @@
 
 mod answers;
 mod bounded;
-mod causal;
-mod dependencies;
 mod freshness;
+mod history;
 mod linearizable;
 mod load;
 mod ribbon;
-mod sequential;
 mod sessions;
 mod settled;
 mod staleness;
 
 #[doc(hidden)]
-pub use linearizable::{completion, deciding_history};
+pub use {
+    history::{completion, users_of},
+    linearizable::deciding_history,
+    sessions::session_history,
+};
 
 use netsplit_base::summary::{Better, Line};
 use netsplit_base::time::Span;
@@ -46,13 +48,6 @@ pub(super) const STORES: Observer = Observer {
     ..Observer::NONE
 };
 
-/// Promises of stores that keep sessions. Every guarantee of a session is judged there, to show which of them it gives.
-const SESSIONS: [ReadPromise; 3] = [
-    ReadPromise::Session,
-    ReadPromise::Dependencies,
-    ReadPromise::Causal,
-];
-
 const VERDICTS: [VerdictDefinition; 8] = [
     VerdictDefinition {
         id: "linearizable",
@@ -60,27 +55,12 @@ const VERDICTS: [VerdictDefinition; 8] = [
         applies: has_stores,
         check: |facts| facts.get::<linearizable::Judged>().0.clone(),
     },
-    VerdictDefinition {
-        id: "sequential",
-        name: "Sequential consistency",
-        applies: |plan| has_promise(plan, "sequential", &SESSIONS),
-        check: |facts| answers::if_reads_have_values(facts, sequential::check),
-    },
+    sessions::SEQUENTIAL,
     sessions::READ_YOUR_WRITES,
     sessions::MONOTONIC_READS,
-    VerdictDefinition {
-        id: "monotonic-writes",
-        name: "Monotonic writes",
-        applies: |plan| has_promise(plan, "monotonic-writes", &SESSIONS),
-        check: |facts| answers::if_reads_have_values(facts, dependencies::monotonic_writes),
-    },
-    VerdictDefinition {
-        id: "writes-follow-reads",
-        name: "Writes-follow-reads consistency",
-        applies: |plan| has_promise(plan, "writes-follow-reads", &SESSIONS),
-        check: |facts| answers::if_reads_have_values(facts, dependencies::writes_follow_reads),
-    },
-    causal::CAUSAL_READS,
+    sessions::MONOTONIC_WRITES,
+    sessions::WRITES_FOLLOW_READS,
+    sessions::CAUSAL_READS,
     bounded::BOUNDED_STALENESS,
 ];
 
@@ -199,11 +179,6 @@ const CURVES: [CurveDefinition; 2] = [
 fn promises(plan: &Plan) -> impl Iterator<Item = (usize, ReadPromise)> {
     let nodes = plan.settings[0].nodes.iter().enumerate();
     nodes.filter_map(|(node, settings)| Some((node, settings.machine.as_ref()?.read_promise())))
-}
-
-/// True if a scenario wants a verdict, or a store makes one of the promises that it judges.
-fn has_promise(plan: &Plan, verdict: &str, kept: &[ReadPromise]) -> bool {
-    plan.wants(verdict) || promises(plan).any(|(_, promise)| kept.contains(&promise))
 }
 
 /// True if stores are to be linearizable, or something else is judged of them.

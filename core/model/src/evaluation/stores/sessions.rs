@@ -1,427 +1,228 @@
-//! Session guarantees: each user sees their own writes, and never less than before.
+//! Sequential consistency, causal consistency and the session guarantees, checked on the requests of clients. A user is a session.
 //!
-//! ```text
-//! user      write 2 ------ read 1         1 was confirmed before 2 began: the own write is not there
-//! user      read 2 ------- read 1         the same: what was there is gone again
-//! user      read 1, read 2, read 1        whichever is newer, one of these steps goes back
-//! ```
-//!
-//! When a read begins, its user has seen what earlier requests brought, if they had ended by then.
-//!
-//! Source: Terry et al. 1994, "Session guarantees for weakly consistent replicated data", section 2.
+//! [`netsplit_checker::verdicts::guarantees`] defines them.
 
-use std::collections::BTreeMap;
+#[cfg(test)]
+mod tests;
 
 use netsplit_base::summary::Evidence;
-use netsplit_base::time::Instant;
+use netsplit_checker::verdicts::guarantees::{self, Decision, Guarantee};
 use netsplit_engine::driver::ReadPromise;
 use netsplit_engine::observer::{Derived, Facts, Judgement, VerdictDefinition};
-use netsplit_engine::recording::ClientRequest;
-use netsplit_engine::vocabulary::{Verb, written_by};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::StoreCall;
+use netsplit_engine::vocabulary::written_by;
 
-use super::answers::if_reads_have_values;
-use super::{SESSIONS, has_promise};
-use crate::stores::counted;
+use super::answers::reads_have_values;
+use super::{history, promises};
 
-/// Judged where a store promises it or an objective asks for it: hardly any store promises it to users who change replicas.
-pub(super) const READ_YOUR_WRITES: VerdictDefinition = VerdictDefinition {
-    id: "read-your-writes",
-    name: "Read-your-writes consistency",
-    applies: |plan| {
-        let kept = [
-            ReadPromise::OwnWrites,
-            ReadPromise::Session,
-            ReadPromise::Dependencies,
-            ReadPromise::Causal,
-        ];
-        has_promise(plan, "read-your-writes", &kept)
+/// The most requests that evidence lists.
+const MAX_EVIDENCE: usize = 20;
+
+/// A guarantee as a verdict.
+struct Check {
+    guarantee: Guarantee,
+    id: &'static str,
+    name: &'static str,
+    /// The reads that it constrains.
+    cases: &'static str,
+    passed: &'static str,
+    /// Completes "a read returned a value that".
+    failed: &'static str,
+}
+
+const LATER_READS: &str = "reads of written data by a user who sent an earlier request";
+
+/// The strongest comes first.
+const CHECKS: [Check; 6] = [
+    Check {
+        guarantee: Guarantee::Sequential,
+        id: "sequential",
+        name: "Sequential consistency",
+        cases: LATER_READS,
+        passed: "The history is sequentially consistent: a single total order of all requests matches every read result and preserves each user's program order.",
+        failed: "fits no total order that preserves each user's program order",
     },
-    check: |facts| if_reads_have_values(facts, |facts| facts.get::<Sessions>().judge(Verb::Write)),
-};
+    Check {
+        guarantee: Guarantee::Causal,
+        id: "causal-reads",
+        name: "Causal consistency",
+        cases: LATER_READS,
+        passed: "No user saw a write without also seeing the writes that causally precede it.",
+        failed: "is older than a write in the user's causal past",
+    },
+    Check {
+        guarantee: Guarantee::ReadYourWrites,
+        id: "read-your-writes",
+        name: "Read-your-writes consistency",
+        cases: "reads of a key by a user who wrote it",
+        passed: "Read-your-writes: no user read a value older than their own write of that key.",
+        failed: "is older than a value that the same user had written",
+    },
+    Check {
+        guarantee: Guarantee::MonotonicReads,
+        id: "monotonic-reads",
+        name: "Monotonic reads",
+        cases: "repeated reads of a written key by one user",
+        passed: "Monotonic reads: no user read an older value of a key after reading a newer value.",
+        failed: "is older than a value that the same user had read",
+    },
+    Check {
+        guarantee: Guarantee::MonotonicWrites,
+        id: "monotonic-writes",
+        name: "Monotonic writes",
+        cases: LATER_READS,
+        passed: "Every user who saw a write also saw the values that the writer had written before making that write.",
+        failed: "shows the writes of one user out of order",
+    },
+    Check {
+        guarantee: Guarantee::WritesFollowReads,
+        id: "writes-follow-reads",
+        name: "Writes-follow-reads consistency",
+        cases: LATER_READS,
+        passed: "Every user who saw a write also saw the values that the writer had read before making that write.",
+        failed: "shows a write out of order with a value that its author had read",
+    },
+];
 
-/// The same.
-pub(super) const MONOTONIC_READS: VerdictDefinition = VerdictDefinition {
-    id: "monotonic-reads",
-    name: "Monotonic reads",
-    applies: |plan| has_promise(plan, "monotonic-reads", &SESSIONS),
-    check: |facts| if_reads_have_values(facts, |facts| facts.get::<Sessions>().judge(Verb::Read)),
-};
+pub(super) const SEQUENTIAL: VerdictDefinition = verdict::<0>();
+pub(super) const CAUSAL_READS: VerdictDefinition = verdict::<1>();
+pub(super) const READ_YOUR_WRITES: VerdictDefinition = verdict::<2>();
+pub(super) const MONOTONIC_READS: VerdictDefinition = verdict::<3>();
+pub(super) const MONOTONIC_WRITES: VerdictDefinition = verdict::<4>();
+pub(super) const WRITES_FOLLOW_READS: VerdictDefinition = verdict::<5>();
 
-/// A read that shows less than its user had seen, or written.
-#[derive(Clone, Copy)]
-struct Step {
-    /// The read, and the request of the same user before it.
-    read: u32,
-    before: u32,
-    /// The operation of that request.
-    verb: Verb,
-    key: u32,
-    at: Instant,
+const fn verdict<const INDEX: usize>() -> VerdictDefinition {
+    VerdictDefinition {
+        id: CHECKS[INDEX].id,
+        name: CHECKS[INDEX].name,
+        applies: |plan| CHECKS[INDEX].applies(plan),
+        check: |facts| {
+            let known = facts.get::<Judgements>();
+            let found = known.0.iter().find(|(id, _)| *id == CHECKS[INDEX].id);
+            found.map_or_else(
+                || check(facts, &[&CHECKS[INDEX]]).remove(0),
+                |(_, own)| own.clone(),
+            )
+        },
+    }
 }
 
-/// All sessions of a run.
-#[derive(Default)]
-struct Sessions {
-    /// Reads of users who had written the key before.
-    after_writes: usize,
-    /// Reads of users who had read a value of the key before.
-    after_reads: usize,
-    back: Vec<Step>,
+/// The operations on which a run checks these guarantees, if it checks any.
+#[doc(hidden)]
+pub fn session_history(facts: &Facts<'_>) -> Option<Vec<StoreCall>> {
+    let is_checked = CHECKS.iter().any(|check| check.applies(facts.plan));
+    (is_checked && reads_have_values(facts)).then(|| history::of_clients(facts))
 }
 
-/// The past of one user with one key.
-#[derive(Default)]
-struct Past {
-    written: Option<Seen>,
-    read: Option<Seen>,
-    trail: Trail,
-}
+/// The results of the checks that apply, by id.
+struct Judgements(Vec<(&'static str, Judgement)>);
 
-/// The newest value of a key that a user has written or read: when the write of the value began, and the request.
-type Seen = (Instant, u32);
-
-/// A moment at which a request of a user begins or ends, in this order if both are one moment.
-pub(super) type Turn = (Instant, u32, bool);
-
-/// The moments at which the successful requests of clients begin and end (true). Where one begins when another ends, it is because of that.
-pub(super) fn turns(operations: &[ClientRequest]) -> Vec<Turn> {
-    let full = (0..).zip(operations).filter(|(_, own)| own.is_full());
-    let turns = full.flat_map(|(request, own)| {
-        [
-            (own.arrived, request, false),
-            (own.completed, request, true),
-        ]
-    });
-    let mut turns: Vec<_> = turns.collect();
-    turns.sort_unstable();
-    turns
-}
-
-/// The turns of a run, which all verdicts on sessions share.
-pub(super) struct Turns(pub(super) Vec<Turn>);
-
-impl Derived for Turns {
+impl Derived for Judgements {
     fn of(facts: &Facts<'_>) -> Self {
-        Self(turns(&facts.recording.operations))
+        let checks: Vec<_> = CHECKS
+            .iter()
+            .filter(|check| check.applies(facts.plan))
+            .collect();
+        Self(
+            checks
+                .iter()
+                .map(|check| check.id)
+                .zip(check(facts, &checks))
+                .collect(),
+        )
     }
 }
 
-impl Derived for Sessions {
-    fn of(facts: &Facts<'_>) -> Self {
-        Self::new(&facts.recording.operations, &facts.get::<Turns>().0)
+fn check(facts: &Facts<'_>, checks: &[&Check]) -> Vec<Judgement> {
+    let inconclusive = |why: &str| {
+        let says = format!("Session guarantees cannot be checked, because {why}.");
+        vec![Judgement::inconclusive(says); checks.len()]
+    };
+    if !reads_have_values(facts) {
+        return inconclusive(
+            "some reads go to nodes for which the simulator does not track stored values",
+        );
     }
-}
-
-/// The values of a key that a user has read. Their order shows even where no write was confirmed.
-#[derive(Default)]
-struct Trail {
-    /// Values that no read of another one has followed yet, each with the end and the number of its first read.
-    current: BTreeMap<u32, (Instant, u32)>,
-    /// All others, each with the read that followed.
-    left: BTreeMap<u32, u32>,
-}
-
-impl Trail {
-    /// A read has ended. One that went back is no reason to blame the next.
-    fn extend(&mut self, read: u32, own: &ClientRequest) {
-        if self.left.contains_key(&own.value) {
-            return;
+    let calls = history::of_clients(facts);
+    let users = history::users_of(facts.recording, &calls);
+    if (0..).zip(&users).all(|(index, user)| index == *user) {
+        return inconclusive(
+            "no user sent a second request. In an open-loop workload, every request comes from a new user unless the workload sets `users`",
+        );
+    }
+    let asked: Vec<_> = checks.iter().map(|check| check.guarantee).collect();
+    match guarantees::decide(&history::for_checker(&calls, users), &asked) {
+        Ok(decisions) => {
+            let all = checks.iter().zip(&decisions);
+            all.map(|(check, decision)| check.judgement(decision, &calls))
+                .collect()
         }
-        self.current.retain(|value, first| {
-            let is_left = *value != own.value && *first < (own.arrived, read);
-            self.left.extend(is_left.then_some((*value, read)));
-            !is_left
-        });
-        self.current
-            .entry(own.value)
-            .or_insert((own.completed, read));
+        Err(issue) => inconclusive(&format!("the checker {}", issue.problem)),
     }
 }
 
-/// The request that wrote a value: each writes one of its own.
-pub(super) fn writer(operations: &[ClientRequest], value: u32) -> Option<&ClientRequest> {
-    let request = value.checked_sub(written_by(0))?;
-    operations.get(request as usize)
-}
+impl Check {
+    /// True if an SLO names it, or a store promises it. A store with sessions gets every session check, to show which it passes.
+    fn applies(&self, plan: &Plan) -> bool {
+        plan.wants(self.id)
+            || promises(plan).any(|(_, promise)| match promise {
+                ReadPromise::Dependencies | ReadPromise::Causal => true,
+                ReadPromise::Session => self.guarantee != Guarantee::Causal,
+                ReadPromise::OwnWrites => self.guarantee == Guarantee::ReadYourWrites,
+                ReadPromise::Unsaid | ReadPromise::Within(..) => false,
+            })
+    }
 
-/// Number of the request that wrote the value of a request, if that is a write of the same key.
-pub(super) fn source(operations: &[ClientRequest], own: &ClientRequest) -> Option<u32> {
-    let write = writer(operations, own.value)?;
-    (write.kind.mutates() && write.key == own.key).then(|| own.value - written_by(0))
-}
-
-/// True if a value is older for sure than a write that began then: it was confirmed before, or there is none at all. A write that nobody
-/// confirmed may have come later.
-pub(super) fn is_older(operations: &[ClientRequest], value: u32, began: Instant) -> bool {
-    let written = writer(operations, value);
-    value == 0 || written.is_some_and(|write| write.is_full() && write.completed < began)
-}
-
-impl Past {
-    /// A request has ended.
-    fn learn(&mut self, operations: &[ClientRequest], request: u32) {
-        let own = &operations[request as usize];
-        if own.kind.mutates() {
-            self.written = self.written.max(Some((own.arrived, request)));
-        } else if let Some(write) = writer(operations, own.value) {
-            self.read = self.read.max(Some((write.arrived, request)));
-            if newer(operations, self.read, own.value).is_none() {
-                self.trail.extend(request, own);
+    fn judgement(&self, decision: &Decision, calls: &[StoreCall]) -> Judgement {
+        match decision {
+            Decision::Satisfied { cases } => {
+                Judgement::checked(*cases, self.cases, self.passed.to_owned(), None)
             }
-        }
-    }
-}
-
-/// The request that brought something newer than a value, if that is sure.
-fn newer(operations: &[ClientRequest], seen: Option<Seen>, value: u32) -> Option<u32> {
-    let (began, request) = seen?;
-    is_older(operations, value, began).then_some(request)
-}
-
-impl Sessions {
-    fn new(operations: &[ClientRequest], turns: &[Turn]) -> Self {
-        let (mut sessions, mut pasts) = (Self::default(), BTreeMap::<_, Past>::new());
-        for &(_, request, ends) in turns {
-            let own = &operations[request as usize];
-            let past = pasts.entry((own.client, own.user, own.key)).or_default();
-            if ends {
-                past.learn(operations, request);
-            } else if !own.kind.mutates() {
-                sessions.compare(operations, request, past);
+            Decision::Violated(operations) => {
+                let shown = &operations[operations.len().saturating_sub(MAX_EVIDENCE)..];
+                let shown: Vec<_> = shown.iter().map(|index| calls[*index as usize]).collect();
+                self.violation(&shown)
             }
+            _ => Judgement::inconclusive(
+                "The check is inconclusive, because it reached its step limit.".to_owned(),
+            ),
         }
-        sessions
     }
 
-    /// Compares a read with what its user had written or read before.
-    fn compare(&mut self, operations: &[ClientRequest], read: u32, past: &Past) {
-        let ClientRequest {
+    /// The last of the calls is the violating read.
+    fn violation(&self, calls: &[StoreCall]) -> Judgement {
+        let (others, read) = calls.split_at(calls.len() - 1);
+        let StoreCall {
             key,
+            request,
             value,
-            arrived: at,
+            invoked,
             ..
-        } = operations[read as usize];
-        self.after_writes += usize::from(past.written.is_some());
-        self.after_reads += usize::from(past.read.is_some());
-        let [written, seen] = [past.written, past.read].map(|seen| newer(operations, seen, value));
-        let seen = seen.or(past.trail.left.get(&value).copied());
-        for (verb, before) in [(Verb::Write, written), (Verb::Read, seen)] {
-            self.back.extend(before.map(|before| Step {
-                read,
-                before,
-                verb,
-                key,
-                at,
-            }));
-        }
-    }
-
-    fn judge(&self, verb: Verb) -> Judgement {
-        if self.after_writes + self.after_reads == 0 {
-            return Judgement::inconclusive("No user read a key twice, so monotonic reads cannot be checked. In an open-loop workload, every request comes from a new user unless the workload sets `users`.".to_owned());
-        }
-        let broken: Vec<_> = self.back.iter().filter(|step| step.verb == verb).collect();
-        let Some(first) = broken.first() else {
-            let (count, cases, says) = match verb {
-                Verb::Read => (
-                    self.after_reads,
-                    "repeated reads of a key by one user",
-                    "Monotonic reads: no user read an older value of a key after reading a newer value.",
-                ),
-                Verb::Write | Verb::CompareAndSet | Verb::Event => (
-                    self.after_writes,
-                    "reads of a key by a user who wrote it",
-                    "Read-your-writes: every user who read a key after writing it saw that write or a later write.",
-                ),
-            };
-            return Judgement::checked(count, cases, says.to_owned(), None);
+        } = read[0];
+        let value = value.checked_sub(written_by(0)).map_or_else(
+            || "the initial value".to_owned(),
+            |writer| format!("the value of request #{writer}"),
+        );
+        let others: Vec<_> = others
+            .iter()
+            .map(|call| format!("#{}", call.request))
+            .collect();
+        let others = if others.is_empty() {
+            String::new()
+        } else {
+            format!(" (see {})", others.join(", "))
         };
-        let what = match verb {
-            Verb::Read => "had read a newer value",
-            Verb::Write | Verb::CompareAndSet | Verb::Event => "had written a newer value",
-        };
+        let (at, failed) = (invoked.as_secs(), self.failed);
         let says = format!(
-            "Found {}. At {:.3} s, a read of key {} (request #{}) returned an old value, although the same user {what} in request #{}.",
-            counted(broken.len() as u32, "violation", "violations"),
-            first.at.as_secs(),
-            first.key,
-            first.read,
-            first.before
+            "At {at:.3} s, a read of key {key} (request #{request}) returned {value}, which {failed}{others}."
         );
         let evidence = Evidence {
-            at: first.at.as_secs(),
-            requests: vec![first.before, first.read],
+            at,
+            requests: calls.iter().map(|call| call.request).collect(),
             processes: Vec::new(),
             says: says.clone(),
         };
         Judgement::failed(says, evidence)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use netsplit_base::summary::{Holds, Summary};
-    use netsplit_engine::vocabulary::Outcome;
-    use serde_json::{Value, json};
-
-    use super::*;
-    use crate::evaluation::stores::causal::tests::requests;
-    use crate::runner;
-    use crate::scenario::Document;
-
-    /// The two verdicts on users who read and write the same few keys at replicas that are 50 ms apart.
-    fn judged(replication: &Value, balance: &str, workload: &Value) -> [Holds; 2] {
-        judge(&scenario(replication, balance, workload))
-    }
-
-    fn scenario(replication: &Value, balance: &str, workload: &Value) -> Value {
-        let mut workload = workload.clone();
-        workload["to"] = json!("db");
-        workload["mix"] = json!({ "reads": "70%", "keys": 5 });
-        json!({
-            "v": 1, "duration": "10s",
-            "nodes": {
-                "users": { "kind": "client", "zone": "eu/a" },
-                "db": { "kind": "store", "replication": replication, "zones": ["eu/a", "us/a", "asia/a"] }
-            },
-            "calls": { "users->db": { "balance": balance } },
-            "network": { "wide": "50ms" },
-            "workload": { "users": workload },
-            "objectives": [{ "want": "read-your-writes" }, { "want": "monotonic-reads" }]
-        })
-    }
-
-    fn judge(value: &Value) -> [Holds; 2] {
-        let run = runner::run(&Document::from_value(value.clone()).unwrap(), 1).unwrap();
-        ["read-your-writes", "monotonic-reads"].map(|id| {
-            let mut verdicts = run.summary.verdicts.iter();
-            let verdict = verdicts.find(|verdict| verdict.id == id).unwrap();
-            assert_eq!(verdict.evidence.is_some(), verdict.holds == Holds::No);
-            verdict.holds
-        })
-    }
-
-    fn users() -> Value {
-        json!({ "loop": "closed", "users": 10, "think": "10ms" })
-    }
-
-    #[test]
-    fn who_changes_replicas_may_go_back_in_time() {
-        let leaders = json!({ "mode": "multi-leader", "lag": "500ms" });
-        assert_eq!(judged(&leaders, "random", &users()), [Holds::No; 2]);
-        assert_eq!(judged(&leaders, "nearest", &users()), [Holds::Yes; 2]);
-        let followers = json!({ "mode": "leader-follower", "reads": "any", "lag": "500ms" });
-        assert_eq!(judged(&followers, "random", &users()), [Holds::No; 2]);
-        let leader = json!({ "mode": "leader-follower", "reads": "leader", "lag": "500ms" });
-        assert_eq!(judged(&leader, "random", &users()), [Holds::Yes; 2]);
-    }
-
-    #[test]
-    fn every_replicated_store_can_keep_what_its_users_have_seen() {
-        let modes = [
-            json!({ "mode": "leader-follower", "reads": "any" }),
-            json!({ "mode": "raft", "reads": "any", "election_timeout": "3s" }),
-            json!({ "mode": "quorum", "write": 1, "read": 1 }),
-            json!({ "mode": "multi-leader" }),
-        ];
-        for mode in modes {
-            let mut value = scenario(&mode, "random", &users());
-            value["network"]["links"] = json!({ "db->db": { "latency": "exp(200ms)" } });
-            assert_eq!(judge(&value), [Holds::No; 2], "{mode}");
-            let replication = &mut value["nodes"]["db"]["replication"];
-            if mode["reads"].is_null() {
-                replication["sessions"] = json!(true);
-            } else {
-                replication["reads"] = json!("causal");
-            }
-            assert_eq!(
-                judge(&value),
-                [Holds::Yes; 2],
-                "{replication}",
-                replication = value["nodes"]["db"]["replication"]
-            );
-        }
-    }
-
-    #[test]
-    fn a_ribbon_shows_until_when_each_promise_held() {
-        let summary = |mode: &Value, wanted: &Value| {
-            let mut value = scenario(mode, "random", &users());
-            value["objectives"] = wanted.clone();
-            let document = Document::from_value(value).unwrap();
-            runner::run(&document, 1).unwrap().summary
-        };
-        let rows = |summary: &Summary| {
-            let mut ribbons = summary.state_timelines.iter();
-            let ribbon = ribbons.find(|one| one.id == "guarantees");
-            ribbon.map_or_else(Vec::new, |ribbon| ribbon.rows.clone())
-        };
-        let all = json!([{ "want": "read-your-writes" }, { "want": "monotonic-reads" }]);
-        let late = summary(&json!({ "mode": "multi-leader", "lag": "500ms" }), &all);
-        assert_eq!(rows(&late).len(), 3);
-        for row in rows(&late) {
-            let mut verdicts = late.verdicts.iter();
-            let verdict = verdicts.find(|one| one.name == row.label).unwrap();
-            let broken = verdict.evidence.as_ref().unwrap().at;
-            let ends: Vec<_> = row.spans.iter().map(|span| (span.from, span.to)).collect();
-            assert_eq!(ends, [(0.0, broken), (broken, 10.0)], "{}", row.label);
-        }
-        let alone = json!({ "mode": "single" });
-        for (wanted, count) in [
-            (all, 3),
-            (json!([{ "want": "linearizable" }]), 1),
-            (json!([]), 0),
-        ] {
-            let rows = rows(&summary(&alone, &wanted));
-            let held = rows.iter().filter(|row| row.spans.len() == 1).count();
-            assert_eq!((rows.len(), held), (count, count), "{wanted}");
-        }
-    }
-
-    #[test]
-    fn a_write_that_timed_out_may_be_newer_than_it_looks() {
-        let write = |outcome| ClientRequest {
-            arrived: Instant(0),
-            completed: Instant(10),
-            client: 0,
-            user: 0,
-            kind: Verb::Write,
-            key: 7,
-            value: written_by(0),
-            outcome: Some(outcome),
-            endings: 1,
-        };
-        let is_older = |outcome, began| is_older(&[write(outcome)], written_by(0), Instant(began));
-        assert!(is_older(Outcome::Success, 11));
-        assert!(!is_older(Outcome::Success, 10));
-        assert!(!is_older(Outcome::Timeout, 11));
-        assert!(super::is_older(&[], 0, Instant(0)));
-    }
-
-    #[test]
-    fn a_value_that_returns_is_a_step_back_even_if_no_write_was_confirmed() {
-        let back = |all: &[ClientRequest]| {
-            let judged = Sessions::new(all, &turns(all)).judge(Verb::Read);
-            judged.evidence.map(|evidence| evidence.requests)
-        };
-        for values in [[1, 2, 1], [2, 1, 2]] {
-            let reads = values.map(|value| (2, Verb::Read, 7, value));
-            let mut all = requests(&[&[(1, Verb::Write, 7, 0); 2][..], &reads].concat());
-            all[0].outcome = Some(Outcome::Deposed);
-            all[1].outcome = Some(Outcome::Deposed);
-            assert_eq!((back(&all[..4]), back(&all)), (None, Some(vec![3, 4])));
-            for slow in [2, 3] {
-                let mut all = all.clone();
-                all[slow].completed = all[slow + 1].completed;
-                assert_eq!(back(&all), None, "reads that overlap have no order");
-            }
-        }
-    }
-
-    #[test]
-    fn without_sessions_nothing_can_be_said() {
-        let open = json!({ "loop": "open", "rate": "50/s" });
-        let leaders = json!({ "mode": "multi-leader", "lag": "500ms" });
-        assert_eq!(judged(&leaders, "random", &open), [Holds::Undecided; 2]);
     }
 }

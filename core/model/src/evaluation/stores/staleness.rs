@@ -13,6 +13,8 @@ use netsplit_engine::observer::{Derived, Facts};
 use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::{Outcome, Verb};
 
+use super::history;
+
 /// A successful read of a store, and how it compares with what had surely been written before it began.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Read {
@@ -93,7 +95,13 @@ pub(super) struct Reads(pub(super) Vec<Read>);
 
 impl Derived for Reads {
     fn of(facts: &Facts<'_>) -> Self {
-        Self(reads(&facts.recording.store_calls))
+        let stores = 0..facts.plan.shape.traits.len();
+        let mut all: Vec<_> = stores
+            .filter(|store| facts.plan.shape.traits[*store].is_store)
+            .flat_map(|store| reads(&history::of_store(facts, store)))
+            .collect();
+        all.sort_by_key(|read| read.invoked);
+        Self(all)
     }
 }
 
@@ -123,6 +131,8 @@ pub(super) fn dated_reads(
         .iter()
         .filter(|call| writes(call) && succeeds(call))
         .collect();
+    // A replay is not another version.
+    writes.dedup_by_key(|call| (call.invoked, call.store, call.key, call.value));
     writes.sort_by_key(|call| call.completed);
     let mut writes = writes.into_iter().peekable();
     let mut known: BTreeMap<u64, Confirmed> = BTreeMap::new();

@@ -116,7 +116,11 @@ const EMPTY: [Value; 2] = [Value::Nil, Value::Nil];
 
 /// True if one did an operation, and knew its outcome, before another.
 fn did_before(all: &[Operation], one: usize, other: usize) -> bool {
-    one < other && all[one].process == all[other].process && all[one].known().is_some()
+    one < other
+        && all[one].process == all[other].process
+        && all[one]
+            .known()
+            .is_some_and(|end| end <= all[other].invoked)
 }
 
 fn is_sequential(all: &[Operation]) -> bool {
@@ -130,22 +134,31 @@ fn is_sequential(all: &[Operation]) -> bool {
     )
 }
 
-/// Causal memory, by its definition: for each client one order of all writes and of what it found, which keeps causes before effects.
-fn is_causal_memory(all: &[Operation]) -> bool {
-    let count = all.len();
-    let writes = |index: usize| match &all[index].call {
+fn written(operation: &Operation) -> Option<&Value> {
+    match &operation.call {
         Call::Write(value) | Call::CompareAndSet { new: value, .. } => Some(value),
         _ => None,
-    };
-    let found = |index: usize| match (&all[index].call, &all[index].outcome) {
+    }
+}
+
+fn found(operation: &Operation) -> Option<&Value> {
+    match (&operation.call, &operation.outcome) {
         (_, Completion::Returned(value)) => Some(value),
         (Call::CompareAndSet { expected, .. }, _) => Some(expected),
         _ => None,
-    };
+    }
+}
+
+fn is_source(all: &[Operation], write: usize, read: usize) -> bool {
+    written(&all[write]).is_some() && written(&all[write]) == found(&all[read])
+}
+
+type Relation = BTreeSet<(usize, usize)>;
+
+/// The transitive closure of a relation.
+fn closure(count: usize, relates: impl Fn(usize, usize) -> bool) -> Relation {
     let pairs = || (0..count).flat_map(|one| (0..count).map(move |other| (one, other)));
-    let is_source = |one, other| writes(one).is_some() && writes(one) == found(other);
-    let causes =
-        pairs().filter(|(one, other)| did_before(all, *one, *other) || is_source(*one, *other));
+    let causes = pairs().filter(|(one, other)| relates(*one, *other));
     let mut before: BTreeSet<(usize, usize)> = causes.collect();
     for middle in 0..count {
         let through = pairs().filter(|(one, other)| {
@@ -154,9 +167,88 @@ fn is_causal_memory(all: &[Operation]) -> bool {
         let through: Vec<_> = through.collect();
         before.extend(through);
     }
-    (0..count).all(|index| !before.contains(&(index, index)))
+    before
+}
+
+fn is_acyclic(order: &Relation) -> bool {
+    order.iter().all(|(one, other)| one != other)
+}
+
+fn causal_order(all: &[Operation]) -> Relation {
+    closure(all.len(), |one, other| {
+        did_before(all, one, other) || is_source(all, one, other)
+    })
+}
+
+/// Causal convergence: in one order that extends the causal order, each read returns the last write of its key in its causal past.
+fn is_convergent(all: &[Operation]) -> bool {
+    let (before, any) = (causal_order(all), |test: &dyn Fn(usize) -> bool| {
+        (0..all.len()).any(test)
+    });
+    let sees = |read: usize, write: usize| {
+        written(&all[write]).is_some()
+            && all[write].key == all[read].key
+            && before.contains(&(write, read))
+    };
+    let order = closure(all.len(), |one, other| {
+        before.contains(&(one, other))
+            || one != other && any(&|read| sees(read, one) && is_source(all, other, read))
+    });
+    is_acyclic(&order)
+        && !any(&|read| found(&all[read]) == Some(&Value::Nil) && any(&|write| sees(read, write)))
+}
+
+/// A session guarantee, by its definition.
+fn keeps_session(all: &[Operation], guarantee: Guarantee, order: WriteOrder) -> bool {
+    let (before, any) = (causal_order(all), |test: &dyn Fn(usize) -> bool| {
+        (0..all.len()).any(test)
+    });
+    let had_read =
+        |write, later| any(&|read| is_source(all, write, read) && did_before(all, read, later));
+    let needs = closure(all.len(), |cause, write| match guarantee {
+        Guarantee::MonotonicWrites => did_before(all, cause, write),
+        Guarantee::WritesFollowReads => had_read(cause, write) || is_source(all, cause, write),
+        _ => false,
+    });
+    let misses = |read: usize, write: usize| {
+        let precedes = |order: &Relation| {
+            any(&|source| is_source(all, source, read) && order.contains(&(source, write)))
+        };
+        let is_required = match guarantee {
+            Guarantee::ReadYourWrites => did_before(all, write, read),
+            Guarantee::MonotonicReads => had_read(write, read),
+            _ => any(&|seen| had_read(seen, read) && needs.contains(&(write, seen))),
+        };
+        let is_replaced = |source| {
+            is_source(all, source, read) && all[source].completed <= Some(all[write].invoked)
+        };
+        let is_older = found(&all[read]) == Some(&Value::Nil)
+            || precedes(&before)
+            || order == WriteOrder::RealTime && any(&is_replaced);
+        written(&all[write]).is_some()
+            && (is_required && is_older || had_read(write, read) && precedes(&needs))
+    };
+    let returns = |read: usize, between: usize| {
+        guarantee == Guarantee::MonotonicReads
+            && did_before(all, between, read)
+            && found(&all[between]).is_some_and(|other| Some(other) != found(&all[read]))
+            && any(&|source| is_source(all, source, read) && had_read(source, between))
+    };
+    is_acyclic(&before)
+        && !any(&|read| {
+            any(&|other| {
+                all[other].key == all[read].key && (misses(read, other) || returns(read, other))
+            })
+        })
+}
+
+/// Causal memory, by its definition: for each client one order of all writes and of what it found, which keeps causes before effects.
+fn is_causal_memory(all: &[Operation]) -> bool {
+    let (count, before) = (all.len(), causal_order(all));
+    is_acyclic(&before)
         && (0..3).all(|client| {
-            let is_seen = |index: &usize| writes(*index).is_some() || all[*index].process == client;
+            let is_seen =
+                |index: &usize| written(&all[*index]).is_some() || all[*index].process == client;
             let left: Vec<usize> = (0..count).filter(is_seen).collect();
             let looks = |index: usize| all[index].process == client;
             continues(
@@ -190,16 +282,49 @@ fn one_order_is_found_where_trying_all_finds_one() {
 }
 
 #[test]
-fn causal_consistency_is_causal_memory() {
+fn causal_consistency_is_causal_memory_or_convergence() {
     let mut answers = [0, 0];
     for seed in 0..3000 {
         let history = random(&mut Dice(seed), false);
-        let expected = is_causal_memory(&history.operations);
+        let expected = is_causal_memory(&history.operations) || is_convergent(&history.operations);
         let found = holds(&history, Guarantee::Causal);
         assert_eq!(found, expected, "seed {seed}: {history:#?}");
         answers[usize::from(expected)] += 1;
     }
     assert!(answers.iter().all(|count| *count > 300), "{answers:?}");
+}
+
+#[test]
+fn sessions_with_overlapping_operations_match_the_definitions() {
+    let mut violations = [0; 4];
+    for seed in 0..6000 {
+        let dice = &mut Dice(seed);
+        let mut history = random(dice, false);
+        for operation in &mut history.operations {
+            let duration = [1, 1, 2, 5][dice.below(4)];
+            operation.completed = Some(Moment::nanos(operation.invoked.at + duration));
+            operation.process %= 1 + seed as u32 % 3;
+        }
+        let all = &history.operations;
+        assert_eq!(
+            holds(&history, Guarantee::Sequential),
+            is_sequential(all),
+            "seed {seed}"
+        );
+        assert_eq!(
+            holds(&history, Guarantee::Causal),
+            is_causal_memory(all) || is_convergent(all),
+            "seed {seed}"
+        );
+        for ((guarantee, name), count) in GUARANTEES[3..].iter().zip(&mut violations) {
+            let order = [WriteOrder::Causal, WriteOrder::RealTime][seed as usize % 2];
+            let expected = keeps_session(all, *guarantee, order);
+            let found = check_in_order(&history, &Options::default(), *guarantee, order).unwrap();
+            assert_eq!(found.holds == Holds::Yes, expected, "{name}, seed {seed}");
+            *count += u32::from(!expected && is_acyclic(&causal_order(all)));
+        }
+    }
+    assert!(violations.iter().all(|count| *count > 20), "{violations:?}");
 }
 
 #[test]

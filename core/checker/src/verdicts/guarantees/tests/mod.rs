@@ -107,6 +107,57 @@ fn weaker_promises_allow_more() {
     assert!(broken(&right).is_empty());
 }
 
+/// Client 1's write of x wins the conflict, although it could only come last after z was written.
+#[test]
+fn last_writer_wins_is_causally_consistent() {
+    let converges = [
+        (0, "write", ":z", "1"),
+        (0, "write", ":x", "1"),
+        (0, "write", ":y", "1"),
+        (1, "write", ":x", "2"),
+        (1, "read", ":z", "nil"),
+        (1, "read", ":y", "1"),
+        (1, "read", ":x", "2"),
+    ];
+    assert_eq!(broken(&converges), ["linearizable", "sequential"]);
+}
+
+#[test]
+fn in_real_time_order_a_write_replaces_every_acknowledged_write() {
+    let mut history = history(&[
+        (0, "write", ":x", "1"),
+        (1, "write", ":x", "2"),
+        (1, "read", ":x", "1"),
+    ]);
+    let holds = |history: &History, order| {
+        check_in_order(
+            history,
+            &Options::default(),
+            Guarantee::ReadYourWrites,
+            order,
+        )
+        .unwrap()
+        .holds
+    };
+    assert_eq!(holds(&history, WriteOrder::Causal), Holds::Yes);
+    assert_eq!(holds(&history, WriteOrder::RealTime), Holds::No);
+    history.operations[0].outcome = Completion::Unknown;
+    assert_eq!(holds(&history, WriteOrder::RealTime), Holds::Yes);
+}
+
+#[test]
+fn a_session_continues_in_another_process() {
+    for (session, expected) in [("", Holds::Yes), (":session 0", Holds::No)] {
+        let text = format!(
+            "{{:process 0, :type :invoke, :f :write, :value 1}} {{:process 0, :type :ok, :f :write, :value 1}}
+            {{:process 1, :type :invoke, :f :read {session}}} {{:process 1, :type :ok, :f :read, :value nil}}"
+        );
+        let history = crate::history::read(text.as_bytes()).unwrap();
+        let found = check(&history, &Options::default(), Guarantee::ReadYourWrites);
+        assert_eq!(found.unwrap().holds, expected);
+    }
+}
+
 #[test]
 fn a_compare_and_set_finds_and_writes() {
     let swap = |client, pair| (client, "cas", ":x", pair);

@@ -1,30 +1,32 @@
-//! The search for one order of all requests. It follows the run, and learns from each dead end.
+//! The search for a total order of reads and writes with unique values. It follows completion order, and learns from each dead end.
 //!
 //! ```text
-//! a request waits for   the earlier requests of its user
+//! any node waits for    the earlier operations of its session
 //! a read                the write of its value
 //! a write               all reads of the value that it would replace
 //! ```
 //!
-//! Only the last depends on a choice: which of two writes of a key came first. If requests wait for each other in a cycle, the choices in
+//! Only the last depends on a choice: which of two writes of a key came first. If nodes wait for each other in a cycle, the choices in
 //! it cannot all be right. That is noted, and the latest of them is undone. A cycle without a choice proves that there is no order.
 //!
 //! Source: Dechter 1990, "Enhancement schemes for constraint processing: backjumping, learning, and cutset decomposition".
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::graph::Graph;
+
 /// The place of a node that is not in the order yet: after all others.
 const UNPLACED: usize = usize::MAX;
 
 /// Something that needs a place in the order.
 #[derive(Clone, Default)]
-pub(super) struct Node {
+struct Node {
     /// Nodes that must come before it.
-    pub(super) after: [Option<usize>; 2],
+    after: [Option<usize>; 2],
     /// Of a write: its key, as the node that stands for the key's initial value.
-    pub(super) key: Option<usize>,
+    key: Option<usize>,
     /// Of a write or an initial value: its reads, in ascending order.
-    pub(super) reads: Vec<usize>,
+    reads: Vec<usize>,
 }
 
 /// Why a search has found no order.
@@ -69,7 +71,7 @@ impl Wait<'_> {
 
 struct Search<'a> {
     nodes: &'a [Node],
-    steps: &'a mut usize,
+    steps: &'a mut u64,
     /// The order so far: each node, and the number of goals that were reached before it.
     order: Vec<(usize, usize)>,
     places: Vec<usize>,
@@ -82,8 +84,35 @@ struct Search<'a> {
     reached: usize,
 }
 
-/// Places the goals, one after the other, each with all that it waits for. The second of a read's `after` is its value.
-pub(super) fn order(nodes: &[Node], goals: &[usize], steps: &mut usize) -> Result<(), Failure> {
+/// The nodes of the graph, then one for the initial value of each key. Only the reads before `end` must return their values.
+fn nodes(graph: &Graph<'_>, end: usize) -> Vec<Node> {
+    let initial = |operation: u32| graph.after.len() + graph.deed(operation).key as usize;
+    let node = |(node, [first, second]): (u32, &[Option<u32>; 2])| Node {
+        after: [*first, second.filter(|_| graph.is_join(node))]
+            .map(|other| other.map(|other| other as usize)),
+        key: graph.is_write(node).then(|| initial(node)),
+        reads: Vec::new(),
+    };
+    let mut nodes: Vec<_> = (0..).zip(&graph.after).map(node).collect();
+    nodes.resize(nodes.len() + graph.deeds.initial.len(), Node::default());
+    for &read in &graph.completed {
+        if (read as usize) < end && !graph.is_write(read) {
+            let value = graph
+                .source(read)
+                .map_or(initial(read), |write| write as usize);
+            nodes[read as usize].after[1] = Some(value);
+            nodes[value].reads.push(read as usize);
+        }
+    }
+    nodes
+}
+
+/// Places the completed operations, each with all that it waits for. The values of the reads from `end` on are ignored.
+pub(super) fn order(graph: &Graph<'_>, end: usize, steps: &mut u64) -> Result<(), Failure> {
+    let nodes = &nodes(graph, end);
+    let by_completion = |goal: &u32| (graph.deed(*goal).successor, *goal);
+    let mut goals: Vec<_> = graph.completed.iter().map(by_completion).collect();
+    goals.sort_unstable();
     let mut search = Search {
         nodes,
         steps,
@@ -95,12 +124,12 @@ pub(super) fn order(nodes: &[Node], goals: &[usize], steps: &mut usize) -> Resul
         reached: 0,
     };
     search.spend(nodes.len())?;
-    while let Some(goal) = goals.get(search.reached) {
+    while let Some((_, goal)) = goals.get(search.reached) {
         search.spend(1)?;
-        if search.is_placed(*goal) {
+        if search.is_placed(*goal as usize) {
             search.reached += 1;
         } else {
-            search.pursue(*goal)?;
+            search.pursue(*goal as usize)?;
         }
     }
     Ok(())
@@ -108,7 +137,10 @@ pub(super) fn order(nodes: &[Node], goals: &[usize], steps: &mut usize) -> Resul
 
 impl Search<'_> {
     fn spend(&mut self, steps: usize) -> Result<(), Failure> {
-        *self.steps = self.steps.checked_sub(steps).ok_or(Failure::Exhausted)?;
+        *self.steps = self
+            .steps
+            .checked_sub(steps as u64)
+            .ok_or(Failure::Exhausted)?;
         Ok(())
     }
 

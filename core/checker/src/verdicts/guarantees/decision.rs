@@ -1,0 +1,184 @@
+//! Decides the guarantees of one history. History files and simulated runs both come here.
+
+use std::cell::{Cell, OnceCell};
+use std::collections::BTreeSet;
+
+use super::backjumping::{self, Failure};
+use super::deeds::{Deeds, Source};
+use super::graph::{Exhausted, Graph};
+use super::order::{self, Found};
+use super::{Guarantee, causal, sessions};
+
+/// Steps of the backjumping search for each operation.
+pub(super) const STEPS_PER_OPERATION: u64 = 200;
+
+/// The result of checking one guarantee.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+#[doc(hidden)]
+pub enum Decision {
+    /// No read violates it.
+    Satisfied {
+        /// The number of reads that it constrains.
+        cases: usize,
+    },
+    /// The indices of the main operations of a violation. The violating read is last.
+    Violated(Vec<u32>),
+    /// The check reached its step limit.
+    Exhausted,
+}
+
+impl Decision {
+    /// A violation that has not been located yet.
+    const UNLOCATED: Self = Self::Violated(Vec::new());
+
+    pub(super) fn violated(others: impl Iterator<Item = u32>, read: u32) -> Self {
+        let others: BTreeSet<_> = others.filter(|other| *other != read).collect();
+        Self::Violated(others.into_iter().chain([read]).collect())
+    }
+}
+
+/// The operations that count, and the results that several guarantees share.
+pub(super) struct Decider<'d> {
+    deeds: &'d Deeds,
+    counts: &'d [bool],
+    has_unique_values: bool,
+    graph: Option<Graph<'d>>,
+    backjumped: OnceCell<Decision>,
+    is_causal: Cell<bool>,
+    /// Steps left for the search for a total order.
+    pub(super) steps: Cell<u64>,
+}
+
+impl<'d> Decider<'d> {
+    pub(super) fn new(
+        deeds: &'d Deeds,
+        sources: Option<&[Option<Source>]>,
+        counts: &'d [bool],
+        steps: u64,
+    ) -> Self {
+        Self {
+            deeds,
+            counts,
+            has_unique_values: sources.is_some(),
+            graph: sources.and_then(|sources| Graph::new(deeds, sources, counts)),
+            backjumped: OnceCell::new(),
+            is_causal: Cell::new(false),
+            steps: Cell::new(steps),
+        }
+    }
+
+    /// Decides a guarantee weaker than linearizability. Only sequential consistency can do without unique values.
+    pub(super) fn decide(&self, guarantee: Guarantee) -> Decision {
+        let graph = match &self.graph {
+            Some(graph) => graph,
+            None if self.has_unique_values => return Decision::UNLOCATED,
+            None => return self.search(),
+        };
+        graph.reset_steps();
+        let decision = match guarantee {
+            Guarantee::Linearizable | Guarantee::Sequential => Ok(self.sequential(graph)),
+            // These traverse the history once per session, which a stronger guarantee makes unnecessary.
+            Guarantee::Causal if self.is_known_causal(graph) => Ok(self.satisfied()),
+            Guarantee::MonotonicWrites | Guarantee::WritesFollowReads
+                if self.is_known_causal(graph)
+                    && matches!(sessions::may_fail_in_real_time(graph, guarantee), Ok(false)) =>
+            {
+                Ok(self.satisfied())
+            }
+            Guarantee::Causal => self.causal(graph),
+            session => sessions::check(graph, session),
+        };
+        decision.unwrap_or(Decision::Exhausted)
+    }
+
+    fn is_known_causal(&self, graph: &Graph<'_>) -> bool {
+        self.is_causal.get() || matches!(self.backjump(graph), Decision::Satisfied { .. })
+    }
+
+    /// A pass of a guarantee across keys. It constrains every read that follows another operation, if anything was written.
+    fn satisfied(&self) -> Decision {
+        let cases = self.graph.as_ref().map_or(0, |graph| {
+            let reads = graph.reads.iter().flatten();
+            reads
+                .filter(|read| graph.previous(**read).is_some())
+                .count()
+        });
+        let has_writes = self.deeds.list.iter().any(|deed| deed.left.is_some());
+        Decision::Satisfied {
+            cases: if has_writes { cases } else { 0 },
+        }
+    }
+
+    fn causal(&self, graph: &Graph<'_>) -> Result<Decision, Exhausted> {
+        if !causal::converges(graph)? {
+            if let violated @ Decision::Violated(_) = sessions::check(graph, Guarantee::Causal)? {
+                return Ok(violated);
+            }
+            if !causal::is_causal_memory(graph)? {
+                return Ok(Decision::UNLOCATED);
+            }
+        }
+        self.is_causal.set(true);
+        Ok(self.satisfied())
+    }
+
+    fn sequential(&self, graph: &Graph<'_>) -> Decision {
+        let decision = self.backjump(graph);
+        if *decision != Decision::Exhausted {
+            decision.clone()
+        } else if matches!(causal::may_serialize(graph, &graph.reads), Ok(false)) {
+            Decision::UNLOCATED
+        } else {
+            self.search()
+        }
+    }
+
+    /// The fast search for a total order, which cannot handle compare-and-set.
+    fn backjump(&self, graph: &Graph<'_>) -> &Decision {
+        self.backjumped.get_or_init(|| {
+            let deeds = &self.deeds.list;
+            if deeds
+                .iter()
+                .any(|deed| deed.found.is_some() == deed.left.is_some())
+            {
+                return Decision::Exhausted;
+            }
+            let limit = self
+                .steps
+                .get()
+                .min(STEPS_PER_OPERATION * deeds.len() as u64);
+            let (mut steps, mut end) = (limit, deeds.len());
+            let mut violation = None;
+            // Each round leaves out the violating read and all later reads, to find the first violation.
+            let decision = loop {
+                match backjumping::order(graph, end, &mut steps) {
+                    Ok(()) => break self.satisfied(),
+                    Err(Failure::Exhausted) => break Decision::Exhausted,
+                    Err(Failure::Cycle(nodes)) => {
+                        let mut earlier = nodes.range(..end).copied();
+                        end = earlier
+                            .rfind(|node| deeds[*node].found.is_some())
+                            .unwrap_or(0);
+                        let cycle = nodes.range(..deeds.len()).map(|node| *node as u32);
+                        violation = Some(Decision::violated(cycle, end as u32));
+                    }
+                }
+            };
+            self.steps.set(self.steps.get() - (limit - steps));
+            violation.unwrap_or(decision)
+        })
+    }
+
+    /// The general search for a total order.
+    fn search(&self) -> Decision {
+        let mut steps = self.steps.get();
+        let found = order::search(self.deeds, self.counts, &mut steps);
+        self.steps.set(steps);
+        match found {
+            Found::Order => self.satisfied(),
+            Found::Nothing => Decision::UNLOCATED,
+            Found::Undecided => Decision::Exhausted,
+        }
+    }
+}
