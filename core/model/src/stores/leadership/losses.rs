@@ -1,12 +1,12 @@
 //! Writes that a leader has confirmed and its successors do not have.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::observer::{Facts, Loss};
 use netsplit_engine::protocols::LogEntry;
 use netsplit_engine::recording::{Observation, StoreCall};
-use netsplit_engine::vocabulary::{Observed, Outcome, ReplicaRole};
+use netsplit_engine::vocabulary::{Observed, Outcome, ReplicaRole, TransactionChange};
 
 use super::ReplicaLogs;
 
@@ -33,16 +33,64 @@ pub(crate) fn final_log(facts: &Facts<'_>, store: &NodeShape) -> Option<Vec<LogE
 
 /// Confirmed writes that are not in the log of the last leader.
 fn of(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
-    let Some(kept) = final_log(facts, store).as_deref().map(values) else {
+    let Some(log) = final_log(facts, store) else {
         return Vec::new();
     };
-    let node = facts.plan.shape.processes[store.first as usize].node;
-    let mut lost = facts.calls_of(node as usize);
-    lost.retain(|call| {
-        let is_confirmed = call.kind.mutates() && call.outcome == Some(Outcome::Success);
-        is_confirmed && !kept.contains(&(call.key, call.value))
-    });
-    since_when(facts, store, lost)
+    let (kept, node) = (
+        values(&log),
+        facts.plan.shape.processes[store.first as usize].node,
+    );
+    let calls = facts.calls_of(node as usize).into_iter();
+    let confirmed =
+        calls.filter(|call| call.kind.mutates() && call.outcome == Some(Outcome::Success));
+    let (found, lost): (Vec<_>, Vec<_>) =
+        confirmed.partition(|call| kept.contains(&(call.key, call.value)));
+    let mut losses = since_when(facts, store, lost);
+    losses.extend(masked(facts, store, &found, &log));
+    losses
+}
+
+/// Lost commits of requests that have another commit in the log. All transactions of a request log the same value, so they are counted.
+fn masked(
+    facts: &Facts<'_>,
+    store: &NodeShape,
+    confirmed: &[&StoreCall],
+    log: &[LogEntry],
+) -> Vec<Loss> {
+    let lost = facts
+        .observations_of(store)
+        .filter_map(|seen| match seen.what {
+            Observed::Transaction {
+                request,
+                change: TransactionChange::Lost { .. },
+            } => Some((request, seen)),
+            _ => None,
+        });
+    let lost: BTreeMap<_, _> = lost.collect();
+    let mut unmatched: BTreeMap<_, Vec<Loss>> = BTreeMap::new();
+    for &&StoreCall {
+        request,
+        key,
+        value,
+        ..
+    } in confirmed
+    {
+        if let Some(&&Observation { at, process, .. }) = lost.get(&request) {
+            let loss = Loss {
+                at,
+                process,
+                key,
+                value,
+            };
+            unmatched.entry((key, value)).or_default().push(loss);
+        }
+    }
+    for entry in log {
+        if let Some(calls) = unmatched.get_mut(&(entry.key, entry.value)) {
+            calls.pop();
+        }
+    }
+    unmatched.into_values().flatten().collect()
 }
 
 /// Each is gone from the moment on at which somebody leads who does not have it.
