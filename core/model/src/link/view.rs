@@ -6,7 +6,7 @@ use netsplit_base::time::Span;
 use super::Link;
 use crate::planner::deployments::hosting;
 use crate::planner::story::unknown_figure;
-use crate::scenario::{StandardSlider, Tab, apply};
+use crate::scenario::{Tab, apply, control_names};
 
 /// Length in characters of the name of a run that is compared, at most.
 pub const LONGEST_NAME: usize = 40;
@@ -113,16 +113,7 @@ impl Link {
 
     fn unknown_control(&self, names: &str) -> Option<String> {
         let scenario = self.document.scenario().ok()?;
-        let known: Vec<_> = scenario
-            .controls
-            .iter()
-            .map(|control| control.name.clone())
-            .chain(
-                StandardSlider::WORDS
-                    .iter()
-                    .map(|word| format!("global.{word}")),
-            )
-            .collect();
+        let known = control_names(&scenario.controls);
         let mut wanted = names.split(',').filter(|name| !name.is_empty());
         let are_known = wanted.all(|name| known.iter().any(|one| one == name));
         (!are_known).then(|| format!("a list of {}, or an empty value", known.join(", ")))

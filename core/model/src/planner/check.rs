@@ -204,7 +204,9 @@ fn check_controls(scenario: &Scenario, issues: &mut Issues) {
     let json = LazyCell::new(|| scenario.write());
     for (index, control) in scenario.controls.iter().enumerate() {
         let path = Path::root().child("controls").child(&index.to_string());
-        check_name(&control.name, &path.child("name"), issues);
+        if !control.is_standard() {
+            check_name(&control.name, &path.child("name"), issues);
+        }
         if is_reserved(&control.name) || names.contains(&control.name.as_str()) {
             issues.add(
                 &path.child("name"),

@@ -66,6 +66,7 @@ pub use node::{Common, Kind, Node, Place};
 pub use parameter::{differences, parameters};
 pub use provenance::Provenance;
 pub use queueing::{CoDel, Order, Queueing};
+pub(crate) use standard::control_names;
 pub use standard::{global_controls, standard_among, standard_controls};
 pub use step::{
     Arm, AsyncSteps, Cached, CorrelatedWait, CorrelatedWork, EndpointCall, FanOut, Locked,

@@ -249,11 +249,7 @@ fn unknown(scenario: &Scenario, path: &str) -> String {
             return unknown_key(key, &known);
         }
     }
-    let controls: Vec<_> = scenario
-        .controls
-        .iter()
-        .map(|control| &*control.name)
-        .collect();
+    let controls = super::control_names(&scenario.controls);
     let terms = STANDARD_TERMS
         .iter()
         .filter(|(_, term)| is_same_term(term, path));
@@ -269,12 +265,7 @@ fn unknown(scenario: &Scenario, path: &str) -> String {
     let fix = meant
         .next()
         .map_or_else(String::new, |name| format!("; did you mean `{name}`?"));
-    let known = listed(controls.into_iter().chain([
-        "global.latency",
-        "global.loss",
-        "global.errors",
-        "global.load",
-    ]));
+    let known = listed(controls.iter().map(String::as_str));
     format!(
         "expected a control ({known}) or the path of a parameter, found \"{}\"{fix}",
         shorten(path)

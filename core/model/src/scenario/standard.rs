@@ -4,7 +4,7 @@ use netsplit_base::params::Field;
 
 use super::control::controls;
 use super::typed::print;
-use super::{ControlState, Document, Editor, Global, StandardSlider, Workload, defaults};
+use super::{Control, ControlState, Document, Editor, Global, StandardSlider, Workload, defaults};
 
 /// Each slider with its label, its ends, and its step; without a step it is logarithmic.
 const SLIDERS: [(StandardSlider, &str, f64, f64, Option<f64>); 4] = [
@@ -19,6 +19,23 @@ const SLIDERS: [(StandardSlider, &str, f64, f64, Option<f64>); 4] = [
     (StandardSlider::Errors, "Error rate", 0.0, 0.5, Some(0.005)),
     (StandardSlider::Load, "Load factor", 0.1, 10.0, None),
 ];
+
+impl Control {
+    /// True if the control is a standard slider with a range of its own: it has that slider's place, name and path.
+    pub(crate) fn is_standard(&self) -> bool {
+        self.replaces.is_some_and(|slot| slot.path() == self.name)
+            && self.path.as_ref() == Some(&self.name)
+    }
+}
+
+/// The names of a scenario's controls, then those of the standard sliders.
+pub(crate) fn control_names(controls: &[Control]) -> Vec<String> {
+    let own = controls.iter().filter(|control| !control.is_standard());
+    let standard = SLIDERS.iter().map(|(slot, ..)| slot.path());
+    own.map(|control| control.name.clone())
+        .chain(standard)
+        .collect()
+}
 
 /// The sliders of the four `global` settings, whether or not a control of the lab replaces them.
 pub fn global_controls(document: &Document, original: &Document) -> Vec<ControlState> {
@@ -58,13 +75,17 @@ pub fn global_controls(document: &Document, original: &Document) -> Vec<ControlS
 
 /// The standard sliders, from the results of [`controls`] and [`global_controls`].
 ///
-/// A control of the lab takes the place of the slider that it replaces. That slider follows it unless it is neutral.
+/// A control of the lab takes the place of the slider that it replaces. That slider follows it unless it is neutral
+/// or the control has its name.
 pub fn standard_among(own: &[ControlState], global: &[ControlState]) -> Vec<ControlState> {
     let neutral = defaults::<Global>().write();
     let mut all = Vec::new();
     for slider in global {
         let replacement = own.iter().find(|own| own.standard == slider.standard);
         all.extend(replacement.cloned());
+        if replacement.is_some_and(|own| own.name == slider.name) {
+            continue;
+        }
         let is_neutral = match (&slider.editor, slider.standard) {
             (Editor::Slider { kind, .. }, Some(slot)) => {
                 slider.text == print(*kind, &neutral[slot.word()])
