@@ -20,8 +20,8 @@ const PROTOCOLS: [(&str, &[&str]); 3] = [
         "saga",
         &["all-or-compensated", "money-conserved", "nothing-stuck"],
     ),
-    ("two-phase", &["atomic", DECIDED]),
-    ("cooperative", &["atomic", DECIDED]),
+    ("two-phase", &["atomic", "money-conserved", DECIDED]),
+    ("cooperative", &["atomic", "money-conserved", DECIDED]),
 ];
 
 fn faults() -> [Value; 4] {

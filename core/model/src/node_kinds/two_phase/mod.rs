@@ -25,6 +25,6 @@ mod settings;
 #[cfg(test)]
 mod tests;
 
-pub(super) use observer::{TRANSACTIONS, requests_in_doubt};
+pub(super) use observer::{TRANSACTIONS, has_transfers, money_conserved, requests_in_doubt};
 pub(crate) use settings::CoordinatorSettings;
 pub(super) use settings::ParticipantSettings;

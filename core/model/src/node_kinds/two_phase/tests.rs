@@ -186,6 +186,8 @@ fn three_phases_take_a_cut_for_a_crash_and_both_sides_decide() {
     let changes: Vec<_> = changes.into_iter().chain([three_phases()]).collect();
     let three = transfers("200/s", &changes).unwrap();
     assert!(!holds(&three, "atomic"));
+    assert!(holds(&two, "money-conserved"));
+    assert!(!holds(&three, "money-conserved"));
 }
 
 #[test]

@@ -14,8 +14,8 @@ use netsplit_machines::transactions::saga::SagaOutcome;
 
 use super::effects::{Anomaly, Effects};
 use super::{All, Saga, separated};
-use crate::node_kinds::ledger;
 use crate::node_kinds::saga::{OrchestratorSettings, ParticipantSettings};
+use crate::node_kinds::{ledger, two_phase};
 
 pub(super) const VERDICTS: [VerdictDefinition; 3] = [
     VerdictDefinition {
@@ -27,7 +27,9 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
     VerdictDefinition {
         id: "money-conserved",
         name: "Conservation of money",
-        applies: |plan| has_accounts(plan) || ledger::has_ledgers(plan),
+        applies: |plan| {
+            has_accounts(plan) || ledger::has_ledgers(plan) || two_phase::has_transfers(plan)
+        },
         check: money_everywhere,
     },
     VerdictDefinition {
@@ -130,15 +132,16 @@ fn has_accounts(plan: &Plan) -> bool {
     plan.has_sagas() && plan.nodes_with::<ParticipantSettings>().next().is_some()
 }
 
-/// The worse result of orchestrated and choreographed sagas.
+/// The worst result of orchestrated sagas, choreographed sagas and atomic commit.
 fn money_everywhere(facts: &Facts<'_>) -> Judgement {
     let plan = facts.plan;
     let accounts = has_accounts(plan)
         .then(|| unless_stalled(facts, money_conserved(plan, &facts.get::<All>().0)));
     let ledgers = ledger::has_ledgers(plan).then(|| ledger::money_conserved(facts));
-    let both = accounts.into_iter().chain(ledgers);
-    let worse = both.min_by_key(|own| (own.holds != Holds::No, own.holds == Holds::Yes));
-    worse.unwrap_or_else(|| Judgement::empty("finished sagas"))
+    let transfers = two_phase::has_transfers(plan).then(|| two_phase::money_conserved(facts));
+    let all = accounts.into_iter().chain(ledgers).chain(transfers);
+    let worst = all.min_by_key(|own| (own.holds != Holds::No, own.holds == Holds::Yes));
+    worst.unwrap_or_else(|| Judgement::empty("finished sagas"))
 }
 
 fn money_conserved(plan: &Plan, sagas: &[Saga]) -> Judgement {

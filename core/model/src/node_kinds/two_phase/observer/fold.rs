@@ -90,6 +90,11 @@ impl Transaction {
         ends.any(|(end, _)| end == turn)
     }
 
+    /// True if the coordinator has decided, or a participant without it.
+    pub(super) fn is_decided(&self) -> bool {
+        self.decision.is_some() || self.parts.iter().any(|part| part.end.is_some())
+    }
+
     fn begin(plan: &Plan, at: Instant, process: u32, number: u64) -> Self {
         let parts = coordinator(plan, process).map_or(&[][..], |own| &own.parts);
         let part = |order: &OrderPlan| Part::at(plan.participant(*order));

@@ -2,10 +2,12 @@
 
 mod fold;
 mod in_doubt;
+mod money;
 mod promises;
 mod table;
 
 pub(in crate::node_kinds) use in_doubt::requests_in_doubt;
+pub(in crate::node_kinds) use money::{has_transfers, money_conserved};
 
 use fold::{Doubt, Transaction, transactions};
 

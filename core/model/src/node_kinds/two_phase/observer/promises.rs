@@ -79,11 +79,7 @@ fn atomic(plan: &Plan, all: &[Transaction]) -> Judgement {
         );
         evidence(one, one.begun, says)
     });
-    // Participants may decide without their coordinator.
-    let is_decided = |one: &&Transaction| {
-        one.decision.is_some() || one.parts.iter().any(|part| part.end.is_some())
-    };
-    let count = all.iter().filter(is_decided).count();
+    let count = all.iter().filter(|one| one.is_decided()).count();
     Judgement::checked(count, "decided transactions", says, evidence)
 }
 

@@ -1,0 +1,63 @@
+//! Conservation of money in atomic commit: the debits and credits that take effect cancel out.
+
+use netsplit_engine::observer::{Facts, Judgement};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::protocols::saga::{Moves, OrderPlan};
+use netsplit_machines::transactions::two_phase::{Decision, Turn};
+
+use super::fold::{Part, Transaction};
+use super::promises::evidence;
+use super::{All, CoordinatorSettings, coordinator};
+
+fn moves_money(coordinator: &CoordinatorSettings) -> bool {
+    coordinator
+        .parts
+        .iter()
+        .any(|step| step.moves != Moves::Nothing)
+}
+
+/// True if a coordinator debits and credits accounts.
+pub(in crate::node_kinds) fn has_transfers(plan: &Plan) -> bool {
+    plan.nodes_with::<CoordinatorSettings>()
+        .any(|(_, own)| moves_money(own))
+}
+
+/// True if as many debits as credits take effect. A branch that is still in doubt will follow the decision.
+fn is_balanced(transfer: &Transaction, steps: &[OrderPlan]) -> bool {
+    let commits = transfer.decision == Some(Decision::Committed) || transfer.has(Turn::Committed);
+    let takes_effect = |part: &Part| match part.end {
+        Some((turn, _)) => turn == Turn::Committed,
+        None => commits && part.promised.is_some(),
+    };
+    let count = |moves: Moves| {
+        let branches = transfer.parts.iter().zip(steps);
+        branches
+            .filter(|(part, step)| step.moves == moves && takes_effect(part))
+            .count()
+    };
+    count(Moves::Debit) == count(Moves::Credit)
+}
+
+pub(in crate::node_kinds) fn money_conserved(facts: &Facts<'_>) -> Judgement {
+    let all = facts.get::<All>();
+    let (mut decided, mut unbalanced) = (0, Vec::new());
+    for transfer in all.0.iter().filter(|one| one.is_decided()) {
+        if let Some(own) = coordinator(facts.plan, transfer.process).filter(|own| moves_money(own))
+        {
+            decided += 1;
+            if !is_balanced(transfer, &own.parts) {
+                unbalanced.push(transfer);
+            }
+        }
+    }
+    let says = format!(
+        "Transfers whose committed debits and credits differ: {} of {decided}.",
+        unbalanced.len()
+    );
+    let first = unbalanced.first().map(|transfer| {
+        let request = transfer.request();
+        let says = format!("The transfer of request {request} changed the total balance.");
+        evidence(transfer, transfer.begun, says)
+    });
+    Judgement::checked(decided, "decided transfers", says, first)
+}
