@@ -3,7 +3,7 @@
 use netsplit_core::experiment;
 use netsplit_core::link::Link;
 use netsplit_core::presets;
-use netsplit_core::scenario::{Document, apply, standard_controls};
+use netsplit_core::scenario::{Document, Editor, apply, standard_controls};
 use netsplit_core::summary::Summary;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
@@ -193,6 +193,51 @@ fn a_replaced_slider_appears_while_it_is_not_neutral() {
         names(&with(original.clone(), "global.load", "2"))[3..],
         ["rate", "global.load"]
     );
+}
+
+#[test]
+fn a_standard_slider_with_its_own_range_keeps_its_name() {
+    for (text, end) in [("5ms", 0.04), ("1s", 1.0)] {
+        let address = format!("?lab=paxos&global.latency={text}");
+        let link = Link::follow(&address).expect("it opens");
+        assert!(link.address().starts_with(&format!("{address}&e=")));
+        let sliders = standard_controls(&link.document, &link.original);
+        assert_eq!(sliders.len(), 4);
+        assert_eq!(sliders[0].name, "global.latency");
+        assert!(
+            matches!(sliders[0].editor, Editor::Slider { max, .. } if (max - end).abs() < 1e-9)
+        );
+    }
+}
+
+#[test]
+fn every_lab_serves_requests_at_the_end_of_its_latency_slider() {
+    for preset in crate::claims::labs() {
+        let document = preset.document();
+        let slider = standard_controls(&document, &document).remove(0);
+        let Editor::Slider { kind, max, .. } = slider.editor else {
+            panic!("{}: {} is not a slider", preset.id, slider.name);
+        };
+        let slowest = summary(&with(document, &slider.name, &kind.print(max)));
+        let availability = slowest
+            .metric("availability")
+            .and_then(|metric| metric.value);
+        assert!(availability >= Some(0.1), "{}: {availability:?}", preset.id);
+    }
+}
+
+/// Fast failures satisfy latency SLOs and safety checks, so those alone would pass at any error rate.
+#[test]
+fn every_lab_has_an_availability_slo() {
+    for preset in presets::all() {
+        let scenario = preset.document().scenario().expect("a lab");
+        let mut slos = scenario.objectives.iter();
+        assert!(
+            slos.any(|slo| slo.want.starts_with("availability")),
+            "{}",
+            preset.id
+        );
+    }
 }
 
 #[test]

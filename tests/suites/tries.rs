@@ -47,8 +47,7 @@ impl Done<'_> {
 }
 
 /// Each metric of a try changes, each verdict changes or has evidence, and something changes at all.
-fn check(name: &str, document: &Document, before: &Summary, one: &Try) {
-    let done = Done::of(document, before, one);
+fn check(name: &str, done: &Done<'_>, one: &Try) {
     let mut changes = false;
     for shown in &one.shows {
         match shown {
@@ -70,8 +69,18 @@ fn check(name: &str, document: &Document, before: &Summary, one: &Try) {
     assert!(changes || one.set.is_empty(), "{name}: nothing changes");
 }
 
+/// True if every SLO passes. A design that fails no SLO must not have an inconclusive one, such as a check of a part that it removes.
+fn is_cure(name: &str, summary: &Summary) -> bool {
+    let has = |holds| summary.objectives.iter().any(|slo| slo.holds == holds);
+    assert!(
+        has(Holds::No) || !has(Holds::Undecided),
+        "{name}: an SLO is inconclusive"
+    );
+    !has(Holds::No)
+}
+
 #[test]
-fn what_a_try_says_it_changes_changes() {
+fn tries_have_their_effects_and_one_meets_every_slo() {
     for preset in crate::claims::labs() {
         let document = preset.document();
         validate_tries(&document).unwrap_or_else(|issues| panic!("{}: {issues}", preset.id));
@@ -79,10 +88,14 @@ fn what_a_try_says_it_changes_changes() {
         let scenario = document.scenario().expect("a preset");
         let tries = &scenario.story.tries.0;
         assert!(tries.iter().any(|one| !one.set.is_empty()), "{}", preset.id);
+        let mut has_cure = false;
         for one in tries {
             let name = format!("{}: {}", preset.id, one.says);
-            check(&name, &document, &before, one);
+            let done = Done::of(&document, &before, one);
+            check(&name, &done, one);
+            has_cure |= is_cure(&name, &done.after);
         }
+        assert!(has_cure, "{}: no try meets every SLO", preset.id);
     }
 }
 
