@@ -56,7 +56,7 @@ fn expand(graph: &Graph<'_>, guarantee: Guarantee, visit: Visit, stack: &mut Vec
             push(write, Role::Required);
         }
         (Role::Own, ReadYourWrites) | (Role::Dependency, MonotonicWrites) => {
-            push(write, Role::Required)
+            push(write, Role::Required);
         }
         (Role::Own, MonotonicReads) => push(source, Role::Required),
         (Role::Own, _) => push(source, Role::Seen),
@@ -254,10 +254,10 @@ impl Scan<'_> {
             let rank = self.graph.ranks[node as usize];
             match role {
                 Role::Required | Role::Seen => {
-                    writes.push((Write { rank, node, via }, role == Role::Seen))
+                    writes.push((Write { rank, node, via }, role == Role::Seen));
                 }
                 Role::Own if self.past.guarantee == Guarantee::MonotonicReads => {
-                    self.add_read(node)
+                    self.add_read(node);
                 }
                 Role::Own | Role::Dependency => {}
             }

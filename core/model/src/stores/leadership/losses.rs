@@ -1,9 +1,10 @@
 //! Writes that a leader has confirmed and its successors do not have.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 use netsplit_base::topology::NodeShape;
-use netsplit_engine::observer::{Facts, Loss};
+use netsplit_engine::observer::{Derived, Facts, Loss};
 use netsplit_engine::protocols::LogEntry;
 use netsplit_engine::recording::{Observation, StoreCall};
 use netsplit_engine::vocabulary::{Observed, Outcome, ReplicaRole, TransactionChange};
@@ -16,8 +17,26 @@ pub(super) fn find(facts: &Facts<'_>) -> Vec<Loss> {
     stores.flat_map(|(store, _)| of(facts, store)).collect()
 }
 
+/// The final logs, by the first process of their store.
+struct FinalLogs(BTreeMap<u32, Rc<[LogEntry]>>);
+
+impl Derived for FinalLogs {
+    fn of(facts: &Facts<'_>) -> Self {
+        let stores = facts.plan.led_stores();
+        Self(
+            stores
+                .filter_map(|(store, _)| Some((store.first, replay(facts, store)?)))
+                .collect(),
+        )
+    }
+}
+
 /// The log of a store's last leader, if it ever had a leader.
-pub(crate) fn final_log(facts: &Facts<'_>, store: &NodeShape) -> Option<Vec<LogEntry>> {
+pub(crate) fn final_log(facts: &Facts<'_>, store: &NodeShape) -> Option<Rc<[LogEntry]>> {
+    facts.get::<FinalLogs>().0.get(&store.first).cloned()
+}
+
+fn replay(facts: &Facts<'_>, store: &NodeShape) -> Option<Rc<[LogEntry]>> {
     let begins = facts.observations_of(store).filter_map(Begin::of);
     let last = begins.max_by_key(|begin| begin.term)?;
     let mut replicas = ReplicaLogs::of(store);
@@ -27,7 +46,8 @@ pub(crate) fn final_log(facts: &Facts<'_>, store: &NodeShape) -> Option<Vec<LogE
     Some(
         replicas.all()[(last.process - store.first) as usize]
             .entries
-            .clone(),
+            .as_slice()
+            .into(),
     )
 }
 
