@@ -200,6 +200,9 @@ impl Runtime for InnerRuntime<'_> {
         call(errand: &Errand);
         call_with(errand: &Errand, payload: Payload, endpoint: u16);
         call_step(number: u32, call: &StepCall);
+        check_saga_transaction(task: TaskId, request: &Request, timeline: u32) -> Option<Outcome>;
+        note_commit(request: &Request, commit: u32, is_lost: bool);
+        note_timeline(timeline: u32);
         start(program: u16, request: &Request);
         start_with(program: u16, request: &Request, payload: Payload);
         start_job(number: u32, job: Job) -> bool;

@@ -95,7 +95,7 @@ pub(crate) fn unconfirmed_flushes(facts: &Facts<'_>) -> usize {
                 failed.remove(&(call.store, call.key));
             }
             Some(_) => {
-                failed.extend((call.invoked < facts.window().1).then_some((call.store, call.key)))
+                failed.extend((call.invoked < facts.window().1).then_some((call.store, call.key)));
             }
         }
     }
