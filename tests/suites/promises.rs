@@ -294,6 +294,11 @@ fn scenario(mode: &Value, attempts: u32, faults: Faults, seed: u32) -> Document 
         Some("quorum" | "multi-leader") => json!([{ "call": "db" }]),
         _ => json!([{ "read": "db" }, { "compare_and_set": "db" }]),
     };
+    // The protocols must also survive lost and reordered messages, which a stream would hide.
+    let links = match replicas {
+        1 => json!({}),
+        _ => json!({ "db->db": { "transport": "datagram" } }),
+    };
     labs::document(json!({
         "v": 1,
         "duration": "4s",
@@ -304,7 +309,7 @@ fn scenario(mode: &Value, attempts: u32, faults: Faults, seed: u32) -> Document 
             "db": { "kind": "store", "replication": mode, "fsync": "exp(20ms)" },
         },
         "calls": { "users->db": policies, "app->db": policies },
-        "network": { "latency": "exp(3ms)" },
+        "network": { "latency": "exp(3ms)", "links": links },
         "workload": {
             "users": { "loop": "open", "to": "db", "rate": "150/s", "users": 5, "mix": { "reads": "60%", "keys": 2 } },
             "editors": { "loop": "open", "to": "app", "rate": "20/s", "mix": { "reads": "0%", "keys": 2 } },

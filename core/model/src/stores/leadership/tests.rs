@@ -17,7 +17,7 @@ fn troubled(seed: u32) -> Run {
             "db": { "kind": "store", "replication": { "mode": "raft", "replicas": 5 } }
         },
         "calls": { "users->db": { "timeout": "1s", "retry": { "attempts": 3 } } },
-        "network": { "latency": "exp(2ms)" },
+        "network": { "latency": "exp(2ms)", "links": { "db->db": { "transport": "datagram" } } },
         "workload": { "users": { "loop": "open", "to": "db", "rate": "60/s", "mix": { "reads": "20%", "keys": 5 } } },
         "faults": [
             { "fault": "cut", "at": "1s", "lasts": "2s", "from": ["db/1", "db/2", "users"], "to": ["db/3", "db/4", "db/5"] },

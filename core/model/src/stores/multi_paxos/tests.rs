@@ -21,7 +21,7 @@ fn store(replication: &Value, faults: &Value) -> Document {
             "users": { "kind": "client" }
         },
         "calls": { "users->db": { "timeout": "500ms", "retry": { "attempts": 3 } } },
-        "network": { "latency": "exp(2ms)" },
+        "network": { "latency": "exp(2ms)", "links": { "db->db": { "transport": "datagram" } } },
         "workload": { "users": { "loop": "open", "to": "db", "rate": "40/s", "mix": { "reads": "20%", "keys": 5 } } },
         "faults": faults
     });

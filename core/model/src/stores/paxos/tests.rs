@@ -24,7 +24,7 @@ fn store(replication: &Value, faults: &Value) -> Document {
             "east": { "kind": "client" },
             "west": { "kind": "client" }
         },
-        "network": { "latency": "exp(2ms)" },
+        "network": { "latency": "exp(2ms)", "links": { "db->db": { "transport": "datagram" } } },
         "workload": { "east": users, "west": users },
         "faults": faults
     });
