@@ -2173,7 +2173,7 @@ export type Scenario = {
       compensate_endpoint?: string | null;
       /** The name of the service handler that performs this saga step. By default, the step runs the handler that matches the client's request type. */
       endpoint?: string | null;
-      /** Idempotent step: the callee uses idempotency keys to ignore a duplicate step, skip the compensation of a step that never started, and reject a step that arrives after its compensation. Default: `true`. */
+      /** Idempotent step: the callee uses idempotency keys to ignore a duplicate step, undo only the transactions that the step committed, and reject a step that arrives after its compensation. Default: `true`. */
       idempotent?: boolean;
     } | {
       /** The database that runs the transaction. `at` may also name a shard router whose shards are databases. */
@@ -2216,7 +2216,7 @@ export type Scenario = {
     price?: string;
     /** Percentage of transaction steps that the participant rejects even if the account has enough money. Range: 0% to 100%. Default: `"0%"`. */
     refuse?: string;
-    /** A remote store in which a two-phase commit (2PC) participant keeps its log, instead of on its local disk. The participant writes each vote and commit to the remote store, and reads them back after a crash. The participant retries a failed call to the remote store after a delay equal to the coordinator's `timeout`. Without a timeout, a call to a remote store whose host has failed waits forever. Saga participants cannot keep their log in a remote store. */
+    /** A remote store in which a saga or 2PC participant keeps its log, instead of on its local disk. The participant writes each step, vote and commit to the remote store, and reads them back after a crash. The participant retries a failed call to the remote store after a delay equal to the coordinator's `timeout`. Without a timeout, a call to a remote store whose host has failed waits forever. */
     store?: string | null;
     /** The participant's processing time per command, before the disk write. Default: `"1ms"`. */
     work?: string;
