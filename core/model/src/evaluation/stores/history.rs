@@ -30,7 +30,9 @@ fn may_replay(plan: &Plan, store: usize) -> bool {
     let has_keys = |node: usize| {
         shape.traits[node].remembers_requests && !plan.settings[0].deduplicates_attempts(node)
     };
+    // A router answers a repeated two-key transaction from its log.
     has_keys(store)
+        || shape.traits[store].pairs_keys
         || shape.routes.iter().any(|route| {
             let (from, to) = (usize::from(route.from), usize::from(route.to));
             (to == store && has_keys(from))

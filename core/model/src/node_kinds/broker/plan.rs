@@ -9,7 +9,7 @@ use netsplit_base::topology::Auxiliaries;
 use netsplit_engine::driver::{Driver, MachineSettings};
 use netsplit_engine::packet::Request;
 use netsplit_engine::plan::{NodeSettings, Notice, Op, Program, Traits};
-use netsplit_engine::vocabulary::{MessageKind, RequestKind};
+use netsplit_engine::vocabulary::{MessageKind, RequestKind, Verb};
 use netsplit_machines::events::{Order, Rebalance, SubscriptionSettings};
 use netsplit_machines::replication::in_sync::{self, InSyncSettings};
 use serde_json::json;
@@ -413,8 +413,8 @@ impl MachineSettings for Settings {
         all.any(|own| !own.settings.commits_first)
     }
 
-    fn changes_data(&self, _: &Request) -> bool {
-        false
+    fn changes_data(&self, write: &Request) -> bool {
+        write.verb == Verb::Event
     }
 
     fn as_any(&self) -> &dyn Any {

@@ -86,31 +86,37 @@ fn masked(
             } => Some((request, seen)),
             _ => None,
         });
-    let lost: BTreeMap<_, _> = lost.collect();
-    let mut unmatched: BTreeMap<_, Vec<Loss>> = BTreeMap::new();
-    for &&StoreCall {
-        request,
-        key,
-        value,
-        ..
-    } in confirmed
-    {
-        if let Some(&&Observation { at, process, .. }) = lost.get(&request) {
-            let loss = Loss {
+    let mut by_request: BTreeMap<u32, Vec<&Observation>> = BTreeMap::new();
+    for (request, seen) in lost {
+        by_request.entry(request).or_default().push(seen);
+    }
+    if by_request.is_empty() {
+        return Vec::new();
+    }
+    let mut kept: BTreeMap<_, i64> = BTreeMap::new();
+    for entry in log {
+        *kept.entry((entry.key, entry.value)).or_default() += 1;
+    }
+    let losses = confirmed.iter().filter_map(
+        |&&StoreCall {
+             request,
+             key,
+             value,
+             ..
+         }| {
+            let left = kept.get_mut(&(key, value))?;
+            *left -= 1;
+            let &Observation { at, process, .. } =
+                by_request.get_mut(&request).filter(|_| *left < 0)?.pop()?;
+            Some(Loss {
                 at,
                 process,
                 key,
                 value,
-            };
-            unmatched.entry((key, value)).or_default().push(loss);
-        }
-    }
-    for entry in log {
-        if let Some(calls) = unmatched.get_mut(&(entry.key, entry.value)) {
-            calls.pop();
-        }
-    }
-    unmatched.into_values().flatten().collect()
+            })
+        },
+    );
+    losses.collect()
 }
 
 /// Each is gone from the moment on at which somebody leads who does not have it.
