@@ -43,12 +43,10 @@ fn what_piles_up_ends_the_run() {
     }
 }
 
-/// A store whose processes stay cut off from each other and then crash, one after the other.
+/// A store whose processes lose every packet to each other and then crash, one after the other.
 #[test]
 fn nothing_is_kept_for_the_dead() {
     let crash = |process: u32| json!({ "fault": "crash", "at": format!("{}s", 2 + process), "target": format!("db/{process}") });
-    let cut =
-        |process: u32| json!({ "fault": "cut", "at": "1s", "from": [format!("db/{process}")] });
     let mut run = simulation(json!({
         "v": 1,
         "duration": "8s",
@@ -56,9 +54,9 @@ fn nothing_is_kept_for_the_dead() {
             "users": { "kind": "client" },
             "db": { "kind": "store", "replication": { "mode": "raft", "replicas": 3 } },
         },
-        "network": { "links": { "db->db": { "transport": "stream" } } },
+        "network": { "links": { "db->db": { "loss": "100%" } } },
         "workload": { "users": { "loop": "open", "to": "db", "rate": "10/s" } },
-        "faults": [cut(1), cut(2), cut(3), crash(1), crash(2), crash(3)],
+        "faults": [crash(1), crash(2), crash(3)],
     }));
     while run.progress() < 2.0 / 8.0 {
         assert_eq!(run.advance(1), Progress::Running);

@@ -197,7 +197,7 @@ fn who_gives_up_loses_money_and_who_waits_for_the_dead_is_stuck() {
     let down = json!([{ "fault": "crash", "at": "1s", "target": "b" }]);
     let waits = transfers("10/s", &[("faults", down.clone())]);
     let found = VERDICTS.map(|id| verdict(&waits, id).holds);
-    assert_eq!(found, [Holds::Yes, Holds::Yes, Holds::No]);
+    assert_eq!(found, [Holds::Undecided, Holds::Undecided, Holds::No]);
     let limit = ("nodes.transfer.compensations", json!(2));
     let gives_up = transfers("10/s", &[("faults", down), limit]);
     let found = VERDICTS.map(|id| verdict(&gives_up, id).holds);

@@ -57,7 +57,7 @@ const METRICS: [MetricDefinition; 4] = [
         better: Better::Lower,
         shown: Shown::First,
         line: None,
-        text: "Recovery time: the longest time that a restarted event store took to load its snapshot and replay the later events. An event store serves no requests while it replays events. The replay time is not reported if no event store restarted.",
+        text: "Recovery time: the longest time that a restarted event store took to load its snapshot and replay the later events. An event store serves no requests while it replays events. The replay time is not reported if no event store restarted, or if an event store has not recovered when the run ends.",
         applies: has_event_stores,
         measure: |facts| {
             let took = replays(facts).map(|(_, took)| took).max();
@@ -121,7 +121,14 @@ fn has_event_stores(plan: &Plan) -> bool {
 
 /// Every replay after a restart: how many events, and how long it took.
 fn replays<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (u32, Span)> + use<'a> {
-    let all = facts.recording.observations.iter();
+    // A replay that has yet to finish may be the longest, so the others say nothing about the maximum.
+    let mut stores = facts.plan.nodes_with::<Settings>();
+    let is_known = !stores.any(|(node, _)| facts.recording.unfinished.is_unready(node.first));
+    let all = facts
+        .recording
+        .observations
+        .iter()
+        .take_while(move |_| is_known);
     all.filter_map(|seen| match seen.what {
         Observed::Source(SourceChange::Replayed { events, took }) => Some((events, took.into())),
         _ => None,

@@ -140,9 +140,14 @@ fn what_a_participant_cannot_stand_on_is_refused() {
         ("nodes.a.store", "db", "found db, which b also calls"),
         ("nodes.a.store", "b", "expected a store (db)"),
         ("nodes.a.call", "x", "a service (the scenario has none)"),
-        ("nodes.transfer.protocol", "saga", "found saga"),
     ] {
         let refused = stored("1/s", &single(), &[(path, json!(name))]).unwrap_err();
         assert!(refused.contains(says), "{refused}");
     }
+    let calls_in_saga = [
+        ("nodes.transfer.protocol", json!("saga")),
+        ("nodes.a.call", json!("x")),
+    ];
+    let refused = stored("1/s", &single(), &calls_in_saga).unwrap_err();
+    assert!(refused.contains("found saga"), "{refused}");
 }
