@@ -38,6 +38,7 @@ const FLAGS = [
   "--no-first-run",
   "--disable-quic",
   "--process-per-site",
+  "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
 ];
 
 const TYPES = {
@@ -239,6 +240,14 @@ export class World {
     });
     page.on("websocket", (socket) => this.complaints.push(`a socket was opened to ${socket.url()}`));
     const foreign = (url) => /^(https?|wss?|ftp):/.test(url.protocol) && ![this.origin, this.blog].includes(url.origin);
+    if (!process.env.FIREFOX) {
+      // Chromium's resolver blocks other hosts. A route would pause every request, and can leave that of a new worker paused for ever.
+      const check = (request) => {
+        if (foreign(new URL(request.url())) && request.failure()?.errorText !== "csp") this.complaints.push(`a request went to ${request.url()}`);
+      };
+      context.on("requestfailed", check).on("requestfinished", check);
+      return;
+    }
     await context.route(foreign, (route) => {
       this.complaints.push(`a request went to ${route.request().url()}`);
       return route.abort();

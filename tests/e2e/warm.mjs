@@ -37,7 +37,7 @@ export class WarmProfile {
     if (!this.#context) return;
     await Promise.all(this.#context.pages().filter((page) => page !== this.#idle).map((page) => page.close()));
     await this.#context.unrouteAll();
-    this.#context.removeAllListeners("request");
+    for (const event of ["request", "requestfailed", "requestfinished"]) this.#context.removeAllListeners(event);
     await this.#context.setOffline(false);
     await this.#idle.evaluate(() => globalThis.localStorage.clear());
   }

@@ -56,6 +56,8 @@ struct Line {
     worker: Option<Worker>,
     /// True once it has said hello; nothing is sent before that.
     greeted: bool,
+    /// True once a worker that did not start in time has been replaced without telling the user.
+    has_retried: bool,
     lanes: [Lane; LANES],
     /// The last run that this worker has completed. It may have dropped the recordings of all others.
     completed: Option<u32>,
@@ -94,6 +96,7 @@ impl Engine {
         let engine = Self(Rc::new(RefCell::new(Line {
             worker: None,
             greeted: false,
+            has_retried: false,
             lanes: Default::default(),
             completed: None,
             silent_checks: 0,
@@ -196,6 +199,17 @@ impl Engine {
         let waits = !line.greeted && line.lanes.iter().any(|lane| lane.next.is_some());
         line.silent_checks += u32::from(owes || waits);
         let hangs = line.silent_checks > GIVEN_UP / CHECK_INTERVAL;
+        // The download of its script may have stalled. It has received no request, so another worker can take over.
+        if hangs
+            && !line.greeted
+            && !line.has_retried
+            && let Some(worker) = line.worker.take()
+        {
+            dismiss(&worker);
+            (line.has_retried, line.silent_checks) = (true, 0);
+            drop(line);
+            return self.employ(hire());
+        }
         drop(line);
         if hangs {
             self.replace("its worker did not respond for 10 seconds");

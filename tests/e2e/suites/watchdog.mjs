@@ -39,6 +39,20 @@ export const tests = {
     await afterRun(page, () => button(page, "Run again").click());
   },
 
+  "a worker that never starts is replaced without an error": async (world) => {
+    const page = await world.fresh();
+    await page.addInitScript(() => {
+      const { postMessage } = Worker.prototype;
+      let first;
+      Worker.prototype.postMessage = function (...message) {
+        if (this !== (first ??= this)) postMessage.apply(this, message);
+      };
+    });
+    await page.goto(world.address(`?lab=${LAB}`));
+    await settled(page);
+    assert.equal(await state(page), "ready");
+  },
+
   "a suspended page keeps its worker": async (world) => {
     const page = await withUnansweredRun(world);
     await page.evaluate(jumpClock, 0);
