@@ -21,14 +21,14 @@ export const PREFIX = "/netsplit/";
 /** The same site on a host that lets other origins load its files, as hosts of static pages do. */
 const OPEN = "/open/";
 
-/** Machines of two slow cores run these tests too. */
-export const PATIENCE = 60_000;
+/** True if the site is the release build, whose size counts. */
+export const RELEASE = Boolean(process.env.NETSPLIT_RELEASE);
+
+/** Machines of two slow cores run these tests too. Outside the engine, only the release build is optimised. */
+export const PATIENCE = RELEASE ? 60_000 : 240_000;
 
 /** True under `cargo xtask test --full`. */
 export const FULL = Boolean(process.env.NETSPLIT_FULL);
-
-/** True if the site is the release build, whose size counts. */
-export const RELEASE = Boolean(process.env.NETSPLIT_RELEASE);
 
 const FLAGS = [
   "--no-sandbox",

@@ -59,7 +59,7 @@ async function attempt({ name, test }, browser, site, warm) {
   if (!COLD.test(name)) world.warm = warm;
   const start = performance.now();
   try {
-    await within(test.minutes ? test.minutes * 60_000 : LIMIT, test(world));
+    await within(test.minutes ? test.minutes * PATIENCE : LIMIT, test(world));
     if (world.complaints.length) throw new Error(world.complaints.join("\n"));
     console.log(`ok      ${name} (${((performance.now() - start) / 1000).toFixed(1)} s)`);
     return "passed";

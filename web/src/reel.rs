@@ -80,11 +80,15 @@ impl Reel {
             let height = pixels.len() / PIXEL / self.width;
             return [(0, self.width), (0, height)];
         }
-        let all = pixels
-            .chunks_exact(PIXEL)
-            .zip(self.before.chunks_exact(PIXEL));
-        let differing = all.enumerate().filter(|(_, (now, then))| now != then);
-        let places = differing.map(|(place, _)| [place % self.width, place / self.width]);
+        let row = self.width * PIXEL;
+        let rows = pixels.chunks_exact(row).zip(self.before.chunks_exact(row));
+        // Most rows are unchanged, and comparing a whole row is much faster.
+        let rows = rows.enumerate().filter(|(_, (now, then))| now != then);
+        let places = rows.flat_map(|(y, (now, then))| {
+            let all = now.chunks_exact(PIXEL).zip(then.chunks_exact(PIXEL));
+            let differing = all.enumerate().filter(|(_, (now, then))| now != then);
+            differing.map(move |(x, _)| [x, y])
+        });
         let around = places.fold(None, |part: Option<Part>, [x, y]| {
             let [columns, rows] = part.unwrap_or([(x, x + 1), (y, y + 1)]);
             let wider = |(from, to): (usize, usize), at| (from.min(at), to.max(at + 1));
