@@ -1,27 +1,13 @@
 // Advice on a scenario, and the way to a new one. The page loads this when one of the two is asked for first.
+import { ToolsWorker } from "./PROGRAM.js";
+
 const version = new URL(import.meta.url).search;
 const beside = (file) => new URL(`./${file}${version}`, import.meta.url);
 
-const worker = new Worker(beside("guidance-worker.js"), { type: "module" });
-const waiting = new Map();
-let asked = 0;
-
-worker.onmessage = ({ data: [question, answer, problem] }) => {
-  const { resolve, reject } = waiting.get(question);
-  waiting.delete(question);
-  problem === undefined ? resolve(answer) : reject(problem);
-};
-worker.onerror = () => {
-  for (const { reject } of waiting.values()) reject("The advisor could not be loaded. Reload the page.");
-  waiting.clear();
-};
+const worker = new ToolsWorker("the advisor");
 
 /** Calls a function of the program by its name. */
-const ask = (name, ...values) =>
-  new Promise((resolve, reject) => {
-    waiting.set(++asked, { resolve, reject });
-    worker.postMessage([asked, name, ...values]);
-  });
+const ask = (name, ...values) => worker.request({ method: "call", name, values });
 
 const element = (tag, properties = {}, ...children) => {
   const made = Object.assign(document.createElement(tag), properties);

@@ -29,6 +29,9 @@ const beside = (file) => new URL(`./${file}${new URL(import.meta.url).search}`, 
 /** @type {typeof import("./import-form.js")} */
 const { element } = await import(beside("import-form.js").href);
 
+/** @type {{ ToolsWorker: new (name: string) => { request(job: object, onProgress: (message: any) => void): Promise<unknown>, cancel(): void } }} */
+const { ToolsWorker } = await import(new URL("./PROGRAM.js", import.meta.url).href);
+
 const EXAMPLE = "examples/chain.otlp.jsonl.gz";
 
 /** The files that are read from a folder, as in the CLI. */
@@ -59,8 +62,7 @@ const section = (title, lines, open = false) =>
 class Analysis extends HTMLElement {
   /** @type {string[]} */
   scenarios = [];
-  /** @type {Worker | undefined} */
-  #worker;
+  #worker = new ToolsWorker("the analysis tools");
   bar = element("progress", { ariaLabel: "Progress" });
   stage = element("p", { className: "hint", role: "status" });
   running = element("div", { className: "running", hidden: true }, this.bar, button("Cancel", () => this.cancel()));
@@ -73,20 +75,16 @@ class Analysis extends HTMLElement {
 
   /**
    * @param {object} job
-   * @param {(message: any) => void} receive
+   * @param {(message: any) => void} onProgress
+   * @param {(result: any) => void} onResult
    */
-  start(job, receive) {
+  start(job, onProgress, onResult = () => {}) {
     this.stop();
-    const worker = new Worker(beside("system-worker.js"), { type: "module" });
-    this.#worker = worker;
-    worker.onmessage = ({ data }) => {
-      if (this.#worker !== worker) return;
-      if (data.problem) this.fail(data.problem);
-      else if (data.done) this.stop();
-      else receive(data);
+    const finish = (/** @type {unknown} */ result) => {
+      this.stop();
+      onResult(result);
     };
-    worker.onerror = () => this.fail("The worker could not be loaded. Check your network connection and try again.");
-    worker.postMessage(job);
+    this.#worker.request(job, onProgress).then(finish, (problem) => this.fail(problem));
     this.problem.replaceChildren();
     this.bar.removeAttribute("value");
     this.stage.textContent = "Loading the analysis tools…";
@@ -94,8 +92,7 @@ class Analysis extends HTMLElement {
   }
 
   stop() {
-    this.#worker?.terminate();
-    this.#worker = undefined;
+    this.#worker.cancel();
     this.running.hidden = true;
     this.stage.textContent = "";
   }
@@ -233,14 +230,15 @@ class SystemImport extends Analysis {
     if (!files.length) return this.fail("Expected JSON, YAML or gzip files in the folder, found none.");
     const skipped = this.#files.filter((file) => !isRead(file)).map(([path]) => `Skipped ${path}: it is not JSON, YAML or gzip.`);
     const max = files.reduce((sum, [, { size }]) => sum + size, 1);
-    const job = { files, sampling: value ? valueAsNumber / 100 : undefined, width: Math.max(280, this.clientWidth) };
-    this.start(job, ({ name, read, fitting, model }) => {
-      if (model) return this.#show(model, skipped);
+    const job = { method: "buildModel", files, sampling: value ? valueAsNumber / 100 : undefined, width: Math.max(280, this.clientWidth) };
+    /** @param {{ name?: string, read?: number, fitting?: boolean }} progress */
+    const onProgress = ({ name, read, fitting }) => {
       const stage = fitting ? "Fitting and simulating the model…" : `Reading ${name}…`;
       if (this.stage.textContent !== stage) this.stage.textContent = stage;
       if (fitting) this.bar.removeAttribute("value");
       else Object.assign(this.bar, { max, value: read });
-    });
+    };
+    this.start(job, onProgress, (model) => this.#show(model, skipped));
   }
 
   /** @type {(model: Model, skipped: string[]) => void} */
@@ -300,7 +298,7 @@ class StressTest extends Analysis {
     let runs = 0;
     /** @type {Finding[] | undefined} */
     let findings;
-    this.start({ scenario }, ({ ran, report, rank, fix }) => {
+    this.start({ method: "stressTest", scenario }, ({ ran, report, rank, fix }) => {
       if (report) {
         findings = report.findings;
         lastTest = { scenario, report };

@@ -10,6 +10,6 @@ self.onmessage = async ({ data: { address, module, start } }) => {
     await load({ module_or_path: module });
     begin();
   } catch (reason) {
-    self.postMessage({ broken: String(reason) });
+    self.postMessage({ error: String(reason) });
   }
 };

@@ -20,7 +20,7 @@ for (const suffix of suffixes) renameSync(unhashed(suffix), path.join(site, tool
 
 // Files with stable names have placeholders for the values that change with each build.
 const values = { PROGRAM: program.replace("_bg.wasm", ""), TOOLS: tools, WASM_BYTES: statSync(path.join(site, program)).size };
-for (const name of ["index.html", "netsplit.js", "products.js", "guidance-worker.js", "system-worker.js", "check/worker.js"]) {
+for (const name of ["index.html", "netsplit.js", "products.js", "guidance.js", "system.js", "tools-worker.js", "check/worker.js"]) {
   const file = path.join(site, name);
   writeFileSync(file, readFileSync(file, "utf8").replaceAll(/PROGRAM|TOOLS|WASM_BYTES/g, (placeholder) => values[placeholder]));
 }

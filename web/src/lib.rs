@@ -1,40 +1,33 @@
 //! The Netsplit page and its workers.
 //!
-//! The page holds a design and a cursor ([`state`]); the worker reads, changes and runs it ([`worker`]). The page asks, the
-//! worker answers ([`protocol`], [`engine`]), and views draw what came back. Tools that look into the design ask the [`reader`].
-//! No view knows how any part of a system works: sliders, numbers, verdicts and inspector rows come from what the core declares and reports.
+//! Each feature has a folder with its views and its state transitions. A folder imports only from those after it:
+//!
+//! | folder | contents |
+//! |---|---|
+//! | `app` | the root component, the reducer and keyboard shortcuts |
+//! | `workspace`, `share`, `embed`, `studies`, `lesson`, `evidence`, `controls`, `playback` | the features |
+//! | [`store`] | the data that features share, the undo history and the actions |
+//! | [`workers`] | the worker client, and the workers that parse, edit and run scenarios |
+//! | `ui` | generic components and hooks |
+//! | [`browser`] | browser APIs |
+//!
+//! No view knows a pattern or a node kind: sliders, metrics and verdicts come from the core's declarations.
 //!
 //! This library exports nothing to JavaScript. Both binaries link it, and each contains only the code that its own exports reach.
 
-pub mod address;
+mod app;
 pub mod browser;
-pub mod conductor;
-mod dropped;
-pub mod embed;
-pub mod engine;
-pub mod file;
-pub mod keys;
-pub mod labs;
-pub mod late;
-pub mod optimization;
-mod pace;
-pub mod pictures;
-pub mod player;
-pub mod policies;
-pub mod pool;
-pub mod program;
-pub mod protocol;
-pub mod reader;
-pub mod reel;
-mod run_pacing;
-pub mod sampler;
-pub mod scale;
-pub mod scene;
-pub mod shared;
-pub mod state;
-pub mod theme;
-pub mod view;
-pub mod worker;
+mod controls;
+mod embed;
+mod evidence;
+mod lesson;
+mod playback;
+mod share;
+pub mod store;
+mod studies;
+mod ui;
+pub mod workers;
+mod workspace;
 
 use js_sys::futures::spawn_local;
 
@@ -42,14 +35,14 @@ use js_sys::futures::spawn_local;
 /// scripts that few visitors need.
 pub fn open_page(worker: Option<web_sys::Worker>, import: Option<js_sys::Function>) {
     report_panics();
-    late::load_by(import);
+    browser::scripts::load_by(import);
     let place = browser::document().get_element_by_id("app");
     let place = place.unwrap_or_else(browser::root);
     let show = move |opening| {
-        let props = view::app::AppProps { opening };
-        yew::Renderer::<view::App>::with_root_and_props(place.clone(), props).render();
+        let props = app::AppProps { opening };
+        yew::Renderer::<app::App>::with_root_and_props(place.clone(), props).render();
     };
-    spawn_local(labs::open_first(worker, show.into()));
+    spawn_local(lesson::loading::open_first(worker, show.into()));
 }
 
 /// A page that has panicked is dead: it says so instead of standing still.

@@ -6,8 +6,8 @@ use wasm_bindgen::prelude::wasm_bindgen;
 /// Does nothing: JavaScript calls the exported functions.
 fn main() {}
 
-/// See [`netsplit_web::sampler`].
+/// See [`netsplit_web::workers::sampler`].
 #[wasm_bindgen(js_name = startSampler, skip_typescript)]
 pub fn start_sampler() {
-    netsplit_web::sampler::start_sampler();
+    netsplit_web::workers::sampler::start_sampler();
 }

@@ -1,4 +1,4 @@
-//! `netsplit report` for the page. `static/system-worker.js` calls it.
+//! `netsplit report` for the page. `static/tools-worker.js` calls it.
 
 use js_sys::Function;
 use netsplit_core::experiment;

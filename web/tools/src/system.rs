@@ -1,4 +1,4 @@
-//! `netsplit model` for the page. `static/system-worker.js` calls it.
+//! `netsplit model` for the page. `static/tools-worker.js` calls it.
 
 use std::io::{self, Cursor, Read};
 

@@ -86,15 +86,20 @@ impl Source {
 type Rule = fn(&Source) -> Vec<Finding>;
 
 /// The rules for the Rust files under each folder. Every folder must contain at least one such file.
-const RULES: [(&str, &[Rule]); 5] = [
+const RULES: [(&str, &[Rule]); 3] = [
     (
         "",
         &[length::of_file, length::of_functions, names::of_modules],
     ),
     ("core/machines/src/", &[matches::no_catch_all]),
-    ("web/src/", &[page::names_no_pattern]),
-    ("web/src/view/", &[page::reads_no_scenario]),
-    ("web/src/state/", &[page::reads_no_scenario]),
+    (
+        "web/src/",
+        &[
+            page::names_no_pattern,
+            page::reads_no_scenario,
+            page::imports_point_down,
+        ],
+    ),
 ];
 
 /// Reports everything that breaks a rule.

@@ -1,4 +1,4 @@
-//! The page is generic: it names no pattern and parses no scenario.
+//! The page names no pattern, parses no scenario, and is layered.
 
 use super::{Finding, Source};
 
@@ -20,7 +20,9 @@ pub(super) fn names_no_pattern(source: &Source) -> Vec<Finding> {
 
 /// Views and state read no scenario: they hold its text, and ask a worker.
 pub(super) fn reads_no_scenario(source: &Source) -> Vec<Finding> {
-    if source.path.starts_with("web/src/state/tests") {
+    // In `browser`, a `Document` is the DOM's.
+    let exempt = ["workers", "bin", "browser"].contains(&folder(source));
+    if exempt || source.path.starts_with("web/src/app/tests") {
         return Vec::new();
     }
     let lines = source.spoken.lines().enumerate();
@@ -29,6 +31,41 @@ pub(super) fn reads_no_scenario(source: &Source) -> Vec<Finding> {
     reading
         .map(|(index, _)| source.finding(index + 1, what.to_owned()))
         .collect()
+}
+
+/// The folders of `web/src`, from the top layer down.
+const LAYERS: [&str; 13] = [
+    "app",
+    "workspace",
+    "share",
+    "embed",
+    "studies",
+    "lesson",
+    "evidence",
+    "controls",
+    "playback",
+    "store",
+    "workers",
+    "ui",
+    "browser",
+];
+
+/// A folder imports only from the layers below it.
+pub(super) fn imports_point_down(source: &Source) -> Vec<Finding> {
+    let own = folder(source);
+    let above = &LAYERS[..LAYERS.iter().position(|layer| *layer == own).unwrap_or(0)];
+    source.lines(|line| {
+        let upper = above
+            .iter()
+            .find(|layer| line.contains(&format!("crate::{layer}")))?;
+        Some(format!(
+            "`{own}` must not import from `{upper}`: see web/src/lib.rs"
+        ))
+    })
+}
+
+fn folder(source: &Source) -> &str {
+    source.path.split('/').nth(2).unwrap_or_default()
 }
 
 /// True if a line has this word, or its plural, as a word or as part of an identifier.
@@ -61,6 +98,16 @@ fn words(line: &str) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_import_from_a_higher_layer_is_reported() {
+        let store = |text| imports_point_down(&Source::new("web/src/store/a.rs", text));
+        assert_eq!(
+            store("use crate::ui::icon;\nuse crate::store::State;\n"),
+            []
+        );
+        assert_eq!(store("use crate::lesson::story;\n").len(), 1);
+    }
 
     #[test]
     fn the_page_knows_no_pattern() {

@@ -8,7 +8,7 @@ use netsplit_core::params::{Issue, Issues};
 use netsplit_core::presets;
 use netsplit_core::scenario::{self, Document};
 use netsplit_core::summary::{Line, Summary};
-use netsplit_web::protocol::{plain, set};
+use netsplit_web::workers::protocol::{plain, set};
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
 

@@ -5,6 +5,9 @@
 pub mod api;
 pub mod references;
 
+use js_sys::{Function, Promise};
+use netsplit_web::workers::tools::ToolsClient;
+use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 /// Does nothing: loading the program starts nothing. JavaScript calls the entry that it needs.
@@ -12,18 +15,41 @@ fn main() {}
 
 /// See [`netsplit_web::open_page`].
 #[wasm_bindgen(js_name = openPage, skip_typescript)]
-pub fn open_page(worker: Option<web_sys::Worker>, import: Option<js_sys::Function>) {
+pub fn open_page(worker: Option<web_sys::Worker>, import: Option<Function>) {
     netsplit_web::open_page(worker, import);
 }
 
-/// See [`netsplit_web::worker`].
+/// See [`netsplit_web::workers::session::server`].
 #[wasm_bindgen(js_name = startWorker, skip_typescript)]
 pub fn start_worker() {
-    netsplit_web::worker::start_worker();
+    netsplit_web::workers::session::server::start_worker();
 }
 
-/// See [`netsplit_web::reader`].
+/// See [`netsplit_web::workers::reader`].
 #[wasm_bindgen(js_name = startReader, skip_typescript)]
 pub fn start_reader() {
-    netsplit_web::reader::start_reader();
+    netsplit_web::workers::reader::start_reader();
+}
+
+/// See [`netsplit_web::workers::tools`].
+#[wasm_bindgen(skip_typescript)]
+pub struct ToolsWorker(ToolsClient);
+
+#[wasm_bindgen]
+impl ToolsWorker {
+    /// A client without a running worker.
+    #[wasm_bindgen(constructor)]
+    pub fn new(name: String) -> Self {
+        Self(ToolsClient::new(name))
+    }
+
+    /// Sends a request.
+    pub fn request(&self, request: &JsValue, progress: Option<Function>) -> Promise {
+        self.0.request(request, progress)
+    }
+
+    /// Cancels all open requests.
+    pub fn cancel(&self) {
+        self.0.cancel();
+    }
 }

@@ -4,7 +4,7 @@
 use js_sys::Float64Array;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::validation::{Figure, Reference, Row, Shown, Topic};
-use netsplit_web::protocol::plain;
+use netsplit_web::workers::protocol::plain;
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;

@@ -1,0 +1,97 @@
+//! The top of the page: its name, the labs, and what applies to the whole.
+
+use yew::prelude::*;
+
+use crate::browser::theme::Theme;
+use crate::browser::{self, address};
+use crate::store::{Action, Dialog, Dispatch};
+use crate::ui::icon::{Icon, icon_button};
+
+/// Properties of the header.
+#[derive(Properties, PartialEq)]
+pub(crate) struct HeaderProps {
+    /// Title of the scenario.
+    pub title: AttrValue,
+    /// The seed.
+    pub seed: u32,
+    /// True if there is a step to take back, and one to do again.
+    pub steps: (bool, bool),
+    /// True if anything differs from the original.
+    pub changed: bool,
+    /// The theme.
+    pub theme: Theme,
+    /// True if a run is pinned to compare with.
+    pub pinned: bool,
+    /// Receiver of actions.
+    pub dispatch: Dispatch,
+}
+
+/// The other pages of the site, with their paths below its base.
+const PAGES: [(&str, &str); 3] = [
+    ("Check a history", "check/"),
+    ("Manual", "docs/"),
+    ("Validation", "validate/"),
+];
+
+/// The top of the page.
+#[component]
+pub(crate) fn Header(props: &HeaderProps) -> Html {
+    let send = |action: fn() -> Action| {
+        let dispatch = props.dispatch.clone();
+        Callback::from(move |_: MouseEvent| dispatch.dispatch(action()))
+    };
+    let theme = {
+        let (dispatch, next) = (props.dispatch.clone(), props.theme.next());
+        Callback::from(move |_: MouseEvent| {
+            next.remember();
+            dispatch.dispatch(Action::Theme(next));
+        })
+    };
+    let (base, menu) = (address::base(), use_state_eq(|| false));
+    let (setter, is_open) = (menu.setter(), *menu);
+    let toggle = Callback::from(move |_: MouseEvent| setter.set(!is_open));
+    let setter = menu.setter();
+    let escape = Callback::from(move |event: KeyboardEvent| {
+        if event.key() == "Escape" {
+            setter.set(false);
+        }
+    });
+    html! {
+        <header class={classes!("top", menu.then_some("open"))} onkeydown={escape}>
+            <a class="logo" href={base.clone()}>{ logo() }<span>{ "Netsplit" }</span></a>
+            <nav class="site" aria-label="Site">
+                <button type="button" class="quiet" aria-haspopup="dialog" onclick={send(|| Action::Show(Some(Dialog::Labs)))}>{ "Labs" }</button>
+                <button type="button" class="quiet" aria-haspopup="dialog" onclick={send(|| Action::Show(Some(Dialog::Beginning)))}>{ "New design" }</button>
+                <button type="button" class="quiet square menu" aria-label="Menu" aria-expanded={menu.to_string()} onclick={toggle}>{ Icon::Menu.draw() }</button>
+                <span class="pages">
+                    { for PAGES.iter().map(|(name, path)| html! { <a href={format!("{base}{path}")}>{ *name }</a> }) }
+                </span>
+            </nav>
+            <span class="crumb">{ &props.title }</span>
+            <span class="gap" />
+            { icon_button(Icon::Undo, "Undo", !props.steps.0, send(|| Action::Undo)) }
+            { icon_button(Icon::Redo, "Redo", !props.steps.1, send(|| Action::Redo)) }
+            <button type="button" class="quiet optional" disabled={!props.changed} onclick={send(|| Action::Reset)}>{ "Reset" }</button>
+            <span class="seed optional">{ "seed " }<b>{ props.seed }</b></span>
+            { icon_button(Icon::Dice, "New seed", false, send(|| Action::Seed(browser::new_seed()))) }
+            <button type="button" class="primary" aria-haspopup="dialog" onclick={send(|| Action::Show(Some(Dialog::Share)))}>
+                { Icon::Share.draw() }<span>{ "Share" }</span>
+            </button>
+            <span class="extras">
+                { icon_button(Icon::Theme, "Theme", false, theme) }
+                { icon_button(Icon::Help, "Help", false, send(|| Action::Show(Some(Dialog::Help)))) }
+            </span>
+        </header>
+    }
+}
+
+/// Three nodes and the cut between them.
+pub(crate) fn logo() -> Html {
+    html! {
+        <svg class="mark" viewBox="0 0 22 22" width="22" height="22" aria-hidden="true">
+            <circle cx="5" cy="5.5" r="2.7" /><circle cx="5" cy="16.5" r="2.7" /><circle cx="17.5" cy="11" r="2.7" />
+            <path d="M5 8.2v5.6" />
+            <path class="cut" d="M11.5 2v4m0 3v4m0 3v4" />
+        </svg>
+    }
+}

@@ -1,0 +1,75 @@
+//! Help: what the page is, and its keys.
+
+use netsplit_picture::diagram;
+use yew::prelude::*;
+
+use super::offline::Offline;
+use super::shortcuts::BINDINGS;
+use crate::store::{Action, Dispatch, Topic};
+use crate::ui::modal::Modal;
+use crate::ui::scene;
+
+/// Properties of the help.
+#[derive(Properties, PartialEq)]
+pub(crate) struct HelpProps {
+    /// Receiver of actions.
+    pub dispatch: Dispatch,
+}
+
+/// The help.
+#[component]
+pub(crate) fn Help(props: &HelpProps) -> Html {
+    let dispatch = props.dispatch.clone();
+    let close = Callback::from(move |()| dispatch.dispatch(Action::Show(None)));
+    let dispatch = props.dispatch.clone();
+    let find_cheapest = move |_: MouseEvent| {
+        dispatch.dispatch(Action::Show(None));
+        dispatch.dispatch(Action::Study(Some(Topic::Cheapest(None))));
+    };
+    html! {
+        <Modal title="Help" on_close={close}>
+            <p>
+                { "Netsplit simulates a distributed system in your browser. Drag a slider to change a setting, or select a node or call in the \
+                   architecture diagram to inject a fault. Every change reruns the simulation from the start and updates all \
+                   metrics, charts and verdicts. Runs are deterministic: the same link always gives the same results." }
+            </p>
+            { crate::workspace::import::import_entry(&props.dispatch) }
+            <p>
+                <button type="button" class="do" onclick={find_cheapest}>{ "Find the cheapest" }</button>
+                { " design that meets the SLOs, for example how many replicas you need. The optimizer, parameter sweeps and the failure search are under Compare and analyse." }
+            </p>
+            <h3>{ "Offline use" }</h3>
+            <Offline />
+            <h3>{ "Keyboard shortcuts" }</h3>
+            <table class="keys">
+                <thead class="unseen"><tr><th scope="col">{ "Keys" }</th><th scope="col">{ "Action" }</th></tr></thead>
+                <tbody>
+                    { for BINDINGS.iter().map(|binding| html! {
+                        <tr key={binding.keys}><td><kbd>{ binding.keys }</kbd></td><td>{ binding.says }</td></tr>
+                    }) }
+                </tbody>
+            </table>
+            <h3>{ "Diagram legend" }</h3>
+            { scene::draw(&diagram::key(), Vec::new()) }
+            <h3>{ "Sliders" }</h3>
+            <p>
+                { "The arrow keys move a slider by one step; Page Up and Page Down move it by ten steps. Double-click a slider to reset it. \
+                   You can also type a value with its unit, such as 250ms, 0.1% or 300/s. A dot marks a value that differs from the lab's default." }
+            </p>
+            <h3>{ "Playback" }</h3>
+            <p>
+                { "Diamonds on the timeline mark a lab's key moments (cues). Playback slows down around each of these moments. To step through a very short event, such as an election, use the slider that appears below the clock." }
+            </p>
+            <h3>{ "Learn more" }</h3>
+            <p>
+                { "Hover over a term with a dotted underline to see its definition, or read " }<a href="./glossary/">{ "the glossary" }</a>{ ". " }
+                { "Use the Share button to embed a lab in a web page. " }
+                <a href="./api/">{ "The JavaScript API" }</a>{ " runs scenarios from your own code. " }
+                <a href="./reference/">{ "The reference" }</a>{ " lists every scenario key. " }
+                <a href="./validate/">{ "The validation page" }</a>{ " compares the simulator with published results. " }
+                <a href="./check/">{ "The history checker" }</a>{ " checks the consistency of a history recorded from a real system, for example by Jepsen." }
+            </p>
+            <p class="source">{ format!("Netsplit {}, engine {}", env!("CARGO_PKG_VERSION"), netsplit_core::ENGINE) }</p>
+        </Modal>
+    }
+}

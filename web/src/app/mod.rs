@@ -1,0 +1,179 @@
+//! The page as a whole.
+
+mod effects;
+mod header;
+mod help;
+mod offline;
+mod queue;
+mod reducer;
+mod sheets;
+mod shortcuts;
+#[cfg(test)]
+mod tests;
+
+use std::rc::Rc;
+
+use netsplit_core::run_export::Format;
+use yew::prelude::*;
+
+use crate::controls::{panel, prefetch};
+use crate::embed::options::Embed;
+use crate::embed::use_embed;
+use crate::evidence::notices::{before_a_run, notices, preview_notice, refused};
+use crate::evidence::panel::Panel;
+use crate::evidence::pending;
+use crate::evidence::tiles::Tiles;
+use crate::evidence::verdicts::Verdicts;
+use crate::lesson::banner::Banner;
+use crate::lesson::gallery::Gallery;
+use crate::lesson::loading::Opening;
+use crate::lesson::reveal::use_reveal;
+use crate::lesson::story::{Story, use_glossary};
+use crate::playback::comparison::Differences;
+use crate::playback::timeline::Timeline;
+use crate::playback::{requests, stage};
+use crate::share::address_bar::use_address;
+use crate::share::dialog::Share;
+use crate::share::drop::use_drop;
+use crate::store::{Dialog, Handle};
+use crate::studies::StudyCard;
+use crate::ui::coarse;
+use crate::ui::first_paint::{Step, use_steps};
+use crate::ui::size::use_size;
+use crate::workspace::guidance::Guidance;
+use crate::workspace::import::System;
+use crate::workspace::toolbar::Editor;
+use header::Header;
+use help::Help;
+
+/// Properties of the page.
+#[derive(Properties, PartialEq)]
+pub(crate) struct AppProps {
+    /// The link that it opens.
+    pub opening: Opening,
+}
+
+/// The page.
+#[component]
+pub(crate) fn App(props: &AppProps) -> Html {
+    let embed = use_memo((), |()| Embed::read(&props.opening.link));
+    let state = use_reducer(|| effects::opened(props.opening.clone(), &embed));
+    let engine = props.opening.engine.clone();
+    effects::use_engine(&state, &engine);
+    let step = use_steps(state.summary.is_some());
+    use_address(&state, &embed);
+    effects::use_keys(&state, &engine);
+    effects::use_root(&state, step == Step::Shown);
+    use_drop(&state, !embed.on);
+    let glossary = use_glossary(step == Step::Shown && !embed.on);
+    let (place, (_, height)) = use_size();
+    use_embed(&state, &embed, height);
+    prefetch::use_hint(&state, &engine, &place, step == Step::Shown);
+    let is_outdated = pending::use_outdated(&state);
+    let (outdated, label) = (
+        is_outdated.then_some("outdated"),
+        pending::label(is_outdated),
+    );
+    let on_write = {
+        let (state, engine) = (state.clone(), engine.clone());
+        Callback::from(move |format| effects::write(&state, &engine, format))
+    };
+    let on_step = {
+        let state = state.clone();
+        // A new callback would draw the timeline again.
+        use_callback((state.shown, state.cursor), move |forward, _| {
+            requests::step(&state, &engine, forward);
+        })
+    };
+    let sheet = sheets::use_sheet(&state);
+    use_reveal(&state, step == Step::Shown && !embed.on);
+    if embed.on {
+        return html! { <div class={classes!("app", "embed", outdated)} ref={place}>{ label }{ crate::embed::draw(&state, &embed, step, on_step) }</div> };
+    }
+    let is_selected = state.selection.is_some();
+    let is_covered = sheet.is_some() || is_selected;
+    html! {
+        <div class={classes!("app", "page", outdated, is_covered.then_some("covered"), is_selected.then_some("inspecting"), sheets::class(&sheet))} ref={place}>
+            { head(&state) }
+            { label }
+            <Banner problems={state.problems.clone()} missing={state.missing.clone()} broken={state.broken} dispatch={state.dispatcher()} />
+            <Story lab={state.lab.clone()} outline={state.outline.clone()} {glossary} changed={state.lab.is_some() && state.is_changed()}
+                done={state.done()} dispatch={state.dispatcher()} />
+            { middle(&state, step) }
+            { panel::draw(&state, step) }
+            if let Some(summary) = state.summary.as_ref().filter(|_| step >= Step::Time) {
+                <Timeline summary={summary.clone()} outline={state.outline.clone()} cursor={state.cursor} event={state.event.clone()}
+                    changed={state.lab.is_some() && state.is_changed()}
+                    playing={state.playing} speed={state.speed()} {on_step} dispatch={state.dispatcher()} />
+            }
+            { sheets::buttons(&sheet) }
+            { dialog(&state, on_write) }
+        </div>
+    }
+}
+
+fn head(state: &Handle) -> Html {
+    html! {
+        <Header title={state.outline.title.clone()} seed={state.seed()} steps={(state.can_undo(), state.can_redo())}
+            changed={state.is_changed()} theme={state.theme} pinned={state.baseline.is_some()} dispatch={state.dispatcher()} />
+    }
+}
+
+fn middle(state: &Handle, step: Step) -> Html {
+    let Some(summary) = state.summary.clone() else {
+        return html! { <main class="main">{ before_a_run(state) }</main> };
+    };
+    let cursor = coarse(state.cursor, summary.duration);
+    let dispatch = state.dispatcher();
+    let why = state.why.clone().filter(|(run, _)| *run == state.shown);
+    let why = why.map(|(_, why)| why);
+    let editor = state.editing.clone().map(|told| html! {
+        <Editor design={state.design().clone()} selection={state.selection.clone()} {told}
+            draft={state.draft.clone()} issues={state.issues.clone()} dispatch={dispatch.clone()} />
+    });
+    let has_panel = step >= Step::Panel;
+    html! {
+        <main class={classes!("main", state.look.proof.is_some().then_some("with-evidence"))} aria-busy={state.is_pending().then_some("true")}>
+            { refused(state, "The current settings are invalid. The results shown are from the last run with valid settings.") }
+            { preview_notice(state) }
+            if let Some(baseline) = &state.baseline {
+                <Differences baseline={baseline.clone()} design={state.design().clone()} seed={state.seed()}
+                    names={state.names.clone()} dispatch={dispatch.clone()} />
+            }
+            <Verdicts summary={summary.clone()} baseline={state.baseline.clone()} proof={state.look.proof.clone()}
+                entries={state.look.proof.as_ref().map(|_| state.entries.clone())} dispatch={dispatch.clone()} />
+            <Tiles featured={state.outline.tiles.clone()} summary={summary.clone()} baseline={state.baseline.clone()} pointed={state.pointed.clone()}
+                before={state.before_try.clone().filter(|_| state.is_current())} {cursor} dispatch={has_panel.then(|| dispatch.clone())} />
+            if step >= Step::Diagram { { stage::draw(state, editor) } }
+            { notices(state) }
+            if let Some(study) = &state.study {
+                <StudyCard study={study.clone()} design={state.design().clone()} baseline={state.pinned()} dispatch={dispatch.clone()} />
+            }
+            if has_panel {
+                <Panel {summary} baseline={state.baseline.clone()} cursor={state.cursor} tab={state.tab} log={state.log.clone()} sought={state.sought.clone()}
+                    chart={state.chart.clone().filter(|_| step == Step::Shown)} look={state.look.clone()} stretch={state.stretch()} {why} requests={state.requests}
+                    is_sliding={state.is_dragging() && state.slider.is_some()} {dispatch} />
+            }
+        </main>
+    }
+}
+
+fn dialog(state: &Handle, on_write: Callback<Format>) -> Html {
+    let dispatch = state.dispatcher();
+    match state.dialog {
+        None => Html::default(),
+        Some(Dialog::Labs) => html! { <Gallery lab={state.lab.clone()} {dispatch} /> },
+        Some(Dialog::Share) => {
+            html! { <Share state={Rc::new((**state).clone())} {on_write} {dispatch} /> }
+        }
+        Some(Dialog::Help) => html! { <Help {dispatch} /> },
+        Some(Dialog::Advice) => {
+            html! { <Guidance design={state.design().clone()} {dispatch} /> }
+        }
+        Some(Dialog::Beginning) => html! { <Guidance {dispatch} /> },
+        Some(Dialog::Import) => html! { <System key="import" {dispatch} /> },
+        Some(Dialog::Stress) => {
+            html! { <System key="stress" design={state.design().clone()} {dispatch} /> }
+        }
+    }
+}

@@ -1,0 +1,105 @@
+//! On a phone, story, controls and charts are sheets over the lower part of the page: the diagram stays above them.
+
+use yew::prelude::*;
+
+use crate::browser;
+use crate::store::{Handle, Reveal, Tab};
+use crate::ui::is_phone;
+
+/// Content of a sheet.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Sheet {
+    /// Things to try and to watch.
+    Story,
+    /// Controls, comparisons and faults.
+    Controls,
+    /// The run over time.
+    Charts,
+}
+
+/// The sheets in their order, each with its name and the class of a page that shows it.
+const SHEETS: [(Sheet, &str, &str); 3] = [
+    (Sheet::Story, "Try", "sheet-story"),
+    (Sheet::Controls, "Controls", "sheet-controls"),
+    (Sheet::Charts, "Charts", "sheet-charts"),
+];
+
+/// The sheet that is open.
+pub(crate) type Open = UseStateHandle<Option<Sheet>>;
+
+/// The sheet that is open. Whatever leads to a tab or to evidence opens that of the charts.
+#[hook]
+pub(crate) fn use_sheet(state: &Handle) -> Open {
+    let sheet = use_state_eq(|| None);
+    let (open, selected) = (sheet.setter(), state.selection.clone());
+    use_effect_with(selected, move |selected| {
+        // The part has a sheet of its own, which would stand behind this one.
+        if selected.is_some() {
+            open.set(None);
+        }
+    });
+    let open = sheet.setter();
+    let study = state.study.as_ref().map(|study| study.number);
+    use_effect_with(study, move |study| {
+        // The card of a study would stand behind a sheet.
+        if study.is_some() {
+            open.set(None);
+        }
+    });
+    let open = sheet.setter();
+    let evidence = state
+        .look
+        .proof
+        .as_ref()
+        .filter(|proof| proof.evidence.is_some());
+    let asked = evidence
+        .map(|proof| proof.badge.clone())
+        .or(state.chart.clone());
+    // A try may ask again for the tab that is already chosen.
+    let revealed = Some(state.reveal).filter(|(_, target)| *target == Reveal::Panel);
+    use_effect_with((state.tab, asked), move |(tab, asked)| {
+        if *tab != Tab::Charts || asked.is_some() {
+            open.set(Some(Sheet::Charts));
+        }
+    });
+    let open = sheet.setter();
+    use_effect_with(revealed, move |revealed| {
+        if revealed.is_some() {
+            open.set(Some(Sheet::Charts));
+        }
+    });
+    use_effect_with(*sheet, |sheet| {
+        if let Some(sheet) = sheet {
+            show_above(*sheet);
+        }
+    });
+    sheet
+}
+
+/// Scrolls to the view that a sheet acts on, so that it stays in sight above the sheet.
+fn show_above(sheet: Sheet) {
+    let preferred = match sheet {
+        Sheet::Controls => ".main > .diagram",
+        Sheet::Story => ".main > .tiles",
+        Sheet::Charts => ".main > .verdicts",
+    };
+    if let Some(view) = browser::find(preferred).filter(|_| is_phone()) {
+        view.scroll_into_view();
+    }
+}
+
+/// Class of a page with a sheet.
+pub(crate) fn class(open: &Open) -> Option<&'static str> {
+    let shown = SHEETS.iter().find(|(sheet, ..)| Some(*sheet) == **open);
+    shown.map(|(.., class)| *class)
+}
+
+/// The buttons that open sheets, and close them.
+pub(crate) fn buttons(open: &Open) -> Html {
+    let button = |(sheet, name, class): (Sheet, &'static str, &'static str)| {
+        let (is_open, open) = (**open == Some(sheet), open.clone());
+        let flip = move |_: MouseEvent| open.set((!is_open).then_some(sheet));
+        html! { <button key={class} type="button" data-sheet={class} aria-expanded={is_open.to_string()} onclick={flip}>{ name }</button> }
+    };
+    html! { <nav class="sheets" aria-label="More">{ for SHEETS.into_iter().map(button) }</nav> }
+}

@@ -1,0 +1,562 @@
+mod playground;
+mod steps;
+
+use std::rc::Rc;
+
+use netsplit_core::editor::Edit;
+use netsplit_core::frame::Frame;
+use netsplit_core::link::{Link, pack};
+use netsplit_core::params::Issue;
+use netsplit_core::scenario::{Document, Editor};
+use netsplit_core::session::{Design, Documents, Opened, Response, Source};
+use netsplit_core::summary::{Evidence, Holds, Summary, Verdict};
+use netsplit_core::views::Operations;
+use serde_json::json;
+use yew::Reducible;
+
+use crate::store::{
+    Action, Entry, Looking, Manner, Proof, Range, Selection, State, Tab, Topic, Window,
+};
+use crate::studies::state::Sweep;
+use crate::workers::reader::queries::Query;
+
+/// A page whose worker carries out intentions at once.
+trait Served {
+    fn after(self, action: Action) -> Self;
+    fn served(self) -> Self;
+}
+
+impl Served for Rc<State> {
+    fn after(self, action: Action) -> Self {
+        self.reduce(action).served()
+    }
+
+    fn served(self) -> Self {
+        match self.question() {
+            Some(question) => self.after(Action::Answered(Box::new(
+                question.answer(&Documents::default()),
+            ))),
+            None => self,
+        }
+    }
+}
+
+fn read(design: &Design) -> Document {
+    Document::parse(design.text()).unwrap()
+}
+
+fn open(link: &Link) -> State {
+    State::open(&Opened::of(link).unwrap())
+}
+
+fn address(state: &Rc<State>, at: bool, view: Vec<(String, String)>) -> String {
+    let linked = Action::Answered(Box::new(state.wanted_link().answer(&Documents::default())));
+    Rc::clone(state).reduce(linked).address(at, view)
+}
+
+fn opened() -> Rc<State> {
+    Rc::new(open(&Link::open("lab=start", "")))
+}
+
+fn set(name: &str, text: &str, dragging: bool) -> Action {
+    Action::Set {
+        name: name.to_owned(),
+        text: text.to_owned(),
+        dragging,
+    }
+}
+
+fn value(state: &State, name: &str) -> String {
+    let control = state
+        .design()
+        .controls
+        .iter()
+        .find(|control| control.name == name);
+    control.map_or_else(String::new, |control| control.text.clone())
+}
+
+fn ran(run: u32, at: f64) -> Action {
+    let summary = Summary {
+        duration: 30.0,
+        ..Summary::default()
+    };
+    let frame = Frame {
+        at,
+        ..Frame::default()
+    };
+    Action::Answered(Box::new(Response::Ran {
+        run,
+        summary: Box::new(summary),
+        frame,
+    }))
+}
+
+#[test]
+fn a_drag_is_one_step_of_undo() {
+    let state = opened();
+    let state = state.after(set("rate", "200/s", true));
+    let state = state.after(set("rate", "300/s", true));
+    let state = state
+        .after(Action::Settle)
+        .after(set("rate", "400/s", true));
+    assert_eq!(value(&state, "rate"), "400/s");
+    let state = state.after(Action::Undo);
+    assert_eq!(value(&state, "rate"), "300/s");
+    let state = state.after(Action::Undo);
+    assert_eq!(value(&state, "rate"), "150/s");
+    assert!(!state.can_undo() && state.can_redo());
+    let state = state.after(Action::Redo).after(Action::Redo);
+    assert_eq!(value(&state, "rate"), "400/s");
+}
+
+#[test]
+fn every_edit_is_a_new_run_and_the_same_value_is_none() {
+    let state = opened();
+    let first = state.run;
+    let state = state.after(set("rate", "200/s", false));
+    assert_eq!(state.run, first + 1);
+    let state = state.after(set("rate", "200/s", false));
+    assert_eq!(state.run, first + 1);
+    let state = state.after(Action::Seed(9));
+    assert_eq!((state.run, state.seed()), (first + 2, 9));
+}
+
+#[test]
+fn a_refused_value_changes_nothing_and_is_explained() {
+    let state = opened().after(set("rate", "fast", false));
+    assert_eq!(value(&state, "rate"), "150/s");
+    let refusal = Entry::find(&state.entries, "rate").expect("it is refused");
+    assert_eq!(refusal.text, "fast");
+    assert!(refusal.problem.unwrap().contains("a rate"));
+    let state = state.after(set("rate", "200/s", false));
+    assert!(state.entries.is_empty());
+}
+
+#[test]
+fn an_intervention_happens_at_the_cursor_and_undo_takes_it_back() {
+    let state = opened().after(Action::Seek(3.25));
+    let before = read(state.design()).text();
+    let state = state.after(Action::Intervene(
+        json!({ "fault": "crash", "target": "db" }).to_string(),
+    ));
+    let document = read(state.design());
+    let faults = document.get("faults").and_then(|faults| faults.as_array());
+    let added = faults
+        .and_then(|faults| faults.last())
+        .expect("it was added");
+    assert_eq!(added["at"], "3.25s");
+    let removed = state.after(Action::Remove(1));
+    assert_eq!(read(removed.design()).text(), before);
+    let state = removed.after(Action::Undo).after(Action::Undo);
+    assert_eq!(read(state.design()).text(), before);
+}
+
+#[test]
+fn reset_returns_to_the_original() {
+    let state = opened()
+        .after(set("rate", "200/s", false))
+        .after(set("attempts", "3", false));
+    assert!(state.is_changed());
+    let state = state.after(Action::Reset);
+    assert!(!state.is_changed() && state.can_undo());
+}
+
+#[test]
+fn the_picture_is_of_the_run_that_is_shown() {
+    let state = opened();
+    let state = state.after(ran(1, 2.0));
+    assert!(state.is_current());
+    let state = state.after(set("rate", "200/s", true));
+    assert!(!state.is_current());
+    let late = Action::Answered(Box::new(Response::Frames {
+        run: 7,
+        frames: vec![Frame::default()],
+    }));
+    let state = state.after(late);
+    assert_eq!(state.frame.as_ref().map(|frame| frame.at), Some(2.0));
+    let state = state.after(ran(2, 3.0));
+    assert!(state.is_current());
+}
+
+#[test]
+fn settings_that_cannot_be_run_leave_the_picture_and_say_why() {
+    let state = opened().after(ran(1, 2.0));
+    let refused = Response::Refused {
+        run: 2,
+        issues: Issue::whole("leads nowhere").into(),
+    };
+    let state = state.after(Action::Answered(Box::new(refused)));
+    assert!(state.summary.is_some() && !state.is_current());
+    assert_eq!(state.shown, 1, "of the other one there are no frames");
+    let state = state.after(ran(1, 2.0));
+    assert!(state.is_current());
+}
+
+#[test]
+fn playing_ends_at_the_end_and_starts_again_from_the_start() {
+    let state = opened().after(ran(1, 2.0)).after(Action::Play(true));
+    let last = Frame {
+        at: 30.0,
+        ..Frame::default()
+    };
+    let state = state.after(Action::Tick(crate::ui::shared::Shared::new(last)));
+    assert!(!state.playing);
+    let state = state.after(Action::Play(true));
+    assert_eq!((state.playing, state.cursor), (true, 0.0));
+}
+
+#[test]
+fn a_pinned_run_changes_places_with_the_present_one() {
+    let state = opened().after(ran(1, 2.0)).after(Action::Pin);
+    let state = state.after(set("rate", "200/s", false)).after(ran(2, 2.0));
+    let state = state.after(Action::Swap);
+    assert_eq!(value(&state, "rate"), "150/s");
+    assert!(state.baseline.is_some());
+}
+
+#[test]
+fn what_is_seen_becomes_a_link_that_opens_it() {
+    let state = opened()
+        .after(set("rate", "200/s", false))
+        .after(Action::Seek(4.5));
+    let address = address(&state, true, Vec::new());
+    let again = open(&Link::open(&address, ""));
+    assert_eq!(
+        read(again.design()).scenario(),
+        read(state.design()).scenario()
+    );
+    assert_eq!(again.cursor, 4.5);
+}
+
+#[test]
+fn a_link_opens_what_was_open() {
+    let state = opened()
+        .after(ran(1, 2.0))
+        .after(Action::Tab(Tab::Operations))
+        .after(Action::Select(Some(Selection::named("app"))))
+        .after(Action::Look(Looking::Between(3.0, 3.5)));
+    let link = address(&state, true, state.seen());
+    let again = Rc::new(open(&Link::open(&link, ""))).after(ran(1, 2.0));
+    assert_eq!(again.problems.len(), 0, "{:?}", again.problems);
+    assert_eq!(again.seen(), state.seen());
+    let names: Vec<_> = state.seen().into_iter().map(|(name, _)| name).collect();
+    // A selection alone would open the architecture diagram instead of the lab's figure.
+    assert_eq!(names, ["tab", "select", "stretch", "figure"]);
+}
+
+#[test]
+fn a_link_brings_the_run_that_is_compared_with() {
+    let state = opened().after(ran(1, 2.0)).after(Action::Pin);
+    let state = state.after(set("rate", "200/s", false));
+    let address = address(&state, false, Vec::new());
+    let first = Rc::new(open(&Link::open(&address, "")));
+    assert_eq!(value(&first, "rate"), "150/s");
+    let before = read(first.design());
+    let second = first.after(ran(1, 2.0));
+    assert_eq!((second.run, value(&second, "rate").as_str()), (2, "200/s"));
+    let pinned = second.baseline.clone().expect("the first run is pinned");
+    assert_eq!(read(&pinned.design), before);
+}
+
+#[test]
+fn names_of_compared_runs_travel_in_the_link_and_change_places_with_them() {
+    let state = opened().after(ran(1, 2.0)).after(Action::Pin);
+    let state = state.after(set("rate", "200/s", false)).after(ran(2, 2.0));
+    let state = state.after(Action::Name(0, " Quiet ".to_owned()));
+    let address = address(&state, false, Vec::new());
+    let again = open(&Link::open(&address, ""));
+    assert_eq!(*again.names, ["Quiet".to_owned(), String::new()]);
+    let state = state.after(Action::Swap);
+    assert_eq!(*state.names, [String::new(), "Quiet".to_owned()]);
+    let state = state.after(Action::Unpin);
+    assert_eq!(*state.names, [String::new(), String::new()]);
+}
+
+#[test]
+fn another_lab_keeps_what_belongs_to_the_person() {
+    let state = opened().after(Action::Speed(2.0));
+    let other = Source::Link {
+        query: "lab=load-balancing".to_owned(),
+        fragment: String::new(),
+        lab: None,
+    };
+    let state = state.after(Action::Open(other, Manner::Own));
+    assert_eq!(state.lab.as_deref(), Some("load-balancing"));
+    assert_eq!((state.speed(), state.run), (2.0, 2));
+}
+
+#[test]
+fn marks_are_the_cues_and_faults_around_the_cursor() {
+    let state = opened().after(Action::Seek(15.0));
+    assert_eq!(
+        (state.next_mark(false), state.next_mark(true)),
+        (12.0, 18.0)
+    );
+    let state = state.after(Action::Seek(20.0));
+    assert_eq!(state.next_mark(true), 30.0);
+}
+
+#[test]
+fn a_try_sets_moves_and_points_and_undo_takes_it_back() {
+    let state = opened().after(set("rate", "300/s", false));
+    let tried = state.after(Action::Try(0));
+    assert_eq!(
+        (value(&tried, "attempts"), tried.cursor),
+        ("2".to_owned(), 15.0)
+    );
+    assert_eq!(value(&tried, "rate"), "150/s", "it begins from the lab");
+    assert_eq!(tried.done(), [true, false, false]);
+    assert_eq!(*tried.pointed, ["availability"]);
+    let undone = tried.after(Action::Undo);
+    assert_eq!(
+        (value(&undone, "attempts"), value(&undone, "rate")),
+        ("1".to_owned(), "300/s".to_owned())
+    );
+    assert_eq!(undone.done(), [false; 3]);
+    assert!(undone.pointed.is_empty());
+    assert_eq!(undone.after(Action::Redo).done(), [true, false, false]);
+}
+
+/// The first lab with other things to try: one only looks, and one shows a verdict.
+fn with_other_tries() -> Rc<State> {
+    let mut document = Link::open("lab=start", "").document;
+    let tries = json!([
+        { "says": "Look.", "at": "6s", "shows": [{ "select": "app" }] },
+        { "says": "Judge.", "set": { "attempts": "2" }, "shows": [{ "verdict": "conservation" }] }
+    ]);
+    document
+        .set("story.tries", tries)
+        .expect("there is a story");
+    let packed = pack(document.value());
+    Rc::new(open(&Link::open("", &format!("s1={packed}"))))
+}
+
+#[test]
+fn a_try_that_only_looks_runs_nothing() {
+    let state = with_other_tries();
+    let run = state.run;
+    let state = state.after(Action::Try(0));
+    assert_eq!((state.run, state.cursor), (run, 6.0));
+    assert_eq!(state.selection, Some(Selection::Node("app".to_owned())));
+    assert!(state.done()[0] && state.can_undo());
+    let state = state.after(Action::Undo);
+    assert!(!state.done()[0] && state.run == run);
+}
+
+#[test]
+fn the_verdict_of_a_try_is_opened_when_its_run_is_there() {
+    let state = with_other_tries().after(Action::Try(1));
+    assert!(state.look.proof.is_none());
+    let verdict = Verdict {
+        id: "conservation".to_owned(),
+        name: String::new(),
+        holds: Holds::No,
+        says: String::new(),
+        evidence: Some(Evidence {
+            at: 5.5,
+            requests: vec![3],
+            processes: Vec::new(),
+            says: String::new(),
+        }),
+    };
+    let summary = Summary {
+        duration: 12.0,
+        verdicts: vec![verdict],
+        ..Summary::default()
+    };
+    let state = state.after(Action::Answered(Box::new(Response::Ran {
+        run: 2,
+        summary: Box::new(summary),
+        frame: Frame::default(),
+    })));
+    assert_eq!((state.tab, state.cursor), (Tab::Operations, 5.5));
+    let badge = state.look.proof.as_ref().map(|proof| proof.badge.as_str());
+    assert_eq!(badge, Some("conservation"));
+}
+
+#[test]
+fn a_link_may_open_a_tab_and_select() {
+    let state = open(&Link::open("lab=start&tab=log&select=lb->app", ""));
+    assert_eq!(state.tab, Tab::Log);
+    assert_eq!(state.selection, Some(Selection::Call("lb->app".to_owned())));
+}
+
+fn seen(from: f64, to: f64) -> Action {
+    let operations = Operations {
+        from,
+        to,
+        ..Operations::default()
+    };
+    Action::Answered(Box::new(Response::Operations { run: 1, operations }))
+}
+
+/// The operations of a second around 10 s are shown.
+fn looking() -> Rc<State> {
+    let state = opened().after(ran(1, 10.0)).after(Action::Seek(10.0));
+    let state = state.after(Action::Tab(Tab::Operations));
+    assert_eq!(state.look.window, Window::Around(10.0));
+    state.after(seen(9.5, 10.5))
+}
+
+#[test]
+fn a_stretch_zooms_around_the_cursor_and_stays_within_the_run() {
+    let state = looking().after(Action::Look(Looking::Zoom(0.5, None)));
+    assert_eq!(state.stretch(), Some((9.75, 10.25)));
+    let state = state.after(Action::Look(Looking::Zoom(1e9, None)));
+    assert_eq!(state.stretch(), Some((0.0, 30.0)));
+    let state = state.after(Action::Look(Looking::Between(-1.0, 1.0)));
+    assert_eq!(state.stretch(), Some((0.0, 2.0)));
+    let state = state.after(Action::Look(Looking::Pan(100.0)));
+    assert_eq!(state.stretch(), Some((28.0, 30.0)));
+}
+
+#[test]
+fn a_stretch_follows_a_cursor_that_leaves_it() {
+    let state = looking().after(Action::Seek(10.2));
+    assert_eq!(state.stretch(), Some((9.5, 10.5)));
+    let state = state.after(Action::Seek(20.0));
+    assert_eq!(state.stretch(), Some((19.5, 20.5)));
+}
+
+#[test]
+fn evidence_moves_the_cursor_and_opens_the_view_that_shows_it() {
+    let evidence = |requests: &[u32], processes: &[u32]| Proof {
+        badge: "linearizable".to_owned(),
+        evidence: Some(Evidence {
+            at: 12.0,
+            requests: requests.to_vec(),
+            processes: processes.to_vec(),
+            says: String::new(),
+        }),
+    };
+    let open = |proof| {
+        opened()
+            .after(ran(1, 10.0))
+            .after(Action::Look(Looking::Proof(Some(proof))))
+    };
+    let state = open(evidence(&[3, 4], &[]));
+    assert_eq!((state.cursor, state.tab), (12.0, Tab::Operations));
+    assert_eq!(state.look.window, Window::Of(vec![3, 4]));
+    assert_eq!(state.look.wanted_operations().marked, [3, 4]);
+    let state = state.after(Action::Look(Looking::Request(Some(3))));
+    let state = state.after(Action::Deselect);
+    assert!(state.look.request.is_none() && state.look.proof.is_some());
+    let state = state.after(Action::Deselect);
+    assert!(state.look.proof.is_none());
+    let state = open(evidence(&[], &[]));
+    assert_eq!((state.cursor, state.tab), (12.0, Tab::Charts));
+}
+
+#[test]
+fn of_two_scenarios_the_first_becomes_the_baseline_of_the_second() {
+    let state = opened();
+    let before = read(state.design());
+    let (mut troubled, mut after) = (before.clone(), before.clone());
+    troubled.set("workload.users.rate", json!("200/s")).unwrap();
+    after.set("workload.users.rate", json!("300/s")).unwrap();
+    let compare = |first: &Document| Action::Compare(first.text(), after.text());
+    let run = state.run;
+    let state = state.after(ran(run, 0.0));
+    let at_once = Rc::clone(&state).after(compare(&before));
+    assert_eq!((at_once.run, &read(at_once.design())), (run + 1, &after));
+    assert!(at_once.baseline.is_some());
+    let waits = state.after(compare(&troubled));
+    assert_eq!((waits.run, &read(waits.design())), (run + 1, &troubled));
+    assert!(waits.baseline.is_none());
+    let shown = waits.after(ran(run + 1, 0.0));
+    assert_eq!((shown.run, &read(shown.design())), (run + 2, &after));
+    let pinned = shown.baseline.clone().expect("the first run is pinned");
+    assert_eq!(read(&pinned.design), troubled);
+}
+
+#[test]
+fn a_check_is_of_both_designs_until_one_of_them_changes() {
+    let state = opened().after(ran(1, 0.0)).after(Action::Pin);
+    let state = state.after(set("rate", "300/s", false));
+    let state = state.after(Action::Study(Some(Topic::Check)));
+    let study = state.study.clone().unwrap();
+    let is_of = |state: &State| study.is_of(state.design(), state.pinned().as_ref());
+    let designs = study.designs();
+    assert_eq!(designs.len(), 2);
+    assert!(designs[1].scenario.contains("300/s") && !designs[0].scenario.contains("300/s"));
+    let links = study.addresses().answer(&Documents::default()).unwrap();
+    assert!(links[1].contains("rate=300/s"), "{links:?}");
+    let compares = links.iter().any(|link| link.contains("baseline"));
+    assert!(!compares, "each link is of one design: {links:?}");
+    assert!(is_of(&state));
+    let state = state.after(set("rate", "200/s", false));
+    assert!(!is_of(&state));
+    let state = state.after(Action::Undo);
+    assert!(is_of(&state), "it is what it was");
+    let state = state.after(Action::Unpin);
+    assert!(!is_of(&state));
+    let state = state.after(Action::Study(Some(Topic::Check)));
+    let again = state.study.as_ref().unwrap();
+    assert_eq!((again.designs().len(), again.number), (1, study.number + 1));
+    assert!(state.after(Action::Study(None)).study.is_none());
+}
+
+#[test]
+fn a_sweep_stays_true_while_only_its_control_moves() {
+    let state = opened().after(Action::Study(Some(Topic::Sweep(Range::default()))));
+    let of = |name: &str| Range {
+        control: Some(name.to_owned()),
+        ..Range::default()
+    };
+    let sweep = Sweep::new(state.design(), &of("rate")).unwrap();
+    let is_alike = |state: &State| {
+        let query = state.study.as_ref().unwrap().alike(
+            state.design(),
+            vec![(sweep.control.name.clone(), sweep.values[0].clone())],
+        );
+        query.answer(&Documents::default()).unwrap()
+    };
+    let ends = [&sweep.values[0], &sweep.values[sweep.values.len() - 1]];
+    let Editor::Slider { kind, min, max, .. } = sweep.control.editor else {
+        panic!("a rate has a slider");
+    };
+    assert_eq!(ends, [&kind.print(min), &kind.print(max)]);
+    assert_eq!(sweep.designs(state.design())[2].set[0].1, sweep.values[2]);
+    let state = state.after(set("rate", &sweep.values[2], false));
+    assert!(is_alike(&state));
+    assert_eq!(sweep.place(state.design()), Some(2.0));
+    let other = state
+        .design()
+        .controls
+        .iter()
+        .find(|control| control.name != "rate");
+    let path = "nodes.app.replicas";
+    assert!(other.is_some() && read(state.design()).get("nodes.app").is_some());
+    let state = state.after(set(path, "7", false));
+    assert!(!is_alike(&state));
+    assert_eq!(Sweep::new(state.design(), &of("nope")), None);
+    assert!(Sweep::new(state.design(), &of("global.errors")).is_some());
+    let part = Range {
+        ends: [Some("100/s".to_owned()), Some("200/s".to_owned())],
+        ..of("rate")
+    };
+    let part = Sweep::new(state.design(), &part).unwrap();
+    assert_eq!(
+        (&*part.values[0], &*part.values[part.values.len() - 1]),
+        ("100/s", "200/s")
+    );
+    assert!(part.check("150/s").is_ok());
+    assert!(part.check("1ms").is_err() && part.check("9000000/s").is_err());
+}
+
+#[test]
+fn the_diagram_changes_and_every_change_can_be_taken_back() {
+    let add = |kind: &str, at: &str| {
+        let (kind, at) = (kind.to_owned(), Some(at.to_owned()));
+        Action::Edit(Edit::Add { kind, at })
+    };
+    let before = opened().after(Action::Editor(true));
+    let after = Rc::clone(&before).after(add("store", "app"));
+    assert_eq!(after.selection, Some(Selection::Node("store".to_owned())));
+    assert!(read(after.design()).get("nodes.store").is_some() && after.run > before.run);
+    let refused = after.after(add("nothing", "app"));
+    assert!(refused.editing.as_ref().unwrap()[0].contains("expected a node kind (client"));
+    let back = refused.after(Action::Undo);
+    assert_eq!(back.design().text(), before.design().text());
+    assert!(back.after(Action::Editor(false)).editing.is_none());
+}

@@ -1,0 +1,186 @@
+use netsplit_core::figures::{DIAGRAM, FigureName};
+use netsplit_core::summary::ObjectiveResult;
+
+use super::*;
+use crate::store::{FaultList, PART_SLIDERS, Reveal};
+
+/// The first lab with a story that opens on the queue figure.
+fn with_figure(query: &str) -> Rc<State> {
+    let mut document = Link::open("lab=start", "").document;
+    document.set("story.figure", "queue".into()).unwrap();
+    let tries = json!([
+        { "says": "Select.", "shows": [{ "select": "app" }] },
+        { "says": "Switch.", "figure": "queue:db", "shows": [{ "select": "db" }] },
+        { "says": "Read.", "shows": [{ "tab": "log" }] }
+    ]);
+    document.set("story.tries", tries).unwrap();
+    let fragment = format!("s1={}", pack(document.value()));
+    Rc::new(open(&Link::open(query, &fragment)))
+}
+
+fn figures(run: u32) -> Action {
+    let names = json!([{ "id": "queue:app", "title": "" }, { "id": "queue:db", "title": "" }]);
+    let names: Vec<FigureName> = serde_json::from_value(names).unwrap();
+    let figure = None;
+    Action::Answered(Box::new(Response::Figure { run, names, figure }))
+}
+
+#[test]
+fn a_figure_holds_its_place_until_it_arrives_even_after_a_later_run() {
+    let state = with_figure("").after(ran(1, 0.0));
+    assert!(state.shows_figure());
+    assert_eq!(state.drawn_run(), 0);
+    let state = state.after(Action::Again).after(ran(2, 0.0));
+    let state = state.after(figures(1));
+    assert_eq!(state.drawn_run(), 1);
+    assert_eq!(state.after(figures(2)).after(figures(1)).drawn_run(), 2);
+}
+
+#[test]
+fn a_link_names_the_figure_only_if_nothing_else_implies_it() {
+    let state = with_figure("").after(ran(1, 0.0)).after(figures(1));
+    let state = state.after(Action::Figure("queue:db".to_owned()));
+    assert_eq!(state.seen(), [("figure".to_owned(), "queue:db".to_owned())]);
+    let state = state.after(Action::Figure("queue:app".to_owned()));
+    assert!(state.seen().is_empty());
+    let selected = with_figure("select=app");
+    assert_eq!(selected.wanted_figure(), DIAGRAM);
+    assert_eq!(selected.seen().len(), 1);
+    let both = with_figure("figure=queue:db&select=app");
+    assert_eq!(both.wanted_figure(), "queue:db");
+}
+
+#[test]
+fn an_unknown_figure_in_a_link_is_reported() {
+    let state = with_figure("figure=ring").after(ran(1, 0.0));
+    let state = state.after(figures(1));
+    assert!(state.problems[0].contains("found \"ring\""));
+    assert_eq!(state.wanted_figure(), "queue");
+}
+
+#[test]
+fn editing_comparing_and_selecting_tries_show_the_diagram() {
+    let state = || with_figure("").after(ran(1, 0.0));
+    for action in [Action::Editor(true), Action::Pin, Action::Try(0)] {
+        assert_eq!(state().after(action).wanted_figure(), DIAGRAM);
+    }
+    assert_eq!(state().after(Action::Try(1)).wanted_figure(), "queue:db");
+    assert_eq!(state().after(Action::Try(2)).reveal.1, Reveal::Panel);
+}
+
+#[test]
+fn the_run_before_a_try_is_kept_until_the_next_change() {
+    let state = opened().after(ran(1, 0.0));
+    let before = state.summary.clone();
+    let state = state.after(Action::Try(0)).after(ran(2, 0.0));
+    assert_eq!(state.before_try, before);
+    assert!(state.after(Action::Seed(5)).before_try.is_none());
+}
+
+#[test]
+fn the_slider_of_a_part_adds_edits_and_removes_one_fault() {
+    let [latency, errors, loss] = &PART_SLIDERS;
+    for (slider, part, values) in [
+        (latency, "app", ["20ms", "2s", "0s"]),
+        (errors, "app/2", ["5%", "90%", "0%"]),
+        (loss, "app->db", ["5%", "10%", "0%"]),
+    ] {
+        let name = slider.control(part, &FaultList::default()).name;
+        let mut state = opened();
+        let own = state.design().faults;
+        for (value, added) in values.into_iter().zip([1, 1, 0]) {
+            state = state.after(set(&name, value, true));
+            let control = slider.control(part, &FaultList::of(state.design()));
+            assert_eq!(state.design().faults, own + added, "{name}={value}");
+            assert_eq!(control.is_changed(), added == 1);
+            assert!(added == 0 || control.text == value, "{}", control.text);
+            netsplit_core::experiment::plan(&read(state.design())).unwrap();
+        }
+        assert!(!state.is_changed());
+        let refused = state.after(set(&name, "much", false));
+        let entry = Entry::find(&refused.entries, &name).unwrap();
+        assert!(entry.problem.unwrap().contains("much"));
+    }
+}
+
+fn judged(run: u32, want: &str) -> Action {
+    let objective = ObjectiveResult {
+        want: want.to_owned(),
+        holds: Holds::Yes,
+        says: String::new(),
+    };
+    let summary = Box::new(Summary {
+        objectives: vec![objective],
+        ..Summary::default()
+    });
+    let frame = Frame::default();
+    Action::Answered(Box::new(Response::Ran {
+        run,
+        summary,
+        frame,
+    }))
+}
+
+#[test]
+fn an_slo_stays_open_when_edited_and_an_invalid_one_changes_nothing() {
+    const PATH: &str = "objectives.0.want";
+    let proof = Proof {
+        badge: "want p99 <= 1s".to_owned(),
+        evidence: None,
+    };
+    let state = opened().after(judged(1, "p99 <= 1s"));
+    let state = state.after(Action::Look(Looking::Proof(Some(proof))));
+    let state = state.after(set(PATH, "happiness >= 3", false));
+    let entry = Entry::find(&state.entries, PATH).unwrap();
+    assert!(entry.problem.unwrap().contains("happiness"));
+    assert!(!state.is_changed());
+    let state = state.after(set(PATH, "p99 <= 2s", false));
+    assert_eq!(read(state.design()).get(PATH).unwrap(), "p99 <= 2s");
+    let state = state.after(judged(2, "p99 <= 2s"));
+    assert_eq!(state.look.proof.as_ref().unwrap().id(), "p99 <= 2s");
+}
+
+fn early_frame(run: u32, at: f64) -> Action {
+    let mut early = netsplit_core::session::EarlyFrame::default();
+    early.run = run;
+    early.frame.at = at;
+    Action::Answered(Box::new(Response::EarlyFrame(Box::new(early))))
+}
+
+#[test]
+fn an_early_frame_is_drawn_at_its_cursor_while_the_results_are_pending() {
+    let state = with_figure("figure=diagram").after(ran(1, 0.0));
+    assert!(!state.is_pending());
+    let at = state.cursor;
+    let state = state.after(Action::Again).after(early_frame(2, at));
+    assert_eq!((state.pictured_run(), state.shown), (2, 1));
+    assert!(state.is_pending() && !state.is_current());
+    for action in [Action::Seek(at + 1.0), Action::Play(true)] {
+        assert_eq!(state.clone().after(action).pictured_run(), 1);
+    }
+    let state = state.after(ran(2, at));
+    assert_eq!((state.pictured_run(), state.is_pending()), (2, false));
+}
+
+#[test]
+fn only_a_visible_paused_page_prefetches() {
+    let state = opened().after(ran(1, 0.0));
+    assert!(!state.hint(true, 3).changes.is_empty());
+    assert!(state.hint(false, 3).changes.is_empty());
+    let playing = state.clone().after(Action::Play(true));
+    assert!(playing.hint(true, 3).changes.is_empty());
+    let reseeded = state.after(Action::Seed(2));
+    assert!(
+        reseeded.hint(true, 3).changes.is_empty(),
+        "no slider is in use"
+    );
+}
+
+#[test]
+fn a_short_hint_is_the_start_of_a_long_one() {
+    let state = opened().after(ran(1, 0.0));
+    let mut long = state.hint(true, 48);
+    assert!((4..=48).contains(&long.changes.len()));
+    long.changes.truncate(3);
+    assert_eq!(state.hint(true, 3), long);
+}

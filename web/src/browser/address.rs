@@ -1,0 +1,80 @@
+//! The address of the page: the link in it, and how it follows what is seen.
+
+use netsplit_core::link::Link;
+use wasm_bindgen::JsValue;
+use web_sys::Location;
+
+use super::window;
+use crate::browser;
+
+/// Length in characters from which some programs cut off a link.
+pub const LONG: usize = 2_000;
+
+/// Length in characters from which a file is the better way.
+pub const TOO_LONG: usize = 8_000;
+
+/// The parts of the address behind `?` and `#`. The page of a lab says which one it is where the address does not.
+pub fn parts() -> (String, String) {
+    let location = window().location();
+    let query = part(&location, Location::search);
+    let fragment = part(&location, Location::hash);
+    let own = browser::root().get_attribute("data-lab");
+    match own.filter(|_| fragment.is_empty() && Link::lab_of(&query, &fragment).is_none()) {
+        Some(id) => (
+            format!("lab={id}&{}", query.trim_start_matches('?')),
+            fragment,
+        ),
+        None => (query, fragment),
+    }
+}
+
+fn part(location: &Location, read: impl Fn(&Location) -> Result<String, JsValue>) -> String {
+    // A sandboxed frame may hide its address: then the first lab is opened.
+    read(location).unwrap_or_default()
+}
+
+/// The address of the site, to which its files are relative; known in a sandboxed frame too.
+pub fn base() -> String {
+    let base = browser::document().base_uri().ok().flatten();
+    let base = base.unwrap_or_default();
+    let path = base.split(['?', '#']).next().unwrap_or_default();
+    path.rsplit_once('/')
+        .map_or_else(String::new, |(folder, _)| format!("{folder}/"))
+}
+
+/// The address as it stands: it has followed what is seen.
+pub fn here() -> String {
+    window().location().href().unwrap_or_default()
+}
+
+/// The address as it stands, with another setting of the view.
+pub fn here_with(name: &str, value: &str) -> String {
+    let here = here();
+    let (before, fragment) = here.split_once('#').unwrap_or((&here, ""));
+    let (path, query) = before.split_once('?').unwrap_or((before, ""));
+    let own = format!("{name}=");
+    let others = query
+        .split('&')
+        .filter(|one| !one.is_empty() && !one.starts_with(&own));
+    let settings: Vec<&str> = others.collect();
+    let sign = if fragment.is_empty() { "" } else { "#" };
+    let between = if settings.is_empty() { "" } else { "&" };
+    format!(
+        "{path}?{}{between}{own}{value}{sign}{fragment}",
+        settings.join("&")
+    )
+}
+
+/// Puts a lab into the history of the browser, so that Back leads to where one was.
+pub fn push(address: &str) {
+    let history = window().history();
+    let _ =
+        history.and_then(|history| history.push_state_with_url(&JsValue::NULL, "", Some(address)));
+}
+
+/// Lets the address bar follow without a new entry; in a frame that forbids it, the link stays as it was.
+pub fn replace(address: &str) {
+    let history = window().history();
+    let _ = history
+        .and_then(|history| history.replace_state_with_url(&JsValue::NULL, "", Some(address)));
+}

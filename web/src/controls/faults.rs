@@ -1,0 +1,113 @@
+//! Faults and their times: each can be edited, moved and taken away.
+
+use netsplit_core::session::Design;
+use netsplit_core::summary::Summary;
+use yew::prelude::*;
+
+use super::parameters::Parameters;
+use crate::store::{Action, Dispatch, Entry, FaultList};
+use crate::ui::icon::Icon;
+use crate::ui::shared::Shared;
+
+/// Properties of the list.
+#[derive(Clone, Properties, PartialEq)]
+pub(crate) struct FaultsProps {
+    /// Results of the run.
+    pub summary: Shared<Summary>,
+    /// The scenario.
+    pub design: Shared<Design>,
+    /// The scenario that changes are compared with.
+    pub original: Shared<Design>,
+    /// Values that were refused, or are not accepted yet.
+    pub entries: Shared<Vec<Entry>>,
+    /// Receiver of actions.
+    pub dispatch: Dispatch,
+}
+
+/// The list.
+#[component]
+pub(crate) fn Faults(props: &FaultsProps) -> Html {
+    let count = props.design.faults;
+    let list = use_memo(props.design.clone(), |design| FaultList::of(design));
+    let open = use_state(|| None::<u32>);
+    let before = use_mut_ref(|| count);
+    {
+        let open = open.clone();
+        let is_from_slider = list.ends_with_slider();
+        use_effect_with(count, move |count| {
+            let before = before.replace(*count);
+            // What was just added is edited next; after a removal the others have other places.
+            if *count != before {
+                open.set((*count > before && !is_from_slider).then(|| count - 1));
+            }
+        });
+    }
+    if count == 0 {
+        return Html::default();
+    }
+    html! {
+        <section class="faults">
+            <h2>{ "Faults" }</h2>
+            <ul>{ for (0..count).map(|index| entry(props, &list, index, &open)) }</ul>
+        </section>
+    }
+}
+
+/// A fault; one that brings about others stands before them, and is edited with them.
+fn entry(
+    props: &FaultsProps,
+    list: &FaultList,
+    index: u32,
+    open: &UseStateHandle<Option<u32>>,
+) -> Html {
+    let position = index as usize;
+    let path = format!("{}.enabled", list.path(position));
+    let problem = Entry::find(&props.entries, &path).and_then(|entry| entry.problem);
+    let is_enabled = list.is_enabled(position);
+    let mut spans = props.summary.faults.iter();
+    let Some(span) = spans.find(|fault| fault.origin == index) else {
+        return Html::default();
+    };
+    // A fault that never starts is placed at the end of the run.
+    let start = Some(span.from).filter(|from| is_enabled && *from < props.summary.duration);
+    let label = &span.label;
+    let send = |action: Box<dyn Fn() -> Action>| {
+        let dispatch = props.dispatch.clone();
+        Callback::from(move |_: MouseEvent| dispatch.dispatch(action()))
+    };
+    let switch = send(Box::new(move || Action::Set {
+        name: path.clone(),
+        text: (!is_enabled).to_string(),
+        dragging: false,
+    }));
+    let is_open = **open == Some(index);
+    let toggle = {
+        let open = open.clone();
+        move |_: MouseEvent| open.set((!is_open).then_some(index))
+    };
+    html! {
+        <li key={index} data-fault={index.to_string()} class={classes!(start.is_none().then_some("off"))}>
+            <div class="row">
+                <button type="button" class="switch" role="switch" aria-checked={is_enabled.to_string()} aria-label={format!("Enable fault: {label}")}
+                    onclick={switch}><span class="knob" /></button>
+                if let Some(from) = start {
+                    <button type="button" class="link" onclick={send(Box::new(move || Action::Seek(from)))}>{ format!("{from:.2} s") }</button>
+                }
+                <button type="button" class="do" aria-expanded={is_open.to_string()} onclick={toggle}>
+                    { label }
+                    if is_enabled && start.is_none() { { " (no effect)" } }
+                </button>
+                <span class="gap" />
+                <button type="button" class="remove" aria-label={format!("Remove {label}")}
+                    onclick={send(Box::new(move || Action::Remove(index)))}>{ Icon::Close.draw() }</button>
+            </div>
+            if let Some(problem) = problem {
+                <p class="refusal" role="status">{ problem }</p>
+            }
+            if is_open {
+                <Parameters paths={vec![format!("faults.{index}")]} design={props.design.clone()} original={props.original.clone()}
+                    entries={props.entries.clone()} dispatch={props.dispatch.clone()} />
+            }
+        </li>
+    }
+}

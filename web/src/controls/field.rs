@@ -1,0 +1,373 @@
+//! One editor for every parameter: a slider beside a number, a choice, a switch, or text.
+
+use netsplit_core::params::Kind;
+use netsplit_core::scenario::{ControlState, Editor};
+use wasm_bindgen::JsCast;
+use yew::prelude::*;
+
+use crate::store::scale::Scale;
+use crate::store::{Action, ActiveSlider, Dispatch, Entry};
+use crate::ui::typed;
+
+/// Most options that are shown as buttons rather than as a list.
+const BUTTONS: usize = 4;
+
+/// Most letters, in all options together, that fit side by side.
+const BUTTON_LETTERS: usize = 26;
+
+/// Steps that Page Up and Page Down go.
+const PAGE: i64 = 10;
+
+/// Properties of an editor.
+#[derive(Clone, Properties, PartialEq)]
+pub(crate) struct ControlProps {
+    /// Control that is edited.
+    pub control: ControlState,
+    /// A value that was refused, or is not accepted yet.
+    pub entry: Option<Entry>,
+    /// Receiver of new values.
+    pub dispatch: Dispatch,
+}
+
+impl ControlProps {
+    fn problem(&self) -> Option<&str> {
+        self.entry.as_ref()?.problem.as_deref()
+    }
+
+    /// The value, or the one that is about to be.
+    fn text(&self) -> &str {
+        let waiting = self.entry.as_ref().filter(|entry| entry.problem.is_none());
+        waiting.map_or(&self.control.text, |entry| &entry.text)
+    }
+
+    /// The value that a typed label stands for; any other text is a value already.
+    fn value_of(&self, typed: String) -> String {
+        let found = self
+            .control
+            .labels
+            .iter()
+            .find(|(_, label)| label == typed.trim());
+        found.map_or(typed, |(value, _)| value.clone())
+    }
+
+    fn set(&self, text: String, dragging: bool) {
+        self.dispatch.dispatch(Action::Set {
+            name: self.control.name.clone(),
+            text,
+            dragging,
+        });
+    }
+
+    /// A callback that sets a value.
+    fn setter(&self, text: String) -> Callback<MouseEvent> {
+        let (name, dispatch) = (self.control.name.clone(), self.dispatch.clone());
+        Callback::from(move |_| {
+            dispatch.dispatch(Action::Set {
+                name: name.clone(),
+                text: text.clone(),
+                dragging: false,
+            });
+        })
+    }
+
+    /// An id for elements that name each other; names may hold anything, ids only some signs.
+    fn id(&self, part: &str) -> String {
+        let safe = |c: char| if c.is_ascii_alphanumeric() { c } else { '-' };
+        let name: String = self.control.name.chars().map(safe).collect();
+        format!("c-{part}-{name}")
+    }
+}
+
+/// The editor of one parameter.
+#[component]
+pub(crate) fn Control(props: &ControlProps) -> Html {
+    let control = &props.control;
+    let (changed, original) = (control.is_changed(), control.label_of(&control.original));
+    let field = match &control.editor {
+        Editor::Slider { .. } | Editor::Text => html! { <Number ..props.clone() /> },
+        Editor::Flag => flag(props),
+        Editor::Choice { .. } | Editor::Several { .. } | Editor::Part => Html::default(),
+    };
+    let below = match &control.editor {
+        Editor::Slider {
+            kind,
+            min,
+            max,
+            magnitude,
+            logarithmic,
+            step,
+        } => {
+            let scale = Scale::new(*kind, (*min, *max), *logarithmic, *step);
+            html! { <Slider scale={scale} kind={*kind} magnitude={*magnitude} control={props.clone()} /> }
+        }
+        Editor::Choice { options } => choice(props, options),
+        Editor::Several { options } => several(props, options),
+        Editor::Flag | Editor::Text | Editor::Part => Html::default(),
+    };
+    html! {
+        <div class={classes!("field", changed.then_some("changed"))} data-control={control.name.clone()}>
+            <div class="row">
+                <span class="label" id={props.id("label")} title={control.help.clone()}>{ &control.label }</span>
+                if changed {
+                    <button type="button" class="reset" onclick={props.setter(control.original.clone())}
+                        title={format!("Reset to {original}")} aria-label={format!("Reset {} to {original}", control.label)} />
+                }
+                <span class="gap" />
+                { field }
+            </div>
+            { below }
+            <p class="help">{ &control.help }</p>
+            if let Some(problem) = props.problem() {
+                <p class="refusal" id={props.id("problem")} role="status">{ problem }</p>
+            }
+        </div>
+    }
+}
+
+/// A value that can be typed. What is refused stays as it was typed, with the reason below.
+#[component]
+fn Number(props: &ControlProps) -> Html {
+    let draft = use_state(|| None::<String>);
+    let control = &props.control;
+    let text = props
+        .entry
+        .as_ref()
+        .map_or(&control.text, |entry| &entry.text);
+    let label = control.label_of(text);
+    let value = (*draft).clone().unwrap_or_else(|| label.to_owned());
+    let size = (label != text).then(|| label.chars().count());
+    let oninput = {
+        let draft = draft.clone();
+        Callback::from(move |event: InputEvent| draft.set(Some(typed(&event))))
+    };
+    let commit = {
+        let (draft, props) = (draft.clone(), props.clone());
+        Callback::from(move |_: Event| {
+            if let Some(text) = (*draft).clone() {
+                props.set(props.value_of(text), false);
+                draft.set(None);
+            }
+        })
+    };
+    let escape = Callback::from(move |event: KeyboardEvent| {
+        if event.key() == "Escape" {
+            draft.set(None);
+        }
+    });
+    let wide = matches!(props.control.editor, Editor::Text);
+    let wrong = props.problem().is_some();
+    html! {
+        <input type="text" class={classes!("num", wide.then_some("wide"), size.map(|_| "word"))} {value} {oninput} onchange={commit} onkeydown={escape}
+            spellcheck="false" autocomplete="off" size={size.unwrap_or(8).to_string()}
+            aria-labelledby={props.id("label")}
+            aria-invalid={wrong.then_some("true")}
+            aria-describedby={wrong.then(|| props.id("problem"))} />
+    }
+}
+
+/// Properties of a slider.
+#[derive(Properties, PartialEq)]
+struct SliderProps {
+    /// Positions that it can take.
+    scale: Scale,
+    /// Kind of its values.
+    kind: Kind,
+    /// Its value, if it is not left out.
+    magnitude: Option<f64>,
+    /// The control it belongs to.
+    control: ControlProps,
+}
+
+#[component]
+fn Slider(props: &SliderProps) -> Html {
+    let SliderProps {
+        scale,
+        kind,
+        magnitude,
+        control,
+    } = props;
+    let last = scale.last();
+    // What is left out is without limit: the slider stands at its end, and says "none".
+    let position = magnitude.map_or(last, |magnitude| scale.position(magnitude));
+    // It stays where the hand has put it until the worker has answered.
+    let put = use_mut_ref(|| None::<u32>);
+    let waits =
+        |put: &u32| control.entry.is_some() && kind.print(scale.value(*put)) == control.text();
+    let position = put.borrow().filter(waits).unwrap_or(position);
+    let enter = {
+        let (scale, kind, control) = (scale.clone(), *kind, control.clone());
+        move |to: u32| {
+            control.dispatch.dispatch(Action::EnterSlider(ActiveSlider {
+                name: control.control.name.clone(),
+                kind,
+                scale: scale.clone(),
+                position: to,
+                last_move: i64::from(to) - i64::from(position),
+            }));
+        }
+    };
+    let slide = {
+        let (scale, kind, control, enter) = (scale.clone(), *kind, control.clone(), enter.clone());
+        move |position: u32, dragging| {
+            put.replace(Some(position));
+            control.set(kind.print(scale.value(position)), dragging);
+            enter(position);
+        }
+    };
+    let enter = Callback::from(move |()| enter(position));
+    let leave = use_leave(control);
+    let oninput = {
+        let slide = slide.clone();
+        Callback::from(move |event: InputEvent| slide(typed(&event).parse().unwrap_or(0), true))
+    };
+    let onkeydown = Callback::from(move |event: KeyboardEvent| {
+        if let Some(step) = step_of(&event.key()) {
+            event.prevent_default();
+            let next = (i64::from(position) + step).clamp(0, i64::from(last));
+            slide(next as u32, false);
+        }
+    });
+    let settle = {
+        let dispatch = control.dispatch.clone();
+        Callback::from(move |_: Event| dispatch.dispatch(Action::Settle))
+    };
+    html! {
+        <div class="slide">
+            <input type="range" min="0" max={last.to_string()} step="1" value={position.to_string()}
+                onpointerenter={enter.reform(|_: PointerEvent| ())} onfocus={enter.reform(|_: FocusEvent| ())}
+                onpointerleave={leave.reform(|event: PointerEvent| target_matches(&event, ":focus"))} onblur={leave.reform(|event: FocusEvent| target_matches(&event, ":hover"))}
+                {oninput} {onkeydown} onchange={settle} ondblclick={control.setter(control.control.original.clone())}
+                aria-labelledby={control.id("label")} aria-valuetext={control.control.label_of(control.text()).to_owned()} />
+            if control.control.optional {
+                { none_button(control, *kind, scale) }
+            }
+        </div>
+    }
+}
+
+/// A callback that ends the use of a slider, unless it gets `true` because the slider is still hovered or focused. Removing the slider
+/// ends its use too.
+#[hook]
+fn use_leave(control: &ControlProps) -> Callback<bool> {
+    let (name, dispatch) = (control.control.name.clone(), control.dispatch.clone());
+    let leave = Callback::from(move |is_in_use: bool| {
+        if !is_in_use {
+            dispatch.dispatch(Action::LeaveSlider(name.clone()));
+        }
+    });
+    let on_removal = leave.clone();
+    use_effect_with(control.control.name.clone(), move |_| {
+        move || on_removal.emit(false)
+    });
+    leave
+}
+
+/// True if the target of an event matches a selector.
+fn target_matches(event: &Event, selector: &str) -> bool {
+    let target = event.target_dyn_into::<web_sys::Element>();
+    target.is_some_and(|target| target.matches(selector).unwrap_or(false))
+}
+
+/// Steps that a key moves a slider.
+fn step_of(key: &str) -> Option<i64> {
+    match key {
+        "ArrowRight" | "ArrowUp" => Some(1),
+        "ArrowLeft" | "ArrowDown" => Some(-1),
+        "PageUp" => Some(PAGE),
+        "PageDown" => Some(-PAGE),
+        _ => None,
+    }
+}
+
+/// A button that leaves a value out, or puts one in.
+fn none_button(props: &ControlProps, kind: Kind, scale: &Scale) -> Html {
+    let (none, label) = (props.text() == "none", props.control.label_of("none"));
+    let other = if none {
+        kind.print(scale.value(scale.last() / 2))
+    } else {
+        "none".to_owned()
+    };
+    html! {
+        <button type="button" class="none" aria-pressed={none.to_string()} onclick={props.setter(other)}
+            aria-label={format!("{}: {label}", props.control.label)}>{ label }</button>
+    }
+}
+
+fn flag(props: &ControlProps) -> Html {
+    let on = props.text() == "true";
+    html! {
+        <button type="button" class="switch" role="switch" aria-checked={on.to_string()}
+            aria-labelledby={props.id("label")} onclick={props.setter((!on).to_string())}>
+            <span class="knob" />
+        </button>
+    }
+}
+
+fn choice(props: &ControlProps, options: &[String]) -> Html {
+    let letters: usize = options
+        .iter()
+        .map(|option| props.control.label_of(option).len())
+        .sum();
+    if options.len() > BUTTONS || letters > BUTTON_LETTERS {
+        return select(props, options);
+    }
+    let button = |option: &String| {
+        let on = *option == props.text();
+        html! {
+            <button key={option.clone()} type="button" aria-pressed={on.to_string()} onclick={props.setter(option.clone())}>
+                { props.control.label_of(option) }
+            </button>
+        }
+    };
+    html! {
+        <div class="seg" role="group" aria-labelledby={props.id("label")}>{ for options.iter().map(button) }</div>
+    }
+}
+
+/// Words that are switched on and off, each for itself.
+fn several(props: &ControlProps, options: &[String]) -> Html {
+    let chosen: Vec<&str> = props.text().split(", ").collect();
+    let button = |option: &String| {
+        let is_on = chosen.contains(&option.as_str());
+        let others = options.iter().map(String::as_str);
+        let others = others.filter(|one| (*one == option) != chosen.contains(one));
+        let text = others.collect::<Vec<_>>().join(", ");
+        html! {
+            <button key={option.clone()} type="button" aria-pressed={is_on.to_string()} onclick={props.setter(text)}>{ props.control.label_of(option) }</button>
+        }
+    };
+    html! {
+        <div class="words" role="group" aria-labelledby={props.id("label")}>{ for options.iter().map(button) }</div>
+    }
+}
+
+fn select(props: &ControlProps, options: &[String]) -> Html {
+    let chosen = {
+        let props = props.clone();
+        Callback::from(move |event: Event| props.set(crate::ui::chosen(&event), false))
+    };
+    let text = &props.text().to_owned();
+    // A document that was edited past the control stands on none of its options.
+    let custom = (!options.contains(text)).then(|| text.clone());
+    html! {
+        <select aria-labelledby={props.id("label")} onchange={chosen}>
+            { for custom.iter().chain(options).map(|option| html! {
+                <option key={option.clone()} value={option.clone()} selected={option == text}>{ props.control.label_of(option) }</option>
+            }) }
+        </select>
+    }
+}
+
+/// Focuses the editor of the control of that number.
+pub(crate) fn focus(number: u32) {
+    let fields = crate::browser::document().query_selector_all(".controls [data-control]");
+    let field = fields.ok().and_then(|fields| fields.item(number));
+    let field = field.and_then(|field| field.dyn_into::<web_sys::Element>().ok());
+    // A slider before the number beside it: its keys change the value at once.
+    let first = |selector| field.as_ref()?.query_selector(selector).ok()?;
+    let input = first("[type=range]").or_else(|| first("input, button, select"));
+    if let Some(input) = input.and_then(|input| input.dyn_into::<web_sys::HtmlElement>().ok()) {
+        // An element that is shown can take the focus.
+        let _ = input.focus();
+    }
+}

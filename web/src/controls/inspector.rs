@@ -1,0 +1,380 @@
+//! The inspector: the selected part at the cursor, actions on it, and all of its parameters.
+
+use gloo_timers::callback::Timeout;
+use js_sys::futures::spawn_local;
+use netsplit_core::frame::Frame;
+use netsplit_core::panel::StateTable;
+use netsplit_core::session::Design;
+use netsplit_core::summary::Summary;
+use netsplit_core::unit::Unit;
+use netsplit_core::vocabulary::Outcome;
+use web_sys::{Element, HtmlElement};
+use yew::prelude::*;
+
+use super::field::Control;
+use super::parameters::Parameters;
+use super::product_defaults::{self, Usual};
+use super::state_tables;
+use crate::browser::{self, scripts};
+use crate::store::{Action, Dispatch, Entry, FaultList, PART_SLIDERS, Selection};
+use crate::ui::icon::{Icon, icon_button};
+use crate::ui::shared::Shared;
+use crate::workers::reader::hook::{Answer, use_answer};
+use crate::workers::reader::queries::{self, Mishap};
+
+/// Properties of the inspector.
+#[derive(Properties, PartialEq)]
+pub(crate) struct InspectorProps {
+    /// Selected part.
+    pub selection: Selection,
+    /// Results of the run.
+    pub summary: Shared<Summary>,
+    /// State of the system at the cursor.
+    pub frame: Shared<Frame>,
+    /// State tables of the node at the cursor.
+    pub state_tables: Shared<Vec<StateTable>>,
+    /// The scenario.
+    pub design: Shared<Design>,
+    /// The scenario that changes are compared with.
+    pub original: Shared<Design>,
+    /// The first drawing of the page is done.
+    pub drawn: bool,
+    /// The design is being changed.
+    pub editing: bool,
+    /// Values that were refused, or are not accepted yet.
+    pub entries: Shared<Vec<Entry>>,
+    /// Receiver of actions.
+    pub dispatch: Dispatch,
+}
+
+/// Durations of an intervention: the words, and the value that is written.
+const LASTING: [(&str, Option<&str>); 4] = [
+    ("1 s", Some("1s")),
+    ("5 s", Some("5s")),
+    ("20 s", Some("20s")),
+    ("until end", None),
+];
+
+/// A label and its value.
+type Row = (String, String);
+
+/// Selected part.
+#[component]
+pub(crate) fn Inspector(props: &InspectorProps) -> Html {
+    let lasting = use_state(|| 1usize);
+    let place = use_node_ref();
+    let possible = use_mishaps(props);
+    let faults = use_memo(props.design.clone(), |design| FaultList::of(design));
+    let shown = (place.clone(), props.selection.clone());
+    use_effect_with(shown, |(place, ..)| bring_up(place));
+    use_in_sight(props);
+    let (usual, load_defaults) = use_usual(props);
+    let name = props.selection.name();
+    let close = {
+        let dispatch = props.dispatch.clone();
+        Callback::from(move |_| dispatch.dispatch(Action::Select(None)))
+    };
+    let (label, rows) = match &props.selection {
+        Selection::Node(_) => node_rows(props),
+        Selection::Process(_) => process_rows(props),
+        Selection::Call(_) => call_rows(props),
+    };
+    html! {
+        <section class="inspector" aria-labelledby="selected" ref={place}>
+            <div class="row">
+                <h2 id="selected">{ label.as_deref().unwrap_or(name) }</h2>
+                if label.as_deref().is_some_and(|label| label != name) {
+                    <code title="The node's identifier in scenario files and URLs">{ name }</code>
+                }
+                <span class="gap" />
+                { icon_button(Icon::Close, "Close the inspector", false, close) }
+            </div>
+            { sliders(props, &possible.value, &faults) }
+            if rows.is_empty() {
+                <p class="nothing">{ "The selected node or call does not exist in the current scenario." }</p>
+            }
+            <dl class="rows">
+                { for rows.into_iter().enumerate().map(|(index, (label, value))| html! {
+                    <div key={index}><dt>{ label }</dt><dd>{ value }</dd></div>
+                }) }
+            </dl>
+            { state_tables::draw(&props.state_tables) }
+            { interventions(props, &possible, &lasting) }
+            { load_defaults }
+            <Parameters key={name.to_owned()} paths={props.selection.paths()} design={props.design.clone()} original={props.original.clone()}
+                entries={props.entries.clone()} editing={props.editing} {usual} dispatch={props.dispatch.clone()} />
+            if let Selection::Call(name) = &props.selection {
+                <Configuration key={format!("as {name}")} call={name.clone()} design={props.design.clone()} dispatch={props.dispatch.clone()} />
+            }
+        </section>
+    }
+}
+
+/// Faults that can hit the selected part. They depend on the nodes, not on their parameters.
+#[hook]
+fn use_mishaps(props: &InspectorProps) -> Answer<Vec<Mishap>> {
+    let part = (props.selection.clone(), props.original.clone());
+    let query = use_memo(part, |(part, _)| queries::Mishaps {
+        part: part.name().to_owned(),
+        durations: LASTING.map(|(_, lasts)| lasts.map(str::to_owned)).into(),
+        scenario: props.design.text().to_owned(),
+    });
+    use_answer(Some((*query).clone()))
+}
+
+/// The latency slider of the selected part, and its error rate or packet loss slider.
+fn sliders(props: &InspectorProps, possible: &[Mishap], faults: &FaultList) -> Html {
+    let is_possible = |kind: &str| {
+        let tag = format!("\"fault\":\"{kind}\"");
+        possible
+            .iter()
+            .filter_map(|mishap| mishap.faults.first())
+            .any(|fault| fault.contains(&tag))
+    };
+    let offered = PART_SLIDERS
+        .iter()
+        .filter(|slider| is_possible(slider.fault));
+    let controls = offered.take(2).map(|slider| {
+        let control = slider.control(props.selection.name(), faults);
+        let (key, entry) = (
+            control.name.clone(),
+            Entry::find(&props.entries, &control.name),
+        );
+        html! { <Control {key} {control} {entry} dispatch={props.dispatch.clone()} /> }
+    });
+    html! { <div class="own" role="group" aria-labelledby="selected">{ for controls }</div> }
+}
+
+/// Scrolls the side panel to its top, where the inspector is.
+fn bring_up(place: &NodeRef) {
+    if let Some(column) = place
+        .cast::<HtmlElement>()
+        .and_then(|section| section.parent_element())
+    {
+        column.set_scroll_top(0);
+    }
+}
+
+/// Keeps a part in sight when it is selected. A link selects it before there is a diagram, or a page that can be scrolled.
+#[hook]
+fn use_in_sight(props: &InspectorProps) {
+    use_effect_with(props.selection.clone(), |_| show_selected());
+    use_effect_with(props.drawn, |drawn| {
+        let later = drawn.then(|| Timeout::new(0, show_selected));
+        move || drop(later)
+    });
+}
+
+/// Scrolls to the selected part in the diagram: on a phone the sheet below would cover it.
+fn show_selected() {
+    let Some(part) = browser::find("[data-diagram] [aria-pressed=true]") else {
+        return;
+    };
+    browser::bring_into_sight(&part);
+    // Firefox scrolls to the corner of the `svg` instead of to an element in it.
+    let Ok(Some(stage)) = part.closest(".stage") else {
+        return;
+    };
+    let [inner, outer] = [&part, &stage].map(Element::get_bounding_client_rect);
+    let hidden = (inner.bottom() - outer.bottom()).min(inner.top() - outer.top());
+    if hidden > 1.0 {
+        stage.set_scroll_top(stage.scroll_top() + hidden.ceil() as i32);
+    }
+    let sheet = browser::find(".inspector").filter(|_| crate::ui::is_phone());
+    let bottom = part.get_bounding_client_rect().bottom();
+    if sheet.is_some_and(|sheet| bottom > sheet.get_bounding_client_rect().top() + 1.0) {
+        browser::bring_into_sight(&stage);
+    }
+}
+
+fn row(label: &str, value: impl Into<String>) -> Row {
+    (label.to_owned(), value.into())
+}
+
+fn node_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
+    let InspectorProps { summary, frame, .. } = props;
+    let topology = &summary.topology;
+    let Some(node) = topology
+        .nodes
+        .iter()
+        .find(|node| node.name == props.selection.name())
+    else {
+        return (None, Vec::new());
+    };
+    let mut rows = vec![row(&node.kind, node.detail.clone())];
+    let first = node.first as usize;
+    let shapes = topology.processes.iter().zip(&frame.processes);
+    for (shape, process) in shapes.skip(first).take(node.replicas as usize) {
+        let status = format!(
+            "{}, {} busy, {} queued",
+            process.status, process.busy, process.queued
+        );
+        rows.push((shape.label.clone(), status));
+    }
+    if let Some(summary) = summary
+        .nodes
+        .iter()
+        .find(|summary| summary.node == node.name)
+    {
+        let used = summary
+            .utilisation
+            .map(|share| row("mean utilisation", Unit::Share.print(share)));
+        rows.extend(used);
+        rows.push(row("throughput", Unit::PerSecond.print(summary.throughput)));
+        rows.push(row(
+            "queue length (mean, max)",
+            format!("{:.1}, {}", summary.queue_mean, summary.queue_max),
+        ));
+        let spent = summary
+            .time_in_node
+            .map(|time| row("mean time in node", Unit::Seconds.print(time)));
+        rows.extend(spent);
+    }
+    (Some(node.label.clone()), rows)
+}
+
+fn process_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
+    let InspectorProps { summary, frame, .. } = props;
+    let name = props.selection.name();
+    let shapes = summary.topology.processes.iter().zip(&frame.processes);
+    let Some((shape, process)) = shapes.into_iter().find(|(shape, _)| shape.name == name) else {
+        return (None, Vec::new());
+    };
+    let mut rows = vec![
+        row("status", process.status.clone()),
+        row("zone", shape.zone.clone()),
+        row("requests in progress", process.busy.to_string()),
+        row("requests queued", process.queued.to_string()),
+    ];
+    let reported = process.rows.iter();
+    rows.extend(reported.map(|row| (row.label.clone(), row.value.clone())));
+    (Some(shape.label.clone()), rows)
+}
+
+fn call_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
+    let InspectorProps { summary, frame, .. } = props;
+    let name = props.selection.name();
+    let mut rows = Vec::new();
+    let mut label = None;
+    let shapes = summary.topology.routes.iter().zip(&frame.routes);
+    let counts = summary.routes.iter().find(|summary| summary.route == name);
+    let messages = counts.and_then(|counts| counts.messages);
+    let sent = messages.map_or("attempts", |_| "messages");
+    if let Some((shape, route)) = shapes.into_iter().find(|(shape, _)| shape.name == name) {
+        label = Some(shape.label.replace("->", " \u{2192} "));
+        rows.push(row(sent, Unit::PerSecond.print(route.rate)));
+        rows.push(row("failed", Unit::Share.print(route.failed)));
+        rows.push(row("partitioned links", Unit::Share.print(route.cut)));
+    }
+    if let Some(summary) = counts {
+        rows.push(row(
+            &format!("total {sent}"),
+            Unit::Count.print(messages.unwrap_or(summary.attempts) as f64),
+        ));
+        let ends = Outcome::ALL.map(Outcome::word);
+        let counted = ends
+            .iter()
+            .zip(summary.outcomes.iter().copied())
+            .filter(|(_, count)| *count > 0);
+        rows.extend(counted.map(|(end, count)| row(end, Unit::Count.print(count as f64))));
+    }
+    (label, rows)
+}
+
+/// Faults of the selected part that begin at the cursor.
+fn interventions(
+    props: &InspectorProps,
+    possible: &Answer<Vec<Mishap>>,
+    lasting: &UseStateHandle<usize>,
+) -> Html {
+    let button = |Mishap { name, faults }: &Mishap| {
+        let (fault, dispatch) = (faults[**lasting].clone(), props.dispatch.clone());
+        let act = move |_: MouseEvent| dispatch.dispatch(Action::Intervene(fault.clone()));
+        html! { <button key={name.clone()} type="button" disabled={!possible.is_current} onclick={act}>{ name }</button> }
+    };
+    let last = |index: usize, said: &'static str| {
+        let lasting = lasting.clone();
+        let on = *lasting == index;
+        html! {
+            <button key={index} type="button" aria-pressed={on.to_string()} onclick={move |_| lasting.set(index)}>{ said }</button>
+        }
+    };
+    html! {
+        <div class="break">
+            <h3 id="break">{ "Inject a fault at the current time" }</h3>
+            <div class="buttons" role="group" aria-labelledby="break">{ for possible.value.iter().map(button) }</div>
+            <div class="seg small" role="group" aria-label="Fault duration">
+                { for LASTING.iter().enumerate().map(|(index, (said, _))| last(index, said)) }
+            </div>
+        </div>
+    }
+}
+
+/// Product defaults for the selected part, and the button that loads those of a node.
+///
+/// They need the tools binary. A call loads it at once, because that also defines the configuration element.
+#[hook]
+fn use_usual(props: &InspectorProps) -> (Shared<Vec<Usual>>, Html) {
+    let defaults = use_state(|| None::<Shared<Vec<Usual>>>);
+    let empty = use_memo((), |()| Shared::<Vec<Usual>>::default());
+    let requests = use_state(|| 0_u32);
+    let is_call = matches!(props.selection, Selection::Call(_));
+    let (setter, dispatch) = (defaults.setter(), props.dispatch.clone());
+    let design = props.design.clone();
+    use_effect_with(
+        (props.selection.clone(), *requests),
+        move |(selection, requests)| {
+            let (name, is_wanted) = (selection.node_or_call().to_owned(), *requests > 0);
+            spawn_local(async move {
+                let loaded = if is_call {
+                    product_defaults::load_defaults(&name).await
+                } else if is_wanted {
+                    product_defaults::load_node_defaults(&name, design.text()).await
+                } else {
+                    return;
+                };
+                if let Some(loaded) = loaded {
+                    setter.set(Some(Shared::new(loaded)));
+                } else {
+                    let message = "Product defaults could not be downloaded. Check your network connection and try again.";
+                    dispatch.dispatch(Action::Problem(message.to_owned()));
+                }
+            });
+        },
+    );
+    let is_loaded = *requests > 0 && defaults.is_some();
+    let usual = defaults.as_ref().unwrap_or(&empty).clone();
+    let onclick = move |_: MouseEvent| requests.set(*requests + 1);
+    let offer = html! {
+        if !is_call && !is_loaded {
+            <button type="button" class="tiny" {onclick}>{ "Show product defaults" }</button>
+        } else if !is_call && usual.is_empty() {
+            <p class="hint" role="status">{ "No presets based on real products are available for this kind of node." }</p>
+        }
+    };
+    (usual, html! { <div>{ offer }</div> })
+}
+
+#[derive(Properties, PartialEq)]
+struct ConfigurationProps {
+    call: String,
+    design: Shared<Design>,
+    dispatch: Dispatch,
+}
+
+/// The policies of a call as configuration of products: an element of `static/products.js`.
+#[component]
+fn Configuration(props: &ConfigurationProps) -> Html {
+    let policies = use_answer(Some(queries::Policies {
+        call: props.call.clone(),
+        scenario: props.design.text().to_owned(),
+    }));
+    if policies.value.is_empty() {
+        return Html::default();
+    }
+    let dispatch = props.dispatch.clone();
+    let read = Callback::from(move |event: Event| {
+        dispatch.dispatch(Action::Change(scripts::settings_of(&event)));
+    });
+    html! { <netsplit-configuration call={props.call.clone()} policies={(*policies.value).clone()} onchange={read} /> }
+}

@@ -1,0 +1,46 @@
+//! Tells the worker what to prefetch, and stops it while the page is out of sight.
+
+use gloo_timers::callback::Timeout;
+use yew::prelude::*;
+
+use crate::browser;
+use crate::store::Handle;
+use crate::ui::listener::use_listener;
+use crate::ui::visibility::use_sight;
+use crate::workers::session::Engine;
+
+/// Positions that are prefetched while a slider moves. More would take the processor from the drawing.
+const NEAREST: usize = 3;
+
+/// Positions that are prefetched once the slider rests.
+const MAX_POSITIONS: usize = 48;
+
+/// Milliseconds without a move after which the other positions are prefetched.
+const REST: u32 = 200;
+
+/// Sends a hint whenever it may have changed. `place` is the page's root element, which an embedding page may scroll out of sight.
+#[hook]
+pub(crate) fn use_hint(state: &Handle, engine: &Engine, place: &NodeRef, is_drawn: bool) {
+    let is_in_sight = use_sight(place);
+    let is_hidden = use_state_eq(|| browser::document().hidden());
+    let set_hidden = is_hidden.setter();
+    use_listener("visibilitychange", move |_: &Event| {
+        set_hidden.set(browser::document().hidden());
+    });
+    let is_visible = is_drawn && is_in_sight && !*is_hidden;
+    // Cached results are for one cursor and figure. Scrubbing alone starts no prefetching.
+    // A move sends one hint, after its run request, so the slider's position is no dependency.
+    let slider = state.slider.as_ref().filter(|_| !state.playing);
+    let slider = slider.map(|slider| {
+        let figure = state.wanted_figure().to_owned();
+        (slider.name.clone(), state.cursor, figure)
+    });
+    use_memo((is_visible, state.playing, state.run, slider), |_| {
+        let mut hint = state.hint(is_visible, NEAREST);
+        hint.expects_move = !hint.changes.is_empty();
+        engine.hint(&hint);
+        let (state, engine) = (state.clone(), engine.clone());
+        let send_all = move || engine.hint(&state.hint(is_visible, MAX_POSITIONS));
+        hint.expects_move.then(|| Timeout::new(REST, send_all))
+    });
+}

@@ -1,0 +1,137 @@
+//! Chooses the slider positions that the worker runs speculatively.
+
+use netsplit_core::scenario::{ControlState, Editor};
+use netsplit_core::session::{Hint, Intention};
+
+use crate::store::preview::HEAVY;
+use crate::store::scale::Scale;
+use crate::store::{ActiveSlider, State};
+
+impl ActiveSlider {
+    /// The slider of a control, at rest.
+    fn of(control: &ControlState) -> Option<Self> {
+        let Editor::Slider {
+            kind,
+            min,
+            max,
+            magnitude,
+            logarithmic,
+            step,
+        } = control.editor
+        else {
+            return None;
+        };
+        let scale = Scale::new(kind, (min, max), logarithmic, step);
+        Some(Self {
+            name: control.name.clone(),
+            kind,
+            position: magnitude.map_or(scale.last(), |value| scale.position(value)),
+            scale,
+            last_move: 0,
+        })
+    }
+
+    /// Changes to its neighbouring positions, the most likely first.
+    fn changes(&self, count: usize) -> Vec<Intention> {
+        let positions = neighbours(self.position, self.scale.last(), self.last_move);
+        let text = |position| self.kind.print(self.scale.value(position));
+        let change = |position| Intention::Set(self.name.clone(), text(position));
+        positions.take(count).map(change).collect()
+    }
+}
+
+/// The other positions from 0 to `last`, the most likely first.
+///
+/// At rest, both directions alternate. After a move, its repetition comes first, and then three positions ahead for each one behind.
+fn neighbours(position: u32, last: u32, last_move: i64) -> impl Iterator<Item = u32> {
+    let (direction, ahead) = if last_move == 0 {
+        (1, 1)
+    } else {
+        (last_move.signum(), 3)
+    };
+    let rounds = (0..i64::from(last)).flat_map(move |round| {
+        let forwards = (1..=ahead).map(move |step| (round * ahead + step) * direction);
+        forwards.chain([-(round + 1) * direction])
+    });
+    let repetition = (last_move != 0).then_some(last_move);
+    let offsets = repetition
+        .into_iter()
+        .chain(rounds.filter(move |offset| *offset != last_move));
+    offsets
+        .filter_map(move |offset| u32::try_from(i64::from(position) + offset).ok())
+        .filter(move |neighbour| *neighbour <= last)
+}
+
+impl State {
+    /// The hint for the worker, with at most `limit` positions. Nothing is prefetched for a page that is out of sight, plays, or has a heavy scenario.
+    pub(crate) fn hint(&self, is_visible: bool, limit: usize) -> Hint {
+        let mut hint = Hint::default();
+        hint.at = self.cursor;
+        hint.wants_early_frame = is_visible && self.summary.is_some() && !self.playing;
+        if hint.wants_early_frame && self.full_events <= HEAVY {
+            let changes = self.likely_changes(limit).into_iter();
+            let resolved = changes.map(|change| self.resolve(&change).unwrap_or(change));
+            hint.changes = resolved.collect();
+            self.design().text().clone_into(&mut hint.scenario);
+            hint.seed = self.seed();
+        }
+        hint
+    }
+
+    /// The neighbours of the active slider. A lab that has just opened has none, so its own sliders take turns; these runs also make
+    /// the browser optimise the WebAssembly code.
+    fn likely_changes(&self, limit: usize) -> Vec<Intention> {
+        if let Some(slider) = &self.slider {
+            return slider.changes(limit);
+        }
+        // A link that compares opens with two runs.
+        if self.run > self.first_run + u32::from(self.baseline.is_some()) {
+            return Vec::new();
+        }
+        let sliders_of = |controls: &[ControlState]| -> Vec<_> {
+            controls.iter().filter_map(ActiveSlider::of).collect()
+        };
+        let mut sliders = sliders_of(&self.design().controls);
+        if sliders.is_empty() {
+            sliders = sliders_of(&self.design().standard);
+        }
+        let count = limit.div_ceil(sliders.len().max(1));
+        let lists: Vec<_> = sliders.iter().map(|slider| slider.changes(count)).collect();
+        let ranks = (0..count).flat_map(|rank| lists.iter().filter_map(move |list| list.get(rank)));
+        ranks.take(limit).cloned().collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn first(position: u32, last_move: i64) -> Vec<u32> {
+        neighbours(position, 100, last_move).take(6).collect()
+    }
+
+    #[test]
+    fn a_slider_at_rest_alternates_directions() {
+        assert_eq!(first(50, 0), [51, 49, 52, 48, 53, 47]);
+        assert_eq!(first(100, 0), [99, 98, 97, 96, 95, 94]);
+    }
+
+    #[test]
+    fn a_moving_slider_prefers_its_direction() {
+        assert_eq!(first(50, 1), [51, 52, 53, 49, 54, 55]);
+        assert_eq!(first(50, -10), [40, 49, 48, 47, 51, 46]);
+        assert_eq!(first(1, -1), [0, 2, 3, 4, 5, 6]);
+    }
+
+    #[test]
+    fn every_other_position_comes_once() {
+        for position in 0..=7 {
+            for last_move in -7..=7 {
+                let mut all: Vec<_> = neighbours(position, 7, last_move).collect();
+                all.push(position);
+                all.sort_unstable();
+                assert_eq!(all, [0, 1, 2, 3, 4, 5, 6, 7], "{position}, {last_move}");
+            }
+        }
+    }
+}

@@ -1,0 +1,172 @@
+//! The pictures of an embed. Each is drawn for the box that the layout leaves to it.
+
+use netsplit_core::frame::Frame;
+use netsplit_core::summary::{Chart, Summary};
+use netsplit_core::topology::Topology;
+use netsplit_picture::chart::{self, ChartOptions};
+use netsplit_picture::diagram::{self, Marks, Selected};
+use netsplit_picture::layout::{Direction, Layout};
+use yew::prelude::*;
+
+use super::options::{Embed, Pictures};
+use crate::evidence::panel::Panel;
+use crate::playback::figure::FigureView;
+use crate::store::{Baseline, Handle, Selection, State, Tab};
+use crate::ui::first_paint::Step;
+use crate::ui::shared::Shared;
+use crate::ui::size::use_size;
+use crate::ui::{choice, coarse, scene};
+
+/// The largest scale of the architecture diagram.
+const MAX_SCALE: f64 = 1.15;
+
+pub(crate) fn draw(state: &Handle, embed: &Embed, step: Step) -> Html {
+    let Some((summary, (topology, frame))) = state.summary.clone().zip(state.drawn_frame()) else {
+        return html! { <div class="e-stage" /> };
+    };
+    let is_asked = state.tab != Tab::Charts || state.chart.is_some();
+    let has_detail = match embed.pictures {
+        Pictures::Figure => is_asked,
+        Pictures::Diagram => false,
+        Pictures::Both | Pictures::Charts => true,
+    };
+    html! {
+        <div class={classes!("e-stage", (!state.issues.0.is_empty()).then_some("e-stale"))}>
+            if embed.pictures != Pictures::Charts {
+                <div class="e-pane">{ picture(state, embed, topology, frame) }</div>
+            }
+            if has_detail && step >= Step::Panel {
+                <div class="e-pane e-detail">{ detail(state, summary) }</div>
+            }
+        </div>
+    }
+}
+
+fn picture(state: &State, embed: &Embed, topology: Topology, frame: Shared<Frame>) -> Html {
+    match state.drawn_figure().filter(|_| embed.allows_figure()) {
+        Some(figure) => html! { <FigureView {figure} /> },
+        None => html! { <FittedDiagram {topology} {frame} selection={state.selection.clone()} /> },
+    }
+}
+
+/// One chart, or the tab that the link or its try opens.
+fn detail(state: &Handle, summary: Shared<Summary>) -> Html {
+    let baseline = state.baseline.clone();
+    if state.tab == Tab::Charts {
+        let cursor = coarse(state.cursor, summary.duration);
+        return html! { <FittedChart {summary} {baseline} {cursor} wanted={state.chart.clone()} /> };
+    }
+    let why = state.why.clone().filter(|(run, _)| *run == state.shown);
+    html! {
+        <div class="e-scroll" tabindex="0">
+            <Panel {summary} {baseline} cursor={state.cursor} tab={state.tab} log={state.log.clone()} sought={state.sought.clone()}
+                chart={None::<String>} look={state.look.clone()} stretch={state.stretch()} why={why.map(|(_, why)| why)}
+                requests={state.requests} dispatch={state.dispatcher()} />
+        </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct FittedDiagramProps {
+    topology: Topology,
+    frame: Shared<Frame>,
+    selection: Option<Selection>,
+}
+
+/// The architecture diagram, in the direction that needs less shrinking.
+#[component]
+fn FittedDiagram(props: &FittedDiagramProps) -> Html {
+    let (place, (width, height)) = use_size();
+    let scale = move |layout: &Layout| (width / layout.width).min(height / layout.height);
+    let topology = &props.topology;
+    let layout = use_memo((width, height, topology.clone()), |_| {
+        let [mut across, down] =
+            [Direction::Across, Direction::Down].map(|way| Layout::within(topology, way, width));
+        // In a low box, a wide layout may shrink less than one that is folded to the box's width.
+        let unfolded = Layout::within(topology, Direction::Across, 2.0 * width);
+        if scale(&unfolded) > scale(&across) {
+            across = unfolded;
+        }
+        if scale(&down) > scale(&across) && scale(&across) < 1.0 {
+            down
+        } else {
+            across
+        }
+    });
+    let selected = props
+        .selection
+        .clone()
+        .and_then(|selection| match selection {
+            Selection::Node(name) => Some(Selected::Node(name)),
+            Selection::Call(name) => Some(Selected::Route(name)),
+            Selection::Process(name) => {
+                let index = topology.processes.iter().position(|one| one.name == name)?;
+                Some(Selected::Process(index as u32))
+            }
+        });
+    let marks = Marks {
+        selected,
+        ..Marks::default()
+    };
+    let drawn = diagram::draw(topology, &layout, &props.frame, &marks);
+    let pixels = |length: f64| (length * scale(&layout).min(MAX_SCALE)).floor().to_string();
+    let attributes = vec![
+        ("data-diagram", String::new()),
+        ("width", pixels(drawn.width)),
+        ("height", pixels(drawn.height)),
+    ];
+    html! {
+        <div class="e-diagram" ref={place}>{ scene::draw(&drawn, attributes) }</div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct FittedChartProps {
+    summary: Shared<Summary>,
+    baseline: Option<Shared<Baseline>>,
+    cursor: f64,
+    /// Id of the chart to show first.
+    wanted: Option<String>,
+}
+
+/// One chart with its legend, and a list of the others.
+#[component]
+fn FittedChart(props: &FittedChartProps) -> Html {
+    let (place, (width, height)) = use_size();
+    let wanted = use_state(|| props.wanted.clone());
+    let summary = &props.summary;
+    let has_values = |chart: &&Chart| {
+        let mut values = chart.lines.iter().flat_map(|line| &line.values);
+        values.any(|value| !value.is_nan())
+    };
+    let charts: Vec<_> = summary.charts.iter().filter(has_values).collect();
+    let chosen = charts.iter().find(|one| Some(&one.id) == wanted.as_ref());
+    let Some(&shown) = chosen.or(charts.first()) else {
+        return html! { <p class="e-chart" ref={place}>{ "This run has no charts." }</p> };
+    };
+    let mut others = props.baseline.iter().flat_map(|one| &one.summary.charts);
+    let options = ChartOptions {
+        width,
+        height,
+        cursor: Some(props.cursor),
+        duration: summary.duration,
+        window: summary.window,
+        faults: &summary.faults,
+        baseline: others.find(|one| one.id == shown.id),
+        ..ChartOptions::default()
+    };
+    let names = charts.iter().map(|one| (one.id.clone(), one.title.clone()));
+    html! {
+        <div class="e-chart" data-chart={shown.id.clone()}>
+            <div class="e-legend">
+                { choice("Chart", &shown.id, names.collect(), &Callback::from(move |id| wanted.set(Some(id)))) }
+                { for shown.lines.iter().enumerate().map(|(index, line)| html! {
+                    <span><i class={format!("swatch s{}", index % 6 + 1)} />{ &line.name }</span>
+                }) }
+            </div>
+            <div class="e-plot" ref={place}>
+                if width > 0.0 { { scene::draw(&chart::draw(shown, &options), Vec::new()) } }
+            </div>
+        </div>
+    }
+}

@@ -1,0 +1,185 @@
+//! Latency breakdown of slow requests: their time beside that of usual ones, and each of the slowest as a waterfall. Below that, why
+//! requests failed and events were late.
+
+use netsplit_core::experiment::RequestGoal;
+use netsplit_core::time::Span;
+use netsplit_core::unit::Unit;
+use netsplit_core::views::{self, WantedRequests, Waterfall};
+use netsplit_picture::why;
+use web_sys::Element;
+use yew::prelude::*;
+
+use crate::browser;
+use crate::store::{Action, Dispatch, Topic};
+use crate::ui::shared::Shared;
+use crate::ui::size::use_size;
+use crate::ui::{moment, scene};
+
+/// Properties of the view.
+#[derive(Properties, PartialEq)]
+pub(crate) struct WhyProps {
+    /// The answer, once it is there.
+    pub why: Option<Shared<views::Explanation>>,
+    /// The requests that are shown one by one.
+    pub wanted: WantedRequests,
+    /// Receiver of actions.
+    pub dispatch: Dispatch,
+}
+
+/// The view.
+#[component]
+pub(crate) fn Why(props: &WhyProps) -> Html {
+    let (place, (width, _)) = use_size();
+    let chosen = use_state(|| 0);
+    {
+        let chosen = chosen.clone();
+        let place = place.clone();
+        use_effect_with(props.wanted, move |wanted| {
+            chosen.set(0);
+            // What was asked for below, or in another tab, is up here.
+            if let Some(view) = place
+                .cast::<Element>()
+                .filter(|_| *wanted != WantedRequests::Slowest)
+            {
+                browser::bring_into_sight(&view);
+            }
+        });
+    }
+    let known = props
+        .why
+        .as_ref()
+        .map(|why| &why.latency)
+        .filter(|why| why.slow.requests > 0);
+    html! {
+        <div class="view why" ref={place}>
+            <h3>{ "Latency breakdown of slow requests" }</h3>
+            if let Some(why) = known.filter(|_| width > 0.0) {
+                <p aria-live="polite">{ &why.says }</p>
+                { scene::draw(&why::bars(why, width), Vec::new()) }
+                { requests(why, &chosen, props.wanted, &props.dispatch) }
+                if let Some(request) = why.shown.get(*chosen).or(why.shown.first()) {
+                    <p class="hint">{ &request.says }{ " " }{ inquest(why, request, &props.dispatch) }</p>
+                    { scene::draw(&why::waterfall(request, width), Vec::new()) }
+                    if request.more > 0 {
+                        <p class="hint">{ format!("Rows not shown: {}.", request.more) }</p>
+                    }
+                } else {
+                    <p class="nothing">{ "No traced request matches the selection." }</p>
+                }
+            } else {
+                <p class="nothing">{ if props.why.is_some() { "This run has no completed requests to analyse." } else { "Rerunning the simulation to trace its requests\u{2026}" } }</p>
+            }
+            if let Some(why) = &props.why {
+                { failures(&why.failures, &props.dispatch) }
+                { for why.events.iter().map(events) }
+            }
+        </div>
+    }
+}
+
+/// The causes of failed requests, each with the way to an example; nothing if none failed.
+fn failures(failures: &views::Failures, dispatch: &Dispatch) -> Html {
+    let row = |cause: &views::FailureCause| {
+        let (dispatch, example) = (dispatch.clone(), cause.example);
+        let onclick =
+            move |_: MouseEvent| dispatch.dispatch(Action::Follow(WantedRequests::One(example)));
+        html! {
+            <tr>
+                <th scope="row">{ &cause.says }</th>
+                <td>{ Unit::Share.print(cause.share) }</td>
+                <td><button type="button" class="link" {onclick}>{ format!("request #{example}") }</button></td>
+            </tr>
+        }
+    };
+    let rows = failures.causes.iter().map(row).collect();
+    html! {
+        if failures.failed > 0 {
+            { section("Why requests failed", &failures.says, ["Cause", "Percentage", "Example"], rows) }
+        }
+    }
+}
+
+/// The parts of the delay of events.
+fn events(events: &views::EventDelays) -> Html {
+    let row = |part: &views::EventPart| {
+        let [slow, usual] = [part.slow, part.usual].map(|seconds| Unit::Seconds.print(seconds));
+        html! { <tr><th scope="row">{ &part.says }</th><td>{ slow }</td><td>{ usual }</td></tr> }
+    };
+    let rows = events.parts.iter().map(row).collect();
+    section(
+        "Breakdown of event delay",
+        &events.says,
+        ["Stage", "Slowest 1 %", "Typical"],
+        rows,
+    )
+}
+
+/// A heading, a summary and a table.
+fn section(heading: &str, says: &str, columns: [&str; 3], rows: Vec<Html>) -> Html {
+    html! {
+        <>
+        <h3>{ heading }</h3>
+        <p>{ says }</p>
+        if !rows.is_empty() {
+            <table class="causes" aria-label={heading.to_owned()}>
+                <thead><tr>{ for columns.into_iter().map(|column| html! { <th scope="col">{ column }</th> }) }</tr></thead>
+                <tbody>{ for rows.into_iter() }</tbody>
+            </table>
+        }
+        </>
+    }
+}
+
+/// The requests that can be shown, with the way back to the slowest. The one that is chosen is shown, and the cursor goes to its beginning.
+fn requests(
+    why: &views::Why,
+    chosen: &UseStateHandle<usize>,
+    wanted: WantedRequests,
+    dispatch: &Dispatch,
+) -> Html {
+    let button = |(place, request): (usize, &Waterfall)| {
+        let (chosen, dispatch, from) = (chosen.clone(), dispatch.clone(), request.from);
+        let on = *chosen == place;
+        let choose = move |_: MouseEvent| {
+            chosen.set(place);
+            dispatch.dispatch(Action::Seek(from));
+        };
+        let lasts = Unit::Seconds.print(request.since(request.to));
+        html! {
+            <button key={request.request} type="button" class="tiny" aria-pressed={on.to_string()} onclick={choose}>
+                { format!("{lasts} at {}", moment(from)) }
+            </button>
+        }
+    };
+    let back = dispatch.clone();
+    let back = move |_: MouseEvent| back.dispatch(Action::Follow(WantedRequests::Slowest));
+    html! {
+        <>
+        <div class="row">
+            <h4 id="shown">{ &why.shows }</h4>
+            if wanted != WantedRequests::Slowest {
+                <button type="button" class="tiny" onclick={back}>{ "Show the slowest requests" }</button>
+            }
+        </div>
+        <div class="buttons" role="group" aria-labelledby="shown">
+            { for why.shown.iter().enumerate().map(button) }
+        </div>
+        </>
+    }
+}
+
+/// The way to the moment that made a request fail, or slow: nearer to the time that it took than to the usual one.
+fn inquest(why: &views::Why, own: &Waterfall, dispatch: &Dispatch) -> Html {
+    let took = own.to - own.from;
+    if !own.failed && took < 2.0 * why.usual.mean {
+        return Html::default();
+    }
+    let micros = (took.midpoint(why.usual.mean) * 1e6) as u64;
+    let within = (!own.failed).then_some(Span(micros * 1_000));
+    let (request, dispatch) = (own.request, dispatch.clone());
+    let onclick = move |_: MouseEvent| {
+        let topic = Topic::Inevitable(RequestGoal { request, within }.text());
+        dispatch.dispatch(Action::Study(Some(topic)));
+    };
+    html! { <button type="button" class="link" {onclick}>{ "When did this outcome become inevitable?" }</button> }
+}

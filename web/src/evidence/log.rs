@@ -1,0 +1,154 @@
+//! The log: events around the cursor, as sentences.
+
+use netsplit_core::panel::{EventKind, LogLine, Sought};
+use netsplit_core::run_export::account;
+use netsplit_core::summary::Summary;
+use netsplit_core::topology::NodeShape;
+use netsplit_core::views::WantedRequests;
+use wasm_bindgen::JsCast;
+use web_sys::HtmlElement;
+use yew::prelude::*;
+
+use crate::store::{Action, Dispatch};
+use crate::ui::shared::Shared;
+use crate::ui::{chosen, moment, typed};
+
+/// Properties of the log.
+#[derive(Properties, PartialEq)]
+pub(crate) struct LogProps {
+    /// Results of the run.
+    pub summary: Shared<Summary>,
+    /// Its lines, oldest first.
+    pub lines: Shared<Vec<LogLine>>,
+    /// The cursor, in seconds.
+    pub cursor: f64,
+    /// Lines that are sought.
+    pub sought: Sought,
+    /// Receiver of actions.
+    pub dispatch: Dispatch,
+}
+
+/// The log.
+#[component]
+pub(crate) fn Log(props: &LogProps) -> Html {
+    let place = use_node_ref();
+    use_effect_with(
+        (place.clone(), props.lines.clone(), props.cursor),
+        |(place, ..)| show_here(place),
+    );
+    // The last line that is not later than the cursor is where we are.
+    let here = props
+        .lines
+        .iter()
+        .rposition(|line| line.at <= props.cursor + 1e-9);
+    let says = if props.sought == Sought::default() {
+        "No events occurred near the current time on the timeline."
+    } else {
+        "No log lines match the filter."
+    };
+    html! {
+        <>
+        { in_short(props) }
+        { search(props) }
+        if props.lines.is_empty() {
+            <p class="nothing" role="status">{ says }</p>
+        }
+        <div class="log" tabindex="0" role="region" aria-label="Log around the current time" ref={place}>
+            <table>
+                <thead class="unseen">
+                    <tr><th scope="col">{ "Time" }</th><th scope="col">{ "Instance" }</th><th scope="col">{ "Event" }</th></tr>
+                </thead>
+                <tbody>{ for props.lines.iter().enumerate().map(|(index, line)| draw(line, here == Some(index), index, props)) }</tbody>
+            </table>
+        </div>
+        </>
+    }
+}
+
+/// The run in sentences, each with the way to its moment.
+fn in_short(props: &LogProps) -> Html {
+    let line = |(index, (at, says)): (usize, (f64, String))| {
+        let dispatch = props.dispatch.clone();
+        let seek = move |_: MouseEvent| dispatch.dispatch(Action::Seek(at));
+        html! { <li key={index}><button type="button" class="link" onclick={seek}>{ moment(at) }</button>{ " " }{ says }</li> }
+    };
+    let all = account(&props.summary);
+    html! {
+        <details class="account">
+            <summary>{ "Run summary" }</summary>
+            <ol>{ for all.into_iter().enumerate().map(line) }</ol>
+        </details>
+    }
+}
+
+/// The lines that are sought: by words, by node, and by the kind of event.
+fn search(props: &LogProps) -> Html {
+    let sift = |change: fn(&mut Sought, &str)| {
+        let (dispatch, sought) = (props.dispatch.clone(), props.sought.clone());
+        move |text: String| {
+            let mut sought = sought.clone();
+            change(&mut sought, &text);
+            dispatch.dispatch(Action::Sift(sought));
+        }
+    };
+    let find = sift(|sought, text| text.clone_into(&mut sought.text));
+    let at = sift(|sought, index| sought.node = index.parse().ok());
+    let of = sift(|sought, index| {
+        let kind = index
+            .parse()
+            .ok()
+            .and_then(|index: usize| EventKind::ALL.get(index));
+        sought.kind = kind.map_or(EventKind::All, |(kind, _)| *kind);
+    });
+    let nodes = props.summary.topology.nodes.iter().zip(0..);
+    let node = |(node, index): (&NodeShape, u32)| {
+        let selected = props.sought.node == Some(index);
+        html! { <option key={index} value={index.to_string()} {selected}>{ &node.label }</option> }
+    };
+    let kind = |(index, (kind, says)): (usize, &(EventKind, &'static str))| {
+        let selected = props.sought.kind == *kind;
+        html! { <option key={index} value={index.to_string()} {selected}>{ says }</option> }
+    };
+    html! {
+        <div class="row sought">
+            <label class="search">{ "Find " }<input type="search" value={props.sought.text.clone()} oninput={move |event: InputEvent| find(typed(&event))} /></label>
+            <label>{ "Node " }<select onchange={move |event: Event| at(chosen(&event))}>
+                <option value="" selected={props.sought.node.is_none()}>{ "all nodes" }</option>
+                { for nodes.map(node) }
+            </select></label>
+            <label>{ "Show " }<select onchange={move |event: Event| of(chosen(&event))}>{ for EventKind::ALL.iter().enumerate().map(kind) }</select></label>
+        </div>
+    }
+}
+
+/// Keeps the line at the cursor in the middle.
+fn show_here(place: &NodeRef) {
+    if let Some(log) = place.cast::<HtmlElement>()
+        && let Ok(Some(row)) = log.query_selector(".here")
+        && let Ok(row) = row.dyn_into::<HtmlElement>()
+    {
+        log.set_scroll_top(row.offset_top() - log.client_height() / 2);
+    }
+}
+
+fn draw(line: &LogLine, here: bool, index: usize, props: &LogProps) -> Html {
+    let (at, dispatch) = (line.at, props.dispatch.clone());
+    let seek = move |_: MouseEvent| dispatch.dispatch(Action::Seek(at));
+    let follow = |request: u32| {
+        let dispatch = props.dispatch.clone();
+        move |_: MouseEvent| dispatch.dispatch(Action::Follow(WantedRequests::One(request)))
+    };
+    html! {
+        <tr key={index} class={classes!(line.bad.then_some("bad"), here.then_some("here"))} aria-current={here.then_some("time")}>
+            <td><button type="button" class="link" onclick={seek}>{ moment(line.at) }</button></td>
+            <td>{ &line.place }</td>
+            <td>
+                { &line.says }
+                if let Some(request) = line.request {
+                    { " " }<button type="button" class="tiny" aria-label={format!("Latency breakdown of request {request}")}
+                        onclick={follow(request)}>{ "breakdown" }</button>
+                }
+            </td>
+        </tr>
+    }
+}

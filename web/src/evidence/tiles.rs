@@ -1,0 +1,279 @@
+//! Tiles: each metric with its course over the run and its difference to the baseline.
+
+use netsplit_core::summary::{Metric, Summary};
+use netsplit_core::unit::Unit;
+use netsplit_picture::sparkline;
+use yew::prelude::*;
+
+use crate::browser;
+use crate::store::{Action, Baseline, Dispatch, Tab};
+use crate::ui::scene;
+use crate::ui::shared::Shared;
+use crate::ui::size::use_size;
+
+/// Properties of the tiles.
+#[derive(Properties, PartialEq)]
+pub(crate) struct TilesProps {
+    /// Results of the run.
+    pub summary: Shared<Summary>,
+    /// The run to compare with.
+    pub baseline: Option<Shared<Baseline>>,
+    /// Metrics that a try points at.
+    pub pointed: Shared<Vec<String>>,
+    /// The cursor, in seconds.
+    pub cursor: f64,
+    /// Metrics that are shown, by their ids; the first ones and all others on request if nothing is said.
+    #[prop_or_default]
+    pub only: Option<Vec<String>>,
+    /// Ids of the metrics that the story shows first; empty for the default tiles.
+    #[prop_or_default]
+    pub featured: Vec<String>,
+    /// Results of the run before a try.
+    #[prop_or_default]
+    pub before: Option<Shared<Summary>>,
+    /// Receiver of actions, where the panel is that they lead to.
+    pub dispatch: Option<Dispatch>,
+}
+
+/// Tiles that are seen at first; the others are drawn when they are asked for.
+pub(crate) const FEW: usize = 6;
+
+/// Height of a sparkline in pixels.
+const COURSE: f64 = 22.0;
+
+/// The tiles.
+#[component]
+pub(crate) fn Tiles(props: &TilesProps) -> Html {
+    let all = use_state(|| false);
+    let metrics = &props.summary.metrics;
+    if let Some(only) = &props.only {
+        return chosen(only, props);
+    }
+    let order = order(metrics, &props.featured, &props.pointed);
+    let more = metrics.len() - order.len();
+    let mut seen = order;
+    if *all {
+        let rest: Vec<_> = (0..metrics.len())
+            .filter(|index| !seen.contains(index))
+            .collect();
+        seen.extend(rest);
+    }
+    let columns = format!("--tiles:{}", seen.len().max(1));
+    let seen = seen.into_iter().map(|index| &metrics[index]);
+    let flip = {
+        let all = all.clone();
+        Callback::from(move |_: MouseEvent| all.set(!*all))
+    };
+    html! {
+        <section class={classes!("tiles", all.then_some("all"))} style={columns} aria-label="Metrics">
+            { for seen.map(|metric| tile(metric, props)) }
+            if more > 0 {
+                <button type="button" class="more" aria-expanded={all.to_string()} onclick={flip}
+                    aria-label={if *all { "fewer metrics" } else { "more metrics" }}>
+                    { if *all { "fewer" } else { "more" } }
+                </button>
+            }
+        </section>
+    }
+}
+
+/// Indices of the tiles that are shown at first: the story's or the default ones, and those that a try points at.
+fn order(metrics: &[Metric], featured: &[String], pointed: &[String]) -> Vec<usize> {
+    let index_of = |id: &String| metrics.iter().position(|metric| metric.id == *id);
+    let mut candidates: Vec<_> = featured.iter().filter_map(index_of).collect();
+    if candidates.is_empty() {
+        candidates.extend(0..metrics.len().min(FEW));
+    }
+    candidates.extend(pointed.iter().filter_map(index_of));
+    let mut order = Vec::new();
+    for index in candidates {
+        if !order.contains(&index) {
+            order.push(index);
+        }
+    }
+    while order.len() > FEW {
+        let spare = order
+            .iter()
+            .rposition(|index| !pointed.contains(&metrics[*index].id));
+        order.remove(spare.unwrap_or(FEW));
+    }
+    order
+}
+
+fn tile(metric: &Metric, props: &TilesProps) -> Html {
+    html! {
+        <Tile key={metric.id.clone()} metric={metric.clone()} summary={props.summary.clone()} baseline={props.baseline.clone()}
+            before={props.before.clone()} pointed={props.pointed.contains(&metric.id)} cursor={props.cursor} dispatch={props.dispatch.clone()} />
+    }
+}
+
+/// The metrics that a link names, and a sentence on those that this run does not have.
+fn chosen(only: &[String], props: &TilesProps) -> Html {
+    let known = |id: &String| props.summary.metric(id);
+    let missing: Vec<_> = only
+        .iter()
+        .filter(|id| known(id).is_none())
+        .cloned()
+        .collect();
+    html! {
+        <>
+            <section class="tiles some" aria-label="Metrics">{ for only.iter().filter_map(known).map(|metric| tile(metric, props)) }</section>
+            if !missing.is_empty() {
+                <p class="refused">{ format!("This run does not report these metrics: {}.", missing.join(", ")) }</p>
+            }
+        </>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct TileProps {
+    metric: Metric,
+    summary: Shared<Summary>,
+    baseline: Option<Shared<Baseline>>,
+    before: Option<Shared<Summary>>,
+    pointed: bool,
+    cursor: f64,
+    dispatch: Option<Dispatch>,
+}
+
+#[component]
+fn Tile(props: &TileProps) -> Html {
+    let (place, (width, _)) = use_size();
+    let metric = &props.metric;
+    let (number, unit) = match metric.value {
+        Some(value) => metric.unit.parts(value),
+        None => ("\u{2013}".to_owned(), ""),
+    };
+    let id = format!("about-{}", metric.id);
+    let summary = &props.summary;
+    let (from, to) = summary.window;
+    html! {
+        <div class={classes!("tile", props.pointed.then_some("pointed"))} data-metric={metric.id.clone()}>
+            <button type="button" class="name" aria-describedby={id.clone()}>{ &metric.name }</button>
+            <p class="value"><span class="v">{ number }</span>{ " " }<small>{ unit }</small>{ why(props) }</p>
+            <div class="course" ref={place}>{ course(props, width) }</div>
+            { before_try(props) }
+            { difference(props) }
+            <div class="tip" role="tooltip" {id}>
+                <b>{ &metric.name }</b>
+                <p>{ &metric.definition }</p>
+                <p>{ format!("Measurement window: {from:.0} s to {to:.0} s.") }</p>
+            </div>
+        </div>
+    }
+}
+
+/// The way from the latency of slow requests to where that time went.
+fn why(props: &TileProps) -> Html {
+    let line = props.metric.line.as_ref();
+    let is_slow = line.is_some_and(|(chart, line)| chart == "latency" && line == "p99");
+    let Some(dispatch) = props.dispatch.clone().filter(|_| is_slow) else {
+        return Html::default();
+    };
+    let open = move |_: MouseEvent| {
+        dispatch.dispatch(Action::Tab(Tab::Latencies));
+        if let Some(panel) = browser::document().get_element_by_id("tab-body") {
+            panel.scroll_into_view();
+        }
+    };
+    html! {
+        <>{ " " }<button type="button" class="link" aria-controls="tab-body" aria-label={format!("{}: why?", props.metric.name)}
+            onclick={open}>{ "why?" }</button></>
+    }
+}
+
+/// The sparkline, where the metric has a line over time.
+fn course(props: &TileProps, width: f64) -> Html {
+    let summary = &props.summary;
+    let line = summary.line_of(&props.metric).map(|(_, line)| line);
+    let Some(line) = line.filter(|line| width > 0.0 && !line.values.is_empty()) else {
+        return Html::default();
+    };
+    let share = |seconds: f64| seconds / summary.duration;
+    let faults: Vec<_> = summary
+        .faults
+        .iter()
+        .filter(|fault| fault.is_ever_active())
+        .map(|fault| (share(fault.from), share(fault.to)))
+        .collect();
+    let scene = sparkline::draw(
+        &line.values,
+        width,
+        COURSE,
+        Some(share(props.cursor)),
+        &faults,
+    );
+    scene::draw(&scene, vec![("aria-hidden", "true".to_owned())])
+}
+
+/// The value before a try, next to the value after it.
+fn before_try(props: &TileProps) -> Html {
+    let Some(before) = &props.before else {
+        return Html::default();
+    };
+    let metric = &props.metric;
+    let print = |value: Option<f64>| {
+        value.map_or_else(|| "no value".to_owned(), |value| metric.unit.print(value))
+    };
+    let then = print(before.metric(&metric.id).and_then(|metric| metric.value));
+    let text = if then == print(metric.value) {
+        "unchanged".to_owned()
+    } else {
+        format!("before: {then}")
+    };
+    html! { <p class="d before">{ text }</p> }
+}
+
+/// The difference from the baseline, and its value. One seed does not tell whether that is more than luck: it has no colour.
+fn difference(props: &TileProps) -> Html {
+    let metric = &props.metric;
+    let other = props
+        .baseline
+        .as_ref()
+        .and_then(|baseline| baseline.summary.metric(&metric.id)?.value);
+    let (Some(now), Some(then)) = (metric.value, other) else {
+        return Html::default();
+    };
+    let change = now - then;
+    let size = magnitude(metric.unit, change.abs());
+    if change == 0.0 || size.starts_with("0 ") || size == "0" {
+        return html! { <p class="d">{ "same as A" }</p> };
+    }
+    let sign = if change > 0.0 { "+" } else { "\u{2212}" };
+    let then = metric.unit.print(then);
+    html! { <p class="d">{ format!("{sign}{size} (A: {then})") }</p> }
+}
+
+/// The size of a difference; of shares in points, because a percentage of a percentage misleads.
+pub(crate) fn magnitude(unit: Unit, size: f64) -> String {
+    match unit {
+        Unit::Share => format!("{:.2} pts", size * 100.0),
+        Unit::Seconds | Unit::PerSecond | Unit::Count | Unit::Times | Unit::Dollars => {
+            unit.print(size)
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use netsplit_core::{experiment, presets};
+
+    use super::*;
+
+    #[test]
+    fn the_story_chooses_the_tiles_and_a_try_adds_to_them() {
+        let run = experiment::run(&presets::first().document(), 1).unwrap();
+        let metrics = run.summary.metrics;
+        let ids = |indices: &[usize]| -> Vec<_> {
+            indices
+                .iter()
+                .map(|index| metrics[*index].id.clone())
+                .collect()
+        };
+        assert_eq!(order(&metrics, &[], &[]), [0, 1, 2, 3, 4, 5]);
+        assert_eq!(order(&metrics, &ids(&[7, 2]), &[]), [7, 2]);
+        assert_eq!(order(&metrics, &ids(&[7, 2]), &ids(&[2, 0])), [7, 2, 0]);
+        assert_eq!(order(&metrics, &[], &ids(&[7, 5])), [0, 1, 2, 3, 5, 7]);
+        assert_eq!(order(&metrics, &["unknown".to_owned()], &[]).len(), FEW);
+    }
+}

@@ -1,0 +1,241 @@
+//! Objectives and verdicts as badges that open their evidence.
+
+use netsplit_core::scenario::Editor;
+use netsplit_core::summary::{Evidence, Holds, Summary};
+use yew::prelude::*;
+
+use crate::controls::field::Control;
+use crate::store::{Action, Baseline, Dispatch, Entry, Looking, Proof, WANTED, plain_control};
+use crate::ui::icon::Icon;
+use crate::ui::moment;
+use crate::ui::shared::Shared;
+
+/// Properties of the verdicts.
+#[derive(Properties, PartialEq)]
+pub(crate) struct VerdictsProps {
+    /// Results of the run.
+    pub summary: Shared<Summary>,
+    /// The run to compare with.
+    pub baseline: Option<Shared<Baseline>>,
+    /// The verdict that was opened.
+    pub proof: Option<Shared<Proof>>,
+    /// Values that were refused or are pending. SLOs can be edited only if this is given.
+    #[prop_or_default]
+    pub entries: Option<Shared<Vec<Entry>>>,
+    /// Receiver of actions.
+    pub dispatch: Dispatch,
+}
+
+/// A badge: an objective or a verdict.
+struct Badge<'a> {
+    key: String,
+    name: String,
+    holds: Holds,
+    /// Outcome of the pinned run, where it is another.
+    before: Option<Holds>,
+    says: &'a str,
+    evidence: Option<&'a Evidence>,
+}
+
+impl Badge<'_> {
+    /// True if it is as it should be, and as it was.
+    fn is_quiet(&self) -> bool {
+        self.holds == Holds::Yes && self.before.is_none()
+    }
+
+    /// Notes the outcome of the pinned run, if it is another.
+    fn compare(mut self, pinned: &[Badge<'_>]) -> Self {
+        let before = pinned.iter().find(|badge| badge.key == self.key);
+        let before = before.map(|badge| badge.holds);
+        self.before = before.filter(|before| *before != self.holds);
+        self
+    }
+}
+
+/// Badges that have room in one line, beside the number of the others.
+const LINE: usize = 2;
+
+/// Keys of the badges that stand behind a number: those that hold, but for the first objectives if there is room.
+fn folded<'a>(badges: &'a [Badge<'_>]) -> Vec<&'a str> {
+    let quiet = badges.iter().filter(|badge| badge.is_quiet());
+    let mut keys: Vec<_> = quiet.map(|badge| badge.key.as_str()).collect();
+    let room = LINE.saturating_sub(badges.len() - keys.len());
+    let wanted = keys.iter().take_while(|key| key.starts_with(WANTED));
+    keys.split_off(wanted.count().min(room))
+}
+
+/// Objectives and verdicts in one line, so that nothing below moves when one of them changes.
+#[component]
+pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
+    let all = use_state(|| false);
+    let open = props.proof.as_ref().map(|proof| proof.badge.as_str());
+    let pinned = props.baseline.as_ref();
+    let pinned = pinned.map_or_else(Vec::new, |pinned| badges(&pinned.summary));
+    let badges = badges(&props.summary).into_iter();
+    let badges: Vec<_> = badges.map(|badge| badge.compare(&pinned)).collect();
+    let folded = folded(&badges);
+    let quiet = folded.len();
+    let is_seen = |badge: &&Badge<'_>| {
+        quiet < 2
+            || *all
+            || !folded.contains(&badge.key.as_str())
+            || open == Some(badge.key.as_str())
+    };
+    let held = if quiet == badges.len() {
+        format!("All {quiet} passed")
+    } else if badges
+        .iter()
+        .filter(is_seen)
+        .all(|badge| badge.holds != Holds::Yes)
+    {
+        format!("{quiet} passed")
+    } else {
+        format!("{quiet} more passed")
+    };
+    let toggle = {
+        let all = all.clone();
+        Callback::from(move |_: MouseEvent| all.set(!*all))
+    };
+    let shown = badges.iter().find(|badge| Some(badge.key.as_str()) == open);
+    html! {
+        <section class="verdicts" aria-label="Verdicts">
+            <ul class="badges">
+                { for badges.iter().filter(is_seen).map(|badge| draw(badge, open, props)) }
+                if quiet > 1 {
+                    <li key="quiet">
+                        <button type="button" class="badge ok" aria-pressed={all.to_string()} onclick={toggle}>
+                            if *all { { "Fewer" } } else { { Icon::Good.draw() }{ held } }
+                        </button>
+                    </li>
+                }
+            </ul>
+            if let Some(badge) = shown {
+                { details(badge, props) }
+            }
+        </section>
+    }
+}
+
+/// The explanation of an open badge, with the editor of an SLO.
+fn details(badge: &Badge<'_>, props: &VerdictsProps) -> Html {
+    html! {
+        <div class="evidence">
+            <div role="status">
+                <p><b>{ &badge.name }{ ": " }{ word(badge.holds) }{ ". " }</b>{ badge.says }</p>
+                if let Some(evidence) = badge.evidence.filter(|evidence| !badge.says.contains(&evidence.says)) {
+                    <p>{ &evidence.says }</p>
+                }
+            </div>
+            { slo_editor(badge, props).unwrap_or_default() }
+        </div>
+    }
+}
+
+fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {
+    let want = badge.key.strip_prefix(WANTED)?;
+    let index = props
+        .summary
+        .objectives
+        .iter()
+        .position(|one| one.want == want)?;
+    let name = format!("objectives.{index}.want");
+    let entry = Entry::find(props.entries.as_ref()?, &name);
+    let mut control = plain_control(name, "Edit SLO", Editor::Text, want.to_owned());
+    "Enter a metric and a bound, such as p99 <= 250ms, or a verdict id."
+        .clone_into(&mut control.help);
+    Some(
+        html! { <div class="slo explained"><Control key={index} {control} {entry} dispatch={props.dispatch.clone()} /></div> },
+    )
+}
+
+/// Objectives first, then verdicts that are not among them already.
+fn badges(summary: &Summary) -> Vec<Badge<'_>> {
+    let verdict = |id: &str| summary.verdicts.iter().find(|verdict| verdict.id == id);
+    let objectives = summary.objectives.iter().map(|objective| {
+        let verdict = verdict(&objective.want);
+        Badge {
+            key: format!("{WANTED}{}", objective.want),
+            name: verdict.map_or_else(
+                || in_print(&objective.want, summary),
+                |verdict| verdict.name.clone(),
+            ),
+            holds: objective.holds,
+            before: None,
+            says: &objective.says,
+            evidence: verdict.and_then(|verdict| verdict.evidence.as_ref()),
+        }
+    });
+    let wanted = |id: &str| {
+        summary
+            .objectives
+            .iter()
+            .any(|objective| objective.want == id)
+    };
+    let verdicts = summary
+        .verdicts
+        .iter()
+        .filter(|verdict| !wanted(&verdict.id));
+    let verdicts = verdicts.map(|verdict| Badge {
+        key: verdict.id.clone(),
+        name: verdict.name.clone(),
+        holds: verdict.holds,
+        before: None,
+        says: &verdict.says,
+        evidence: verdict.evidence.as_ref(),
+    });
+    objectives.chain(verdicts).collect()
+}
+
+/// An objective by the name of its metric, with the signs of print: `Latency p99 ≤ 250ms`.
+fn in_print(want: &str, summary: &Summary) -> String {
+    let sentence = want.replace(">=", "\u{2265}").replace("<=", "\u{2264}");
+    let sign = sentence.find(['\u{2264}', '\u{2265}', '<', '>', '=']);
+    let (id, bound) = sentence.split_at(sign.unwrap_or(sentence.len()));
+    let id = id.trim_end();
+    match summary.metric(id) {
+        Some(metric) => format!("{} {bound}", metric.name),
+        None => sentence,
+    }
+}
+
+fn draw(badge: &Badge<'_>, open: Option<&str>, props: &VerdictsProps) -> Html {
+    let (class, icon) = match badge.holds {
+        Holds::Yes => ("badge ok", Icon::Good),
+        Holds::No => ("badge bad", Icon::Bad),
+        Holds::Undecided => ("badge warn", Icon::Unknown),
+    };
+    let expanded = open == Some(badge.key.as_str());
+    let act = {
+        let dispatch = props.dispatch.clone();
+        let proof = Proof {
+            badge: badge.key.clone(),
+            evidence: badge.evidence.cloned(),
+        };
+        let proof = (!expanded).then_some(proof);
+        move |_: MouseEvent| dispatch.dispatch(Action::Look(Looking::Proof(proof.clone())))
+    };
+    html! {
+        <li key={badge.key.clone()}>
+            <button type="button" {class} aria-expanded={expanded.to_string()} onclick={act}>
+                { icon.draw() }
+                <span>
+                    { &badge.name }{ ": " }{ word(badge.holds) }
+                    if let Some(evidence) = badge.evidence.filter(|_| badge.holds == Holds::No) {
+                        { " " }<u>{ "at " }{ moment(evidence.at) }</u>
+                    }
+                </span>
+                if let Some(before) = badge.before {
+                    <small>{ format!("(A: {})", word(before)) }</small>
+                }
+            </button>
+        </li>
+    }
+}
+
+fn word(holds: Holds) -> &'static str {
+    match holds {
+        Holds::Yes => "passed",
+        Holds::No => "failed",
+        Holds::Undecided => "inconclusive",
+    }
+}

@@ -1,0 +1,207 @@
+//! The gallery: every lab, by family.
+
+use js_sys::futures::spawn_local;
+use netsplit_core::presets::{
+    LEARNING_PATHS, LearningPath, Listed, QUESTIONS, family_title, search_with_keywords,
+};
+use yew::prelude::*;
+
+use super::loading;
+use crate::browser::address;
+use crate::store::{Action, Dialog, Dispatch, Manner};
+use crate::ui::modal::Modal;
+
+/// Properties of the gallery.
+#[derive(Properties, PartialEq)]
+pub(crate) struct GalleryProps {
+    /// The lab that is open.
+    pub lab: Option<String>,
+    /// Receiver of a choice.
+    pub dispatch: Dispatch,
+}
+
+/// The list of labs, as far as it has come.
+#[derive(Clone, PartialEq)]
+enum List {
+    Coming,
+    Failed(String),
+    Here(loading::Index),
+}
+
+/// The gallery of labs.
+#[component]
+pub(crate) fn Gallery(props: &GalleryProps) -> Html {
+    let wanted = use_state(String::new);
+    let (list, again) = use_list();
+    let close = {
+        let dispatch = props.dispatch.clone();
+        Callback::from(move |()| dispatch.dispatch(Action::Show(None)))
+    };
+    let begin = {
+        let dispatch = props.dispatch.clone();
+        Callback::from(move |_: MouseEvent| {
+            dispatch.dispatch(Action::Show(Some(Dialog::Beginning)));
+        })
+    };
+    let search = {
+        let wanted = wanted.clone();
+        Callback::from(move |event: InputEvent| {
+            wanted.set(crate::ui::typed(&event).to_ascii_lowercase());
+        })
+    };
+    html! {
+        <Modal title="Labs" on_close={close}>
+            <link rel="stylesheet" href={format!("{}paths.css", address::base())} />
+            <label class="search">
+                <span>{ "Search" }</span>
+                <input type="search" value={(*wanted).clone()} oninput={search} />
+            </label>
+            <p class="hint elsewhere">
+                <button type="button" class="link" onclick={begin}>{ "New design" }</button>
+                { ": start from a template, a questionnaire or a blank diagram." }
+            </p>
+            { match &*list {
+                List::Coming => html! { <p class="nothing" role="status">{ "Loading the labs\u{2026}" }</p> },
+                List::Failed(why) => html! {
+                    <div class="refused" role="alert">
+                        <p>{ format!("The list of labs could not be loaded: {why}.") }</p>
+                        <button type="button" onclick={again}>{ "Try again" }</button>
+                    </div>
+                },
+                List::Here(index) => families(index, &wanted, props),
+            } }
+            <p class="hint elsewhere">
+                <a href="./labs/">{ "Browse all labs" }</a>
+                { ", " }
+                <a href="./validate/">{ "compare the simulator with published results" }</a>
+                { ", or " }
+                <a href="./check/">{ "check a Jepsen history from a real system" }</a>{ "." }
+            </p>
+        </Modal>
+    }
+}
+
+/// The list, which is fetched when the gallery opens, and again when asked for.
+#[hook]
+fn use_list() -> (UseStateHandle<List>, Callback<MouseEvent>) {
+    let list = use_state(|| List::Coming);
+    let attempt = use_state(|| 0_u32);
+    let told = list.setter();
+    use_effect_with(*attempt, move |_| {
+        spawn_local(async move {
+            let found = loading::index(&address::base()).await;
+            told.set(found.map_or_else(List::Failed, List::Here));
+        });
+    });
+    let again = {
+        let list = list.setter();
+        Callback::from(move |_| {
+            list.set(List::Coming);
+            attempt.set(*attempt + 1);
+        })
+    };
+    (list, again)
+}
+
+/// The labs that have the words that are wanted, the best first; all of them, by family, while none are.
+fn families(index: &loading::Index, wanted: &str, props: &GalleryProps) -> Html {
+    if !wanted.trim().is_empty() {
+        return sought(index, wanted, props);
+    }
+    let all = index.labs.as_slice();
+    let mut families: Vec<&str> = all.iter().map(|lab| lab.family.as_str()).collect();
+    families.dedup();
+    let family = |name: &str| {
+        let own = all.iter().filter(|lab| lab.family == name).collect();
+        html! { <div key={name}>{ group(family_title(name), own, props) }</div> }
+    };
+    html! {
+        <>
+            <section class="family">
+                <h3>{ "Learning paths" }</h3>
+                <div class="g-paths">{ for LEARNING_PATHS.iter().map(|path| learning_path(path, all, props)) }</div>
+            </section>
+            <details class="family questions">
+                <summary>{ "Find a lab by question" }</summary>
+                <ul>{ for QUESTIONS.iter().map(|(question, id)| html! {
+                    <li key={*id}><a href={format!("?lab={id}")} onclick={opens(id, props)}>{ *question }</a></li>
+                }) }</ul>
+            </details>
+            { for families.into_iter().map(family) }
+        </>
+    }
+}
+
+/// The labs of a path in order, each under the pattern name that starts its title, or its whole title if that name is ambiguous.
+fn learning_path(path: &LearningPath, all: &[Listed], props: &GalleryProps) -> Html {
+    let step = |id: &&str| {
+        let lab = all.iter().find(|lab| lab.id == *id)?;
+        let current = (props.lab.as_ref() == Some(&lab.id)).then_some("page");
+        let short = lab.title.split(':').next();
+        let is_alike = |other: &Listed| {
+            other.id != lab.id
+                && path.labs.contains(&&*other.id)
+                && other.title.split(':').next() == short
+        };
+        let name = short
+            .filter(|_| !all.iter().any(is_alike))
+            .unwrap_or(&lab.title);
+        Some(html! {
+            <li><a href={format!("?lab={id}")} title={lab.title.clone()} aria-current={current} onclick={opens(id, props)}>{ name }</a></li>
+        })
+    };
+    html! { <div><b>{ path.title }</b><ol>{ for path.labs.iter().filter_map(step) }</ol></div> }
+}
+
+fn sought(index: &loading::Index, wanted: &str, props: &GalleryProps) -> Html {
+    let (found, is_near) = search_with_keywords(&index.labs, &index.keywords, wanted);
+    if found.is_empty() {
+        return html! { <p class="nothing">{ "No lab matches your search." }</p> };
+    }
+    html! {
+        <>
+            if is_near {
+                <p class="nothing">{ "No lab matches your search exactly. The labs below match words spelled similarly to your search terms." }</p>
+            }
+            { group("Results".to_owned(), found, props) }
+        </>
+    }
+}
+
+fn group(title: String, labs: Vec<&Listed>, props: &GalleryProps) -> Html {
+    html! {
+        <section class="family">
+            <h3>{ title }{ " " }<small>{ labs.len() }</small></h3>
+            <ul class="cards">{ for labs.into_iter().map(|lab| card(lab, props)) }</ul>
+        </section>
+    }
+}
+
+/// Opens a lab on this page, unless the browser is to open it elsewhere.
+fn opens(id: &str, props: &GalleryProps) -> Callback<MouseEvent> {
+    let (id, dispatch) = (id.to_owned(), props.dispatch.clone());
+    Callback::from(move |event: MouseEvent| {
+        if !(event.ctrl_key() || event.meta_key() || event.shift_key()) {
+            event.prevent_default();
+            loading::visit(
+                format!("lab={id}"),
+                String::new(),
+                Manner::Own,
+                dispatch.clone(),
+            );
+        }
+    })
+}
+
+fn card(lab: &Listed, props: &GalleryProps) -> Html {
+    let current = (props.lab.as_ref() == Some(&lab.id)).then_some("page");
+    html! {
+        <li key={lab.id.clone()}>
+            <a class="card" href={format!("?lab={}", lab.id)} aria-current={current} onclick={opens(&lab.id, props)}>
+                <img src={format!("./labs/{}.svg", lab.id)} alt="" loading="lazy" />
+                <b>{ &lab.title }</b>
+                <span>{ &lab.claim }</span>
+            </a>
+        </li>
+    }
+}

@@ -1,0 +1,112 @@
+//! Words of the field that explain themselves: at a pointer, at the focus, at a tap.
+
+use js_sys::futures::spawn_local;
+use netsplit_core::sort;
+use serde::Deserialize;
+use yew::prelude::*;
+
+use super::loading;
+use crate::browser::address;
+
+/// A word of the glossary.
+#[derive(Clone, PartialEq, Debug, Deserialize)]
+pub(crate) struct Term {
+    word: String,
+    /// Other forms of it.
+    #[serde(default)]
+    also: Vec<String>,
+    says: String,
+}
+
+/// Fetches the glossary of the site. If that fails, the texts can be read without it.
+pub(crate) fn fetch(take: impl FnOnce(Vec<Term>) + 'static) {
+    spawn_local(async move {
+        let text = loading::read(&format!("{}glossary/terms.json", address::base())).await;
+        let text = text.ok().flatten().unwrap_or_default();
+        take(serde_json::from_str(&text).unwrap_or_default());
+    });
+}
+
+/// A text in which the first use of each word explains itself. `place` tells apart the texts of a page.
+pub(crate) fn explained(text: &str, place: &str, glossary: &[Term]) -> Html {
+    let mut parts = Vec::new();
+    let mut end = 0;
+    for (from, to, index) in uses(text, glossary) {
+        let (id, term) = (format!("{place}-{index}"), &glossary[index]);
+        parts.push(html! { { &text[end..from] } });
+        parts.push(html! {
+            <span class="term">
+                <button type="button" aria-describedby={id.clone()}>{ &text[from..to] }</button>
+                <span class="tip" role="tooltip" {id}><b>{ &term.word }</b>{ " " }{ &term.says }</span>
+            </span>
+        });
+        end = to;
+    }
+    parts.push(html! { { &text[end..] } });
+    parts.into_iter().collect()
+}
+
+/// The first use of each word: where it begins and ends, and its place in the glossary.
+fn uses(text: &str, glossary: &[Term]) -> Vec<(usize, usize, usize)> {
+    let lower = text.to_ascii_lowercase();
+    let first = |(index, term): (usize, &Term)| {
+        let forms = term.also.iter().chain([&term.word]);
+        let found = forms.filter_map(|form| {
+            let form = form.to_ascii_lowercase();
+            let mut places = lower.match_indices(&form);
+            let (from, _) = places.find(|(from, _)| is_whole(&lower, *from, from + form.len()))?;
+            Some((from, from + form.len(), index))
+        });
+        // Of two forms that begin alike, the longer one is meant.
+        found.min_by_key(|(from, to, _)| (*from, usize::MAX - to))
+    };
+    let mut found: Vec<_> = glossary.iter().enumerate().filter_map(first).collect();
+    sort::by_key(&mut found, |(from, to, _)| (*from, usize::MAX - to));
+    let mut end = 0;
+    found.retain(|(from, to, _)| {
+        let is_free = *from >= end;
+        if is_free {
+            end = *to;
+        }
+        is_free
+    });
+    found
+}
+
+/// True if no letter stands right before or behind.
+fn is_whole(text: &str, from: usize, to: usize) -> bool {
+    let is_letter = |letter: Option<&u8>| letter.is_some_and(u8::is_ascii_alphanumeric);
+    let bytes = text.as_bytes();
+    !is_letter(from.checked_sub(1).and_then(|before| bytes.get(before)))
+        && !is_letter(bytes.get(to))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn term(term: &str, also: &[&str]) -> Term {
+        Term {
+            word: term.to_owned(),
+            also: also.iter().map(|form| (*form).to_owned()).collect(),
+            says: String::new(),
+        }
+    }
+
+    #[test]
+    fn a_word_is_explained_once_and_whole() {
+        let glossary = [
+            term("hint", &["hints"]),
+            term("mesh", &["meshes"]),
+            term("sloppy mesh", &[]),
+        ];
+        let text = "Meshwork: a sloppy mesh keeps Hints. A mesh needs no hint.";
+        let found = uses(text, &glossary);
+        let words: Vec<_> = found
+            .iter()
+            .map(|(from, to, _)| &text[*from..*to])
+            .collect();
+        assert_eq!(words, ["sloppy mesh", "Hints"]);
+        assert_eq!(uses("Nothing of the kind.", &glossary), []);
+    }
+}

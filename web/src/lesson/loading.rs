@@ -1,0 +1,257 @@
+//! Labs: the program carries the first one, and fetches the others when they are opened.
+
+use std::cell::Cell;
+
+use js_sys::futures::spawn_local;
+use js_sys::{Function, Promise, Reflect};
+use netsplit_core::link::{DEFAULT_LAB, Link};
+use netsplit_core::params::shorten;
+use netsplit_core::presets::{self, Listed};
+use netsplit_core::session::{self, Amended, Intention, Opened, Reading, Request, Source};
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{Response, Worker};
+use yew::Callback;
+
+use crate::browser::address;
+use crate::store::{Action, Dispatch, Manner, Missing};
+use crate::ui::shared::Shared;
+use crate::workers::session::{Engine, Report};
+
+/// A link as the page opens it first, and the lab that it would have opened.
+#[derive(Clone, PartialEq)]
+pub(crate) struct Opening {
+    /// The worker that has read it.
+    pub engine: Engine,
+    /// The link; of the first lab where another is missing.
+    pub link: Shared<Opened>,
+    /// The lab that could not be fetched.
+    pub missing: Option<Missing>,
+}
+
+thread_local! {
+    /// Number of the newest visit: an older one that ends later changes nothing.
+    static VISITS: Cell<u32> = const { Cell::new(0) };
+}
+
+/// Has the worker open the link in the address bar, or else the first lab; `show` gets what came of it.
+pub(crate) async fn open_first(worker: Option<Worker>, show: Callback<Opening>) {
+    let (query, fragment) = address::parts();
+    let source = source(query, fragment).await;
+    begin(&Engine::start(worker, Callback::noop()), source, show);
+}
+
+fn begin(engine: &Engine, source: Result<Source, Missing>, show: Callback<Opening>) {
+    let missing = source.as_ref().err().cloned();
+    let source = source.unwrap_or(Source::Link {
+        query: String::new(),
+        fragment: String::new(),
+        lab: None,
+    });
+    let again = engine.clone();
+    engine.report_to(Callback::from(move |report| match amended(report) {
+        Some(Amended::Opened(link)) => show.emit(Opening {
+            link: Shared::new(*link),
+            missing: missing.clone(),
+            engine: again.clone(),
+        }),
+        Some(Amended::Refused(issues)) => {
+            let (query, fragment) = address::parts();
+            begin(
+                &again,
+                Err(Missing::unreadable(&query, &fragment, &issues)),
+                show.clone(),
+            );
+        }
+        // A worker that is gone is noticed again when the first run is asked for.
+        _ => {}
+    }));
+    engine.ask(Request::Read(Reading::Amend {
+        intention: Intention::Open(source),
+        scenario: String::new(),
+        original: String::new(),
+        seed: 0,
+    }));
+}
+
+fn amended(report: Report) -> Option<Amended> {
+    let Report::Response(answer) = report else {
+        return None;
+    };
+    match *answer {
+        session::Response::Amended(amended) => Some(amended),
+        _ => None,
+    }
+}
+
+/// Opens a link while the page runs, when its lab has come. Only a lab that is there goes into the history of the browser.
+pub(crate) fn visit(query: String, fragment: String, manner: Manner, dispatch: Dispatch) {
+    let visit = VISITS.get() + 1;
+    VISITS.set(visit);
+    spawn_local(async move {
+        let source = source(query, fragment).await;
+        if VISITS.get() == visit {
+            dispatch.dispatch(
+                source.map_or_else(Action::Missing, |source| Action::Open(source, manner)),
+            );
+        }
+    });
+}
+
+/// A link with its lab and revisions fetched.
+async fn source(query: String, fragment: String) -> Result<Source, Missing> {
+    let home = address::base();
+    let id = Link::lab_of(&query, &fragment).filter(|id| id != DEFAULT_LAB);
+    let missing = |says| Missing {
+        says,
+        query: query.clone(),
+        fragment: fragment.clone(),
+    };
+    let lab = match id {
+        None => None,
+        Some(id) => match text(&id, &home).await {
+            Ok(Some(text)) => Some(Ok(text)),
+            Ok(None) => Some(Err(format!(
+                "there is no lab called \"{}\"; open Labs to see the list",
+                shorten(&id)
+            ))),
+            Err(cause) => return Err(missing(unreachable(&id, &cause))),
+        },
+    };
+    let revisions = revisions(&query, &fragment, &home).await.map_err(missing)?;
+    if revisions.is_empty() || matches!(lab, Some(Err(_))) {
+        return Ok(Source::Link {
+            query,
+            fragment,
+            lab,
+        });
+    }
+    let lab = lab.and_then(Result::ok);
+    Ok(Source::LinkWithRevisions {
+        query,
+        fragment,
+        lab: lab.unwrap_or_else(|| presets::first().text.to_owned()),
+        revisions,
+    })
+}
+
+/// Fetches the lab revisions that a link may need, each as its engine and its text.
+///
+/// # Errors
+/// A sentence, if one could not be fetched.
+pub(crate) async fn revisions(
+    query: &str,
+    fragment: &str,
+    home: &str,
+) -> Result<Vec<(u32, String)>, String> {
+    let mut texts = Vec::new();
+    for revision in Link::revisions_of(query, fragment) {
+        let file = revision.file_name();
+        let text = read(&format!("{home}labs/{file}")).await;
+        let text =
+            text.and_then(|text| text.ok_or_else(|| format!("{file} was not found on the server")));
+        let text = text.map_err(|cause| unreachable(revision.lab, &cause))?;
+        texts.push((revision.engine, text));
+    }
+    Ok(texts)
+}
+
+/// The text of a lab of a site; `None` if it has none of that name.
+async fn text(id: &str, home: &str) -> Result<Option<String>, String> {
+    if !is_name(id) {
+        return Ok(None);
+    }
+    read(&format!("{home}labs/{id}.json")).await
+}
+
+fn unreachable(id: &str, cause: &str) -> String {
+    format!("the lab \"{}\" could not be loaded: {cause}", shorten(id))
+}
+
+/// The labs of a site, and the search terms of each.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Index {
+    pub(crate) labs: Vec<Listed>,
+    pub(crate) keywords: Vec<Vec<String>>,
+}
+
+pub(crate) async fn index(home: &str) -> Result<Index, String> {
+    #[derive(serde::Deserialize)]
+    struct Entry {
+        #[serde(default)]
+        keywords: Vec<String>,
+    }
+    let text = read(&format!("{home}labs/index.json")).await?;
+    let text = text.ok_or("labs/index.json was not found on the server")?;
+    let invalid = |cause: serde_json::Error| format!("labs/index.json is invalid: {cause}");
+    let entries: Vec<Entry> = serde_json::from_str(&text).map_err(invalid)?;
+    Ok(Index {
+        labs: serde_json::from_str(&text).map_err(invalid)?,
+        keywords: entries.into_iter().map(|entry| entry.keywords).collect(),
+    })
+}
+
+/// True for what a file of a lab may be called.
+fn is_name(id: &str) -> bool {
+    let allowed =
+        |letter: u8| letter.is_ascii_lowercase() || letter.is_ascii_digit() || letter == b'-';
+    !id.is_empty() && id.len() <= 80 && id.bytes().all(allowed)
+}
+
+/// The text at an address; `None` if there is nothing.
+///
+/// # Errors
+/// The reason why it could not be fetched.
+pub(crate) async fn read(address: &str) -> Result<Option<String>, String> {
+    const NOT_FOUND: u16 = 404;
+    let failed = |cause: JsValue| {
+        let cause = cause.dyn_into::<js_sys::Error>();
+        cause.map_or_else(
+            |_| "the server did not respond".to_owned(),
+            |cause| String::from(cause.message()),
+        )
+    };
+    let response = fetch(address).await.map_err(failed)?;
+    if response.status() == NOT_FOUND {
+        return Ok(None);
+    }
+    if !response.ok() {
+        return Err(format!(
+            "the server responded with HTTP status {}",
+            response.status()
+        ));
+    }
+    let text = response.text().map_err(failed)?.await.map_err(failed)?;
+    Ok(text.as_string())
+}
+
+/// The answer of a host; pages and workers each have a `fetch` of their own.
+///
+/// # Errors
+/// The browser's own, if there is no answer.
+pub(crate) async fn fetch(address: &str) -> Result<Response, JsValue> {
+    let global = js_sys::global();
+    let fetch: Function = Reflect::get(&global, &"fetch".into())?.dyn_into()?;
+    let promise: Promise = fetch.call1(&global, &address.into())?.dyn_into()?;
+    promise.await?.dyn_into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_lab_is_asked_for_by_its_name_only() {
+        assert!(is_name("leader-follower") && is_name("s3"));
+        for id in [
+            "",
+            "../secret",
+            "a/b",
+            "A",
+            "a b",
+            "a.json",
+            &"a".repeat(100),
+        ] {
+            assert!(!is_name(id), "{id}");
+        }
+    }
+}

@@ -1,0 +1,189 @@
+//! A beside B: the diagram of the pinned run at the same moment, and what differs between the two.
+
+use netsplit_core::link::LONGEST_NAME;
+use netsplit_core::session::Design;
+use yew::prelude::*;
+
+use super::diagram::Diagram;
+use super::rerun::use_rerun;
+use crate::store::{Action, Baseline, Dispatch, Selection};
+use crate::ui::shared::Shared;
+use crate::ui::size::use_size;
+use crate::ui::typed;
+use crate::workers::reader::hook::use_answer;
+use crate::workers::reader::queries;
+
+/// Places at least as wide as this show both diagrams unless one is enough, in pixels.
+const WIDE: f64 = 1000.0;
+
+/// Properties of the two diagrams.
+#[derive(Clone, Properties, PartialEq)]
+pub(crate) struct BesideProps {
+    /// The pinned run.
+    pub baseline: Shared<Baseline>,
+    /// Names of both.
+    pub names: Shared<[String; 2]>,
+    /// The cursor, in seconds.
+    pub cursor: f64,
+    /// Selected part.
+    pub selection: Option<Selection>,
+    /// Receiver of choices.
+    pub dispatch: Dispatch,
+    /// The diagram of the run that is shown.
+    pub children: Children,
+}
+
+/// The diagram of A beside that of B where there is room, or where it is asked for.
+#[component]
+pub(crate) fn Beside(props: &BesideProps) -> Html {
+    let (place, (width, _)) = use_size();
+    let chosen = use_state_eq(|| None);
+    let both = chosen.unwrap_or(width >= WIDE);
+    let flip = Callback::from(move |_: MouseEvent| chosen.set(Some(!both)));
+    let a = html! {
+        <figure key="a" aria-label="Diagram of A">
+            { caption("A", &props.names[0], "pinned") }
+            <Pinned key={props.baseline.run} baseline={props.baseline.clone()} cursor={props.cursor}
+                selection={props.selection.clone()} dispatch={props.dispatch.clone()} />
+        </figure>
+    };
+    html! {
+        <div class={classes!("beside", (width >= WIDE).then_some("wide"))} ref={place}>
+            <button type="button" class="both" data-study="" aria-pressed={both.to_string()} onclick={flip}>{ "Show A" }</button>
+            if both { { a } }
+            <figure key="b" aria-label="Diagram of B">
+                if both { { caption("B", &props.names[1], "current settings") } }
+                { for props.children.iter() }
+            </figure>
+        </div>
+    }
+}
+
+fn caption(letter: &str, name: &str, otherwise: &str) -> Html {
+    let name = if name.is_empty() { otherwise } else { name };
+    html! { <figcaption><b>{ letter }</b>{ " " }{ name }</figcaption> }
+}
+
+#[derive(Properties, PartialEq)]
+struct PinnedProps {
+    baseline: Shared<Baseline>,
+    cursor: f64,
+    selection: Option<Selection>,
+    dispatch: Dispatch,
+}
+
+/// The diagram of the pinned run. It is made again, because the runs since then may have taken its place.
+#[component]
+fn Pinned(props: &PinnedProps) -> Html {
+    let (baseline, cursor) = (&props.baseline, props.cursor);
+    let frame = use_state(|| baseline.frame.clone());
+    let told = frame.setter();
+    let rerun = use_rerun(&baseline.design, baseline.seed, move |frames| {
+        // Without a worker, the last picture stays.
+        if let Some(frame) = frames.ok().and_then(|mut frames| frames.pop()) {
+            told.set(Shared::new(frame));
+        }
+    });
+    use_effect_with((cursor, rerun.is_done), move |_| rerun.ask(vec![cursor]));
+    html! {
+        <Diagram topology={baseline.summary.topology.clone()} evidence={crate::playback::diagram::evidence(&baseline.summary, frame.at)}
+            frame={(*frame).clone()} selection={props.selection.clone()}
+            current=true dispatch={props.dispatch.clone()} />
+    }
+}
+
+/// Properties of the differences.
+#[derive(Properties, PartialEq)]
+pub(crate) struct DifferencesProps {
+    /// The pinned run.
+    pub baseline: Shared<Baseline>,
+    /// The present scenario.
+    pub design: Shared<Design>,
+    /// The present seed.
+    pub seed: u32,
+    /// Names of both.
+    pub names: Shared<[String; 2]>,
+    /// Receiver of names.
+    pub dispatch: Dispatch,
+}
+
+/// Settings that are named at once.
+const NAMED: usize = 4;
+
+/// The differences between A and B, in a line.
+#[component]
+pub(crate) fn Differences(props: &DifferencesProps) -> Html {
+    let mut all = use_differing(&props.baseline.design, &props.design);
+    if props.baseline.seed != props.seed {
+        let seeds = [props.baseline.seed, props.seed].map(|seed| seed.to_string());
+        all.push(("Seed".to_owned(), seeds));
+    }
+    if all.is_empty() {
+        return html! { <p class="between">{ "This run is pinned as baseline A. Change a setting to see how the metrics and charts differ from the baseline on the same seed." }</p> };
+    }
+    let more = all.len().saturating_sub(NAMED);
+    let one = |place: usize| {
+        let named = all.iter().take(NAMED);
+        let list = named.map(|(label, values)| format!("{label} {}", values[place]));
+        let mut list = list.collect::<Vec<_>>().join(", ");
+        if more > 0 {
+            list = format!("{list} and {more} more");
+        }
+        html! { <span>{ name_field(props, place) }{ list }</span> }
+    };
+    html! { <p class="between">{ one(0) }{ one(1) }</p> }
+}
+
+/// The letter of a run, and its name, which can be typed.
+fn name_field(props: &DifferencesProps, place: usize) -> Html {
+    let letter = ["A", "B"][place];
+    let name = props.names[place].clone();
+    let dispatch = props.dispatch.clone();
+    let onchange = move |event: Event| dispatch.dispatch(Action::Name(place, typed(&event)));
+    let size = name.chars().count().max(4).to_string();
+    html! {
+        <label>
+            <b>{ letter }</b>{ " " }
+            <input type="text" value={name} placeholder="name" {size} maxlength={LONGEST_NAME.to_string()} {onchange}
+                aria-label={format!("Name of run {letter}")} autocomplete="off" />
+            { " " }
+        </label>
+    }
+}
+
+/// Settings that differ, each with both values: controls, or parameters where no control says it.
+#[hook]
+fn use_differing(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
+    let controls = differing_controls(a, b);
+    let is_unsaid = controls.is_empty() && a != b;
+    let parameters = use_answer(is_unsaid.then(|| queries::Differences {
+        scenarios: [a, b].map(|design| design.text().to_owned()),
+    }));
+    if !is_unsaid {
+        controls
+    } else if parameters.value.is_empty() {
+        vec![(
+            "Design".to_owned(),
+            ["as pinned", "changed"].map(str::to_owned),
+        )]
+    } else {
+        parameters.value.to_vec()
+    }
+}
+
+fn differing_controls(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
+    let is_own = |name: &str| b.controls.iter().any(|own| own.name == name);
+    let standard = b.standard.iter().filter(|one| !is_own(&one.name));
+    let both = b.controls.iter().chain(standard).filter_map(|now| {
+        let then = a
+            .controls
+            .iter()
+            .chain(&a.standard)
+            .find(|then| then.name == now.name)?;
+        Some((
+            now.label.clone(),
+            [then, now].map(|one| one.label_of(&one.text).to_owned()),
+        ))
+    });
+    both.filter(|(_, [then, now])| then != now).collect()
+}

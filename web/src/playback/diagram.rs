@@ -1,0 +1,293 @@
+//! The system at the cursor: what is selected by a click, by touch or by Enter.
+
+use std::rc::Rc;
+
+use netsplit_core::frame::Frame;
+use netsplit_core::summary::Summary;
+use netsplit_core::topology::Topology;
+use netsplit_picture::diagram::{self, Marks, Selected};
+use netsplit_picture::layout::{Direction, Layout};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, EventTarget};
+use yew::prelude::*;
+
+use crate::store::{Action, Dispatch, Selection};
+use crate::ui::focus::walk;
+use crate::ui::scene;
+use crate::ui::shared::Shared;
+use crate::ui::size::use_size;
+
+/// Properties of the diagram.
+#[derive(Properties, PartialEq)]
+pub(crate) struct DiagramProps {
+    /// The nodes and calls to draw.
+    pub topology: Topology,
+    /// State of everything at the cursor.
+    pub frame: Shared<Frame>,
+    /// The processes to mark as evidence of a verdict.
+    pub evidence: Vec<u32>,
+    /// Selected part.
+    pub selection: Option<Selection>,
+    /// True if the picture belongs to the present settings.
+    pub current: bool,
+    /// Largest height in pixels of a narrow diagram; a taller one scrolls.
+    #[prop_or_default]
+    pub narrow_height: Option<f64>,
+    /// Receiver of choices.
+    pub dispatch: Dispatch,
+}
+
+/// No picture is enlarged by more than this.
+const LARGEST: f64 = 1.15;
+
+/// A picture that would have to shrink to less than this is shown in part at first, to be scrolled.
+const SMALLEST: f64 = 0.7;
+
+/// Places narrower than this are laid out from top to bottom.
+const NARROW: f64 = 560.0;
+
+/// The least and the most height of a wide picture, in pixels.
+const HEIGHTS: (f64, f64) = (220.0, 460.0);
+
+/// The most height of a wide picture whose letters would be smaller than they are otherwise, in pixels.
+const HIGHEST: f64 = 820.0;
+
+/// The most height of a narrow picture, in pixels.
+const LONGEST: f64 = 2400.0;
+
+/// Space around the picture in pixels.
+const MARGIN: f64 = 14.0;
+
+/// The diagram.
+#[component]
+pub(crate) fn Diagram(props: &DiagramProps) -> Html {
+    let (place, (width, _)) = use_size();
+    let narrow = width < NARROW;
+    let layout = use_layout(&props.topology, width);
+    let whole = use_state_eq(|| None);
+    let fit = Fit::of(&layout, width, *whole, props.narrow_height);
+    let focus = use_focus(props);
+    use_start(&place, &layout, &fit, focus);
+    let select = {
+        let dispatch = props.dispatch.clone();
+        let topology = props.topology.clone();
+        move |target: Option<EventTarget>| {
+            dispatch.dispatch(Action::Select(chosen(target, &topology)));
+        }
+    };
+    let onclick = {
+        let select = select.clone();
+        Callback::from(move |event: MouseEvent| select(event.target()))
+    };
+    let onkeydown = Callback::from(move |event: KeyboardEvent| match event.key().as_str() {
+        "Enter" | " " => {
+            event.prevent_default();
+            select(event.target());
+        }
+        _ => walk(&event, "[data-diagram] [role=button]"),
+    });
+    // It grows with what stands in it and never shrinks: nothing below may jump while a slider moves. Another size begins anew.
+    let grown = use_mut_ref(|| ((None, 0.0), 0.0_f64));
+    let (of_size, before) = *grown.borrow();
+    let height = if of_size == (*whole, width) {
+        fit.height.max(before)
+    } else {
+        fit.height
+    };
+    grown.replace(((*whole, width), height));
+    let most = fit.part.then(|| format!("max-height:{height:.0}px"));
+    html! {
+        <div class="diagram-place">
+            if fit.too_small {
+                { size_button(&whole, fit.part, narrow) }
+            }
+            <div class={classes!("stage", (!props.current).then_some("stale"), narrow.then_some("narrow"), fit.part.then_some("in-part"))}
+                style={format!("min-height:{height:.0}px;{}", most.unwrap_or_default())} ref={place} {onclick} {onkeydown}>
+                if width > 0.0 {
+                    { picture(props, &layout, fit.scale) }
+                }
+            </div>
+        </div>
+    }
+}
+
+/// The layout of the present topology, made anew when that changes.
+#[hook]
+fn use_layout(topology: &Topology, width: f64) -> Rc<Layout> {
+    let wide = (width >= NARROW).then_some(width);
+    use_memo((wide, topology.clone()), |(wide, topology)| match wide {
+        Some(width) => Layout::within(topology, Direction::Across, *width),
+        None => Layout::of(topology, Direction::Down),
+    })
+}
+
+/// The node to show first: the latest broken one, or else the client. It stays as it is while the user works on a selection.
+#[hook]
+fn use_focus(props: &DiagramProps) -> usize {
+    let topology = &props.topology;
+    let latest = use_mut_ref(|| None);
+    if props.selection.is_none()
+        && let Some(node) = broken_node(topology, &props.frame)
+    {
+        latest.replace(Some(node));
+    }
+    let client = || topology.nodes.iter().position(|node| node.kind == "client");
+    let broken = *latest.borrow();
+    broken.or_else(client).unwrap_or_default()
+}
+
+/// The first node with an instance that is down or impaired, or else the callee of a partitioned or impaired call.
+fn broken_node(topology: &Topology, frame: &Frame) -> Option<usize> {
+    let mut processes = topology.processes.iter().zip(&frame.processes);
+    let process = processes.find(|(_, now)| {
+        now.status != "absent" && (now.status != "up" || !now.impairments.is_empty())
+    });
+    let mut routes = topology.routes.iter().zip(&frame.routes);
+    let callee = || {
+        let (route, _) = routes.find(|(_, now)| now.cut > 0.0 || !now.impairments.is_empty())?;
+        Some(route.to)
+    };
+    let node = process.map(|(process, _)| process.node).or_else(callee);
+    node.map(|node| node as usize)
+}
+
+/// Scrolls a picture that is shown in part to a node.
+#[hook]
+fn use_start(place: &NodeRef, layout: &Rc<Layout>, fit: &Fit, node: usize) {
+    let place = place.clone();
+    let middle = layout.boxes.get(node).map(|node| node.rect.center());
+    let at = middle.filter(|_| fit.part).map(|middle| {
+        let pixels = |place: f64| (place * fit.scale) as i32;
+        (pixels(middle.x), pixels(middle.y))
+    });
+    use_effect_with(at, move |at| {
+        if let (Some((x, y)), Some(stage)) = (*at, place.cast::<Element>()) {
+            stage.set_scroll_left(x - stage.client_width() / 2);
+            stage.set_scroll_top(y - stage.client_height() / 2);
+        }
+    });
+}
+
+/// Switches between the whole of a large picture and a part that can be read.
+fn size_button(whole: &UseStateHandle<Option<bool>>, is_part: bool, is_narrow: bool) -> Html {
+    let says = match (is_part, is_narrow) {
+        (true, _) => "Show all",
+        (false, true) => "Show less",
+        (false, false) => "Enlarge",
+    };
+    let whole = whole.clone();
+    let onclick = Callback::from(move |_: MouseEvent| whole.set(Some(is_part)));
+    html! { <button class="size" {onclick}>{ says }</button> }
+}
+
+/// Fit of a picture to its place.
+#[derive(Clone, Copy, PartialEq)]
+struct Fit {
+    /// Pixels of the page for one of the picture.
+    scale: f64,
+    /// Height of the place, in pixels.
+    height: f64,
+    /// True if its letters would be made smaller were all of it shown.
+    too_small: bool,
+    /// True if a part of it is shown, to be scrolled.
+    part: bool,
+}
+
+impl Fit {
+    fn of(layout: &Layout, width: f64, whole: Option<bool>, narrow_height: Option<f64>) -> Self {
+        let high = |scale: f64| layout.height * scale + 2.0 * MARGIN;
+        let most = match layout.direction {
+            Direction::Across => high(1.0).ceil().clamp(HEIGHTS.1, HIGHEST),
+            Direction::Down => LONGEST,
+        };
+        let fitting = (width / layout.width).min((most - 2.0 * MARGIN) / layout.height);
+        let is_narrow = layout.direction == Direction::Down && width > 0.0;
+        let scale = if fitting < SMALLEST {
+            1.0
+        } else {
+            fitting.min(1.0)
+        };
+        if let Some(height) = narrow_height.filter(|height| is_narrow && high(scale) > *height) {
+            let (part, whole_scale) = (whole != Some(true), fitting.min(LARGEST));
+            return Self {
+                scale: if part { scale } else { whole_scale },
+                height: if part { height } else { high(whole_scale) },
+                too_small: true,
+                part,
+            };
+        }
+        // A quarter of a pixel in a letter is not worth a button.
+        let too_small = width > 0.0 && fitting < 0.98;
+        let part = too_small && !whole.unwrap_or(fitting >= SMALLEST);
+        let scale = if part { 1.0 } else { fitting.min(LARGEST) };
+        let height = match layout.direction {
+            _ if part => high(1.0).clamp(HEIGHTS.0, HEIGHTS.1),
+            Direction::Across => high(scale).max(HEIGHTS.0),
+            Direction::Down => high(scale),
+        };
+        Self {
+            scale,
+            height,
+            too_small,
+            part,
+        }
+    }
+}
+
+fn picture(props: &DiagramProps, layout: &Layout, scale: f64) -> Html {
+    let marks = Marks {
+        selected: props
+            .selection
+            .as_ref()
+            .and_then(|selection| mark(selection, props)),
+        evidence_processes: props.evidence.clone(),
+        interactive: true,
+    };
+    let scene = diagram::draw(&props.topology, layout, &props.frame, &marks);
+    let extra = vec![
+        ("data-diagram", String::new()),
+        ("width", format!("{:.0}", scene.width * scale)),
+        ("height", format!("{:.0}", scene.height * scale)),
+    ];
+    scene::draw(&scene, extra)
+}
+
+/// The processes that show why a verdict does not hold, at the moment of its evidence.
+pub(crate) fn evidence(summary: &Summary, at: f64) -> Vec<u32> {
+    const NEAR: f64 = 1e-3;
+    let all = summary
+        .verdicts
+        .iter()
+        .filter_map(|verdict| verdict.evidence.as_ref());
+    let here = all.filter(|evidence| (evidence.at - at).abs() < NEAR);
+    here.flat_map(|evidence| evidence.processes.clone())
+        .collect()
+}
+
+/// The mark of a selection in the picture, if its part is still there.
+fn mark(selection: &Selection, props: &DiagramProps) -> Option<Selected> {
+    match selection {
+        Selection::Node(name) => Some(Selected::Node(name.clone())),
+        Selection::Call(name) => Some(Selected::Route(name.clone())),
+        Selection::Process(name) => {
+            let processes = &props.topology.processes;
+            let index = processes.iter().position(|process| process.name == *name)?;
+            Some(Selected::Process(index as u32))
+        }
+    }
+}
+
+/// The part that an event happened on.
+fn chosen(target: Option<EventTarget>, topology: &Topology) -> Option<Selection> {
+    let target = target?.dyn_into::<Element>().ok()?;
+    let part = target
+        .closest("[data-process], [data-node], [data-call]")
+        .ok()??;
+    let named = |name: &str| part.get_attribute(name);
+    if let Some(index) = named("data-process") {
+        let process = topology.processes.get(index.parse::<usize>().ok()?)?;
+        return Some(Selection::Process(process.name.clone()));
+    }
+    let node = named("data-node").map(Selection::Node);
+    node.or_else(|| named("data-call").map(Selection::Call))
+}

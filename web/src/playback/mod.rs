@@ -1,0 +1,12 @@
+//! Playback: the timeline, and the figure or diagram at the cursor.
+
+pub(crate) mod comparison;
+pub(crate) mod diagram;
+pub(crate) mod figure;
+pub(crate) mod player;
+pub(crate) mod requests;
+pub(crate) mod rerun;
+pub(crate) mod slow_motion;
+pub(crate) mod stage;
+pub(crate) mod state;
+pub(crate) mod timeline;

@@ -1,0 +1,81 @@
+//! Requests the frames and the figure at the cursor.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use netsplit_core::figures::DIAGRAM;
+use netsplit_core::session::Request;
+use yew::prelude::*;
+
+use super::player::{Playback, Player};
+use crate::store::{Handle, State};
+use crate::workers::session::Engine;
+
+/// A cursor that was moved by hand wants its picture.
+#[hook]
+pub(crate) fn use_frames(state: &Handle, engine: &Engine) {
+    let (state, engine) = (state.clone(), engine.clone());
+    use_effect_with((state.moves, state.shown), move |_| {
+        let here = state
+            .frame
+            .as_ref()
+            .is_some_and(|frame| (frame.at - state.cursor).abs() < 1e-9);
+        if state.shown > 0 && !state.playing && !here {
+            engine.ask(Request::Frames {
+                run: state.shown,
+                at: vec![state.cursor],
+            });
+        }
+    });
+}
+
+/// The figure follows the cursor. The request is sent before the page renders, so that the worker and the page work in parallel.
+#[hook]
+pub(crate) fn use_figure(state: &Handle, engine: &Engine) {
+    let (run, id) = (state.shown, state.wanted_figure());
+    // The architecture diagram needs only the list of figures, which can wait for the end of a drag.
+    let at = (id != DIAGRAM).then_some(state.cursor);
+    let is_due = run > 0 && (at.is_some() || !state.is_dragging());
+    let sent = use_mut_ref(|| None);
+    let wanted = Some((run, at, id.to_owned()));
+    if is_due && *sent.borrow() != wanted {
+        let is_new_run = sent
+            .replace(wanted)
+            .is_some_and(|(before, ..)| before != run);
+        // A figure that is still in flight would replace the current one, so only a new run may skip the request.
+        if !(is_new_run && state.has_current_figure()) {
+            let (at, id) = (state.cursor, id.to_owned());
+            engine.ask(Request::Figure { run, at, id });
+        }
+    }
+}
+
+/// A player exists while it plays; another run, another speed or a moved cursor needs a new one.
+#[hook]
+pub(crate) fn use_playing(state: &Handle, engine: &Engine, player: Rc<RefCell<Option<Player>>>) {
+    let (state, engine) = (state.clone(), engine.clone());
+    let what = (state.playing, state.speed(), state.shown, state.moves);
+    use_effect_with(what, move |(playing, speed, run, _)| {
+        let playback = Playback {
+            run: *run,
+            from: state.cursor,
+            duration: state.duration(),
+            speed: *speed,
+            pace: crate::playback::slow_motion::Pace::of(&state.outline),
+        };
+        let next = playing.then(|| Player::start(playback, engine, state.dispatcher()));
+        // The one before stops here.
+        let _ = player.replace(next);
+    });
+}
+
+/// To the next event, or to the previous one.
+pub(crate) fn step(state: &State, engine: &Engine, forward: bool) {
+    if state.shown > 0 {
+        engine.ask(Request::Step {
+            run: state.shown,
+            at: state.cursor,
+            forward,
+        });
+    }
+}

@@ -1,0 +1,159 @@
+//! Slow motion: playback slows down around cues, so that an event of a few milliseconds can be watched.
+
+use netsplit_core::session::Outline;
+
+use crate::store::{FASTEST, SLOWEST};
+
+/// Playback time of a whole run at the default speed, without slow motion, in seconds.
+const RUN_SECONDS: f64 = 20.0;
+
+/// Playback time of an event at the default speed, in seconds.
+const EVENT_SECONDS: f64 = 4.0;
+
+/// The lead-in of an event, as a ratio of its duration.
+const LEAD_IN: f64 = 0.15;
+
+/// Speed factor around any other cue.
+const CUE_FACTOR: f64 = 0.4;
+
+/// The time before and after a cue that is slowed down, in seconds of normal playback.
+const CUE_MARGINS: (f64, f64) = (0.15, 0.6);
+
+/// A time range that plays at a fraction of the chosen speed.
+#[derive(Clone, Copy, PartialEq, Debug)]
+struct Zone {
+    from: f64,
+    to: f64,
+    factor: f64,
+    is_event: bool,
+}
+
+/// The speed factor at each instant of a run. Where zones overlap, the slowest applies.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct Pace(Vec<Zone>);
+
+impl Pace {
+    pub(crate) fn of(outline: &Outline) -> Self {
+        Self::new(outline.duration, &outline.cues, &outline.slow_motion)
+    }
+
+    /// `events` holds the start and duration of the cues that have a duration.
+    pub(crate) fn new(duration: f64, cues: &[(f64, String)], events: &[(f64, f64)]) -> Self {
+        let normal = (duration / RUN_SECONDS).clamp(SLOWEST, FASTEST);
+        let mut zones = Vec::new();
+        for &(at, _) in cues {
+            let mut to = at + CUE_MARGINS.1 * normal;
+            let event = events.iter().find(|event| event.0 == at && event.1 > 0.0);
+            if let Some(&(_, length)) = event {
+                to = at;
+                zones.push(Zone {
+                    from: (at - LEAD_IN * length).max(0.0),
+                    to: at + length,
+                    factor: length / EVENT_SECONDS / normal,
+                    is_event: true,
+                });
+            }
+            zones.push(Zone {
+                from: at - CUE_MARGINS.0 * normal,
+                to,
+                factor: CUE_FACTOR,
+                is_event: false,
+            });
+        }
+        zones.retain(|zone| zone.factor < 1.0);
+        Self(zones)
+    }
+
+    /// The speed factor at an instant, and the next instant at which it may change.
+    fn segment(&self, at: f64) -> (f64, f64) {
+        let (mut factor, mut end) = (1.0_f64, f64::INFINITY);
+        for zone in &self.0 {
+            if at < zone.from {
+                end = end.min(zone.from);
+            } else if at < zone.to {
+                factor = factor.min(zone.factor);
+                end = end.min(zone.to);
+            }
+        }
+        (factor, end)
+    }
+
+    /// True if playback is slowed down at this instant.
+    pub(crate) fn is_slow(&self, at: f64) -> bool {
+        self.segment(at).0 < 1.0
+    }
+
+    /// The time range of the event at this instant, with its lead-in and both ends. The last cue wins.
+    pub(crate) fn event(&self, at: f64) -> Option<(f64, f64)> {
+        let is_here = |zone: &&Zone| zone.is_event && zone.from <= at && at <= zone.to;
+        let zone = self.0.iter().rfind(is_here)?;
+        Some((zone.from, zone.to))
+    }
+
+    /// The instant reached from `at` while normal playback would cover `distance` seconds of the run.
+    pub(crate) fn advance(&self, mut at: f64, mut distance: f64) -> f64 {
+        loop {
+            let (factor, end) = self.segment(at);
+            let cost = (end - at) / factor;
+            if cost >= distance || !cost.is_finite() {
+                return at + distance * factor;
+            }
+            distance -= cost;
+            at = end;
+        }
+    }
+
+    /// The inverse of [`Self::advance`].
+    pub(crate) fn distance(&self, mut from: f64, to: f64) -> f64 {
+        let mut distance = 0.0;
+        while from < to {
+            let (factor, end) = self.segment(from);
+            distance += (end.min(to) - from) / factor;
+            from = end;
+        }
+        distance
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use netsplit_core::link::Link;
+    use netsplit_core::session::Opened;
+
+    use super::*;
+    use crate::store::State;
+
+    fn pace(duration: f64, at: f64, length: Option<f64>) -> Pace {
+        let events: Vec<_> = length.map(|length| (at, length)).into_iter().collect();
+        Pace::new(duration, &[(at, String::new())], &events)
+    }
+
+    #[test]
+    fn an_event_takes_four_seconds_at_the_default_speed() {
+        let state = State::open(&Opened::of(&Link::open("lab=start", "")).unwrap());
+        for length in [0.000_2, 0.005, 1.0] {
+            let pace = pace(state.duration(), 5.0, Some(length));
+            let seconds = pace.distance(5.0, 5.0 + length) / state.speed();
+            assert!((seconds - 4.0).abs() < 1e-6, "{length}: {seconds}");
+        }
+    }
+
+    #[test]
+    fn a_large_step_stops_inside_an_event() {
+        let pace = pace(20.0, 5.0, Some(0.005));
+        let reached = pace.advance(4.0, 3.0);
+        assert!(reached > 5.0 && reached < 5.005, "{reached}");
+        assert!((pace.distance(4.0, reached) - 3.0).abs() < 1e-6);
+        assert!(pace.event(reached).is_some() && pace.event(4.9995).is_some());
+        assert_eq!(pace.event(5.006), None);
+    }
+
+    #[test]
+    fn a_plain_cue_slows_moderately_and_a_long_event_is_not_sped_up() {
+        let plain = pace(20.0, 5.0, None);
+        assert!((plain.distance(5.0, 5.4) - 1.0).abs() < 1e-9);
+        assert!(plain.is_slow(5.0) && !plain.is_slow(6.0) && plain.event(5.0).is_none());
+        assert!((pace(20.0, 5.0, Some(10.0)).distance(5.0, 15.0) - 10.0).abs() < 1e-9);
+        assert!((pace(20.0, 5.0, Some(0.0)).distance(5.0, 5.4) - 1.0).abs() < 1e-9);
+    }
+}

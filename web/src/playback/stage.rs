@@ -1,0 +1,115 @@
+//! The main card: a mechanism figure or the architecture diagram, and the switcher between them.
+
+use netsplit_core::figures::{DIAGRAM, FigureName};
+use yew::prelude::*;
+
+use super::comparison::Beside;
+use super::diagram::{Diagram, evidence};
+use super::figure::FigureView;
+use crate::store::{Action, Dispatch, Handle};
+use crate::ui::chosen;
+use crate::ui::shared::Shared;
+
+/// Height in pixels of the visible part of a phone's diagram.
+const PHONE_DIAGRAM: f64 = 300.0;
+
+pub(crate) fn draw(state: &Handle, editor: Option<Html>) -> Html {
+    let (shows_figure, dispatch) = (state.shows_figure(), state.dispatcher());
+    let find = |id: &str| state.figures.iter().find(|name| name.matches(id));
+    let featured = find(state.wanted_figure()).or_else(|| find(&state.outline.figure));
+    let featured = featured.or(state.figures.first()).cloned();
+    html! {
+        <section class="card diagram" aria-label="Figure and architecture diagram">
+            if let Some(editor) = editor {
+                { editor }
+            } else {
+                <Switcher figures={state.figures.clone()} {featured} {shows_figure} {dispatch} />
+            }
+            if shows_figure { { figure(state) } } else { { diagrams(state) } }
+        </section>
+    }
+}
+
+/// The figure and its caption. Both have a fixed height and keep it while the figure is in flight.
+fn figure(state: &Handle) -> Html {
+    let is_stale = !state.issues.0.is_empty();
+    let figure = state.drawn_figure();
+    html! {
+        <figure class={classes!("mechanism", is_stale.then_some("stale"))}>
+            <div class="canvas">
+                if let Some(figure) = figure.clone() { <FigureView {figure} /> }
+            </div>
+            // Focusable, because a long caption scrolls.
+            <figcaption tabindex="0">{ for figure.iter().map(|figure| figure.description.clone()) }</figcaption>
+        </figure>
+    }
+}
+
+/// The diagram, with that of A beside it once a run is pinned.
+fn diagrams(state: &Handle) -> Html {
+    let Some((topology, frame)) = state.drawn_frame() else {
+        return Html::default();
+    };
+    let (selection, dispatch) = (state.selection.clone(), state.dispatcher());
+    let summary = state.summary.as_ref().filter(|_| !state.has_early_frame());
+    let evidence = summary.map_or_else(Vec::new, |summary| evidence(summary, frame.at));
+    let diagram = html! {
+        <Diagram key={state.lab.clone().unwrap_or_default()} {topology} {frame} {evidence} selection={selection.clone()}
+            current={state.issues.0.is_empty()} narrow_height={state.editing.is_none().then_some(PHONE_DIAGRAM)} dispatch={dispatch.clone()} />
+    };
+    match state.baseline.clone() {
+        Some(baseline) => {
+            html! { <Beside {baseline} names={state.names.clone()} cursor={state.cursor} {selection} {dispatch}>{ diagram }</Beside> }
+        }
+        None => diagram,
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct SwitcherProps {
+    figures: Shared<Vec<FigureName>>,
+    /// The figure that has a button; the others are in a list.
+    featured: Option<FigureName>,
+    shows_figure: bool,
+    dispatch: Dispatch,
+}
+
+#[component]
+fn Switcher(props: &SwitcherProps) -> Html {
+    let button = |id: &str, is_shown: bool, label: Html| {
+        let (own, dispatch) = (id.to_owned(), props.dispatch.clone());
+        let show =
+            Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Figure(own.clone())));
+        html! { <button type="button" data-show={id.to_owned()} aria-pressed={is_shown.to_string()} onclick={show}>{ label }</button> }
+    };
+    let dispatch = props.dispatch.clone();
+    let edit = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Editor(true)));
+    let diagram = html! { <><span class="long">{ "Architecture diagram" }</span><span class="short">{ "Diagram" }</span></> };
+    html! {
+        <div class="switcher" role="group" aria-label="Choose a figure">
+            { button(DIAGRAM, !props.shows_figure, diagram) }
+            if let Some(name) = &props.featured {
+                { button(&name.id, props.shows_figure, html! { <span>{ &name.title }</span> }) }
+            }
+            <span class="gap">if props.figures.len() > 1 { { other_figures(props) } }</span>
+            <button type="button" class="edit" data-study="" onclick={edit}>{ "Edit" }</button>
+        </div>
+    }
+}
+
+fn other_figures(props: &SwitcherProps) -> Html {
+    let dispatch = props.dispatch.clone();
+    let onchange = Callback::from(move |event: Event| {
+        dispatch.dispatch(Action::Figure(chosen(&event)));
+        // The button beside the list names the choice, so the list returns to its prompt.
+        if let Some(list) = event.target_dyn_into::<web_sys::HtmlSelectElement>() {
+            list.set_selected_index(0);
+        }
+    });
+    html! {
+        <select aria-label="All figures" {onchange}>
+            <option value="" selected=true disabled=true>{ "More figures" }</option>
+            { for props.figures.iter().map(|name| html! { <option value={name.id.clone()}>{ &name.title }</option> }) }
+        </select>
+    }
+}

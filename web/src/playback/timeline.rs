@@ -1,0 +1,348 @@
+//! Time: play, step, scrub, and the whole run with its faults and cues.
+
+use netsplit_core::session::Outline;
+use netsplit_core::summary::Summary;
+use netsplit_core::time::Span;
+use netsplit_picture::number::trimmed;
+use netsplit_picture::time_axis::TimeAxis;
+use netsplit_picture::timeline::{self, TimelineOptions};
+use yew::prelude::*;
+
+use super::slow_motion::Pace;
+use crate::store::{Action, Dispatch, FASTEST, SLOWEST};
+use crate::ui::icon::{Icon, icon_button};
+use crate::ui::shared::Shared;
+use crate::ui::size::use_size;
+use crate::ui::{by_hand, moment, pointer, scene, typed};
+
+/// Properties of the timeline.
+#[derive(Clone, Properties, PartialEq)]
+pub(crate) struct TimelineProps {
+    /// Results of the run.
+    pub summary: Shared<Summary>,
+    /// The story, for its cues.
+    pub outline: Shared<Outline>,
+    /// True if the run differs from the one that the cues describe.
+    pub changed: bool,
+    /// The cursor, in seconds.
+    pub cursor: f64,
+    /// The event that was stepped to, in a sentence, with its moment.
+    pub event: Option<(f64, String)>,
+    /// True while it plays.
+    pub playing: bool,
+    /// Seconds of the run in a second.
+    pub speed: f64,
+    /// To the next event, or to the previous one.
+    pub on_step: Callback<bool>,
+    /// Receiver of actions.
+    pub dispatch: Dispatch,
+}
+
+/// The bar that is clicked and dragged.
+const TRACK: &str = "[data-timeline]";
+
+/// The pointer snaps to a cue within this many pixels.
+const SNAP: f64 = 5.0;
+
+/// Steps of the slider that scrubs through a slow-motion event.
+const EVENT_STEPS: f64 = 100.0;
+
+/// Share of the run that Page Up and Page Down go, and the arrows with Shift.
+const PAGE: f64 = 0.1;
+
+/// Share of the run that the arrows go.
+const STEP: f64 = 0.01;
+
+/// Positions of the slider of speeds.
+const SPEEDS: f64 = 80.0;
+
+/// The bar at the bottom of the page.
+#[component]
+pub(crate) fn Timeline(props: &TimelineProps) -> Html {
+    let step = |forward: bool| props.on_step.reform(move |_: MouseEvent| forward);
+    let pace = Pace::of(&props.outline);
+    html! {
+        <section class="time t-bar" aria-label="Timeline">
+            { narration(props, &pace) }
+            <div class="transport">
+                { icon_button(Icon::Previous, "Previous event", false, step(false)) }
+                { play(props) }
+                { icon_button(Icon::Next, "Next event", false, step(true)) }
+                { speed(props) }
+            </div>
+            <Track ..props.clone() />
+            { clock(props, &pace) }
+        </section>
+    }
+}
+
+/// The timeline of an embed: no speed and no stepping.
+#[component]
+pub(crate) fn CompactTimeline(props: &TimelineProps) -> Html {
+    let pace = Pace::of(&props.outline);
+    html! {
+        <section class="t-compact" aria-label="Timeline">
+            { narration(props, &pace) }
+            { play(props) }
+            <Track ..props.clone() />
+            { clock(props, &pace) }
+        </section>
+    }
+}
+
+fn play(props: &TimelineProps) -> Html {
+    let (dispatch, playing) = (props.dispatch.clone(), props.playing);
+    let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Play(!playing));
+    let (icon, name) = if playing {
+        (Icon::Pause, "Pause")
+    } else {
+        (Icon::Play, "Play")
+    };
+    html! { <button type="button" class="play" aria-label={name} title={name} {onclick}>{ icon.draw() }</button> }
+}
+
+/// The line that narrates the run, with a button that jumps to the next cue, or from the last cue to the first.
+fn narration(props: &TimelineProps, pace: &Pace) -> Html {
+    let cursor = props.cursor;
+    let stepped = props.event.clone().filter(|(at, _)| *at == cursor);
+    let shown = stepped.or_else(|| event(props));
+    let cues = props.outline.cues.iter().map(|(at, _)| *at);
+    let later = cues.clone().filter(|at| *at > cursor + 1e-9);
+    let next = later.reduce(f64::min).or_else(|| cues.reduce(f64::min));
+    let jump = next.map(|at| {
+        let dispatch = props.dispatch.clone();
+        Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Seek(at)))
+    });
+    html! {
+        <div class="t-narration">
+            <p>
+                if let Some((at, says)) = shown {
+                    <b>{ trimmed(&format!("{at:.3}")).to_owned() }{ " s " }</b>{ says }
+                }
+            </p>
+            if props.playing && pace.is_slow(cursor) {
+                <span class="t-slow">{ "Slow motion" }</span>
+            } else if let Some(onclick) = jump {
+                <button type="button" class="link" {onclick}>{ "Next cue" }</button>
+            }
+        </div>
+    }
+}
+
+/// The simulated time. A slow-motion event is narrower than a pixel of the track, so it gets a slider of its own.
+fn clock(props: &TimelineProps, pace: &Pace) -> Html {
+    let cursor = props.cursor;
+    let Some((from, to)) = pace.event(cursor) else {
+        return html! {
+            <div class="t-clock"><b>{ moment(cursor) }</b><span>{ format!("of {} s", props.summary.duration) }</span></div>
+        };
+    };
+    let step = (to - from) / EVENT_STEPS;
+    let time = format!("{cursor:.*} s", if step < 1e-3 { 5 } else { 3 });
+    let dispatch = props.dispatch.clone();
+    let oninput = Callback::from(move |event: InputEvent| {
+        let position = typed(&event).parse::<u32>().map_or(0.0, f64::from);
+        dispatch.dispatch(Action::Seek((from + position * step).min(to)));
+    });
+    html! {
+        <div class="t-clock">
+            <b>{ &time }</b>
+            <input type="range" min="0" max={EVENT_STEPS.to_string()} value={((cursor - from) / step).round().to_string()} {oninput}
+                aria-label="Time within this event" title="Scrub through this event" aria-valuetext={time.clone()} />
+        </div>
+    }
+}
+
+/// The last event before the cursor: a moment of the story, or a fault that began or ended; nothing before the first.
+fn event(props: &TimelineProps) -> Option<(f64, String)> {
+    let (summary, cursor) = (&props.summary, props.cursor);
+    let prefix = if props.changed {
+        "With the default settings: "
+    } else {
+        ""
+    };
+    let cues = props.outline.cues.iter();
+    let cues = cues.map(|(at, says)| (*at, format!("{prefix}{says}")));
+    let faults = summary.faults.iter().filter(|fault| fault.is_ever_active());
+    let faults = faults.flat_map(|fault| {
+        let over = format!("{} (ended)", fault.label);
+        [(fault.from, fault.label.clone()), (fault.to, over)]
+    });
+    let before = faults.chain(cues).filter(|(at, _)| *at <= cursor);
+    // Of several at one moment the story's own words come last, and count.
+    before.max_by(|(one, _), (other, _)| one.total_cmp(other))
+}
+
+/// The run as a slider.
+#[component]
+fn Track(props: &TimelineProps) -> Html {
+    let (place, (width, height)) = use_size();
+    let summary = &props.summary;
+    let (cursor, duration) = (props.cursor, summary.duration);
+    let grip = use_mut_ref(|| None::<Grip>);
+    let under = move |event: &PointerEvent| {
+        let (x, width) = pointer::across(event, TRACK)?;
+        Some(TimeAxis::new(width, duration).seconds(x))
+    };
+    let onpointerdown = {
+        let (grip, props) = (grip.clone(), props.clone());
+        Callback::from(move |event: PointerEvent| {
+            if let Some(at) = under(&event).filter(|_| event.button() == 0) {
+                grip.replace(Grip::on(&event, &props.summary, at));
+                pointer::capture(&event, TRACK);
+                seek(&props, grip.borrow().as_ref(), at, width);
+            }
+        })
+    };
+    let onpointermove = {
+        let (grip, props) = (grip.clone(), props.clone());
+        Callback::from(move |event: PointerEvent| {
+            if let Some(at) = under(&event).filter(|_| event.buttons() == 1) {
+                seek(&props, grip.borrow().as_ref(), at, width);
+            }
+        })
+    };
+    let onpointerup = {
+        let dispatch = props.dispatch.clone();
+        Callback::from(move |event: PointerEvent| {
+            let moved = grip.take().zip(under(&event));
+            let moved = moved.and_then(|(grip, at)| grip.moved(at, duration));
+            if let Some(setting) = moved {
+                dispatch.dispatch(Action::Change(vec![setting]));
+            }
+        })
+    };
+    let onkeydown = {
+        let dispatch = props.dispatch.clone();
+        Callback::from(move |event: KeyboardEvent| {
+            if let Some(at) = moved(&event, cursor, duration) {
+                event.prevent_default();
+                dispatch.dispatch(Action::Seek(by_hand(at, duration)));
+            }
+        })
+    };
+    html! {
+        <div class="track" ref={place} data-timeline="" role="slider" tabindex="0" aria-label="Simulated time"
+            aria-valuemin="0" aria-valuemax={format!("{duration}")} aria-valuenow={format!("{cursor:.6}")}
+            aria-valuetext={format!("{} of {duration} s", moment(cursor))}
+            {onpointerdown} {onpointermove} {onpointerup} {onkeydown}>
+            if width > 0.0 {
+                { picture(props, width, height) }
+            }
+        </div>
+    }
+}
+
+/// A fault that is held by its name, to begin at another moment.
+struct Grip {
+    /// Its place in the scenario.
+    fault: u32,
+    /// Moment at which it begins.
+    from: f64,
+    /// Moment under the pointer when it was taken.
+    taken: f64,
+}
+
+impl Grip {
+    fn on(event: &PointerEvent, summary: &Summary, taken: f64) -> Option<Self> {
+        let fault = pointer::on(event, "data-fault")?.parse().ok()?;
+        let mut faults = summary.faults.iter();
+        let from = faults.find(|one| one.origin == fault)?.from;
+        Some(Self { fault, from, taken })
+    }
+
+    /// The moment at which the fault would begin now.
+    fn start(&self, at: f64, duration: f64) -> f64 {
+        by_hand((self.from + at - self.taken).clamp(0.0, duration), duration)
+    }
+
+    /// The setting that moves the fault, unless the hand has only trembled.
+    fn moved(&self, at: f64, duration: f64) -> Option<(String, String)> {
+        const TREMBLE: f64 = 0.005;
+        let start = Span::from_secs(self.start(at, duration));
+        let is_moved = (at - self.taken).abs() > TREMBLE * duration;
+        is_moved.then(|| (format!("faults.{}.at", self.fault), start.to_string()))
+    }
+}
+
+/// Moves the cursor to the pointer or a cue next to it, or to where the fault would begin that it holds.
+fn seek(props: &TimelineProps, grip: Option<&Grip>, at: f64, width: f64) {
+    let duration = props.summary.duration;
+    let (mut target, mut reach) = (by_hand(at, duration), SNAP * duration / width.max(1.0));
+    for (cue, _) in &props.outline.cues {
+        if (cue - at).abs() < reach {
+            (target, reach) = (*cue, (cue - at).abs());
+        }
+    }
+    let at = match grip {
+        Some(grip) => grip.start(at, duration),
+        None => target,
+    };
+    props.dispatch.dispatch(Action::Seek(at));
+}
+
+fn picture(props: &TimelineProps, width: f64, height: f64) -> Html {
+    let summary = &props.summary;
+    let evidence = summary
+        .verdicts
+        .iter()
+        .filter_map(|verdict| verdict.evidence.as_ref());
+    let evidence: Vec<_> = evidence.map(|evidence| evidence.at).collect();
+    let scene = timeline::draw(&TimelineOptions {
+        width,
+        height,
+        duration: summary.duration,
+        cursor: props.cursor,
+        faults: &summary.faults,
+        cues: &props.outline.cues,
+        evidence: &evidence,
+        window: summary.window,
+    });
+    scene::draw(&scene, vec![("aria-hidden", "true".to_owned())])
+}
+
+/// New position of the cursor after a key; `None` if the key does not move it.
+fn moved(event: &KeyboardEvent, cursor: f64, duration: f64) -> Option<f64> {
+    let step = if event.shift_key() { PAGE } else { STEP } * duration;
+    match event.key().as_str() {
+        "ArrowRight" | "ArrowUp" => Some(cursor + step),
+        "ArrowLeft" | "ArrowDown" => Some(cursor - step),
+        "PageUp" => Some(cursor + PAGE * duration),
+        "PageDown" => Some(cursor - PAGE * duration),
+        "Home" => Some(0.0),
+        "End" => Some(duration),
+        _ => None,
+    }
+}
+
+/// The slider of speeds, in equal ratios.
+fn speed(props: &TimelineProps) -> Html {
+    let ratio = libm::log(FASTEST / SLOWEST);
+    let position = (SPEEDS * libm::log(props.speed / SLOWEST) / ratio).round();
+    let oninput = {
+        let dispatch = props.dispatch.clone();
+        Callback::from(move |event: InputEvent| {
+            let share = typed(&event).parse::<u32>().map_or(0.0, f64::from) / SPEEDS;
+            dispatch.dispatch(Action::Speed(SLOWEST * libm::exp(ratio * share)));
+        })
+    };
+    let said = format!("{}\u{d7}", short(props.speed));
+    html! {
+        <label class="speed" title="Playback speed: simulated seconds per second of real time">
+            <span class="unseen">{ "Speed" }</span>
+            <input type="range" min="0" max={SPEEDS.to_string()} step="1" value={position.to_string()} aria-valuetext={said.clone()} {oninput} />
+            <span>{ said }</span>
+        </label>
+    }
+}
+
+/// Two significant digits.
+fn short(speed: f64) -> String {
+    if speed >= 10.0 {
+        format!("{speed:.0}")
+    } else if speed >= 1.0 {
+        format!("{speed:.1}")
+    } else {
+        format!("{:.*}", if speed >= 0.1 { 2 } else { 3 }, speed)
+    }
+}

@@ -1,0 +1,133 @@
+//! Sharing: links, snippets for pages, and files.
+
+use std::rc::Rc;
+
+use netsplit_core::params::Issues;
+use netsplit_core::run_export::{self, Format};
+use wasm_bindgen::JsCast;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use super::embed_code::Embedding;
+use super::export::Export;
+use super::files;
+use crate::browser;
+use crate::browser::address::{LONG, TOO_LONG};
+use crate::store::{Action, Dispatch, State};
+use crate::ui::copy::Snippet;
+use crate::ui::modal::Modal;
+use crate::workers::reader::{self, queries};
+
+/// Properties of the dialog.
+#[derive(Properties, PartialEq)]
+pub(crate) struct ShareProps {
+    /// State that is shared.
+    pub state: Rc<State>,
+    /// Receiver of the formats in which the run is wanted.
+    pub on_write: Callback<Format>,
+    /// Receiver of actions.
+    pub dispatch: Dispatch,
+}
+
+/// Formats of a run, each with its name here.
+const FORMATS: [(&str, Format); 5] = [
+    ("History (Jepsen, EDN)", Format::Edn),
+    ("History (JSON Lines)", Format::Jsonl),
+    ("Charts (CSV)", Format::Csv),
+    ("Trace (Perfetto)", Format::Perfetto),
+    ("Diagram (Mermaid)", Format::Mermaid),
+];
+
+/// The dialog.
+#[component]
+pub(crate) fn Share(props: &ShareProps) -> Html {
+    let moment = use_state(|| true);
+    let close = {
+        let dispatch = props.dispatch.clone();
+        Callback::from(move |()| dispatch.dispatch(Action::Show(None)))
+    };
+    let toggle = {
+        let moment = moment.clone();
+        Callback::from(move |_: Event| moment.set(!*moment))
+    };
+    let link = props.state.link(*moment, &[]);
+    let length = link.chars().count();
+    let title = run_export::markdown_text(&props.state.outline.title);
+    html! {
+        <Modal title="Share" on_close={close}>
+            <label class="check">
+                <input type="checkbox" checked={*moment} onchange={toggle} />
+                { format!("Link to the current view and time ({})", crate::ui::moment(props.state.cursor)) }
+            </label>
+            if length > TOO_LONG {
+                <p class="caution">{ "This link is too long for many browsers and chat apps. Save the scenario as a file instead." }</p>
+            } else if length > LONG {
+                <p class="caution">{ format!("This link is {length} characters long. Some apps truncate long links.") }</p>
+            }
+            <Snippet name="Link" text={link.clone()} />
+            <Snippet name="Markdown" text={format!("[{title}]({link})")} />
+            <Embedding state={props.state.clone()} moment={*moment} />
+            <h3>{ "Scenario file" }</h3>
+            <div class="buttons">
+                <button type="button" onclick={save(props)}>{ "Save as .json" }</button>
+                { open(props) }
+            </div>
+            <p class="source">{ "You can also drop a scenario file anywhere on the page." }</p>
+            <Export state={props.state.clone()} />
+            <h3>{ "Export the run" }</h3>
+            <div class="buttons">{ for FORMATS.iter().map(|(name, format)| html! {
+                <button key={*name} type="button" onclick={props.on_write.reform(|_| *format)}>{ *name }</button>
+            }) }
+                <button type="button" onclick={report(props, &link)}>{ "Report (Markdown)" }</button>
+            </div>
+        </Modal>
+    }
+}
+
+fn save(props: &ShareProps) -> Callback<MouseEvent> {
+    let state = Rc::clone(&props.state);
+    Callback::from(move |_| {
+        let name = format!("{}.json", state.lab.as_deref().unwrap_or("scenario"));
+        let print = queries::Print {
+            scenario: state.design().text().to_owned(),
+            draft: None,
+            issues: Issues::default(),
+        };
+        reader::ask(print, move |(text, _)| {
+            browser::save(&name, "application/json", &text);
+        });
+    })
+}
+
+/// Saves what the run came to, with the link to it.
+fn report(props: &ShareProps, link: &str) -> Callback<MouseEvent> {
+    let (state, link) = (Rc::clone(&props.state), link.to_owned());
+    Callback::from(move |_| {
+        if let Some(summary) = &state.summary {
+            let text = run_export::report(&state.outline.title, state.seed(), summary);
+            let text = format!("{text}\n[Open this run]({link})\n");
+            browser::save("report.md", "text/markdown", &text);
+        }
+    })
+}
+
+fn open(props: &ShareProps) -> Html {
+    let dispatch = props.dispatch.clone();
+    let chosen = Callback::from(move |event: Event| {
+        let input = event
+            .target()
+            .and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
+        let file = input
+            .and_then(|input| input.files())
+            .and_then(|files| files.get(0));
+        if let Some(file) = file {
+            files::open(&file, dispatch.clone());
+        }
+    });
+    html! {
+        <label class="file">
+            { "Open a JSON or YAML file" }
+            <input type="file" accept=".json,.jsonc,.yaml,.yml,application/json" onchange={chosen} />
+        </label>
+    }
+}

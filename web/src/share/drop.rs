@@ -1,0 +1,139 @@
+//! Files that are dropped on the page: traces, manifests and folders go to the system import, and any other file opens as a scenario.
+
+use js_sys::futures::spawn_local;
+use js_sys::{Array, Function, Reflect};
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{DataTransfer, File};
+use yew::prelude::*;
+
+use super::files;
+use crate::browser::{self, scripts};
+use crate::store::{Action, Dialog, Handle, State};
+use crate::ui::listener::use_listener;
+
+/// Bytes at the start of a file that decide its kind.
+const HEAD: i32 = 65_536;
+
+/// Keys of trace formats, Kubernetes manifests and Compose files that no scenario has.
+const MARKERS: [&str; 8] = [
+    "\"traceId\"",
+    "\"traceID\"",
+    "\"resourceSpans\"",
+    "\"resource_spans\"",
+    "\"batches\"",
+    "\"apiVersion\"",
+    "\napiVersion:",
+    "\nservices:",
+];
+
+/// Opens files that are dropped anywhere on the page, or a scenario that is pasted outside a text field.
+#[hook]
+pub(crate) fn use_drop(state: &Handle, can_import: bool) {
+    // An attribute with a plain name can always be set; it is gone if the file leaves the window.
+    let show = |over| drop(browser::root().toggle_attribute_with_force("data-drop", over));
+    use_listener("dragover", move |event: &DragEvent| {
+        event.prevent_default();
+        show(true);
+    });
+    use_listener("dragleave", move |event: &DragEvent| {
+        show(event.related_target().is_some());
+    });
+    let dispatch = state.dispatcher();
+    use_listener("drop", move |event: &DragEvent| {
+        event.prevent_default();
+        show(false);
+        if let Some(data) = event.data_transfer() {
+            open(&data, can_import, dispatch.clone());
+        }
+    });
+    let dispatch = state.dispatcher();
+    use_listener("paste", move |event: &Event| {
+        let data = js_sys::Reflect::get(event, &"clipboardData".into()).unwrap_or_default();
+        let field = browser::document().query_selector("input:read-write:focus, textarea:focus");
+        if let (Ok(None), Ok(data)) = (field, data.dyn_into::<web_sys::DataTransfer>()) {
+            files::paste(data.get_data("text").unwrap_or_default(), dispatch.clone());
+        }
+    });
+}
+
+/// Opens dropped files. Call it during the event: the browser empties `data` afterwards.
+fn open(data: &DataTransfer, can_import: bool, dispatch: UseReducerDispatcher<State>) {
+    let files = data
+        .files()
+        .map(|files| Array::from(&files))
+        .unwrap_or_default();
+    let entries = entries(data).unwrap_or_default();
+    let is_folder = |entry: JsValue| {
+        Reflect::get(&entry, &"isDirectory".into()).is_ok_and(|value| value.is_truthy())
+    };
+    let has_folder = entries.iter().any(is_folder);
+    spawn_local(async move {
+        if can_import && (has_folder || has_system_file(&files).await) {
+            let sources = if has_folder { entries } else { files };
+            dispatch.dispatch(
+                match scripts::call("system", "importDropped", &sources).await {
+                    Ok(_) => Action::Show(Some(Dialog::Import)),
+                    Err(problem) => Action::Problem(problem),
+                },
+            );
+        } else if let Some(first) = files.get(0).dyn_ref::<File>() {
+            files::open(first, dispatch);
+        }
+    });
+}
+
+/// The file system entries of a drop; only they can list a folder.
+fn entries(data: &DataTransfer) -> Result<Array, JsValue> {
+    let items = Array::from(&Reflect::get(data, &"items".into())?);
+    let entry = |item: JsValue| {
+        let get = Reflect::get(&item, &"webkitGetAsEntry".into())?;
+        get.dyn_into::<Function>()?.call0(&item)
+    };
+    items.iter().map(entry).collect()
+}
+
+async fn has_system_file(files: &Array) -> bool {
+    for file in files.to_vec() {
+        let Ok(head) = file.unchecked_ref::<File>().slice_with_i32_and_i32(0, HEAD) else {
+            continue;
+        };
+        let head = head.text().await.ok().and_then(|text| text.as_string());
+        if is_system_file(&head.unwrap_or_default()) {
+            return true;
+        }
+    }
+    false
+}
+
+/// `head` was read as UTF-8, so gzip's second byte is a replacement character, and UTF-16 has NUL characters.
+fn is_system_file(head: &str) -> bool {
+    let is_text = |c: &char| !matches!(*c, '\0' | char::REPLACEMENT_CHARACTER);
+    let text: String = std::iter::once('\n')
+        .chain(head.chars().filter(is_text))
+        .collect();
+    head.starts_with("\u{1f}\u{fffd}") || MARKERS.iter().any(|marker| text.contains(marker))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn traces_and_manifests_are_told_from_scenarios() {
+        for head in [
+            "\u{1f}\u{fffd}\u{8}",
+            r#"[{"traceId":"a""#,
+            "apiVersion: v1",
+            "# x\nservices:\n",
+        ] {
+            assert!(is_system_file(head), "{head}");
+        }
+        for head in [
+            "",
+            r#"{"v":1,"title":"A \"traceId\" lab"}"#,
+            "v: 1\nnodes:\n  services:\n",
+        ] {
+            assert!(!is_system_file(head), "{head}");
+        }
+    }
+}

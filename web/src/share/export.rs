@@ -1,0 +1,135 @@
+//! Exports of the page: figures, the diagram and charts as SVG or PNG, and a time range as a GIF.
+
+use netsplit_picture::number::trimmed;
+use yew::prelude::*;
+
+use super::animation::{Film, FilmProps};
+use super::images::{self, DIAGRAM, Format, Picture};
+use crate::store::State;
+use crate::ui::{choice, typed};
+
+/// Properties of the pictures.
+#[derive(Properties, PartialEq)]
+pub(crate) struct ExportProps {
+    /// State that is seen.
+    pub state: std::rc::Rc<State>,
+}
+
+/// Shortest film, in shares of the run.
+const SHORTEST: f64 = 1e-6;
+
+/// A picture that can be exported.
+#[derive(Clone)]
+struct Subject {
+    title: String,
+    /// Its id, if it is a figure.
+    figure: Option<String>,
+    /// Its element, if it is saved as the page shows it.
+    drawn: Option<Picture>,
+}
+
+/// The figure or diagram that is shown, then the other pictures.
+fn subjects(state: &State) -> Vec<Subject> {
+    let subject = |title: &str, figure, drawn| Subject {
+        title: title.to_owned(),
+        figure,
+        drawn,
+    };
+    let mut all = Vec::new();
+    for picture in images::all() {
+        all.push(subject(&picture.name, None, Some(picture.clone())));
+    }
+    if all.iter().all(|one| one.title != DIAGRAM) {
+        all.insert(0, subject(DIAGRAM, None, None));
+    }
+    for name in state.figures.iter() {
+        let is_shown = state.figure.as_ref().is_some_and(|one| one.name == *name);
+        let index = if is_shown { 0 } else { all.len() };
+        all.insert(index, subject(&name.title, Some(name.id.clone()), None));
+    }
+    all
+}
+
+/// Pictures of the page, and a film of a stretch.
+#[component]
+pub(crate) fn Export(props: &ExportProps) -> Html {
+    let state = &props.state;
+    let (cursor, duration) = (state.cursor, state.duration());
+    let all = use_memo((), |()| subjects(state));
+    let index = use_state_eq(|| 0);
+    let film = use_state(|| None::<(u32, FilmProps)>);
+    let start = if cursor < duration { cursor } else { 0.0 };
+    let ends = use_state(|| [start, (start + duration / 4.0).min(duration)]);
+    let (Some(subject), Some(summary)) = (all.get(*index), &state.summary) else {
+        return Html::default();
+    };
+    let [from, to] = *ends;
+    let is_range = from >= 0.0 && to <= duration && to - from > duration * SHORTEST;
+    let can_run =
+        state.is_current() && (subject.figure.is_some() || subject.title.starts_with(DIAGRAM));
+    let button = |label: &'static str, format| {
+        let is_gif = format == Format::Gif;
+        let drawn = subject.drawn.clone().filter(|_| !is_gif);
+        let enabled = drawn.is_some() || can_run && (is_range || !is_gif);
+        let job = FilmProps {
+            design: state.design().clone(),
+            seed: state.seed(),
+            summary: summary.clone(),
+            stretch: if is_gif { (from, to) } else { (cursor, cursor) },
+            theme: state.theme,
+            title: subject.title.clone(),
+            figure: subject.figure.clone(),
+            format,
+        };
+        let film = film.clone();
+        let onclick = Callback::from(move |_: MouseEvent| match &drawn {
+            Some(picture) => picture.save(job.theme, format),
+            None => film.set(Some((
+                film.as_ref().map_or(0, |last| last.0 + 1),
+                job.clone(),
+            ))),
+        });
+        html! { <button type="button" disabled={!enabled} {onclick}>{ label }</button> }
+    };
+    let names = all.iter().enumerate();
+    let names = names.map(|(index, one)| (index.to_string(), one.title.clone()));
+    let setter = index.setter();
+    let choose = Callback::from(move |text: String| setter.set(text.parse().unwrap_or(0)));
+    html! {
+        <>
+            <h3>{ "Export a picture" }</h3>
+            <div class="buttons film">
+                { choice("Picture", &index.to_string(), names.collect(), &choose) }
+                { button("SVG", Format::Svg) }
+                { button("PNG", Format::Png) }
+            </div>
+            <div class="buttons film">
+                { time_field("Animate from", &ends, 0, duration) }
+                { time_field("to", &ends, 1, duration) }
+                { button("GIF", Format::Gif) }
+            </div>
+            if let Some((number, props)) = &*film { <Film key={*number} ..props.clone() /> }
+        </>
+    }
+}
+
+/// The field for one end of the time range.
+fn time_field(
+    label: &'static str,
+    ends: &UseStateHandle<[f64; 2]>,
+    end: usize,
+    duration: f64,
+) -> Html {
+    let value = trimmed(&format!("{:.3}", ends[end])).to_owned();
+    let ends = ends.clone();
+    let oninput = Callback::from(move |event: InputEvent| {
+        if let Ok(seconds) = typed(&event).parse::<f64>() {
+            let mut next = *ends;
+            next[end] = seconds;
+            ends.set(next);
+        }
+    });
+    html! {
+        <label>{ label }{ " " }<input type="number" min="0" max={duration.to_string()} step="any" {value} {oninput} />{ " s" }</label>
+    }
+}

@@ -1,0 +1,77 @@
+//! Scenario files: opened from the disk, or dropped or pasted on the page.
+
+use js_sys::futures::spawn_local;
+use netsplit_core::run_export::Format;
+use netsplit_core::scenario::{LONGEST, is_yaml};
+use netsplit_core::session::Source;
+use wasm_bindgen::JsValue;
+use web_sys::{Blob, File};
+use yew::UseReducerDispatcher;
+
+use crate::browser::{self, scripts};
+use crate::store::{Action, Manner, State};
+
+/// Opens a file; what is wrong with it is said, and what was open stays.
+pub(crate) fn open(file: &File, dispatch: UseReducerDispatcher<State>) {
+    let (name, blob): (String, &Blob) = (file.name(), file);
+    // One that is too large is not read at all: it might not fit into the memory.
+    let bytes = blob.size();
+    if bytes > LONGEST as f64 {
+        let problem = format!("expected a file of at most {LONGEST} bytes, found {bytes} bytes");
+        return refuse(&name, &problem, &dispatch);
+    }
+    let (reading, file) = (blob.text(), JsValue::from(file));
+    spawn_local(async move {
+        let text = reading.await.ok().and_then(|text| text.as_string());
+        load(&name, text.unwrap_or_default(), &file, &dispatch).await;
+    });
+}
+
+/// Opens pasted text, if it looks like a scenario.
+pub(crate) fn paste(text: String, dispatch: UseReducerDispatcher<State>) {
+    if text.contains("nodes\":") || text.contains("nodes:") {
+        let source = JsValue::from(&text);
+        spawn_local(async move { load("Clipboard", text, &source, &dispatch).await });
+    }
+}
+
+/// Opens `source`, a file or a string, whose `text` was read as UTF-8. Other encodings and YAML need the tools binary.
+async fn load(name: &str, text: String, source: &JsValue, dispatch: &UseReducerDispatcher<State>) {
+    let json = if is_yaml(&text) || text.contains(['\0', char::REPLACEMENT_CHARACTER]) {
+        to_json(source).await
+    } else {
+        Ok(text)
+    };
+    match json {
+        Ok(json) => show(name, &json, dispatch),
+        Err(problem) => refuse(name, &problem, dispatch),
+    }
+}
+
+/// Converts a file or a string to JSON in the tools binary, which has the YAML parser.
+pub(crate) async fn to_json(source: &JsValue) -> Result<String, String> {
+    scripts::call_tools("scenarioJson", source).await
+}
+
+fn refuse(name: &str, problem: &str, dispatch: &UseReducerDispatcher<State>) {
+    dispatch.dispatch(Action::Show(None));
+    dispatch.dispatch(Action::Problem(format!("{name}: {problem}")));
+}
+
+/// Opens the text of a scenario in the same way.
+pub(crate) fn show(name: &str, text: &str, dispatch: &UseReducerDispatcher<State>) {
+    let (name, text) = (name.to_owned(), text.to_owned());
+    dispatch.dispatch(Action::Open(Source::File { name, text }, Manner::Own));
+}
+
+/// Saves a run that was written in a format, or says why there is nothing to save.
+pub(crate) fn written(
+    format: Format,
+    text: Result<String, String>,
+    dispatch: &UseReducerDispatcher<State>,
+) {
+    match text {
+        Ok(text) => browser::save(&format!("run.{}", format.extension()), "text/plain", &text),
+        Err(problem) => dispatch.dispatch(Action::Problem(problem)),
+    }
+}

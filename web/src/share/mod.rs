@@ -1,0 +1,11 @@
+//! Links, files and exported pictures.
+
+pub(crate) mod address_bar;
+pub(crate) mod animation;
+pub(crate) mod dialog;
+pub(crate) mod drop;
+pub(crate) mod embed_code;
+pub(crate) mod export;
+pub(crate) mod files;
+pub(crate) mod gif;
+pub(crate) mod images;

@@ -1,0 +1,190 @@
+//! The faults of a design as the page lists them, and the latency and failure sliders of a single node or call.
+//!
+//! Such a slider stands for a named fault that lasts for the whole run. The fault exists only while the slider is above zero.
+
+use netsplit_core::params::Kind;
+use netsplit_core::scenario::{ControlState, Editor, read_json};
+use netsplit_core::session::{Design, Intention};
+use serde_json::{Value, json};
+
+/// The faults of a design, as written.
+#[derive(Debug, Default)]
+pub struct FaultList(Vec<Value>);
+
+impl FaultList {
+    /// The list that the worker sent with the design.
+    pub fn of(design: &Design) -> Self {
+        match read_json(design.fault_list.as_bytes()) {
+            Ok(Value::Array(faults)) => Self(faults),
+            _ => Self::default(),
+        }
+    }
+
+    /// False if the fault is switched off.
+    pub fn is_enabled(&self, index: usize) -> bool {
+        self.0
+            .get(index)
+            .is_some_and(|fault| fault["enabled"] != false)
+    }
+
+    /// The path of a fault: by its name if it has one.
+    pub fn path(&self, index: usize) -> String {
+        match self.0.get(index).and_then(|fault| fault["name"].as_str()) {
+            Some(name) => format!("faults.{name}"),
+            None => format!("faults.{index}"),
+        }
+    }
+
+    /// True if the last fault stands for the slider of a node or call.
+    pub fn ends_with_slider(&self) -> bool {
+        let name = self.0.last().and_then(|fault| fault["name"].as_str());
+        name.is_some_and(|name| name.starts_with(SLIDER_PREFIX))
+    }
+
+    fn position(&self, name: &str) -> Option<usize> {
+        self.0.iter().position(|fault| fault["name"] == name)
+    }
+}
+
+/// A slider of one node, instance or call.
+#[derive(Debug)]
+pub struct PartSlider {
+    /// The kind of fault that it sets.
+    pub fault: &'static str,
+    key: &'static str,
+    label: &'static str,
+    kind: Kind,
+}
+
+/// Latency first, then the failure sliders in order of preference.
+pub static PART_SLIDERS: [PartSlider; 3] = [
+    PartSlider {
+        fault: "latency",
+        key: "add",
+        label: "Added latency",
+        kind: Kind::Time,
+    },
+    PartSlider {
+        fault: "errors",
+        key: "share",
+        label: "Error rate",
+        kind: Kind::Share,
+    },
+    PartSlider {
+        fault: "loss",
+        key: "share",
+        label: "Packet loss",
+        kind: Kind::Share,
+    },
+];
+
+/// Start of the name of a slider's fault.
+const SLIDER_PREFIX: &str = "added-";
+
+/// Maximum length of a name in a scenario.
+const MAX_NAME: usize = 40;
+
+/// End of every slider: 500 ms or 50 %. Typed values may be larger.
+const SLIDER_END: f64 = 0.5;
+
+impl PartSlider {
+    /// The slider and the part of a control named like `latency@app`.
+    pub(crate) fn named(name: &str) -> Option<(&'static Self, &str)> {
+        let (fault, part) = name.split_once('@')?;
+        let slider = PART_SLIDERS.iter().find(|slider| slider.fault == fault)?;
+        Some((slider, part))
+    }
+
+    fn fault_name(&self, part: &str) -> String {
+        let part = part.replace("->", "-to-").replace('/', "-");
+        let name = format!("{SLIDER_PREFIX}{}-{part}", self.fault);
+        if name.len() <= MAX_NAME {
+            return name;
+        }
+        // A checksum keeps shortened names apart.
+        let mix = |sum: u32, byte| sum.wrapping_mul(31).wrapping_add(u32::from(byte));
+        let start: String = name.chars().take(MAX_NAME - 9).collect();
+        format!("{start}-{:08x}", name.bytes().fold(0, mix))
+    }
+
+    /// The slider of a part with its current value.
+    pub fn control(&self, part: &str, faults: &FaultList) -> ControlState {
+        let index = faults.position(&self.fault_name(part));
+        let enabled = index.filter(|index| faults.is_enabled(*index));
+        let value = enabled.and_then(|index| self.kind.magnitude(&faults.0[index][self.key]));
+        let value = value.unwrap_or(0.0);
+        let editor = Editor::Slider {
+            kind: self.kind,
+            min: 0.0,
+            max: SLIDER_END,
+            magnitude: Some(value),
+            logarithmic: false,
+            step: None,
+        };
+        let name = format!("{}@{part}", self.fault);
+        ControlState {
+            help: format!("This fault affects only {part} and lasts for the whole run."),
+            original: self.kind.print(0.0),
+            ..plain_control(name, self.label, editor, self.kind.print(value))
+        }
+    }
+
+    /// The change that gives the slider a value: it adds, edits or removes the fault.
+    pub(crate) fn intention(&self, part: &str, text: &str, faults: &FaultList) -> Intention {
+        let name = self.fault_name(part);
+        let magnitude = self.kind.parse(text);
+        match (faults.position(&name), magnitude == Ok(0.0)) {
+            (None, true) => Intention::Change(Vec::new()),
+            (Some(index), true) => Intention::Remove(index as u32),
+            (Some(index), false) => {
+                let mut settings = vec![(format!("faults.{name}.{}", self.key), text.to_owned())];
+                if !faults.is_enabled(index) {
+                    settings.push((format!("faults.{name}.enabled"), "true".to_owned()));
+                }
+                Intention::Change(settings)
+            }
+            (None, false) => {
+                let mut fault = match part.split_once("->") {
+                    Some((from, to)) => json!({ "from": [from], "to": [to] }),
+                    None if self.fault == "errors" => json!({ "target": part }),
+                    None => json!({ "from": [part] }),
+                };
+                fault["fault"] = self.fault.into();
+                fault["name"] = name.into();
+                fault[self.key] =
+                    magnitude.map_or_else(|_| text.into(), |value| self.kind.value(value));
+                Intention::Intervene(fault.to_string(), 0.0)
+            }
+        }
+    }
+}
+
+/// A control that the page defines itself.
+pub fn plain_control(name: String, label: &str, editor: Editor, text: String) -> ControlState {
+    ControlState {
+        name,
+        label: label.to_owned(),
+        help: String::new(),
+        editor,
+        original: text.clone(),
+        text,
+        optional: false,
+        live: false,
+        standard: None,
+        labels: Vec::new(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn long_part_names_give_valid_and_distinct_fault_names() {
+        let [one, other] = ["eu", "us"].map(|region| {
+            PART_SLIDERS[0].fault_name(&format!("order-service->payment-gateway-{region}"))
+        });
+        assert_ne!(one, other);
+        assert!(netsplit_core::params::is_item_name(&one), "{one}");
+    }
+}

@@ -1,0 +1,455 @@
+//! State of the page: a scenario, a cursor, and the results of the last run. One reducer changes it, and reads no scenario.
+
+pub mod action;
+pub(crate) mod baseline;
+pub(crate) mod edits;
+pub mod evidence;
+pub mod faults;
+pub(crate) mod figure;
+pub(crate) mod history;
+pub(crate) mod link;
+pub(crate) mod pending;
+pub(crate) mod preview;
+pub mod scale;
+pub mod step;
+pub mod study;
+
+use netsplit_core::figures::{Figure, FigureName};
+use netsplit_core::frame::Frame;
+use netsplit_core::link::Stem;
+use netsplit_core::panel::{LogLine, Sought, StateTable};
+use netsplit_core::params::{Issues, Kind};
+use netsplit_core::session::{Design, Opened, Outline};
+use netsplit_core::summary::Summary;
+use netsplit_core::views::{Explanation, WantedRequests};
+
+use crate::browser::theme::Theme;
+use crate::ui::shared::Shared;
+use history::{History, Origin};
+use pending::EarlyPicture;
+use scale::Scale;
+
+pub use action::Action;
+pub use evidence::{Look, Looking, Proof, WANTED, Window};
+pub use faults::{FaultList, PART_SLIDERS, plain_control};
+pub use netsplit_core::scenario::Tab;
+pub use step::{Manner, Typed};
+pub(crate) use step::{Step, TEXT};
+pub use study::{Range, SEEDS, Study, Topic};
+
+/// Sends actions to the reducer.
+pub(crate) type Dispatch = yew::UseReducerDispatcher<State>;
+
+/// The state with its dispatcher.
+pub(crate) type Handle = yew::UseReducerHandle<State>;
+
+/// Milliseconds after the last move at which a slider or the cursor counts as settled.
+pub(crate) const SETTLED: u32 = 250;
+
+/// Seconds in which a whole run plays, unless another speed is chosen.
+const WHOLE_RUN: f64 = 20.0;
+
+/// Lowest speed at which a run plays.
+pub const SLOWEST: f64 = 0.01;
+
+/// Highest speed at which a run plays.
+pub const FASTEST: f64 = 100.0;
+
+/// State of the page.
+#[derive(Clone, PartialEq, Debug)]
+pub struct State {
+    /// The preset that it started from, if it is one.
+    pub lab: Option<String>,
+    /// Design that "reset" returns to.
+    pub original: Shared<Design>,
+    /// Designs and seeds; undo goes back through these.
+    pub(crate) history: History,
+    /// Steps that have not been taken yet; the worker has the first.
+    pub(crate) steps: Vec<Shared<Step>>,
+    /// Number of the intentions that the worker was asked to carry out.
+    pub asked: u32,
+    /// Title and story; they are replaced only by others that differ.
+    pub outline: Shared<Outline>,
+    /// The link to the settings, with the number of their run.
+    pub stem: (u32, Shared<Stem>),
+    /// The address that goes into the history of the browser, if the scenario was opened from within the page.
+    pub visited: Option<Shared<String>>,
+    /// The scenario as it is being typed.
+    pub draft: Option<Shared<Typed>>,
+    /// Number of the newest run that was asked for.
+    pub run: u32,
+    /// Number of the run that is shown; 0 before the first.
+    pub shown: u32,
+    /// Results of that run.
+    pub summary: Option<Shared<Summary>>,
+    /// State of the system at the cursor; always of the run that is shown.
+    pub frame: Option<Shared<Frame>>,
+    /// The picture of a run that is still in progress.
+    pub(crate) early: Option<Shared<EarlyPicture>>,
+    /// Number of the last run whose log, state tables, operations or messages have arrived.
+    pub(crate) details_run: u32,
+    /// The slider that is hovered, focused or dragged.
+    pub slider: Option<Shared<ActiveSlider>>,
+    /// The moment that is looked at, in seconds.
+    pub cursor: f64,
+    /// The event that was stepped to, in a sentence, with its moment.
+    pub event: Option<(f64, String)>,
+    /// Number of times that the cursor was moved by hand: playing starts anew from there.
+    pub moves: u32,
+    /// The part of the run that is played, in seconds.
+    pub range: (f64, f64),
+    /// True while the cursor moves by itself.
+    pub playing: bool,
+    /// Speed that was chosen, in seconds of the run in a second of playing.
+    pub(crate) chosen_speed: Option<f64>,
+    /// Part that the inspector shows.
+    pub selection: Option<Selection>,
+    /// The run that others are compared with.
+    pub baseline: Option<Shared<Baseline>>,
+    /// Names of A and B, as a person wrote them; empty where nobody did.
+    pub names: Shared<[String; 2]>,
+    /// Designs that are run on many seeds.
+    pub study: Option<Shared<Study>>,
+    /// Outcome of the last change of the diagram, in sentences; `None` while the editor is closed.
+    pub editing: Option<Shared<Vec<String>>>,
+    /// The dialog that is open.
+    pub dialog: Option<Dialog>,
+    /// Sentences about what could not be done, until they are dismissed.
+    pub problems: Shared<Vec<String>>,
+    /// The lab that could not be fetched.
+    pub missing: Option<Missing>,
+    /// Problems that keep the present settings from being run.
+    pub issues: Shared<Issues>,
+    /// Values that were refused, or are not accepted yet.
+    pub entries: Shared<Vec<Entry>>,
+    /// Content below the diagram.
+    pub tab: Tab,
+    /// Log around the cursor.
+    pub log: Shared<Vec<LogLine>>,
+    /// Lines of it that are sought.
+    pub sought: Sought,
+    /// View of a stretch of the run.
+    pub look: Look,
+    /// Where the time of slow requests went, with the number of the run.
+    pub why: Option<(u32, Shared<Explanation>)>,
+    /// The requests that are shown one by one with it.
+    pub requests: WantedRequests,
+    /// Metrics that the try that was done last points at.
+    pub pointed: Shared<Vec<String>>,
+    /// A verdict that is opened as soon as its run is there.
+    pub(crate) awaited: Option<String>,
+    /// The chart that a link leads to, by its id.
+    pub chart: Option<String>,
+    /// A scenario and its seed that are run as soon as the run before them is pinned.
+    pub(crate) following: Option<(Shared<Design>, u32)>,
+    /// State tables of the selected node at the cursor, with the index of that node.
+    pub state_tables: Option<(u32, Shared<Vec<StateTable>>)>,
+    /// The figure that the user or a link chose instead of the story's.
+    pub chosen_figure: Option<String>,
+    /// The figures that the run offers.
+    pub figures: Shared<Vec<FigureName>>,
+    /// The figure at the cursor; `None` while the architecture diagram is shown.
+    pub figure: Option<Shared<Figure>>,
+    /// Number of the run that `figure` and `figures` belong to; 0 before the first response.
+    pub(crate) figure_run: u32,
+    /// Number of the first run of this lab. Responses about earlier runs belong to another lab.
+    pub(crate) first_run: u32,
+    /// Events of the last full run.
+    pub(crate) full_events: u64,
+    /// Number of the last shortened run; 0 before the first.
+    pub(crate) preview_run: u32,
+    /// Results of the run before the last try, until the next change.
+    pub before_try: Option<Shared<Summary>>,
+    /// The view to scroll into sight, and a counter that increases with each request to do so.
+    pub reveal: (u32, Reveal),
+    /// Light, dark, or as the system says.
+    pub theme: Theme,
+    /// True if the simulation does not answer.
+    pub broken: bool,
+}
+
+/// A node, a process or a call, by its name: indices change with the topology.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Selection {
+    /// All of a node.
+    Node(String),
+    /// One of its processes.
+    Process(String),
+    /// A call, `caller->callee`.
+    Call(String),
+}
+
+/// A slider that is likely to move next.
+#[derive(Clone, PartialEq, Debug)]
+pub struct ActiveSlider {
+    /// Name of its control.
+    pub name: String,
+    /// Kind of its values.
+    pub kind: Kind,
+    /// Its positions.
+    pub scale: Scale,
+    /// Its current position.
+    pub position: u32,
+    /// Its last move, in positions; 0 if it has not moved.
+    pub last_move: i64,
+}
+
+/// A view that a link or a try opens.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Reveal {
+    /// The tiles and the figure.
+    Results,
+    /// The explanation of a verdict.
+    Verdict,
+    /// The tabs below the figure.
+    Panel,
+}
+
+/// A dialog over the page.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Dialog {
+    /// The gallery.
+    Labs,
+    /// Links and files.
+    Share,
+    /// Keys and words.
+    Help,
+    /// What will hurt in the scenario.
+    Advice,
+    /// Places to begin a new one.
+    Beginning,
+    /// Builds a model from traces and manifests.
+    Import,
+    /// Stress tests the scenario.
+    Stress,
+}
+
+/// A lab that could not be fetched, and the link that it belongs to.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Missing {
+    /// The reason, in a sentence.
+    pub says: String,
+    /// Part of the link behind `?`.
+    pub query: String,
+    /// Part of the link behind `#`.
+    pub fragment: String,
+}
+
+impl Missing {
+    /// A lab that has come and is no scenario.
+    pub fn unreadable(query: &str, fragment: &str, issues: &Issues) -> Self {
+        Self {
+            says: format!("The lab could not be read: {issues}"),
+            query: query.to_owned(),
+            fragment: fragment.to_owned(),
+        }
+    }
+}
+
+/// A value that was entered and is not part of the scenario.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Entry {
+    /// Name of the control, or path of the parameter.
+    pub name: String,
+    /// As it was entered.
+    pub text: String,
+    /// Found and allowed values, in a sentence; `None` until the worker has answered.
+    pub problem: Option<String>,
+}
+
+impl Entry {
+    /// The one of a name among several.
+    pub fn find(entries: &[Self], name: &str) -> Option<Self> {
+        entries.iter().find(|entry| entry.name == name).cloned()
+    }
+}
+
+/// A run that others are compared with.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Baseline {
+    /// Its number.
+    pub run: u32,
+    /// Results of that run.
+    pub summary: Shared<Summary>,
+    /// State of everything at the moment at which it was pinned.
+    pub frame: Shared<Frame>,
+    /// Its scenario.
+    pub design: Shared<Design>,
+    /// Its seed.
+    pub seed: u32,
+}
+
+impl Selection {
+    /// Part of that name: `app`, `app/2` or `lb->app`.
+    pub fn named(name: &str) -> Self {
+        let kind = if name.contains("->") {
+            Self::Call
+        } else if name.contains('/') {
+            Self::Process
+        } else {
+            Self::Node
+        };
+        kind(name.to_owned())
+    }
+
+    /// Its name.
+    pub fn name(&self) -> &str {
+        match self {
+            Self::Node(name) | Self::Process(name) | Self::Call(name) => name,
+        }
+    }
+
+    /// The name that edits have for it: processes belong to their node.
+    pub fn node_or_call(&self) -> &str {
+        match self {
+            Self::Node(name) | Self::Call(name) => name,
+            Self::Process(name) => name.split('/').next().unwrap_or(name),
+        }
+    }
+
+    /// Paths of what the scenario says of it: a node, with the load that comes from it, or a call.
+    pub fn paths(&self) -> Vec<String> {
+        match self {
+            Self::Node(_) | Self::Process(_) => {
+                let node = self.node_or_call();
+                vec![format!("nodes.{node}"), format!("workload.{node}")]
+            }
+            Self::Call(name) => vec![format!("calls.{name}"), format!("network.links.{name}")],
+        }
+    }
+}
+
+impl State {
+    /// The page as a link opens it.
+    pub fn open(link: &Opened) -> Self {
+        let (design, seed) = link.first.clone();
+        let following = link.second.clone();
+        let origin = Origin {
+            lab: link.lab.clone(),
+            original: link.original.clone().into(),
+        };
+        let mut state = Self {
+            cursor: link.at.unwrap_or(link.first_moment),
+            lab: link.lab.clone(),
+            original: link.original.clone().into(),
+            outline: design.outline.clone().into(),
+            history: History::new(design.into(), seed, origin),
+            steps: Vec::new(),
+            asked: 0,
+            stem: Default::default(),
+            visited: None,
+            draft: None,
+            run: 1,
+            shown: 0,
+            summary: None,
+            frame: None,
+            early: None,
+            details_run: 0,
+            slider: None,
+            event: None,
+            moves: u32::from(link.at.is_some()),
+            range: (0.0, f64::INFINITY),
+            playing: false,
+            chosen_speed: None,
+            selection: None,
+            baseline: None,
+            names: Shared::default(),
+            study: None,
+            editing: None,
+            dialog: None,
+            problems: Shared::new(link.problems.clone()),
+            missing: None,
+            issues: Shared::default(),
+            entries: Shared::default(),
+            tab: Tab::Charts,
+            log: Shared::default(),
+            sought: Sought::default(),
+            look: Look::default(),
+            why: None,
+            requests: WantedRequests::default(),
+            pointed: Shared::default(),
+            awaited: None,
+            chart: None,
+            following: following.map(|(design, seed)| (design.into(), seed)),
+            state_tables: None,
+            chosen_figure: None,
+            figures: Shared::default(),
+            figure: None,
+            figure_run: 0,
+            first_run: 1,
+            full_events: 0,
+            preview_run: 0,
+            before_try: None,
+            reveal: (0, Reveal::Results),
+            theme: Theme::Auto,
+            broken: false,
+        };
+        state.cursor = state.cursor.clamp(0.0, state.duration());
+        state.see(link.stretch, &link.view);
+        state
+    }
+
+    /// Design that is run.
+    pub fn design(&self) -> &Shared<Design> {
+        &self.history.now().design
+    }
+
+    /// The seed.
+    pub fn seed(&self) -> u32 {
+        self.history.now().seed
+    }
+
+    /// True while a slider is dragged.
+    pub fn is_dragging(&self) -> bool {
+        self.history.is_dragging()
+    }
+
+    /// True if there is a step to take back.
+    pub fn can_undo(&self) -> bool {
+        self.history.can_undo()
+    }
+
+    /// True if a step was taken back.
+    pub fn can_redo(&self) -> bool {
+        self.history.can_redo()
+    }
+
+    /// True if anything differs from the original.
+    pub fn is_changed(&self) -> bool {
+        **self.design() != *self.original
+    }
+
+    /// Length of the run in seconds, as the scenario says.
+    pub fn duration(&self) -> f64 {
+        self.outline.duration
+    }
+
+    /// Seconds of the run in a second of playing.
+    pub fn speed(&self) -> f64 {
+        let usual = (self.duration() / WHOLE_RUN).clamp(SLOWEST, FASTEST);
+        self.chosen_speed.unwrap_or(usual)
+    }
+
+    /// Index of the node that is selected, or that the selected process belongs to.
+    pub fn selected_node(&self) -> Option<u32> {
+        let topology = &self.summary.as_ref()?.topology;
+        match self.selection.as_ref()? {
+            Selection::Node(name) => {
+                let found = topology.nodes.iter().position(|node| node.name == *name);
+                found.map(|index| index as u32)
+            }
+            Selection::Process(name) => {
+                let mut processes = topology.processes.iter();
+                processes
+                    .find(|process| process.name == *name)
+                    .map(|process| process.node)
+            }
+            Selection::Call(_) => None,
+        }
+    }
+
+    /// True if what is shown belongs to the present settings.
+    pub fn is_current(&self) -> bool {
+        self.shown == self.run && self.issues.0.is_empty()
+    }
+}

@@ -1,0 +1,164 @@
+//! "Find the cheapest": a form for the parameters to vary, and the search that it starts.
+
+mod results;
+
+use std::rc::Rc;
+
+use yew::prelude::*;
+
+use super::{StudyCardProps, use_in_sight};
+use crate::store::{Action, Dispatch, Topic};
+use crate::ui::icon::{Icon, icon_button};
+use crate::ui::{choice, typed};
+use crate::workers::optimization::{Over, Request};
+use crate::workers::reader::hook::use_answer;
+use crate::workers::reader::variables::{Suggestions, Variables};
+
+/// The percentages of runs that must pass, to choose from.
+const PASS_PERCENTS: [u32; 4] = [100, 95, 90, 80];
+
+/// The metrics to minimize, with their labels.
+const METRICS: [(&str, &str); 4] = [
+    ("cost", "monthly cost"),
+    ("cost_per_million", "cost per million requests"),
+    ("p95", "p95 latency"),
+    ("p99", "p99 latency"),
+];
+
+/// The SLOs that a scenario without any is offered.
+const STARTER_SLOS: &str = r#"[{ "want": "availability >= 99.9%" }, { "want": "p99 <= 250ms" }]"#;
+
+/// The request in the form, which may not have been submitted yet.
+#[derive(Clone)]
+struct Form {
+    request: Request,
+    edited: UseStateSetter<Option<Request>>,
+}
+
+impl Form {
+    /// A callback that edits the request.
+    fn edit<E: 'static>(&self, change: impl Fn(&mut Request, E) + 'static) -> Callback<E> {
+        let Self { request, edited } = self.clone();
+        Callback::from(move |event| {
+            let mut request = request.clone();
+            change(&mut request, event);
+            edited.set(Some(request));
+        })
+    }
+}
+
+/// The form, and below it the last search.
+#[component]
+pub(crate) fn Cheapest(props: &StudyCardProps) -> Html {
+    let scenario = props.design.text().to_owned();
+    let suggestions = use_answer(Some(Variables { scenario })).value;
+    let place = use_in_sight(props.study.number, !suggestions.all.is_empty());
+    let edited = use_state(|| None::<Request>);
+    let request = (*edited).clone().unwrap_or_else(|| Request {
+        over: suggestions.defaults.clone(),
+        pass_percent: PASS_PERCENTS[0],
+        minimize: METRICS[0].0.to_owned(),
+    });
+    let form = Form {
+        request,
+        edited: edited.setter(),
+    };
+    let dispatch = props.dispatch.clone();
+    // Submitting counts as an edit, so that applying a design does not change the default ranges.
+    let onsubmit = form.edit(move |request, event: SubmitEvent| {
+        event.prevent_default();
+        dispatch.dispatch(Action::Study(Some(Topic::Cheapest(Some(request.clone())))));
+    });
+    let add = form.edit(|request, _: MouseEvent| request.over.push(Over::default()));
+    let rows = (0..form.request.over.len()).map(|index| row(&form, index, &suggestions));
+    html! {
+        <>
+            <p class="hint">
+                { "The optimizer finds the cheapest combination of parameter values that meets the SLOs under the scenario's faults, and confirms it on fresh seeds. Enter each parameter's values as a range (1..8), a range with a step (100ms..900ms:200ms) or a list (1,2,4)." }
+            </p>
+            { prerequisites(&suggestions, &props.dispatch) }
+            <form {onsubmit} ref={place}>
+                { for rows }
+                <datalist id="variables">
+                    { for suggestions.all.iter().map(|(over, label)| html! { <option value={over.name.clone()}>{ label }</option> }) }
+                </datalist>
+                <div class="tools">
+                    <button type="button" onclick={add}>{ "Add a parameter" }</button>
+                    { options(&form) }
+                    <button type="submit" class="primary" disabled={form.request.over.is_empty()}>{ "Search" }</button>
+                </div>
+            </form>
+            if let Topic::Cheapest(Some(request)) = &props.study.topic {
+                <results::Results card={props.clone()} request={request.clone()} />
+            }
+        </>
+    }
+}
+
+/// Says what the scenario lacks for a search, and how to add it.
+fn prerequisites(suggestions: &Suggestions, dispatch: &Dispatch) -> Html {
+    let dispatch = dispatch.clone();
+    let onclick = move |_: MouseEvent| {
+        let slos = ("objectives".to_owned(), STARTER_SLOS.to_owned());
+        dispatch.dispatch(Action::Change(vec![slos]));
+    };
+    html! {
+        <>
+            if suggestions.lacks_slos {
+                <p class="caution" role="status">
+                    { "The optimizer needs at least one SLO, but this scenario has none. " }
+                    <button type="button" class="do" {onclick}>{ "Add SLOs for 99.9 % availability and a p99 of 250 ms" }</button>
+                    { ", then select their badges above the metrics to edit them." }
+                </p>
+            }
+            if suggestions.lacks_prices {
+                <p class="caution" role="status">
+                    { "No node has a price, so every design is free. Select a node in the architecture diagram and set its Price." }
+                </p>
+            }
+        </>
+    }
+}
+
+/// The fields of one parameter. Choosing a known parameter fills in its suggested values.
+fn row(form: &Form, index: usize, suggestions: &Rc<Suggestions>) -> Html {
+    let Over { name, values } = form.request.over[index].clone();
+    let suggestions = Rc::clone(suggestions);
+    let set_name = form.edit(move |request, event: InputEvent| {
+        let name = typed(&event);
+        match suggestions.all.iter().find(|(over, _)| over.name == name) {
+            Some((over, _)) => request.over[index] = over.clone(),
+            None => request.over[index].name = name,
+        }
+    });
+    let set_values =
+        form.edit(move |request, event: InputEvent| request.over[index].values = typed(&event));
+    let remove = form.edit(move |request, _: MouseEvent| drop(request.over.remove(index)));
+    html! {
+        <div class="over" role="group" aria-label={format!("Varied parameter {}", index + 1)}>
+            <label>{ "Parameter" }
+                <input type="text" list="variables" required=true spellcheck="false" autocapitalize="off" placeholder="Choose or type a parameter"
+                    value={name} oninput={set_name} />
+            </label>
+            <label>{ "Values" }
+                <input type="text" required=true spellcheck="false" autocapitalize="off" value={values} oninput={set_values} />
+            </label>
+            { icon_button(Icon::Close, "Remove this parameter", false, remove) }
+        </div>
+    }
+}
+
+fn options(form: &Form) -> Html {
+    let metrics = METRICS.map(|(id, label)| (id.to_owned(), label.to_owned()));
+    let percents = PASS_PERCENTS.map(|percent| (percent.to_string(), format!("{percent} %")));
+    let set_metric = form.edit(|request, id: String| request.minimize = id);
+    let set_percent = form.edit(|request, text: String| {
+        request.pass_percent = text.parse().unwrap_or(request.pass_percent);
+    });
+    html! {
+        <>
+            { choice("Minimize", &form.request.minimize, metrics.into(), &set_metric) }
+            { choice("Runs that must pass", &form.request.pass_percent.to_string(), percents.into(), &set_percent) }
+        </>
+    }
+}

@@ -1,0 +1,233 @@
+//! A search for the cheapest design: its progress, the winner, and the frontier as a chart and a table.
+
+use netsplit_core::experiment::optimize::{DesignResult, Outcome, Status};
+use netsplit_core::summary::Holds;
+use netsplit_core::unit::Unit;
+use netsplit_picture::chart;
+use yew::prelude::*;
+
+use crate::store::{Action, Dispatch};
+use crate::studies::search::notes;
+use crate::studies::trials::Trials;
+use crate::studies::{
+    StudyCardProps, quoted, status, use_alike_except, use_in_sight, use_links, use_work,
+};
+use crate::ui::copy::Snippet;
+use crate::ui::scene;
+use crate::ui::size::use_size;
+use crate::workers::experiment::Aim;
+use crate::workers::optimization::{Optimum, Request};
+use crate::workers::pool::Task;
+
+/// Height of the chart in pixels.
+const HEIGHT: f64 = 230.0;
+
+/// Maximum number of inconclusive designs, and of invalid ones, that are listed.
+const LISTED: usize = 5;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct ResultsProps {
+    pub(crate) card: StudyCardProps,
+    pub(crate) request: Request,
+}
+
+#[component]
+pub(crate) fn Results(props: &ResultsProps) -> Html {
+    let ResultsProps { card, request } = props;
+    let study = &card.study;
+    let links = use_links(study);
+    let axes = request.over.iter().filter_map(|over| over.axis().ok());
+    let varied = axes.filter_map(|axis| Some((axis.name, axis.values.into_iter().next()?)));
+    let current = use_alike_except(card, varied.collect());
+    let begin = || Trials::new(study.brief(Aim::Cheapest(request.clone())));
+    let work = use_work(study.number, begin, current);
+    let trials = work.task.borrow();
+    let optimum = trials.report.optimum.as_ref();
+    let place = use_in_sight(study.number, optimum.is_some());
+    html! {
+        <div ref={place}>
+            if let Some(refusal) = trials.refusal() {
+                <p class="refused" role="alert">{ refusal }</p>
+            } else {
+                <div class="tools">
+                    if !trials.is_over() {
+                        <button type="button" onclick={work.cancel.reform(|_: MouseEvent| ())}>{ "Cancel" }</button>
+                    }
+                    { status(&work, current) }
+                </div>
+            }
+            if let Some(optimum) = optimum {
+                { conclusion(optimum, &card.dispatch) }
+                { caveats(&optimum.outcome) }
+                if !optimum.outcome.frontier.is_empty() {
+                    <Frontier outcome={optimum.outcome.clone()} />
+                    { table(&optimum.outcome, &card.dispatch) }
+                }
+            }
+            if let Some(link) = links.last() {
+                <Snippet name="CLI command" text={command(link, request)} />
+            }
+        </div>
+    }
+}
+
+fn command(link: &str, request: &Request) -> String {
+    let mut words = vec![format!("netsplit optimize {}", quoted(link))];
+    let over = request.over.iter();
+    words.extend(over.map(|over| format!("--over {}", quoted(&over.argument()))));
+    words.push(format!(
+        "--minimize {} --pass-rate {}%",
+        request.minimize, request.pass_percent
+    ));
+    words.join(" ")
+}
+
+/// The winner and its evidence, or else the closest design.
+fn conclusion(Optimum { outcome, slos }: &Optimum, dispatch: &Dispatch) -> Html {
+    let headline = match (&outcome.winner, outcome.holds) {
+        (Some(winner), _) => format!("Cheapest confirmed design: {}", winner.label()),
+        (None, Holds::No) => "No design meets the SLOs.".to_owned(),
+        (None, _) => "Inconclusive: no design is known to meet the SLOs.".to_owned(),
+    };
+    let best = outcome.winner.as_ref().or(outcome.closest.as_ref());
+    let mut lines = vec![format!("SLOs: {}.", slos.join(", "))];
+    if let Some(design) = &outcome.closest {
+        lines.push(format!("Closest design: {}", record(design)));
+    }
+    if let Some(design) = best {
+        let [cost, latency] = measurements(outcome, design);
+        lines.push(format!(
+            "Mean {} {cost}, mean {} {latency}.",
+            outcome.cost_metric.0, outcome.latency_metric.0
+        ));
+    }
+    lines.push(match &outcome.confirmation {
+        Some(confirmation) => confirmation.says(),
+        None => "Widen the ranges, vary another parameter, or relax an SLO.".to_owned(),
+    });
+    html! {
+        <div class="found" data-optimum="">
+            <p><b>{ headline }</b></p>
+            <ul>{ for lines.iter().map(|line| html! { <li>{ line }</li> }) }</ul>
+            if let Some(design) = best {
+                <button type="button" onclick={apply(design, dispatch)}>{ "Apply this design" }</button>
+            }
+        </div>
+    }
+}
+
+/// Reasons to doubt the conclusion, and the designs that it does not cover.
+fn caveats(outcome: &Outcome) -> Html {
+    let verdicts = outcome.confirmation.as_ref();
+    let verdicts = verdicts.map_or(&[][..], |confirmation| &confirmation.failed_verdicts);
+    let inconclusive = outcome.inconclusive.iter().collect();
+    let invalid = outcome.designs.iter();
+    let invalid = invalid
+        .filter(|design| design.status == Status::Invalid)
+        .collect();
+    html! {
+        <>
+            if outcome.has_equal_costs() {
+                <p class="caution">{ "All designs cost the same, so the first design that meets the SLOs wins. To rank the designs, also vary a replica count, or minimize a metric other than cost." }</p>
+            }
+            { notes("Checks that failed in some runs of this design (the optimizer enforces a check only if you add it as an SLO)", verdicts) }
+            { listed("Designs that might be the cheapest, but whose results were inconclusive", inconclusive) }
+            { listed("Invalid combinations that were skipped", invalid) }
+        </>
+    }
+}
+
+fn listed(heading: &str, designs: Vec<&DesignResult>) -> Html {
+    let heading = format!("{heading} ({})", designs.len());
+    let lines: Vec<_> = designs.into_iter().take(LISTED).map(record).collect();
+    notes(&heading, &lines)
+}
+
+/// A rejected design with the reason.
+fn record(design: &DesignResult) -> String {
+    let reason = design.reason.as_deref().unwrap_or_default();
+    format!("{}: {reason}.", design.label())
+}
+
+/// The cost and the latency of a design.
+fn measurements(outcome: &Outcome, design: &DesignResult) -> [String; 2] {
+    let print = |unit: Unit, value: Option<f64>| {
+        value.map_or_else(|| "not measured".to_owned(), |value| unit.print(value))
+    };
+    [
+        print(outcome.cost_metric.1, design.cost),
+        print(outcome.latency_metric.1, design.latency),
+    ]
+}
+
+fn apply(design: &DesignResult, dispatch: &Dispatch) -> Callback<MouseEvent> {
+    let (settings, dispatch) = (design.settings.clone(), dispatch.clone());
+    Callback::from(move |_| dispatch.dispatch(Action::Change(settings.clone())))
+}
+
+#[derive(Properties, PartialEq)]
+struct FrontierProps {
+    outcome: Outcome,
+}
+
+#[component]
+fn Frontier(props: &FrontierProps) -> Html {
+    let (place, (width, _)) = use_size();
+    let outcome = &props.outcome;
+    html! {
+        <>
+            <p class="found"><b>{ format!("Frontier of {} against {}", outcome.latency_metric.0, outcome.cost_metric.0) }</b></p>
+            <div class="course" ref={place}>
+                if width > 0.0 {
+                    { scene::draw(&chart::frontier(outcome, width, HEIGHT), Vec::new()) }
+                }
+            </div>
+        </>
+    }
+}
+
+/// The points of the chart as text.
+fn table(outcome: &Outcome, dispatch: &Dispatch) -> Html {
+    let row = |design: &DesignResult| {
+        let [cost, latency] = measurements(outcome, design);
+        let values: Vec<_> = design
+            .settings
+            .iter()
+            .map(|(_, value)| value.as_str())
+            .collect();
+        html! {
+            <tr>
+                <th scope="row">{ values.join(", ") }</th>
+                <td>{ cost }</td>
+                <td>{ latency }</td>
+                <td class={classes!(design.status.is_rejected().then_some("broken"))} title={design.reason.clone()}>
+                    { design.status.word() }{ " " }<small>{ format!("{} of {} passed", design.passed, design.runs) }</small>
+                </td>
+                <td><button type="button" class="do" aria-label={format!("Apply {}", design.label())} onclick={apply(design, dispatch)}>{ "Apply" }</button></td>
+            </tr>
+        }
+    };
+    let settings = outcome
+        .frontier
+        .iter()
+        .take(1)
+        .flat_map(|design| &design.settings);
+    let names: Vec<_> = settings.map(|(name, _)| name.as_str()).collect();
+    let names = names.join(", ");
+    let headings = [
+        names.as_str(),
+        outcome.cost_metric.0.as_str(),
+        outcome.latency_metric.0.as_str(),
+        "Runs",
+        "Design",
+    ];
+    html! {
+        <>
+            <table class="compared frontier" aria-label="Designs on the Pareto frontier">
+                <thead><tr>{ for headings.into_iter().map(|heading| html! { <th scope="col">{ heading }</th> }) }</tr></thead>
+                <tbody>{ for outcome.frontier_with_winner().into_iter().map(row) }</tbody>
+            </table>
+            <p class="hint">{ "A design marked as unconfirmed passed every run so far, but testing stopped early because the design cannot beat the winner." }</p>
+        </>
+    }
+}

@@ -1,0 +1,187 @@
+//! The present design on many seeds, beside A on the same seeds: a difference counts only if chance does not explain it.
+
+use netsplit_core::experiment::seeds::{self, Answers, Compared, Domain, Estimate};
+use netsplit_core::summary::Holds;
+use netsplit_core::unit::Unit;
+use yew::prelude::*;
+
+use super::samples::Samples;
+use super::sweep::truncations;
+use super::{
+    StudyCardProps, is_nothing, margin, progress, quoted, use_in_sight, use_links, use_work,
+};
+use crate::evidence::tiles::magnitude;
+use crate::ui::copy::Snippet;
+
+/// Seeds on which each design runs.
+const SEEDS: u32 = 30;
+
+/// The comparison.
+#[component]
+pub(crate) fn Check(props: &StudyCardProps) -> Html {
+    let study = &props.study;
+    let links = use_links(study);
+    let current = study.is_of(&props.design, props.baseline.as_ref());
+    let work = use_work(
+        study.number,
+        || Samples::new(study.designs(), SEEDS),
+        current,
+    );
+    let samples = work.task.borrow();
+    let answers = samples.in_step();
+    let is_seen = answers.first().is_some_and(|answers| !answers.is_empty());
+    let place = use_in_sight(study.number, is_seen);
+    html! {
+        <div ref={place}>
+            { progress(props, &work, current) }
+            { refusals(&samples) }
+            { truncations(&samples) }
+            if is_seen {
+                { table(&answers) }
+            }
+            if let [a, b] = links.as_slice() {
+                <Snippet name="CLI command" text={format!("netsplit compare {} {} --seeds {SEEDS}", quoted(a), quoted(b))} />
+            }
+        </div>
+    }
+}
+
+fn refusals(samples: &Samples) -> Html {
+    let names: &[&str] = if samples.designs() == 2 {
+        &["A", "B"]
+    } else {
+        &["This design"]
+    };
+    let refused = names.iter().enumerate();
+    let refused = refused.filter_map(|(design, name)| Some((name, samples.refusal(design)?)));
+    html! {
+        { for refused.map(|(name, says)| html! {
+            <p key={*name} class="refused" role="alert">{ format!("{name} is invalid. {says}") }</p>
+        }) }
+    }
+}
+
+/// Objectives and verdicts, then metrics, of one design or of two.
+fn table(answers: &[Vec<Answers>]) -> Html {
+    let (Some(a), Some(b)) = (answers.first(), answers.last()) else {
+        return Html::default();
+    };
+    let both = answers.len() == 2;
+    let runs = b.len();
+    let says = if both {
+        "Values are means with 95 % confidence intervals. Designs A and B run on the same seeds. A grey difference is not statistically significant: its confidence interval includes zero."
+    } else {
+        "Values are means with 95 % confidence intervals. To measure the effect of a change, first pin a run as baseline A."
+    };
+    html! {
+        <>
+            <p class="hint">{ says }</p>
+            <table class="compared">
+                <thead>
+                    <tr>
+                        <th scope="col">{ format!("{runs} seed{}", if runs == 1 { "" } else { "s" }) }</th>
+                        if both {
+                            <th scope="col">{ "A" }</th>
+                            <th scope="col">{ "B" }</th>
+                            <th scope="col">{ "B \u{2212} A" }</th>
+                        } else {
+                            <th scope="col">{ "This design" }</th>
+                        }
+                    </tr>
+                </thead>
+                <tbody>
+                    { heading("Runs passed", both) }
+                    { for seeds::judged(b).into_iter().map(|name| judged(name, answers)) }
+                </tbody>
+                <tbody>
+                    { heading("Means", both) }
+                    { for seeds::compare(a, b).iter().map(|row| metric(row, both)) }
+                </tbody>
+            </table>
+        </>
+    }
+}
+
+fn heading(says: &'static str, both: bool) -> Html {
+    html! { <tr><th scope="rowgroup" colspan={if both { "4" } else { "2" }}>{ says }</th></tr> }
+}
+
+fn metric(row: &Compared, both: bool) -> Html {
+    html! {
+        <tr key={row.id.clone()} data-compared={row.id.clone()}>
+            <th scope="row">{ &row.name }</th>
+            if both {
+                { mean(row, row.a) }
+            }
+            { mean(row, row.b) }
+            if both {
+                { difference(row) }
+            }
+        </tr>
+    }
+}
+
+fn mean(row: &Compared, estimate: Estimate) -> Html {
+    let uncertainty = uncertainty(row.unit, row.domain(), estimate);
+    html! { <td>{ row.unit.print(estimate.mean) }{ " " }<small>{ uncertainty }</small></td> }
+}
+
+/// The margin, or the interval if the margin reaches beyond the domain.
+fn uncertainty(unit: Unit, domain: Domain, estimate: Estimate) -> String {
+    let print = |value| match domain {
+        Domain::RatioDifference => magnitude(unit, value),
+        _ => unit.print(value),
+    };
+    match estimate.clipped(domain) {
+        Some((low, high)) => format!("({} to {})", print(low), print(high)),
+        None => margin(unit, estimate.margin),
+    }
+}
+
+fn difference(row: &Compared) -> Html {
+    let difference = row.difference;
+    let size = magnitude(row.unit, difference.mean.abs());
+    // A difference of which nothing is left in print is none.
+    if is_nothing(&size) {
+        return html! { <td class="chance">{ "same" }</td> };
+    }
+    let sign = if difference.mean < 0.0 {
+        "\u{2212}"
+    } else {
+        "+"
+    };
+    let word = row.word();
+    html! {
+        <td class={if word.is_empty() { "chance" } else { word }}>
+            { format!("{sign}{size} ") }<small>{ uncertainty(row.unit, row.domain().difference(), difference) }</small>
+            if !word.is_empty() {
+                { " " }<b>{ word }</b>
+            }
+        </td>
+    }
+}
+
+/// In how many runs an objective or a verdict holds.
+fn judged(name: &str, answers: &[Vec<Answers>]) -> Html {
+    let held = |answers: &Vec<Answers>| {
+        let count = |outcome| seeds::count(answers, name, outcome);
+        let (yes, no) = (count(Holds::Yes), count(Holds::No));
+        let runs = answers.len();
+        let says = match count(Holds::Undecided) {
+            0 if yes + no == 0 => "not checked".to_owned(),
+            0 => format!("{yes} of {runs}"),
+            _ if yes + no == 0 => "inconclusive".to_owned(),
+            undecided => format!("{yes} of {runs} ({undecided} inconclusive)"),
+        };
+        html! { <td class={(no > 0).then_some("broken")}>{ says }</td> }
+    };
+    html! {
+        <tr key={name.to_owned()} data-judged={name.to_owned()}>
+            <th scope="row">{ name }</th>
+            { for answers.iter().map(held) }
+            if answers.len() == 2 {
+                <td />
+            }
+        </tr>
+    }
+}

@@ -1,0 +1,99 @@
+//! The moment that decided a failure: the same past, other luck from some moment on, and the chance that it fails again.
+
+use netsplit_core::experiment::seeds::Estimate;
+use netsplit_core::unit::Unit;
+use netsplit_picture::chart;
+use yew::prelude::*;
+
+use super::search::notes;
+use super::trials::Trials;
+use super::{StudyCardProps, choosing, progress, quoted, use_in_sight, use_links, use_work};
+use crate::store::{Action, Tab, Topic};
+use crate::ui::copy::Snippet;
+use crate::ui::size::use_size;
+use crate::ui::{choice, scene};
+use crate::workers::experiment::Aim;
+
+/// Height of the chart in pixels.
+const HEIGHT: f64 = 230.0;
+
+/// The inquest.
+#[component]
+pub(crate) fn Inevitable(props: &StudyCardProps) -> Html {
+    let study = &props.study;
+    let links = use_links(study);
+    let want = match &study.topic {
+        Topic::Inevitable(want) => want.clone(),
+        _ => String::new(),
+    };
+    let current = *study.design == *props.design;
+    let begin = || Trials::new(study.brief(Aim::Moment(want.clone(), study.shown)));
+    let work = use_work(study.number, begin, current);
+    let trials = work.task.borrow();
+    let moments = &trials.report.moments;
+    let place = use_in_sight(study.number, !moments.is_empty());
+    let dispatch = props.dispatch.clone();
+    let another =
+        Callback::from(move |want| dispatch.dispatch(Action::Study(Some(Topic::Inevitable(want)))));
+    let request = Some(&want).filter(|want| !study.violated.contains(want));
+    html! {
+        <div ref={place}>
+            { choice("Failed check", &want, study.violated.iter().chain(request).map(|want| (want.clone(), want.clone())).collect(), &another) }
+            <p class="hint">
+                { "Netsplit replays the run up to a given time (a branch point), then continues from there with different random seeds. The failure becomes inevitable at the earliest branch point from which the run fails with every seed." }
+            </p>
+            { progress(props, &work, current) }
+            { notes("Inconclusive runs, not counted", &trials.report.inconclusive) }
+            if !moments.is_empty() {
+                <Chances moments={moments.clone()} dispatch={props.dispatch.clone()} />
+            }
+            if let Some(link) = links.last() {
+                <Snippet name="CLI command" text={format!("netsplit inevitable {} --for {}", quoted(link), quoted(&want))} />
+            }
+        </div>
+    }
+}
+
+/// Properties of the chart.
+#[derive(Properties, PartialEq)]
+struct ChancesProps {
+    moments: Vec<(String, Estimate)>,
+    dispatch: crate::studies::Dispatch,
+}
+
+/// The chance of the failure by the moment from which luck is other. A click leads there.
+#[component]
+fn Chances(props: &ChancesProps) -> Html {
+    let (place, (width, _)) = use_size();
+    let (values, means): (Vec<_>, Vec<_>) = props
+        .moments
+        .iter()
+        .cloned()
+        .map(|(value, mean)| (value, Some(mean)))
+        .unzip();
+    let chances = chart::Sweep {
+        metric: "Failure probability",
+        unit: Unit::Share,
+        values: &values,
+        means: &means,
+        limits: &[],
+        here: None,
+    };
+    let dispatch = props.dispatch.clone();
+    let (onclick, onkeydown) = choosing(move |value| {
+        if let Ok(moment) = value.trim_end_matches(" s").parse() {
+            dispatch.dispatch(Action::Seek(moment));
+            dispatch.dispatch(Action::Tab(Tab::Log));
+        }
+    });
+    html! {
+        <>
+            <div class="course" ref={place} {onclick} {onkeydown}>
+                if width > 0.0 {
+                    { scene::draw(&chart::sweep(&chances, width, HEIGHT), Vec::new()) }
+                }
+            </div>
+            <p class="hint">{ "Select a point on the chart to open the event log at that simulated time." }</p>
+        </>
+    }
+}

@@ -1,0 +1,126 @@
+//! Two controls over their ranges: a metric at each pair of values. A click on one sets both controls.
+
+use netsplit_core::experiment::seeds::Estimate;
+use netsplit_core::experiment::sweep::Limit;
+use netsplit_core::summary::Metric;
+use netsplit_picture::chart;
+use yew::prelude::*;
+
+use super::samples::Samples;
+use super::sweep::{controls, means, metrics, truncations, use_sweep};
+use super::{StudyCardProps, choosing, progress, use_alike, use_in_sight};
+use crate::store::{Action, Topic};
+use crate::ui::size::use_size;
+use crate::ui::{choice, scene};
+
+/// Seeds for each pair.
+const SEEDS: u32 = 3;
+
+/// Height of the map in pixels.
+const HEIGHT: f64 = 300.0;
+
+/// The map.
+#[component]
+pub(crate) fn Map(props: &StudyCardProps) -> Html {
+    let study = &props.study;
+    let pairs = use_memo(study.number, |_| match &study.topic {
+        Topic::Map(names) => crate::studies::state::Pairs::new(&study.design, names),
+        _ => None,
+    });
+    let pairs = (*pairs).as_ref();
+    let sweeps = pairs.map_or_else(Vec::new, |pairs| vec![&pairs.up, &pairs.across]);
+    let current = use_alike(props, &sweeps);
+    let runs = || {
+        let designs = pairs.map(|pairs| pairs.designs(&study.design));
+        Samples::new(designs.unwrap_or_default(), SEEDS)
+    };
+    let (work, choose_metric) = use_sweep(study.number, runs, current);
+    let samples = work.task.borrow();
+    let first = samples.first();
+    let place = use_in_sight(study.number, first.is_some());
+    let Some(pairs) = pairs else {
+        return html! { <p class="hint" ref={place}>{ "A two-parameter sweep needs two different parameters that have sliders in the Controls panel." }</p> };
+    };
+    let metric = samples.metric();
+    let names = [&pairs.across, &pairs.up].map(|sweep| sweep.control.name.clone());
+    let another = |place: usize| {
+        let (dispatch, names) = (props.dispatch.clone(), names.clone());
+        Callback::from(move |name| {
+            let mut names = names.clone();
+            names[place] = name;
+            dispatch.dispatch(Action::Study(Some(Topic::Map(names))));
+        })
+    };
+    html! {
+        <div ref={place}>
+            <div class="tools">
+                { choice("X axis", &names[0], controls(props), &another(0)) }
+                { choice("Y axis", &names[1], controls(props), &another(1)) }
+                if let Some((first, metric)) = first.zip(metric) {
+                    { choice("Metric", &metric.id, metrics(first), &choose_metric) }
+                }
+            </div>
+            { progress(props, &work, current) }
+            { truncations(&samples) }
+            if let Some((first, metric)) = first.zip(metric) {
+                <Field pairs={pairs.clone()} metric={metric.clone()} means={means(&samples, &metric.id)}
+                    limits={Limit::on(&metric.id, first)} here={pairs.place(&props.design)} dispatch={props.dispatch.clone()} />
+            }
+        </div>
+    }
+}
+
+/// Properties of the field.
+#[derive(Properties, PartialEq)]
+struct FieldProps {
+    pairs: crate::studies::state::Pairs,
+    metric: Metric,
+    means: Vec<Option<Estimate>>,
+    limits: Vec<Limit>,
+    /// Places of the present values.
+    here: (Option<f64>, Option<f64>),
+    dispatch: crate::studies::Dispatch,
+}
+
+#[component]
+fn Field(props: &FieldProps) -> Html {
+    let (place, (width, _)) = use_size();
+    let (across, up) = (&props.pairs.across, &props.pairs.up);
+    let map = chart::Map {
+        metric: &props.metric.name,
+        unit: props.metric.unit,
+        across: &across.values,
+        up: &up.values,
+        means: &props.means,
+        limits: &props.limits,
+        here: props.here,
+    };
+    let dispatch = props.dispatch.clone();
+    let names = [across, up].map(|sweep| sweep.control.name.clone());
+    let (onclick, onkeydown) = choosing(move |pair| {
+        if let Some((one, other)) = pair.split_once('|') {
+            let [across, up] = names.clone();
+            let both = vec![(across, one.to_owned()), (up, other.to_owned())];
+            dispatch.dispatch(Action::Change(both));
+        }
+    });
+    let missed = props
+        .limits
+        .iter()
+        .map(|limit| limit.want.as_str())
+        .collect::<Vec<_>>()
+        .join(", ");
+    html! {
+        <>
+            <div class="map" ref={place} {onclick} {onkeydown}>
+                if width > 0.0 {
+                    { scene::draw(&chart::map(&map, width, HEIGHT), Vec::new()) }
+                }
+            </div>
+            if !missed.is_empty() {
+                <p class="tips">{ format!("Crossed-out cells fail an SLO: {missed}.") }</p>
+            }
+            <p class="hint">{ format!("Each cell shows the mean of {SEEDS} runs with different seeds. Select a cell to apply its two parameter values to the scenario.") }</p>
+        </>
+    }
+}

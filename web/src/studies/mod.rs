@@ -1,0 +1,277 @@
+//! Answers of many runs: a card that is there while somebody asks. Its work ends with it, and with any change of the scenario.
+
+mod cheapest;
+mod check;
+mod inevitable;
+mod map;
+mod samples;
+mod search;
+pub(crate) mod state;
+mod sweep;
+mod trials;
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use netsplit_core::session::Design;
+use netsplit_core::unit::Unit;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, EventTarget, HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
+use yew::prelude::*;
+
+use crate::browser::address;
+use crate::evidence::tiles::magnitude;
+use crate::store::{Action, Dispatch, Study, Topic};
+use crate::ui::focus::walk;
+use crate::ui::icon::{Icon, icon_button};
+use crate::ui::shared::Shared;
+use crate::workers::pool::{Pool, Task};
+use crate::workers::reader::hook::use_answer;
+use state::Sweep;
+
+/// Properties of the card.
+#[derive(Clone, Properties, PartialEq)]
+pub(crate) struct StudyCardProps {
+    /// The question, and what it was asked of.
+    pub study: Shared<Study>,
+    /// The present scenario.
+    pub design: Shared<Design>,
+    /// That of A.
+    pub baseline: Option<Shared<Design>>,
+    /// Receiver of actions.
+    pub dispatch: Dispatch,
+}
+
+/// The card.
+#[component]
+pub(crate) fn StudyCard(props: &StudyCardProps) -> Html {
+    let place = use_node_ref();
+    let title = match props.study.topic {
+        Topic::Check => "Results over many seeds",
+        Topic::Sweep(_) => "Parameter sweep",
+        Topic::Map(_) => "Two-parameter sweep",
+        Topic::Search(_) => "Find a failure",
+        Topic::Inevitable(_) => "When did failure become inevitable?",
+        Topic::Cheapest(_) => "Find the cheapest",
+    };
+    {
+        let place = place.clone();
+        use_effect_with(title, move |_| {
+            if let Some(card) = place.cast::<HtmlElement>() {
+                // An element that is shown can take the focus.
+                let _ = card.focus();
+            }
+        });
+    }
+    let dispatch = props.dispatch.clone();
+    let close = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Study(None)));
+    html! {
+        <section class="card study" aria-label={title} tabindex="-1" ref={place}>
+            <link rel="stylesheet" href={format!("{}study.css", address::base())} />
+            <div class="row">
+                <h2>{ title }</h2>
+                <span class="gap" />
+                { icon_button(Icon::Close, "Close", false, close) }
+            </div>
+            { match props.study.topic {
+                Topic::Check => html! { <check::Check ..props.clone() /> },
+                Topic::Sweep(_) => html! { <sweep::Sweep ..props.clone() /> },
+                Topic::Map(_) => html! { <map::Map ..props.clone() /> },
+                Topic::Search(_) => html! { <search::Search ..props.clone() /> },
+                Topic::Inevitable(_) => html! { <inevitable::Inevitable ..props.clone() /> },
+                Topic::Cheapest(_) => html! { <cheapest::Cheapest ..props.clone() /> },
+            } }
+        </section>
+    }
+}
+
+/// Links to A, if there is one, and to the design of the study; none until they are known.
+#[hook]
+fn use_links(study: &Study) -> Rc<Vec<String>> {
+    let links = use_answer(Some(study.addresses()));
+    if links.is_current {
+        links.value
+    } else {
+        Rc::default()
+    }
+}
+
+/// True until the present design is known to differ from that of the study by more than the controls of these sweeps.
+#[hook]
+fn use_alike(props: &StudyCardProps, sweeps: &[&Sweep]) -> bool {
+    let first = |sweep: &&Sweep| (sweep.control.name.clone(), sweep.values[0].clone());
+    use_alike_except(props, sweeps.iter().map(first).collect())
+}
+
+/// Like [`use_alike`], for any parameters, each with a valid value.
+#[hook]
+fn use_alike_except(props: &StudyCardProps, varied: Vec<(String, String)>) -> bool {
+    let alike = use_answer(Some(props.study.alike(&props.design, varied)));
+    let known = use_mut_ref(|| true);
+    let is_same = *props.study.design == *props.design;
+    if is_same || alike.is_current {
+        known.replace(is_same || *alike.value);
+    }
+    *known.borrow()
+}
+
+/// A task that is under way, or was.
+struct Work<T> {
+    task: Rc<RefCell<T>>,
+    cancel: Callback<()>,
+    /// Starts new samplers after the task has changed.
+    restart: Callback<()>,
+    is_loading: bool,
+}
+
+/// Does the task of a question of that number, until it is over or the scenario is not `current` any more.
+#[hook]
+fn use_work<T: Task + 'static>(number: u32, task: impl FnOnce() -> T, current: bool) -> Work<T> {
+    let task = use_memo(number, |_| Rc::new(RefCell::new(task())));
+    let task = (*task).clone();
+    let pool = use_mut_ref(|| None::<Pool>);
+    let update = use_force_update();
+    let restarts = use_state(|| 0_u32);
+    // The pool starts after the first render.
+    let is_loading = pool.borrow().as_ref().is_none_or(Pool::is_loading);
+    {
+        let (task, pool, update) = (Rc::clone(&task), Rc::clone(&pool), update.clone());
+        use_effect_with((number, *restarts), move |_| {
+            let (own, known) = (Rc::clone(&pool), Rc::clone(&task));
+            let tell = Callback::from(move |()| {
+                if known.borrow().is_over() {
+                    drop(own.take());
+                }
+                update.force_update();
+            });
+            let is_over = task.borrow().is_over();
+            pool.replace((!is_over).then(|| Pool::start(task, tell)));
+            move || drop(pool.take())
+        });
+    }
+    let restart = {
+        let pool = Rc::clone(&pool);
+        Callback::from(move |()| {
+            drop(pool.take());
+            restarts.set(*restarts + 1);
+        })
+    };
+    let cancel = {
+        let task = Rc::clone(&task);
+        Callback::from(move |()| {
+            drop(pool.take());
+            task.borrow_mut().cancel();
+            update.force_update();
+        })
+    };
+    let stop = cancel.clone();
+    use_effect_with(current, move |current| {
+        if !*current {
+            stop.emit(());
+        }
+    });
+    Work {
+        task,
+        cancel,
+        restart,
+        is_loading,
+    }
+}
+
+/// State of a task in a sentence, its progress, and a button that ends it or begins anew.
+fn progress<T: Task>(props: &StudyCardProps, work: &Work<T>, current: bool) -> Html {
+    let is_over = work.task.borrow().is_over();
+    let (cancel, dispatch) = (work.cancel.clone(), props.dispatch.clone());
+    let topic = props.study.topic.clone();
+    let press = Callback::from(move |_: MouseEvent| {
+        if is_over {
+            dispatch.dispatch(Action::Study(Some(topic.clone())));
+        } else {
+            cancel.emit(());
+        }
+    });
+    html! {
+        <div class="tools">
+            <button type="button" onclick={press}>{ if is_over { "Run again" } else { "Cancel" } }</button>
+            { status(work, current) }
+        </div>
+    }
+}
+
+/// The progress of a task, and its state in a sentence.
+fn status<T: Task>(work: &Work<T>, current: bool) -> Html {
+    let task = work.task.borrow();
+    let (done, all) = task.runs();
+    let says = if work.is_loading && !task.is_over() {
+        "Loading the analysis tools\u{2026}".to_owned()
+    } else {
+        task.says(current)
+    };
+    html! {
+        <>
+            if !task.is_over() {
+                <progress aria-label="Completed runs" max={all.to_string()} value={done.to_string()} />
+            }
+            <span class={classes!("says", (!current).then_some("earlier"))} role="status">{ says }</span>
+        </>
+    }
+}
+
+/// A text as one word of a POSIX shell command.
+fn quoted(text: &str) -> String {
+    format!("'{}'", text.replace('\'', r"'\''"))
+}
+
+/// Scrolls to the card once there is something to see.
+#[hook]
+fn use_in_sight(number: u32, seen: bool) -> NodeRef {
+    let place = use_node_ref();
+    let shown = place.clone();
+    use_effect_with((number, seen), move |(_, seen)| {
+        let card = shown.cast::<HtmlElement>().filter(|_| *seen);
+        if let Some(card) = card.and_then(|place| place.closest(".study").ok().flatten()) {
+            let options = ScrollIntoViewOptions::new();
+            options.set_block(ScrollLogicalPosition::Nearest);
+            card.scroll_into_view_with_scroll_into_view_options(&options);
+        }
+    });
+    place
+}
+
+/// Reactions of a chart whose values can be chosen: by a click, or by Enter and Space; arrow keys lead from one to the next.
+fn choosing(choose: impl Fn(String) + 'static) -> (Callback<MouseEvent>, Callback<KeyboardEvent>) {
+    let choose = Rc::new(move |target: Option<EventTarget>| {
+        if let Some(value) = value(target) {
+            choose(value);
+        }
+    });
+    let pressed = Rc::clone(&choose);
+    let onclick = Callback::from(move |event: MouseEvent| choose(event.target()));
+    let onkeydown = Callback::from(move |event: KeyboardEvent| match event.key().as_str() {
+        "Enter" | " " => {
+            event.prevent_default();
+            pressed(event.target());
+        }
+        _ => walk(&event, "[data-value]"),
+    });
+    (onclick, onkeydown)
+}
+
+/// The value that an event happened on.
+fn value(target: Option<EventTarget>) -> Option<String> {
+    let part = target?.dyn_into::<Element>().ok()?;
+    let value = part.closest("[data-value]").ok()??;
+    value.get_attribute("data-value")
+}
+
+/// Half of an interval, if anything of it is left in print; that of a share in points, because a percentage of a percentage misleads.
+fn margin(unit: Unit, margin: Option<f64>) -> String {
+    let size = margin.map(|margin| magnitude(unit, margin));
+    let size = size.filter(|size| !is_nothing(size));
+    size.map_or_else(String::new, |size| format!("\u{b1} {size}"))
+}
+
+/// True if a printed number is zero.
+fn is_nothing(size: &str) -> bool {
+    !size.contains(|letter: char| ('1'..='9').contains(&letter))
+}

@@ -1,0 +1,73 @@
+//! A search for a failure: other seeds and random faults, until something breaks that holds now.
+
+use yew::prelude::*;
+
+use super::trials::Trials;
+use super::{StudyCardProps, progress, quoted, use_in_sight, use_links, use_work};
+use crate::store::{Action, Manner, Topic};
+use crate::ui::copy::Snippet;
+use crate::workers::experiment::{Aim, Found};
+
+/// The search.
+#[component]
+pub(crate) fn Search(props: &StudyCardProps) -> Html {
+    let study = &props.study;
+    let links = use_links(study);
+    let want = match &study.topic {
+        Topic::Search(want) => want.clone(),
+        _ => None,
+    };
+    let current = *study.design == *props.design;
+    let begin = || Trials::new(study.brief(Aim::Failure(want)));
+    let work = use_work(study.number, begin, current);
+    let trials = work.task.borrow();
+    let finding = trials.report.found.as_ref();
+    let place = use_in_sight(study.number, finding.is_some());
+    html! {
+        <div ref={place}>
+            <p class="hint">
+                { "The search tries different seeds with up to three random faults per run: crashes, network partitions, pauses, slowdowns, packet loss, clock skew, outages longer than the design's timeouts, zone loss and permanent loss of a replica. When the injected faults break a check that normally passes, the search shrinks the set of faults to a minimal failing scenario." }
+            </p>
+            { progress(props, &work, current) }
+            { notes("Inconclusive runs, not counted as passing", &trials.report.inconclusive) }
+            if let Some(finding) = finding {
+                { found(props, finding) }
+            } else {
+                { notes("Fault space searched (other faults were not tested)", &trials.report.space) }
+            }
+            if let Some(link) = links.last() {
+                <Snippet name="CLI command" text={format!("netsplit search {}", quoted(link))} />
+            }
+        </div>
+    }
+}
+
+/// A list under a heading; nothing if it is empty.
+pub(crate) fn notes(heading: &str, lines: &[String]) -> Html {
+    html! {
+        if !lines.is_empty() {
+            <div class="found">
+                <p><b>{ heading }</b></p>
+                <ul class="hint">{ for lines.iter().map(|line| html! { <li>{ line }</li> }) }</ul>
+            </div>
+        }
+    }
+}
+
+fn found(props: &StudyCardProps, finding: &Found) -> Html {
+    let faults = &finding.faults;
+    let takes = match faults.len() {
+        0 => "The failure occurs without any injected fault.",
+        1 => "One injected fault triggers the failure:",
+        _ => "These injected faults trigger the failure:",
+    };
+    let (dispatch, source) = (props.dispatch.clone(), finding.source.clone());
+    let open = move |_: MouseEvent| dispatch.dispatch(Action::Open(source.clone(), Manner::Own));
+    html! {
+        <div class="found" data-found={finding.want.clone()}>
+            <p><b>{ &finding.want }</b>{ format!(" failed on seed {}. {takes}", finding.seed) }</p>
+            <ul>{ for faults.iter().map(|fault| html! { <li key={fault.clone()}>{ fault }</li> }) }</ul>
+            <button type="button" onclick={open}>{ "Open the failing run" }</button>
+        </div>
+    }
+}

@@ -1,0 +1,255 @@
+//! Starts a study, and lists the designs that it runs.
+
+use netsplit_core::experiment::RequestGoal;
+use netsplit_core::scenario::{ControlState, Editor};
+use netsplit_core::session::{Design, WantedLink};
+
+use crate::store::scale::Scale;
+use crate::store::{Range, State, Study, Topic};
+use crate::ui::shared::Shared;
+use crate::workers::experiment::{Aim, Brief};
+use crate::workers::reader::queries::{Addresses, Alike};
+use crate::workers::sampler::Draft;
+
+/// Values of a control that a sweep takes, at most.
+const VALUES: u32 = 11;
+
+/// Values of each of two controls, at most.
+const PAIRS: u32 = 7;
+
+impl State {
+    /// Asks a question of the present settings, or none any more.
+    pub(crate) fn study(&mut self, topic: Option<Topic>) {
+        let number = self.study.as_ref().map_or(0, |study| study.number) + 1;
+        self.study = topic.map(|topic| Shared::new(self.study_of(topic, number)));
+    }
+
+    fn study_of(&self, topic: Topic, number: u32) -> Study {
+        let violated = self.summary.iter().flat_map(|summary| summary.violated());
+        let shown = match &topic {
+            Topic::Inevitable(want) => self.shown(want),
+            _ => None,
+        };
+        Study {
+            violated: violated.map(str::to_owned).collect(),
+            design: self.design().clone(),
+            topic,
+            number,
+            baseline: self.pinned(),
+            link: self.link_to(self.design()),
+            seed: self.seed(),
+            shown,
+        }
+    }
+
+    /// The way of a request, or the run up to the evidence that something is violated.
+    fn shown(&self, want: &str) -> Option<[f64; 2]> {
+        if let Some(Ok(goal)) = RequestGoal::parse(want) {
+            let (_, why) = self.why.as_ref()?;
+            let own = why
+                .latency
+                .shown
+                .iter()
+                .find(|one| one.request == goal.request)?;
+            return Some([own.from, own.to]);
+        }
+        let verdict = self.summary.as_ref()?.verdict(want)?;
+        Some([0.0, verdict.evidence.as_ref()?.at])
+    }
+}
+
+impl Study {
+    /// The designs of a check: A, if there is one, and the other.
+    pub(crate) fn designs(&self) -> Vec<Draft> {
+        let all = self.baseline.iter().chain([&self.design]);
+        let draft = |design: &Shared<Design>| Draft {
+            scenario: design.text().to_owned(),
+            set: Vec::new(),
+        };
+        all.map(draft).collect()
+    }
+
+    /// The query for the links to these designs.
+    pub(crate) fn addresses(&self) -> Addresses {
+        let link = |draft: Draft| WantedLink {
+            scenario: draft.scenario,
+            ..self.link.clone()
+        };
+        Addresses {
+            links: self.designs().into_iter().map(link).collect(),
+            seed: self.seed,
+        }
+    }
+
+    /// An experiment on its run.
+    pub(crate) fn brief(&self, aim: Aim) -> Brief {
+        Brief {
+            link: self.link.clone(),
+            seed: self.seed,
+            aim,
+        }
+    }
+
+    /// The query whether a design differs from its own only by these parameters, each given with a valid value.
+    pub(crate) fn alike(&self, design: &Design, but: Vec<(String, String)>) -> Alike {
+        Alike {
+            scenarios: [&*self.design, design].map(|design| design.text().to_owned()),
+            but,
+        }
+    }
+
+    /// True if a check was of these scenarios.
+    pub(crate) fn is_of(&self, design: &Design, baseline: Option<&Shared<Design>>) -> bool {
+        *self.design == *design && self.baseline.as_deref() == baseline.map(|baseline| &**baseline)
+    }
+}
+
+/// The sliders of a scenario: its own, then the standard ones.
+pub(crate) fn sliders(design: &Design) -> Vec<ControlState> {
+    let mut all = design.controls.clone();
+    let standard = design.standard.iter();
+    all.extend(
+        standard
+            .filter(|one| !design.controls.contains(one))
+            .cloned(),
+    );
+    all.retain(|control| matches!(control.editor, Editor::Slider { .. }));
+    all
+}
+
+/// A control over its range.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Sweep {
+    /// The control.
+    pub control: ControlState,
+    /// Its values, as people write them.
+    pub values: Vec<String>,
+    /// Positions of the values on the slider.
+    positions: Vec<u32>,
+    scale: Scale,
+}
+
+impl Sweep {
+    /// Values of a slider at equal distances; of the first one if none is named. `None` if there is none.
+    pub(crate) fn new(design: &Design, range: &Range) -> Option<Self> {
+        Self::of(design, range, VALUES)
+    }
+
+    fn of(design: &Design, range: &Range, most: u32) -> Option<Self> {
+        let name = range.control.as_deref();
+        let mut all = sliders(design).into_iter();
+        let control = all.find(|control| name.is_none_or(|name| control.name == name))?;
+        let Editor::Slider {
+            kind,
+            min,
+            max,
+            logarithmic,
+            step,
+            ..
+        } = control.editor
+        else {
+            return None;
+        };
+        let end = |text: &Option<String>| kind.parse(text.as_deref()?).ok();
+        let [low, high] = &range.ends;
+        let min = end(low).map_or(min, |low| low.clamp(min, max));
+        let max = end(high).map_or(max, |high| high.clamp(min, max));
+        let scale = Scale::new(kind, (min, max), logarithmic, step);
+        let last = scale.last();
+        let steps = last.clamp(1, most - 1);
+        let positions: Vec<_> = (0..=steps).map(|step| step * last / steps).collect();
+        let values = positions.iter();
+        let values: Vec<_> = values
+            .map(|place| kind.print(scale.value(*place)))
+            .collect();
+        Some(Self {
+            control,
+            values,
+            positions,
+            scale,
+        })
+    }
+
+    /// Checks an end of the range.
+    ///
+    /// # Errors
+    /// If the control does not allow it: what was found, what is allowed.
+    pub(crate) fn check(&self, text: &str) -> Result<(), String> {
+        let Editor::Slider { kind, min, max, .. } = self.control.editor else {
+            return Ok(());
+        };
+        let value = kind.parse(text)?;
+        if (min..=max).contains(&value) {
+            return Ok(());
+        }
+        let [min, max] = [min, max].map(|end| kind.print(end));
+        Err(format!("expected {min} to {max}, found {text}"))
+    }
+
+    /// The scenario with each of the values.
+    pub(crate) fn designs(&self, design: &Design) -> Vec<Draft> {
+        let scenario = design.text().to_owned();
+        let draft = |value: &String| Draft {
+            scenario: scenario.clone(),
+            set: vec![(self.control.name.clone(), value.clone())],
+        };
+        self.values.iter().map(draft).collect()
+    }
+
+    /// Place of the value that a scenario has: 1.5 is in the middle between the second and the third.
+    pub(crate) fn place(&self, design: &Design) -> Option<f64> {
+        let mut all = sliders(design).into_iter();
+        let control = all.find(|control| control.name == self.control.name)?;
+        let Editor::Slider { magnitude, .. } = control.editor else {
+            return None;
+        };
+        let position = self.scale.position(magnitude?);
+        let after = self.positions.partition_point(|place| *place < position);
+        let (to, from) = (self.positions.get(after)?, after.checked_sub(1));
+        let Some(from) = from else { return Some(0.0) };
+        let start = self.positions[from];
+        let share = f64::from(position - start) / f64::from(to - start);
+        Some(from as f64 + share)
+    }
+}
+
+/// Two controls over their ranges.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Pairs {
+    /// The one from left to right.
+    pub across: Sweep,
+    /// The one from the bottom up.
+    pub up: Sweep,
+}
+
+impl Pairs {
+    /// Pairs of the values of two sliders; `None` unless both are there.
+    pub(crate) fn new(design: &Design, names: &[String; 2]) -> Option<Self> {
+        let [across, up] = names.clone().map(|name| Range {
+            control: Some(name),
+            ..Range::default()
+        });
+        let up = Sweep::of(design, &up, PAIRS)?;
+        let across = Sweep::of(design, &across, PAIRS)?;
+        Some(Self { across, up })
+    }
+
+    /// The scenario with each pair, row by row.
+    pub(crate) fn designs(&self, design: &Design) -> Vec<Draft> {
+        let rows = self.up.designs(design).into_iter();
+        let row = |up: Draft| {
+            let across = self.across.designs(design).into_iter();
+            let both = move |across: Draft| Draft {
+                set: [across.set, up.set.clone()].concat(),
+                ..across
+            };
+            across.map(both).collect::<Vec<_>>()
+        };
+        rows.flat_map(row).collect()
+    }
+
+    /// Places of the values that a scenario has.
+    pub(crate) fn place(&self, design: &Design) -> (Option<f64>, Option<f64>) {
+        (self.across.place(design), self.up.place(design))
+    }
+}

@@ -1,0 +1,278 @@
+//! A control over its range: a metric at some of its values, on a few seeds each. A click on one sets the control.
+
+use netsplit_core::experiment::seeds::{Answers, Estimate};
+use netsplit_core::experiment::sweep::Limit;
+use netsplit_core::summary::Metric;
+use netsplit_picture::chart;
+use yew::prelude::*;
+
+use super::samples::Samples;
+use super::state::sliders;
+use super::{
+    StudyCardProps, Work, choosing, progress, quoted, use_alike, use_in_sight, use_links, use_work,
+};
+use crate::store::{self, Action, Range, Topic};
+use crate::ui::copy::Snippet;
+use crate::ui::size::use_size;
+use crate::ui::{choice, scene, typed};
+
+/// Numbers of seeds to choose from.
+const SEEDS: [u32; 4] = [store::SEEDS, 30, 100, 300];
+
+/// Height of the chart in pixels.
+const HEIGHT: f64 = 230.0;
+
+/// The sweep.
+#[component]
+pub(crate) fn Sweep(props: &StudyCardProps) -> Html {
+    let study = &props.study;
+    let links = use_links(study);
+    let range = match &study.topic {
+        Topic::Sweep(range) => range.clone(),
+        _ => Range::default(),
+    };
+    let swept = use_memo(study.number, |_| {
+        crate::studies::state::Sweep::new(&study.design, &range)
+    });
+    let sweeps: Vec<_> = swept.iter().collect();
+    let current = use_alike(props, &sweeps);
+    let runs = || {
+        let designs = swept.as_ref().as_ref();
+        let designs = designs.map(|swept| swept.designs(&study.design));
+        Samples::new(designs.unwrap_or_default(), range.seeds())
+    };
+    let (work, choose_metric) = use_sweep(study.number, runs, current);
+    let samples = work.task.borrow();
+    let first = samples.first();
+    let place = use_in_sight(study.number, first.is_some());
+    let Some(swept) = &*swept else {
+        return html! { <p class="hint" ref={place}>{ "A sweep varies a parameter that has a slider, but this scenario has no sliders. Select a node or call in the diagram to edit its parameters." }</p> };
+    };
+    let metric = samples.metric();
+    html! {
+        <div ref={place}>
+            <div class="tools">
+                { choice("Control", &swept.control.name, controls(props), &{
+                    let dispatch = props.dispatch.clone();
+                    Callback::from(move |name| {
+                        let range = Range { control: Some(name), ..Range::default() };
+                        dispatch.dispatch(Action::Study(Some(Topic::Sweep(range))));
+                    })
+                }) }
+                { second(props, &swept.control.name) }
+                <Extent range={range.clone()} swept={swept.clone()} dispatch={props.dispatch.clone()} />
+                if let Some((first, metric)) = first.zip(metric) {
+                    { choice("Metric", &metric.id, metrics(first), &choose_metric) }
+                }
+            </div>
+            { progress(props, &work, current) }
+            { refusals(swept, &samples) }
+            { truncations(&samples) }
+            if let Some((first, metric)) = first.zip(metric) {
+                <Course swept={swept.clone()} metric={metric.clone()} means={means(&samples, &metric.id)}
+                    limits={Limit::on(&metric.id, first)} here={swept.place(&props.design)} seeds={range.seeds()} dispatch={props.dispatch.clone()} />
+            }
+            if let (Some(link), Some(metric)) = (links.last(), metric) {
+                <Snippet name="CLI command" text={command(link, swept, metric, range.seeds())} />
+            }
+        </div>
+    }
+}
+
+/// Runs a sweep for one metric. The callback selects another metric, which later sweeps keep.
+#[hook]
+pub(crate) fn use_sweep(
+    number: u32,
+    runs: impl FnOnce() -> Samples,
+    current: bool,
+) -> (Work<Samples>, Callback<String>) {
+    let chosen = use_mut_ref(|| None::<String>);
+    let metric = chosen.borrow().clone();
+    let work = use_work(number, move || runs().for_one_metric(metric), current);
+    let (samples, restart) = (work.task.clone(), work.restart.clone());
+    let choose = Callback::from(move |id: String| {
+        samples.borrow_mut().choose_metric(&id);
+        chosen.replace(Some(id));
+        restart.emit(());
+    });
+    (work, choose)
+}
+
+pub(crate) fn metrics(answers: &Answers) -> Vec<(String, String)> {
+    let all = answers.metrics.iter();
+    all.map(|metric| (metric.id.clone(), metric.name.clone()))
+        .collect()
+}
+
+pub(crate) fn controls(props: &StudyCardProps) -> Vec<(String, String)> {
+    let all = sliders(&props.design).into_iter();
+    all.map(|control| (control.name, control.label)).collect()
+}
+
+pub(crate) fn means(samples: &Samples, id: &str) -> Vec<Option<Estimate>> {
+    let mean = |design| Estimate::of_metric(id, samples.of(design));
+    (0..samples.designs()).map(mean).collect()
+}
+
+/// Properties of the fields for a range.
+#[derive(Properties, PartialEq)]
+struct ExtentProps {
+    range: Range,
+    swept: crate::studies::state::Sweep,
+    dispatch: crate::studies::Dispatch,
+}
+
+/// The ends of the range, and the number of seeds. What is refused stays as it was typed.
+#[component]
+fn Extent(props: &ExtentProps) -> Html {
+    let refused = use_state(|| None::<String>);
+    let ask = {
+        let dispatch = props.dispatch.clone();
+        move |range| dispatch.dispatch(Action::Study(Some(Topic::Sweep(range))))
+    };
+    let end = |place: usize, label: &'static str| {
+        let values = &props.swept.values;
+        let own = if place == 0 {
+            values.first()
+        } else {
+            values.last()
+        };
+        let (ask, refused) = (ask.clone(), refused.clone());
+        let (range, swept) = (props.range.clone(), props.swept.clone());
+        let onchange = move |event: Event| {
+            let text = typed(&event);
+            let problem = swept.check(&text).err();
+            if problem.is_none() {
+                let mut range = range.clone();
+                range.control = Some(swept.control.name.clone());
+                range.ends[place] = Some(text);
+                ask(range);
+            }
+            refused.set(problem);
+        };
+        html! { <label>{ label }{ " " }<input type="text" size="7" value={own.cloned()} {onchange} /></label> }
+    };
+    let choose = {
+        let (ask, range) = (ask.clone(), props.range.clone());
+        Callback::from(move |text: String| {
+            let seeds = text.parse().ok();
+            ask(Range {
+                seeds,
+                ..range.clone()
+            });
+        })
+    };
+    let numbers = SEEDS.map(|count| (count.to_string(), count.to_string()));
+    html! {
+        <>
+            { end(0, "from") }
+            { end(1, "to") }
+            { choice("Seeds", &props.range.seeds().to_string(), numbers.into(), &choose) }
+            if let Some(problem) = &*refused {
+                <p class="refused" role="alert">{ problem }</p>
+            }
+        </>
+    }
+}
+
+/// A choice of a second control, which makes a map.
+fn second(props: &StudyCardProps, first: &str) -> Html {
+    let mut others = controls(props);
+    others.retain(|(name, _)| name != first);
+    if others.is_empty() {
+        return Html::default();
+    }
+    others.insert(0, (String::new(), "none".to_owned()));
+    let (dispatch, first) = (props.dispatch.clone(), first.to_owned());
+    let choose = Callback::from(move |second| {
+        let names = [first.clone(), second];
+        dispatch.dispatch(Action::Study(Some(Topic::Map(names))));
+    });
+    choice("Second control", "", others, &choose)
+}
+
+fn refusals(swept: &crate::studies::state::Sweep, samples: &Samples) -> Html {
+    let values = swept.values.iter().enumerate();
+    let refused = values.filter_map(|(design, value)| Some((value, samples.refusal(design)?)));
+    html! {
+        { for refused.map(|(value, says)| html! {
+            <p key={value.clone()} class="refused" role="alert">{ format!("The scenario is invalid when the swept parameter is set to {value}. {says}") }</p>
+        }) }
+    }
+}
+
+/// A warning if runs were truncated: their designs have no means.
+pub(crate) fn truncations(samples: &Samples) -> Html {
+    let count = samples.truncated();
+    html! {
+        if count > 0 {
+            <p class="refused" role="alert">
+                { format!("Some results are inconclusive because runs were truncated at the browser's resource limits (truncated runs: {count}). Shorten the scenario's duration, or run the sweep with `netsplit sweep`.") }
+            </p>
+        }
+    }
+}
+
+fn command(
+    link: &str,
+    swept: &crate::studies::state::Sweep,
+    metric: &Metric,
+    seeds: u32,
+) -> String {
+    let (name, values) = (&swept.control.name, swept.values.join(","));
+    format!(
+        "netsplit sweep {} --over {} --metric {} --seeds {seeds}",
+        quoted(link),
+        quoted(&format!("{name}={values}")),
+        quoted(&metric.id)
+    )
+}
+
+/// Properties of the chart.
+#[derive(Properties, PartialEq)]
+struct CourseProps {
+    swept: crate::studies::state::Sweep,
+    metric: Metric,
+    means: Vec<Option<Estimate>>,
+    limits: Vec<Limit>,
+    /// Place of the present value among the values.
+    here: Option<f64>,
+    seeds: u32,
+    dispatch: crate::studies::Dispatch,
+}
+
+#[component]
+fn Course(props: &CourseProps) -> Html {
+    let (place, (width, _)) = use_size();
+    let values = &props.swept.values;
+    let sweep = chart::Sweep {
+        metric: &props.metric.name,
+        unit: props.metric.unit,
+        values,
+        means: &props.means,
+        limits: &props.limits,
+        here: props.here,
+    };
+    let (dispatch, name) = (props.dispatch.clone(), props.swept.control.name.clone());
+    let (onclick, onkeydown) = choosing(move |text| {
+        let name = name.clone();
+        dispatch.dispatch(Action::Set {
+            name,
+            text,
+            dragging: false,
+        });
+    });
+    html! {
+        <>
+            <div class="course" ref={place} {onclick} {onkeydown}>
+                if width > 0.0 {
+                    { scene::draw(&chart::sweep(&sweep, width, HEIGHT), Vec::new()) }
+                }
+            </div>
+            { for props.limits.iter().map(|limit| html! {
+                <p key={limit.want.clone()} class="tips">{ limit.says(values, &props.means) }</p>
+            }) }
+            <p class="hint">{ format!("Each point shows the mean of {} runs with different seeds, and its 95 % confidence interval. Select a point to apply its parameter value to the scenario.", props.seeds) }</p>
+        </>
+    }
+}

@@ -1,0 +1,99 @@
+//! Components, hooks and formatting that know nothing of the state.
+
+pub(crate) mod copy;
+pub(crate) mod first_paint;
+pub(crate) mod focus;
+pub(crate) mod icon;
+pub(crate) mod listener;
+pub(crate) mod modal;
+pub(crate) mod observer;
+pub(crate) mod pointer;
+pub(crate) mod scene;
+pub(crate) mod shared;
+pub(crate) mod size;
+pub(crate) mod visibility;
+
+use wasm_bindgen::JsCast;
+use web_sys::{Event, HtmlInputElement, HtmlSelectElement};
+use yew::prelude::*;
+
+use crate::browser;
+
+/// Text of the field that an event comes from.
+pub(crate) fn typed(event: &Event) -> String {
+    let input = event
+        .target()
+        .and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
+    input.map_or_else(String::new, |input| input.value())
+}
+
+/// Value of the list that an event comes from.
+pub(crate) fn chosen(event: &Event) -> String {
+    let list = event.target_dyn_into::<HtmlSelectElement>();
+    list.map_or_else(String::new, |list| list.value())
+}
+
+/// A notice of a run, with a fault called by its name instead of its path in the scenario.
+pub(crate) fn notice(text: &str) -> String {
+    let path = text.strip_prefix("faults.");
+    match path.and_then(|rest| rest.split_once(": the fault ")) {
+        Some((index, rest)) if index.parse::<u32>().is_ok() => format!("A fault {rest}"),
+        Some((name, rest)) => format!("The fault \"{name}\" {rest}"),
+        None => text.to_owned(),
+    }
+}
+
+/// A moment as the page prints it everywhere: seconds to the millisecond.
+pub(crate) fn moment(seconds: f64) -> String {
+    format!("{seconds:.3} s")
+}
+
+/// A cursor as exact as a picture of some hundred pixels can show it, so that smaller moves do not draw it again.
+pub(crate) fn coarse(cursor: f64, duration: f64) -> f64 {
+    let step = (duration / 1000.0).max(1e-9);
+    (cursor / step).round() * step
+}
+
+/// A moment that was chosen by hand: a hand is no finer than a thousandth, and links to it should be short.
+pub(crate) fn by_hand(seconds: f64, duration: f64) -> f64 {
+    let step = if duration >= 1.0 { 1e3 } else { 1e6 };
+    (seconds * step).round() / step
+}
+
+/// A choice among names, each with what is shown of it.
+pub(crate) fn choice(
+    label: &'static str,
+    chosen: &str,
+    all: Vec<(String, String)>,
+    choose: &Callback<String>,
+) -> Html {
+    let onchange = choose.reform(|event: Event| self::chosen(&event));
+    html! {
+        <label>
+            { label }{ " " }
+            <select aria-label={label} {onchange}>
+                { for all.into_iter().map(|(name, shown)| html! {
+                    <option key={name.clone()} value={name.clone()} selected={name == chosen}>{ shown }</option>
+                }) }
+            </select>
+        </label>
+    }
+}
+
+/// True in the layout for phones, the only one with sheets.
+pub(crate) fn is_phone() -> bool {
+    browser::find(".sheets").is_some_and(|buttons| buttons.client_height() > 0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::notice;
+
+    #[test]
+    fn a_notice_names_a_fault_without_its_path() {
+        let named = notice("faults.outage: the fault targets db/5");
+        assert_eq!(named, "The fault \"outage\" targets db/5");
+        assert_eq!(notice("faults.0: the fault ends"), "A fault ends");
+        assert_eq!(notice("app: no traffic"), "app: no traffic");
+    }
+}

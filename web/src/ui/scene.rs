@@ -1,0 +1,94 @@
+//! Scenes of the picture crate as elements of the page: one small function for all of them.
+
+use netsplit_picture::scene::{Element, Scene};
+use yew::virtual_dom::{AttributeOrProperty, Attributes, Key, VNode, VTag, VText};
+
+/// A scene as an `svg` element, with further attributes of its own.
+pub(crate) fn draw(scene: &Scene, extra: Vec<(&'static str, String)>) -> VNode {
+    let mut svg = VTag::new("svg");
+    for (name, value) in scene.attributes().into_iter().chain(extra) {
+        svg.add_attribute(name, value);
+    }
+    svg.add_children(shapes(&scene.elements));
+    svg.into()
+}
+
+fn shapes(siblings: &[Element]) -> impl Iterator<Item = VNode> {
+    siblings.iter().zip(keys(siblings)).map(shape)
+}
+
+/// The key of each sibling: its own, or else its tag, its first class and its ordinal among siblings of that kind.
+///
+/// Yew matches a list by position unless every item has a key. One more dot would then replace all the labels beside it, and the
+/// browser would lay out their text again.
+fn keys(siblings: &[Element]) -> impl Iterator<Item = Key> {
+    let mut counts: Vec<((&str, &str), u32)> = Vec::new();
+    siblings.iter().map(move |element| {
+        if let Some(key) = &element.key {
+            return key.as_str().into();
+        }
+        let class = element.class.split(' ').next().unwrap_or_default();
+        let kind = (element.tag(), class);
+        let known = counts.iter().position(|(other, _)| *other == kind);
+        let index = known.unwrap_or_else(|| {
+            counts.push((kind, 0));
+            counts.len() - 1
+        });
+        counts[index].1 += 1;
+        format!("{} {class} {}", kind.0, counts[index].1).into()
+    })
+}
+
+fn shape((element, key): (&Element, Key)) -> VNode {
+    let mut tag = VTag::new(element.tag());
+    tag.attributes = attributes(element);
+    tag.key = Some(key);
+    if let Some(title) = &element.title {
+        let mut node = VTag::new("title");
+        node.add_child(VText::new(title.clone()).into());
+        tag.add_child(node.into());
+    }
+    if let Some(text) = element.text() {
+        tag.add_child(VText::new(text.to_owned()).into());
+    }
+    tag.add_children(shapes(element.children()));
+    tag.into()
+}
+
+/// The attributes of a shape, in places that are the same for all of its tag: so they are compared one by one, without a map.
+fn attributes(element: &Element) -> Attributes {
+    let keys = element.names();
+    let mut values: Box<[_]> = keys.iter().map(|_| None).collect();
+    for (name, value) in element.attributes() {
+        // The title names it already, and need not repeat the words inside as a label must.
+        let is_said = name == "aria-label" && element.title.is_some();
+        if let Some(place) = keys.iter().position(|key| *key == name)
+            && !is_said
+        {
+            values[place] = Some(AttributeOrProperty::Attribute(value.into()));
+        }
+    }
+    Attributes::Dynamic { keys, values }
+}
+
+#[cfg(test)]
+mod tests {
+    use netsplit_picture::geometry::Point;
+
+    use super::*;
+
+    #[test]
+    fn an_added_dot_changes_no_other_key() {
+        let dot = |class| Element::circle(class, Point::new(0.0, 0.0), 1.0);
+        let listed = |elements: &[Element]| keys(elements).collect::<Vec<_>>();
+        let before = listed(&[dot("p-dot"), dot("p-node"), dot("p-node").keyed("db")]);
+        let after = listed(&[
+            dot("p-dot p-failed"),
+            dot("p-dot"),
+            dot("p-node"),
+            dot("p-node").keyed("db"),
+        ]);
+        assert_eq!(before, [&after[..1], &after[2..]].concat());
+        assert!(!before.contains(&after[1]));
+    }
+}

@@ -1,0 +1,214 @@
+//! The page's end of a worker. A client sends requests, reports [`Event`]s, and cancels all work when it is dropped.
+
+use std::cell::{Cell, RefCell};
+use std::marker::PhantomData;
+use std::rc::Rc;
+
+use gloo_timers::callback::Interval;
+use js_sys::futures::spawn_local;
+use wasm_bindgen::prelude::Closure;
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{MessageEvent, Worker};
+
+use super::program;
+use super::protocol::field;
+
+/// Seconds of silence after which a watched worker has failed.
+const TIMEOUT: u32 = 10;
+
+/// A kind of worker, and the types of its messages.
+pub(crate) trait Service: 'static {
+    type Request;
+    type Response;
+
+    /// The message that starts the worker.
+    fn program() -> JsValue;
+    fn encode(request: &Self::Request) -> JsValue;
+    fn decode(response: &JsValue) -> Option<Self::Response>;
+}
+
+/// A report about a worker. Events are never delivered during a call to the client.
+pub(crate) enum Event<R> {
+    Ready,
+    Progress(R),
+    Response(R),
+    /// The last event: the worker has been terminated.
+    Failed(Failure),
+}
+
+/// The reason why a worker was terminated.
+pub(crate) enum Failure {
+    Blocked,
+    NotLoaded,
+    Crashed,
+    TimedOut,
+    Reported(String),
+}
+
+impl Failure {
+    /// A clause for an error message. `code` names what the worker runs.
+    pub(crate) fn describe(&self, code: &str) -> String {
+        match self {
+            Self::Blocked => "the browser blocked its Web Worker".to_owned(),
+            Self::NotLoaded => format!(
+                "{code} could not be downloaded. Check your network connection and try again"
+            ),
+            Self::Crashed => "its worker crashed".to_owned(),
+            Self::TimedOut => format!("its worker did not respond for {TIMEOUT} seconds"),
+            Self::Reported(message) => message.clone(),
+        }
+    }
+}
+
+/// A typed connection to one worker.
+pub(crate) struct Client<S> {
+    connection: Rc<Connection>,
+    _watchdog: Interval,
+    service: PhantomData<S>,
+}
+
+impl<S: Service> Client<S> {
+    /// Starts a service in `worker`, or in a new one.
+    pub(crate) fn start(
+        worker: Option<Worker>,
+        notify: impl Fn(Event<S::Response>) + 'static,
+    ) -> Self {
+        let decoded = |value: JsValue, event: fn(S::Response) -> Event<S::Response>| {
+            S::decode(&value).map_or(Event::Failed(Failure::Crashed), event)
+        };
+        let notify = Box::new(move |event| {
+            notify(match event {
+                Event::Ready => Event::Ready,
+                Event::Progress(value) => decoded(value, Event::Progress),
+                Event::Response(value) => decoded(value, Event::Response),
+                Event::Failed(failure) => Event::Failed(failure),
+            });
+        });
+        let connection = Rc::new(Connection {
+            worker: RefCell::default(),
+            program: S::program(),
+            backlog: RefCell::new(Some(Vec::new())),
+            silence: Cell::default(),
+            has_retried: Cell::default(),
+            notify,
+        });
+        connection.attach(worker);
+        let watched = Rc::clone(&connection);
+        Self {
+            _watchdog: Interval::new(1000, move || watched.check()),
+            connection,
+            service: PhantomData,
+        }
+    }
+
+    /// Sends a request, as soon as the worker is ready.
+    pub(crate) fn request(&self, request: &S::Request) {
+        self.connection.post(S::encode(request));
+    }
+
+    pub(crate) fn is_ready(&self) -> bool {
+        self.connection.backlog.borrow().is_none()
+    }
+
+    /// Says whether a response is due. If so, a silent worker times out.
+    pub(crate) fn watch(&self, is_due: bool) {
+        let silence = &self.connection.silence;
+        silence.set(is_due.then(|| silence.get().unwrap_or(0)));
+    }
+}
+
+impl<S> Drop for Client<S> {
+    fn drop(&mut self) {
+        self.connection.terminate();
+    }
+}
+
+/// The untyped part of a client, which is compiled only once.
+struct Connection {
+    worker: RefCell<Option<Worker>>,
+    program: JsValue,
+    /// The requests that wait for the worker to start; `None` once it is ready.
+    backlog: RefCell<Option<Vec<JsValue>>>,
+    /// Watchdog ticks since the last message, if a response is due. Unlike a clock, they stop while the browser is suspended.
+    silence: Cell<Option<u32>>,
+    has_retried: Cell<bool>,
+    notify: Box<dyn Fn(Event<JsValue>)>,
+}
+
+impl Connection {
+    fn attach(self: &Rc<Self>, worker: Option<Worker>) {
+        let weak = Rc::downgrade(self);
+        let Some(worker) = worker.or_else(program::spawn) else {
+            return spawn_local(async move {
+                weak.upgrade().inspect(|own| own.fail(Failure::Blocked));
+            });
+        };
+        let listener = Closure::<dyn Fn(_)>::new(move |event: web_sys::Event| {
+            event.prevent_default();
+            weak.upgrade().inspect(|own| own.receive(&event));
+        });
+        let listener = listener.into_js_value();
+        worker.set_onmessage(Some(listener.unchecked_ref()));
+        worker.set_onerror(Some(listener.unchecked_ref()));
+        // A worker of the same site can receive a compiled module.
+        let _ = worker.post_message(&self.program);
+        self.worker.replace(Some(worker));
+    }
+
+    fn post(&self, message: JsValue) {
+        if let Some(backlog) = &mut *self.backlog.borrow_mut() {
+            backlog.push(message);
+        } else if let Some(worker) = &*self.worker.borrow() {
+            // Plain data can always be sent.
+            let _ = worker.post_message(&message);
+        }
+    }
+
+    fn receive(&self, event: &web_sys::Event) {
+        self.silence.set(self.silence.get().and(Some(0)));
+        let message = event.dyn_ref().map(MessageEvent::data).unwrap_or_default();
+        if let Some(response) = field(&message, "response") {
+            (self.notify)(Event::Response(response));
+        } else if let Some(progress) = field(&message, "progress") {
+            (self.notify)(Event::Progress(progress));
+        } else if field(&message, "ready").is_some() {
+            for request in self.backlog.take().unwrap_or_default() {
+                self.post(request);
+            }
+            (self.notify)(Event::Ready);
+        } else if self.backlog.borrow().is_some() {
+            self.fail(Failure::NotLoaded);
+        } else {
+            let error = field(&message, "error").and_then(|error| error.as_string());
+            self.fail(error.map_or(Failure::Crashed, Failure::Reported));
+        }
+    }
+
+    fn check(self: &Rc<Self>) {
+        self.silence.set(self.silence.get().map(|ticks| ticks + 1));
+        if self.silence.get() <= Some(TIMEOUT) {
+            return;
+        }
+        if self.backlog.borrow().is_none() || self.has_retried.replace(true) {
+            return self.fail(Failure::TimedOut);
+        }
+        // The download of its script may have stalled. It has received no request, so another worker can take over.
+        self.terminate();
+        self.silence.set(Some(0));
+        self.attach(None);
+    }
+
+    fn fail(&self, failure: Failure) {
+        self.terminate();
+        (self.notify)(Event::Failed(failure));
+    }
+
+    fn terminate(&self) {
+        self.silence.set(None);
+        if let Some(worker) = self.worker.take() {
+            worker.set_onmessage(None);
+            worker.set_onerror(None);
+            worker.terminate();
+        }
+    }
+}

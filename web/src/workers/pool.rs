@@ -1,0 +1,111 @@
+//! A pool of samplers. Each gets its next job when it has finished the last one.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use yew::Callback;
+
+use super::client::{Client, Event};
+use super::sampler::{Done, Order, Sampler};
+use crate::browser;
+
+const MAX_WORKERS: f64 = 4.0;
+
+/// Work that samplers share.
+pub trait Task {
+    /// The order that each sampler gets first.
+    fn brief(&self) -> Order;
+    /// The next order for the first sampler or for another; `None` if there is none now. There may be more after the next answer.
+    fn next(&mut self, is_first: bool) -> Option<Order>;
+    /// Takes an answer.
+    fn take(&mut self, done: Done);
+    /// No more answers will come, and why.
+    fn fail(&mut self, why: &str);
+    /// Nobody waits for more.
+    fn cancel(&mut self);
+    /// True if nothing more will come.
+    fn is_over(&self) -> bool;
+    /// Its state in a sentence; `current` if the scenario is still the one that was asked about.
+    fn says(&self, current: bool) -> String;
+    /// Runs that have ended, and all that there may be.
+    fn runs(&self) -> (usize, usize);
+}
+
+/// Samplers that share a task. Dropping the pool cancels them.
+pub struct Pool(Rc<RefCell<Workers>>);
+
+struct Workers {
+    clients: Vec<Client<Sampler>>,
+    /// Indices of the clients without a job.
+    idle: Vec<usize>,
+    task: Rc<RefCell<dyn Task>>,
+    on_change: Callback<()>,
+}
+
+impl Pool {
+    /// Starts a task, and calls `on_change` after each of its results.
+    pub fn start(task: Rc<RefCell<dyn Task>>, on_change: Callback<()>) -> Self {
+        let pool = Self(Rc::new(RefCell::new(Workers {
+            clients: Vec::new(),
+            idle: Vec::new(),
+            task,
+            on_change,
+        })));
+        pool.add_worker(0);
+        pool
+    }
+
+    /// True while the tools binary is being downloaded and compiled.
+    pub fn is_loading(&self) -> bool {
+        let workers = self.0.borrow();
+        workers
+            .clients
+            .first()
+            .is_some_and(|first| !first.is_ready())
+    }
+
+    fn add_worker(&self, index: usize) {
+        let weak = Rc::downgrade(&self.0);
+        let client = Client::start(None, move |event| {
+            if let Some(workers) = weak.upgrade() {
+                Self(workers).receive(index, event);
+            }
+        });
+        let mut workers = self.0.borrow_mut();
+        client.request(&workers.task.borrow().brief());
+        workers.clients.push(client);
+    }
+
+    fn receive(&self, index: usize, event: Event<Done>) {
+        // The others start after the first, so that the binary is downloaded once. One processor is left to the page.
+        if index == 0 && matches!(event, Event::Ready) {
+            let processors = browser::window().navigator().hardware_concurrency();
+            (1..(processors - 1.0).clamp(1.0, MAX_WORKERS) as usize)
+                .for_each(|index| self.add_worker(index));
+        }
+        self.0.borrow_mut().update(index, event);
+        let on_change = self.0.borrow().on_change.clone();
+        on_change.emit(());
+    }
+}
+
+impl Workers {
+    fn update(&mut self, index: usize, event: Event<Done>) {
+        let mut task = self.task.borrow_mut();
+        match event {
+            Event::Ready => {}
+            Event::Progress(result) => return task.take(result),
+            Event::Response(result) => task.take(result),
+            Event::Failed(failure) => {
+                self.clients.clear();
+                return task.fail(&failure.describe("the analysis tools"));
+            }
+        }
+        self.idle.push(index);
+        self.idle.retain(|&index| {
+            let job = task.next(index == 0);
+            job.inspect(|job| self.clients[index].request(job))
+                .is_none()
+        });
+    }
+}

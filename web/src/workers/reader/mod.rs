@@ -1,0 +1,106 @@
+//! A worker that looks into scenarios for the tools of the page: inspector, editor, comparison and studies.
+//!
+//! It is started by the first query, and keeps nothing that a query does not bring. As a worker of its own it never waits for a run,
+//! and no run waits for it. Where it fails, the page answers in its place.
+
+pub(crate) mod hook;
+pub mod queries;
+#[cfg(test)]
+mod tests;
+pub mod variables;
+
+use std::cell::RefCell;
+use std::collections::VecDeque;
+
+use netsplit_core::session::Documents;
+use wasm_bindgen::JsValue;
+
+use super::client::{Client, Event, Service};
+use super::protocol::{self, Packed};
+use super::{program, server};
+use crate::browser;
+use queries::{AnyQuery, Query};
+
+thread_local! {
+    static READER: RefCell<Reader> = RefCell::default();
+}
+
+#[derive(Default)]
+struct Reader {
+    client: Option<Client<Reader>>,
+    /// The unanswered queries, oldest first.
+    open: VecDeque<Pending>,
+}
+
+struct Pending {
+    query: AnyQuery,
+    resolve: Box<dyn FnOnce(Packed)>,
+}
+
+impl Service for Reader {
+    type Request = AnyQuery;
+    type Response = Packed;
+
+    fn program() -> JsValue {
+        program::program("startReader")
+    }
+
+    fn encode(request: &AnyQuery) -> JsValue {
+        protocol::request(request)
+    }
+
+    fn decode(response: &JsValue) -> Option<Packed> {
+        protocol::unpack(response)
+    }
+}
+
+/// The entry point of the worker.
+pub fn start_reader() {
+    let documents = Documents::default();
+    server::serve(move |query: AnyQuery| Some(query.answer(&documents)));
+}
+
+/// Sends a query; `resolve` receives its result.
+pub fn ask<Q: Query>(query: Q, resolve: impl FnOnce(Q::Answer) + 'static) {
+    let resolve = Box::new(|result: Packed| resolve(result.unpack().unwrap_or_default()));
+    let query = query.into();
+    READER.with_borrow_mut(|reader| reader.send(Pending { query, resolve }));
+}
+
+impl Reader {
+    fn send(&mut self, pending: Pending) {
+        let start = || Client::start(None, receive);
+        self.client
+            .get_or_insert_with(start)
+            .request(&pending.query);
+        self.open.push_back(pending);
+        self.watch();
+    }
+
+    /// Tells the watchdog and the root element whether a response is due.
+    fn watch(&self) {
+        let is_due = !self.open.is_empty();
+        self.client.as_ref().inspect(|client| client.watch(is_due));
+        // The attribute name is valid.
+        let _ = browser::root().toggle_attribute_with_force("data-reading", is_due);
+    }
+}
+
+fn receive(event: Event<Packed>) {
+    match event {
+        Event::Ready | Event::Progress(_) => {}
+        Event::Response(result) => {
+            if let Some(oldest) = READER.with_borrow_mut(|reader| reader.open.pop_front()) {
+                (oldest.resolve)(result);
+            }
+        }
+        // The page answers these queries itself. The next one starts another worker.
+        Event::Failed(_) => {
+            let documents = Documents::default();
+            for Pending { query, resolve } in READER.take().open {
+                resolve(query.answer(&documents));
+            }
+        }
+    }
+    READER.with_borrow(Reader::watch);
+}

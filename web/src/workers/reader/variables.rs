@@ -1,0 +1,178 @@
+//! The parameters that "Find the cheapest" offers to vary, with suggested values.
+
+use netsplit_core::experiment::seeds::Design;
+use netsplit_core::params::{Issues, Kind};
+use netsplit_core::scenario::{ControlState, Document, Editor, controls, parameters};
+use netsplit_core::session::Documents;
+use netsplit_core::sort;
+use serde::{Deserialize, Serialize};
+
+use super::queries::Query;
+use crate::workers::optimization::Over;
+
+/// A suggested range of counts reaches at least this far.
+const MIN_RANGE_END: f64 = 8.0;
+
+/// Larger counts, such as queue capacities, get a few values instead of a range.
+const MAX_RANGED_COUNT: f64 = 20.0;
+
+/// Further replica counts are varied by default while the space has at most this many designs.
+const MAX_DEFAULT_DESIGNS: u32 = 100;
+
+/// Number of nodes that are considered for the default. Each costs a few plans.
+const MAX_DEFAULT_NODES: usize = 5;
+
+/// Asks for the parameters of a scenario that can be varied.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Variables {
+    /// The scenario.
+    pub scenario: String,
+}
+
+/// The answer to [`Variables`].
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct Suggestions {
+    /// Controls and the parameters of nodes and calls, each with its label.
+    pub all: Vec<(Over, String)>,
+    /// Replica counts of priced nodes.
+    pub defaults: Vec<Over>,
+    /// True if the scenario has no SLO.
+    pub lacks_slos: bool,
+    /// True if no node has a price.
+    pub lacks_prices: bool,
+}
+
+impl Query for Variables {
+    type Answer = Suggestions;
+
+    fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
+        let document = documents.read(&self.scenario)?;
+        let design = Design::new(&document)?;
+        let nodes = parameters(&document, &document, "nodes");
+        let calls = parameters(&document, &document, "calls");
+        let controls = controls(&document, &document);
+        let all = controls.iter().chain(&nodes).chain(&calls);
+        Ok(Suggestions {
+            all: all.filter_map(suggestion).collect(),
+            defaults: defaults(&document, &nodes),
+            lacks_slos: design.plan().goals.is_empty(),
+            lacks_prices: design.plan().price <= 0.0,
+        })
+    }
+}
+
+fn suggestion(state: &ControlState) -> Option<(Over, String)> {
+    let values = match &state.editor {
+        // A comma separates values, so an option that contains one cannot be listed.
+        Editor::Choice { options } if options.iter().all(|one| !one.contains(',')) => {
+            options.join(",")
+        }
+        Editor::Flag => "false,true".to_owned(),
+        Editor::Slider {
+            kind,
+            min,
+            max,
+            magnitude,
+            ..
+        } => match counts(state) {
+            Some((low, now, high)) if f64::from(now) <= MAX_RANGED_COUNT => {
+                format!("{low}..{high}")
+            }
+            _ => {
+                let around = magnitude
+                    .iter()
+                    .flat_map(|now| [now / 2.0, *now, now * 2.0]);
+                let mut values: Vec<_> = around
+                    .map(|value| kind.print(value.max(*min).min(*max)))
+                    .collect();
+                values.dedup();
+                values.join(",")
+            }
+        },
+        _ => return None,
+    };
+    let name = state.name.clone();
+    Some((Over { name, values }, state.label.clone()))
+}
+
+/// The start of a count's suggested range, its present value, and the end of the range.
+fn counts(state: &ControlState) -> Option<(u32, u32, u32)> {
+    let Editor::Slider {
+        kind: Kind::Count,
+        min,
+        max,
+        magnitude: Some(now),
+        ..
+    } = state.editor
+    else {
+        return None;
+    };
+    let high = (2.0 * now).max(MIN_RANGE_END).min(max);
+    (min < high).then_some((min as u32, now as u32, high as u32))
+}
+
+/// The replica counts of priced nodes: replicated nodes first, then by cost.
+fn defaults(document: &Document, nodes: &[ControlState]) -> Vec<Over> {
+    let priced = |state: &ControlState| {
+        let node = state.name.strip_suffix(".replicas")?.split('.').nth(1)?;
+        let path = format!("nodes.{node}.price");
+        let price = nodes.iter().find(|other| other.name == path)?;
+        let price = Kind::Money.parse(&price.text).ok()?;
+        let (low, now, high) = counts(state).filter(|_| price > 0.0)?;
+        Some((
+            (now > 1, price * f64::from(now)),
+            state.name.clone(),
+            low..=high,
+        ))
+    };
+    let mut candidates: Vec<_> = nodes.iter().filter_map(priced).collect();
+    sort::by(&mut candidates, |(a, ..), (b, ..)| {
+        b.0.cmp(&a.0).then(b.1.total_cmp(&a.1))
+    });
+    let (mut defaults, mut designs) = (Vec::new(), 1);
+    for (_, name, mut range) in candidates.into_iter().take(MAX_DEFAULT_NODES) {
+        // Other parameters may rule out the counts at either end.
+        let is_valid =
+            |count: &u32| Design::with(document, &[(name.clone(), count.to_string())]).is_ok();
+        let (Some(low), Some(high)) = (range.find(is_valid), range.rfind(is_valid)) else {
+            continue;
+        };
+        let size = designs * (high - low + 1);
+        if defaults.is_empty() || size <= MAX_DEFAULT_DESIGNS {
+            designs = size;
+            defaults.push(Over {
+                name,
+                values: format!("{low}..{high}"),
+            });
+        }
+    }
+    defaults
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn suggestions(price: &str) -> Suggestions {
+        let scenario = format!(
+            r#"{{ "v": 1, "duration": "5s",
+            "nodes": {{ "users": {{ "kind": "client" }},
+                "app": {{ "kind": "service", "replicas": 6, "price": "{price}", "handlers": {{ "any": [{{ "work": "1ms" }}] }} }} }},
+            "workload": {{ "users": {{ "loop": "open", "to": "app", "rate": "20/s" }} }} }}"#
+        );
+        Variables { scenario }
+            .answer(&Documents::default())
+            .unwrap()
+    }
+
+    #[test]
+    fn the_default_is_the_replica_count_of_a_priced_node() {
+        let priced = suggestions("$50");
+        let defaults: Vec<_> = priced.defaults.iter().map(Over::argument).collect();
+        assert_eq!(defaults, ["nodes.app.replicas=1..12"]);
+        assert!(priced.lacks_slos && !priced.lacks_prices);
+        assert!(priced.all.iter().all(|(over, _)| over.axis().is_ok()));
+        let free = suggestions("$0");
+        assert!(free.defaults.is_empty() && free.lacks_prices);
+    }
+}

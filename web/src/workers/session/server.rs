@@ -1,0 +1,151 @@
+//! The worker: owns the session, works in slices, and listens between them so that a newer question wins.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use js_sys::Reflect;
+use netsplit_core::session::{Reply, Response, Session};
+use wasm_bindgen::prelude::Closure;
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{MessageChannel, MessagePort};
+
+use super::codec;
+use crate::workers::{protocol, server};
+
+/// Milliseconds of work on a request before the worker reads its messages again. Each pause costs 0.1 ms, or more on a busy machine.
+const SLICE: f64 = 8.0;
+
+/// The same for speculative work, which must not delay a request.
+const BACKGROUND_SLICE: f64 = 2.0;
+
+/// Milliseconds of work after which a run ends where it is: better a part of it than a page that only waits. It is well
+/// below the time after which the page believes that its worker hangs.
+const LONGEST: f64 = 5000.0;
+
+/// Events between two looks at the clock.
+const STRIDE: u32 = 1000;
+
+/// State of the worker between two messages.
+struct Desk {
+    session: Session,
+    /// A message on this port starts the next slice, behind whatever the page has said meanwhile.
+    next: MessagePort,
+    awake: bool,
+    spent: Spent,
+}
+
+/// Milliseconds that were spent on the run in progress.
+#[derive(Default)]
+struct Spent {
+    run: Option<u32>,
+    total: f64,
+    longest_slice: f64,
+}
+
+/// Starts the worker: from here on it listens.
+pub fn start_worker() {
+    let Ok(channel) = MessageChannel::new() else {
+        return;
+    };
+    let desk = Rc::new(RefCell::new(Desk {
+        session: Session::new(),
+        next: channel.port2(),
+        awake: false,
+        spent: Spent::default(),
+    }));
+    let own = Rc::clone(&desk);
+    let slice = Closure::<dyn FnMut()>::new(move || own.borrow_mut().slice());
+    channel
+        .port1()
+        .set_onmessage(Some(slice.into_js_value().unchecked_ref()));
+    server::listen(move |message| desk.borrow_mut().hear(message));
+}
+
+impl Desk {
+    fn hear(&mut self, message: &JsValue) {
+        if let Some(request) = protocol::read(message, "request") {
+            self.session.ask(request);
+        } else if let Some(hint) = protocol::read(message, "hint") {
+            self.session.hint(hint);
+        }
+        if !self.awake {
+            self.go_on();
+        }
+    }
+
+    /// Lets another slice follow if there is something to do. An idle worker shows its counters to tests and debuggers.
+    fn go_on(&mut self) {
+        let was_awake = std::mem::replace(&mut self.awake, !self.session.is_idle());
+        if self.awake {
+            let _ = self.next.post_message(&JsValue::NULL);
+        }
+        if self.awake != was_awake {
+            let counters = (!self.awake).then(|| self.session.counters());
+            protocol::set(
+                &js_sys::global(),
+                "idleCounters",
+                &protocol::plain(&counters),
+            );
+        }
+    }
+
+    fn slice(&mut self) {
+        let began = now();
+        while !self.session.is_idle() && now() - began < self.slice_length() {
+            if let Some(reply) = self.session.work(STRIDE) {
+                self.send(reply);
+                // The page often reacts to a reply with a newer request.
+                break;
+            }
+        }
+        self.limit(now() - began);
+        self.go_on();
+    }
+
+    fn slice_length(&self) -> f64 {
+        if self.session.is_awaited() {
+            SLICE
+        } else {
+            BACKGROUND_SLICE
+        }
+    }
+
+    /// Records a slice's duration, and truncates a run that exceeds the time limit. The longest slice is excluded, because the
+    /// browser may have been suspended during it.
+    fn limit(&mut self, cost: f64) {
+        let run = self.session.running();
+        if run != self.spent.run {
+            self.spent = Spent {
+                run,
+                ..Spent::default()
+            };
+        }
+        self.spent.total += cost;
+        self.spent.longest_slice = self.spent.longest_slice.max(cost);
+        if self.spent.total - self.spent.longest_slice > LONGEST {
+            self.session.cut_short();
+        }
+    }
+
+    /// Sends a reply and all others that are ready in one message, so that the page renders once.
+    fn send(&mut self, first: Reply) {
+        let others = std::iter::from_fn(|| self.session.next_reply());
+        let replies: Vec<_> = [first].into_iter().chain(others).collect();
+        let is_early = |reply: &Reply| matches!(reply.answer, Response::EarlyFrame(_));
+        let kind = if replies.iter().all(is_early) {
+            "progress"
+        } else {
+            "response"
+        };
+        let (batch, buffers) = codec::batch(&replies);
+        server::post(kind, &batch, &buffers);
+    }
+}
+
+/// Milliseconds since the worker started.
+fn now() -> f64 {
+    let clock = Reflect::get(&js_sys::global(), &"performance".into());
+    clock.map_or(0.0, |clock| {
+        clock.unchecked_into::<web_sys::Performance>().now()
+    })
+}

@@ -1,0 +1,66 @@
+//! Advice on the scenario, and the way to a new one: dialogs around elements that are loaded when they are asked for first.
+
+use js_sys::futures::spawn_local;
+use netsplit_core::editor::palette;
+use netsplit_core::session::Design;
+use yew::prelude::*;
+
+use crate::browser::scripts;
+use crate::share::files;
+use crate::store::{Action, Dispatch};
+use crate::ui::modal::Modal;
+use crate::ui::shared::Shared;
+
+/// Properties of the dialog.
+#[derive(Properties, PartialEq)]
+pub(crate) struct GuidanceProps {
+    /// The scenario that advice is asked for; `None` to begin a new one.
+    #[prop_or_default]
+    pub design: Option<Shared<Design>>,
+    /// Receiver of actions.
+    pub dispatch: Dispatch,
+}
+
+/// The dialog.
+#[component]
+pub(crate) fn Guidance(props: &GuidanceProps) -> Html {
+    let missing = use_state(|| false);
+    {
+        let missing = missing.setter();
+        use_effect_with((), move |()| {
+            spawn_local(async move { missing.set(!scripts::load("guidance").await) });
+        });
+    }
+    let dispatch = props.dispatch.clone();
+    let close = Callback::from(move |()| dispatch.dispatch(Action::Show(None)));
+    let dispatch = props.dispatch.clone();
+    let choose = Callback::from(move |event: Event| chosen(&event, &dispatch));
+    let dispatch = props.dispatch.clone();
+    let blank = move |_: MouseEvent| {
+        files::show("New design", &palette().blank.to_string(), &dispatch);
+        dispatch.dispatch(Action::Editor(true));
+    };
+    html! {
+        <Modal title={if props.design.is_some() { "Design advice" } else { "New design" }} on_close={close}>
+            if *missing {
+                <p class="refused" role="alert">{ "This dialog could not be loaded. Check your network connection, then reopen the dialog." }</p>
+            } else if let Some(design) = &props.design {
+                <netsplit-advice scenario={design.text().to_owned()} onchange={choose} />
+            } else {
+                { crate::workspace::import::import_entry(&props.dispatch) }
+                <p><button type="button" class="do" onclick={blank}>{ "Start with a blank diagram" }</button>{ ". The diagram starts with one client and one service; add more nodes in the editor." }</p>
+                <netsplit-beginning onchange={choose} />
+            }
+        </Modal>
+    }
+}
+
+/// One scenario is opened; two are compared.
+fn chosen(event: &Event, dispatch: &Dispatch) {
+    let texts = scripts::texts_of(event, "scenarios");
+    match texts.as_slice() {
+        [design] => files::show("New design", design, dispatch),
+        [before, after] => dispatch.dispatch(Action::Compare(before.clone(), after.clone())),
+        _ => {}
+    }
+}

@@ -1,0 +1,70 @@
+//! The dialogs that import a system and stress test a design. Their elements are in `static/system.js`, which loads on first use.
+
+use js_sys::futures::spawn_local;
+use netsplit_core::link::DEFAULT_SEED;
+use netsplit_core::session::{Design, Source};
+use yew::prelude::*;
+
+use crate::browser::scripts;
+use crate::store::{Action, Dialog, Dispatch, Manner};
+use crate::ui::modal::Modal;
+use crate::ui::shared::Shared;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct SystemProps {
+    /// The scenario to stress test; `None` to import one.
+    #[prop_or_default]
+    pub(crate) design: Option<Shared<Design>>,
+    pub(crate) dispatch: Dispatch,
+}
+
+#[component]
+pub(crate) fn System(props: &SystemProps) -> Html {
+    let missing = use_state(|| false);
+    let setter = missing.setter();
+    use_effect_with((), move |()| {
+        spawn_local(async move { setter.set(!scripts::load("system").await) });
+    });
+    let dispatch = props.dispatch.clone();
+    let close = Callback::from(move |()| dispatch.dispatch(Action::Show(None)));
+    let dispatch = props.dispatch.clone();
+    let onchange = Callback::from(move |event: Event| chosen(&event, &dispatch));
+    html! {
+        <Modal title={if props.design.is_some() { "What breaks it?" } else { "Import your system" }} on_close={close}>
+            if *missing {
+                <p class="refused" role="alert">{ "This dialog could not be loaded. Check your network connection, then reopen the dialog." }</p>
+            } else if let Some(design) = &props.design {
+                <netsplit-stress scenario={design.text().to_owned()} {onchange} />
+            } else {
+                <netsplit-system {onchange} />
+            }
+        </Modal>
+    }
+}
+
+/// One scenario is a model to open. Two are compared, on the seed of the stress test.
+fn chosen(event: &Event, dispatch: &Dispatch) {
+    match scripts::texts_of(event, "scenarios").as_slice() {
+        [model] => {
+            let (name, text) = ("Imported system".to_owned(), model.clone());
+            dispatch.dispatch(Action::Open(Source::File { name, text }, Manner::Undoable));
+        }
+        [before, after] => {
+            dispatch.dispatch(Action::Seed(DEFAULT_SEED));
+            dispatch.dispatch(Action::Compare(before.clone(), after.clone()));
+        }
+        _ => {}
+    }
+}
+
+/// A paragraph that leads to the import dialog.
+pub(crate) fn import_entry(dispatch: &Dispatch) -> Html {
+    let dispatch = dispatch.clone();
+    let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Show(Some(Dialog::Import)));
+    html! {
+        <p>
+            <button type="button" class="do" {onclick}>{ "Import your system" }</button>
+            { " from its traces and manifests, or drop those files anywhere on the page. Nothing is uploaded." }
+        </p>
+    }
+}

@@ -1,0 +1,62 @@
+//! Zones that a node stands in: those of the design to choose from, and new ones.
+
+use netsplit_core::editor::Edit;
+use netsplit_core::session::Design;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use crate::store::{Action, Dispatch};
+use crate::ui::shared::Shared;
+use crate::workers::reader::hook::use_answer;
+use crate::workers::reader::queries;
+
+/// Properties of the zones of a node.
+#[derive(Clone, Properties, PartialEq)]
+pub(crate) struct StandingProps {
+    /// The scenario.
+    pub design: Shared<Design>,
+    /// The node.
+    pub node: String,
+    /// Receiver of actions.
+    pub dispatch: Dispatch,
+}
+
+impl StandingProps {
+    fn send(&self, zone: String) {
+        let node = self.node.clone();
+        let edit = Edit::Zone { node, zone };
+        self.dispatch.dispatch(Action::Edit(edit));
+    }
+}
+
+/// The zones: a node with one process moves, others spread.
+#[component]
+pub(crate) fn Standing(props: &StandingProps) -> Html {
+    let answer = use_answer(Some(queries::Standing {
+        node: props.node.clone(),
+        scenario: props.design.text().to_owned(),
+    }));
+    let (zones, field) = (&answer.value, use_node_ref());
+    let add = {
+        let (props, field) = (props.clone(), field.clone());
+        move |event: SubmitEvent| {
+            event.prevent_default();
+            let field = field.cast::<HtmlInputElement>();
+            props.send(field.map(|field| field.value()).unwrap_or_default());
+        }
+    };
+    html! {
+        <form class="row" onsubmit={add}>
+            <span class="hint" id="zones">{ "Zones" }</span>
+            <span class="palette" role="group" aria-labelledby="zones">{ for zones.all.iter().map(|zone| choice(props, zone)) }</span>
+            <input ref={field} key={zones.next.clone()} type="text" size="10" readonly={!answer.is_current} value={zones.next.clone()} aria-label="Name of the new zone, written as region/zone" />
+            <button type="submit" disabled={zones.all.is_empty()}>{ "Add zone" }</button>
+        </form>
+    }
+}
+
+fn choice(props: &StandingProps, (zone, is_there): &(String, bool)) -> Html {
+    let (props, name) = (props.clone(), zone.clone());
+    let toggle = move |_: MouseEvent| props.send(name.clone());
+    html! { <button key={zone.clone()} type="button" aria-pressed={is_there.to_string()} onclick={toggle}>{ zone }</button> }
+}
