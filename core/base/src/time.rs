@@ -143,16 +143,23 @@ fn nearest(value: f64) -> u64 {
     }
 }
 
-/// Units that may be written, longest name first where one is a suffix of another.
+/// The spellings of each unit, and its size.
 const UNITS: [(&str, u64); 7] = [
-    ("ns", 1),
-    ("us", 1_000),
-    ("µs", 1_000),
-    ("ms", 1_000_000),
-    ("s", SECOND),
-    ("min", 60 * SECOND),
-    ("h", 3600 * SECOND),
+    ("ms msec millis millisecond milliseconds", 1_000_000),
+    ("s sec secs second seconds", SECOND),
+    ("us \u{b5}s \u{3bc}s usec microsecond microseconds", 1_000),
+    ("ns nanosecond nanoseconds", 1),
+    ("m min mins minute minutes", 60 * SECOND),
+    ("h hr hrs hour hours", 3600 * SECOND),
+    ("d day days", 86_400 * SECOND),
 ];
+
+/// The length of a unit of time, in any of its spellings.
+pub(crate) fn unit(name: &str) -> Option<Span> {
+    let mut units = UNITS.iter();
+    let (_, size) = units.find(|(names, _)| names.split(' ').any(|own| own == name))?;
+    Some(Span(*size))
+}
 
 /// Units in which a span is printed, largest first.
 const PRINTED: [(&str, u64); 4] = [("s", SECOND), ("ms", 1_000_000), ("us", 1_000), ("ns", 1)];
@@ -190,24 +197,31 @@ impl fmt::Display for Instant {
 impl FromStr for Span {
     type Err = String;
 
-    /// Reads `250ms`, `1.5 s`, `2min`; a unit is required.
+    /// Reads `250ms`, `1.5 s`, `6m`, `2 minutes` or `1h30m`; a unit is required.
     fn from_str(text: &str) -> Result<Self, String> {
-        let refuse = || {
+        sum_of_terms(text.trim()).map(Self).ok_or_else(|| {
             format!(
                 "expected a time such as 250ms, 1.5s, 2min or 1h, found \"{}\"",
                 shorten(text)
             )
-        };
-        let text = text.trim();
-        let split = text
-            .find(|c: char| !(c.is_ascii_digit() || c == '.'))
-            .ok_or_else(refuse)?;
-        let (number, unit) = (&text[..split], text[split..].trim());
-        let (_, size) = UNITS
-            .into_iter()
-            .find(|(name, _)| *name == unit)
-            .ok_or_else(refuse)?;
-        decimal_times(number, size).map(Self).ok_or_else(refuse)
+        })
+    }
+}
+
+/// The nanoseconds of one or more numbers with units, largest unit first.
+fn sum_of_terms(mut text: &str) -> Option<u64> {
+    let is_numeric = |c: char| c.is_ascii_digit() || c == '.';
+    let (mut total, mut previous) = (0_u64, u64::MAX);
+    loop {
+        let (number, rest) = text.split_at(text.find(|c| !is_numeric(c))?);
+        let (name, rest) = rest.split_at(rest.find(is_numeric).unwrap_or(rest.len()));
+        let Span(size) = unit(name.trim()).filter(|size| size.0 < previous)?;
+        total = total.checked_add(decimal_times(number, size)?)?;
+        if rest.is_empty() {
+            // Half the range, so that the sum of two spans that were read cannot overflow.
+            return (total <= u64::MAX / 2).then_some(total);
+        }
+        (text, previous) = (rest, size);
     }
 }
 
@@ -226,10 +240,7 @@ fn decimal_times(number: &str, size: u64) -> Option<u64> {
     };
     let size = u128::from(size);
     let total = whole.checked_mul(size)? + (fraction * size + scale / 2) / scale;
-    // Half the range, so that the sum of two spans that were read cannot overflow.
-    u64::try_from(total)
-        .ok()
-        .filter(|nanos| *nanos <= u64::MAX / 2)
+    u64::try_from(total).ok()
 }
 
 #[cfg(test)]
@@ -246,6 +257,11 @@ mod tests {
             ("3us", 3_000),
             ("1h", 3600 * SECOND),
             ("0s", 0),
+            ("6m", 360 * SECOND),
+            ("30 seconds", 30 * SECOND),
+            ("1h30m", 5400 * SECOND),
+            ("1m 0.5s", 60_500_000_000),
+            ("7d", 604_800 * SECOND),
         ] {
             assert_eq!(text.parse::<Span>(), Ok(Span(nanos)), "{text}");
         }
@@ -282,6 +298,10 @@ mod tests {
             "5 parsecs",
             "99999999999h",
             "1.2.3s",
+            "1m30",
+            "1s1s",
+            "30s1m",
+            "6M",
         ] {
             assert!(text.parse::<Span>().is_err(), "{text}");
         }

@@ -162,7 +162,7 @@ pub fn find(id: &str) -> Option<Preset> {
 /// The preset with this name.
 ///
 /// # Errors
-/// A sentence with the names of all presets.
+/// If there is none; the error gives the nearest match.
 pub fn named(id: &str) -> Result<Preset, Issues> {
     find(id).ok_or_else(|| {
         let known = PRESETS.iter().map(|preset| preset.id);
@@ -170,13 +170,9 @@ pub fn named(id: &str) -> Result<Preset, Issues> {
     })
 }
 
-/// A sentence about an unknown lab, with the names of all known ones.
+/// The error for an unknown lab, with the nearest match.
 pub fn unknown<'a>(id: &str, known: impl Iterator<Item = &'a str>) -> String {
-    let known = netsplit_base::params::listed(known);
-    format!(
-        "expected a lab ({known}), found \"{}\"",
-        netsplit_base::params::shorten(id)
-    )
+    netsplit_base::params::unknown("lab", id, known)
 }
 
 impl Preset {

@@ -10,7 +10,7 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::params::{self, Issue, Issues, declare, listed, shorten};
+use netsplit_base::params::{self, Issue, Issues, declare, listed, shorten, unknown};
 use netsplit_model::scenario::read_json;
 use serde_json::Value;
 
@@ -126,14 +126,19 @@ impl Guide {
         };
         for (id, answer) in given {
             let Some(question) = self.questions.iter().find(|one| one.id == *id) else {
-                let known = listed(self.questions.iter().map(|one| one.id.as_str()));
-                add(id, format!("unknown question; expected one of {known}"));
+                add(
+                    id,
+                    unknown(
+                        "question",
+                        id,
+                        self.questions.iter().map(|one| one.id.as_str()),
+                    ),
+                );
                 continue;
             };
-            let mut options = question.options.iter().map(|one| one.id.as_str());
+            let options = question.options.iter().map(|one| one.id.as_str());
             if !options.clone().any(|known| known == answer) {
-                let (found, known) = (shorten(answer), listed(&mut options));
-                add(id, format!("expected one of {known}, found \"{found}\""));
+                add(id, unknown("answer", answer, options));
             }
         }
         let answer = |question: &Question| {

@@ -242,7 +242,7 @@ macro_rules! tagged {
                 $(
                     let mut schema = <$type as $crate::params::Field>::schema();
                     schema["description"] = concat!($($help),+).trim().into();
-                    schema["properties"][$tag] = serde_json::json!({ "const": $word });
+                    schema["properties"][$tag] = serde_json::json!({ "const": $word, "description": schema["description"] });
                     if let Some(required) = schema["required"].as_array_mut() {
                         required.push($tag.into());
                     }
@@ -319,7 +319,7 @@ macro_rules! one_entry {
     (
         $name:ident {
             $( [$whole:ident($whole_type:ty) = $field:literal $(if $guard:ident)?: $form:literal] )*
-            $( $variant:ident($type:ty) = $word:literal: $held:literal, )+
+            $( $(#[doc = $help:literal])* $variant:ident($type:ty) = $word:literal: $held:literal, )+
         }
         $($more:tt)*
     ) => {
@@ -343,9 +343,8 @@ macro_rules! one_entry {
                         }
                     )+
                     _ => {
-                        let variants = [$( concat!("{\"", $word, "\": ", $held, "}"), )+ $( $form, )*];
-                        let allowed = format!("one of {}", variants.join(", "));
-                        $crate::params::expected(value, &allowed, path, issues);
+                        let forms = [$( ($word, concat!("{\"", $word, "\": ", $held, "}")), )+ $( ($field, $form), )*];
+                        $crate::params::expected_entry(value, &forms, path, issues);
                         None
                     }
                 }
@@ -363,7 +362,7 @@ macro_rules! one_entry {
                     $({
                         "type": "object",
                         "description": concat!("`{\"", $word, "\": ", $held, "}`"),
-                        "properties": { $word: <$type as $crate::params::Field>::schema() },
+                        "properties": { $word: $crate::params::declared::with_help(<$type as $crate::params::Field>::schema(), concat!($($help),*)) },
                         "required": [$word],
                         "additionalProperties": false,
                     },)+

@@ -119,12 +119,9 @@ pub fn schema(declared: &[Declaration], types: &[fn() -> Value]) -> Value {
     let mut properties = Map::new();
     let mut required = Vec::new();
     for (param, of_type) in declared.iter().map(Declaration::param).zip(types) {
-        let mut schema = of_type();
-        if let Some(object) = schema.as_object_mut() {
-            object.insert("description".to_owned(), described(&param).into());
-            if !param.default.is_null() {
-                object.insert("default".to_owned(), param.default);
-            }
+        let mut schema = with_help(of_type(), &described(&param));
+        if !param.default.is_null() {
+            schema["default"] = param.default;
         }
         if param.required {
             required.push(param.name);
@@ -137,6 +134,16 @@ pub fn schema(declared: &[Declaration], types: &[fn() -> Value]) -> Value {
         "required": required,
         "additionalProperties": false,
     })
+}
+
+/// A schema with a description, unless the help is empty.
+pub fn with_help(schema: Value, help: &str) -> Value {
+    // `true` accepts any value, like an empty object.
+    let mut schema = if schema == true { json!({}) } else { schema };
+    if !help.is_empty() {
+        schema["description"] = help.trim().into();
+    }
+    schema
 }
 
 /// The help of a field, with the range that it may have.

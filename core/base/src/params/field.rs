@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use serde_json::{Map, Value, json};
 
 use super::issue::shorten;
-use super::terms::{option_of, unknown_key};
+use super::suggestion::{alternatives, message, nearest, unknown_key};
+use super::terms::option_of;
 use super::{Bytes, Declaration, Issues, Kind, Money, Param, Path, Rate, Share};
 use crate::luck::Distribution;
 use crate::time::Span;
@@ -93,13 +94,53 @@ pub fn expected(value: &Value, allowed: &str, path: &Path, issues: &mut Issues) 
     );
 }
 
-/// Adds an issue for a value that is none of `words`, with the right word if the value is a standard term for one.
+/// Adds an issue for a value that is none of `words`, with the nearest match.
 pub fn expected_word(value: &Value, words: &[&str], path: &Path, issues: &mut Issues) {
     let key = path.as_str().rsplit('.').next().unwrap_or_default();
-    let meant = value.as_str().and_then(|term| option_of(key, term, words));
-    let fix = meant.map_or_else(String::new, |word| format!("; did you mean \"{word}\"?"));
-    let (words, found) = (words.join(", "), describe(value));
-    issues.add(path, format!("expected one of {words}, found {found}{fix}"));
+    let problem = match value.as_str() {
+        Some(found) => {
+            let noun = if matches!(key, "kind" | "fault" | "mode") {
+                key
+            } else {
+                "option"
+            };
+            let meant = option_of(key, found, words).or_else(|| nearest(found, words));
+            message(noun, found, meant, words)
+        }
+        None => format!("found {}; {}", describe(value), alternatives(words)),
+    };
+    issues.add(path, problem);
+}
+
+/// Adds an issue for a value that has none of the `forms`: each is the key that selects a variant, and an example.
+pub fn expected_entry(value: &Value, forms: &[(&str, &str)], path: &Path, issues: &mut Issues) {
+    let (mut keys, mut examples) = (Vec::new(), Vec::new());
+    for (key, example) in forms {
+        if !keys.contains(key) {
+            keys.push(*key);
+        }
+        if value.get(key).is_some() {
+            examples.push(*example);
+        }
+    }
+    let found = value.as_object().into_iter().flat_map(Map::keys);
+    let found: Vec<_> = found.map(String::as_str).collect();
+    let misspelled = found.iter().find(|key| nearest(key, &keys).is_some());
+    let problem = match misspelled.or(found.first()) {
+        Some(key) if examples.is_empty() => unknown_key(key, &keys),
+        Some(_) => {
+            let (found, examples) = (super::listed(found), examples.join(" or "));
+            format!("found the keys {found} in one object; expected {examples}")
+        }
+        None => {
+            let example = forms.first().map_or("", |(_, example)| example);
+            format!(
+                "found {}; expected an object such as {example}",
+                describe(value)
+            )
+        }
+    };
+    issues.add(path, problem);
 }
 
 /// The entry of an object that has exactly one.
@@ -151,7 +192,10 @@ impl<'a> Object<'a> {
         self.known.push(tag);
         let found = self.map.get(tag).unwrap_or(&Value::Null);
         let word = words.iter().find(|word| found == **word);
-        if word.is_none() {
+        if !self.map.contains_key(tag) {
+            let problem = format!("found no `{tag}` key; {}", alternatives(words));
+            issues.add(&self.path.child(tag), problem);
+        } else if word.is_none() {
             expected_word(found, words, &self.path.child(tag), issues);
         }
         word.copied()

@@ -58,6 +58,12 @@ impl Issues {
         }
     }
 
+    /// The number of further issues that [`add`](Self::add) would keep.
+    #[doc(hidden)]
+    pub fn room(&self) -> usize {
+        KEPT.saturating_sub(self.0.len())
+    }
+
     /// True if there are no issues.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()

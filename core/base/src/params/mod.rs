@@ -12,6 +12,7 @@ mod declare;
 pub mod declared;
 mod field;
 mod issue;
+mod suggestion;
 mod terms;
 mod unit;
 
@@ -22,16 +23,19 @@ pub use declared::{Declaration, Held};
 pub use field::Field;
 #[doc(hidden)]
 pub use field::{
-    Object, SCHEMA, expected, expected_word, is_item_name, is_name, item_name, only_entry, place,
+    Object, SCHEMA, expected, expected_entry, expected_word, is_item_name, is_name, item_name,
+    only_entry, place,
 };
 #[doc(hidden)]
 pub use issue::choose;
 pub use issue::{Issue, Issues, Path, capital, shorten};
 #[doc(hidden)]
 pub use issue::{counted, listed};
+#[doc(hidden)]
+pub use suggestion::{nearest, unknown, unknown_key};
 pub use terms::{OPTION_TERMS, STANDARD_TERMS};
 #[doc(hidden)]
-pub use terms::{is_same_term, option_of, unknown_key};
+pub use terms::{is_same_term, option_of};
 pub use unit::{Bytes, Money, Rate, Share};
 
 use serde::{Deserialize, Serialize};

@@ -58,9 +58,11 @@ pub const STANDARD_TERMS: &[(&str, &str)] = &[
     ("capture", "CDC"),
     ("coalesce", "request coalescing"),
     ("eagerness", "early refresh"),
+    ("nodes", "services"),
+    ("wait", "sleep"),
 ];
 
-/// Option values, each with its standard term: `(key, value, term)`.
+/// Option values, each with a standard term: `(key, value, term)`. A value's first term is its label.
 pub const OPTION_TERMS: &[(&str, &str, &str)] = &[
     ("by", "modulo", "modulo hashing"),
     ("by", "ring", "consistent hashing"),
@@ -85,30 +87,23 @@ pub const OPTION_TERMS: &[(&str, &str, &str)] = &[
     ("transition", "joint", "joint consensus"),
     ("transition", "one-by-one", "single-server changes"),
     ("fault", "cut", "network partition"),
+    ("fault", "cut", "partition"),
     ("kinds", "cut", "network partition"),
+    ("kinds", "cut", "partition"),
+    ("kind", "balancer", "load balancer"),
 ];
+
+/// The characters of a word, in lower case and without separators.
+pub(super) fn letters(word: &str) -> impl Iterator<Item = char> {
+    let letters = word
+        .chars()
+        .filter(|letter| !matches!(letter, ' ' | '-' | '_'));
+    letters.map(|letter| letter.to_ascii_lowercase())
+}
 
 /// True if two spellings differ only in case and punctuation: `virtual_nodes` and `Virtual nodes`.
 pub fn is_same_term(one: &str, other: &str) -> bool {
-    let letters = |text: &str| {
-        let mut text = text.to_ascii_lowercase();
-        text.retain(|letter| !matches!(letter, ' ' | '-' | '_'));
-        text
-    };
-    letters(one) == letters(other)
-}
-
-/// The error for a key that is not one of the `known`, with the right key if it is a standard term for one.
-pub fn unknown_key(found: &str, known: &[&str]) -> String {
-    let by_term = STANDARD_TERMS
-        .iter()
-        .filter(|(_, term)| is_same_term(term, found))
-        .map(|(key, _)| key);
-    let respelled = known.iter().filter(|key| is_same_term(key, found));
-    let meant = respelled.chain(by_term).find(|key| known.contains(key));
-    let fix = meant.map_or_else(String::new, |key| format!("; did you mean `{key}`?"));
-    let (found, known) = (super::shorten(found), known.join(", "));
-    format!("expected one of {known}, found the unknown key \"{found}\"{fix}")
+    letters(one).eq(letters(other))
 }
 
 /// The value among `words` of the option `key` that a standard term stands for.

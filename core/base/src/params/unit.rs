@@ -27,7 +27,12 @@ pub struct Bytes(pub u64);
 pub struct Money(pub f64);
 
 const SIZES: [(&str, f64); 4] = [("GB", 1e9), ("MB", 1e6), ("KB", 1e3), ("B", 1.0)];
-const PERIODS: [(&str, f64); 3] = [("/s", 1.0), ("/min", 60.0), ("/h", 3600.0)];
+const OTHER_SIZES: [(&str, f64); 4] = [
+    ("kB", 1e3),
+    ("KiB", 1024.0),
+    ("MiB", 1_048_576.0),
+    ("GiB", 1_073_741_824.0),
+];
 
 /// A finite number that is not negative, written with digits and at most one point.
 fn number(text: &str) -> Option<f64> {
@@ -68,12 +73,15 @@ impl FromStr for Rate {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, String> {
         let trimmed = text.trim();
-        for (unit, seconds) in PERIODS {
-            if let Some(count) = trimmed.strip_suffix(unit).and_then(number) {
-                return Ok(Self(count / seconds));
-            }
-        }
-        refused(text, "a rate such as 100/s, 6/min or 3600/h")
+        let rate = || {
+            let per_second = trimmed.strip_suffix("rps").or(trimmed.strip_suffix("qps"));
+            let (count, period) = trimmed.split_once('/').or(per_second.zip(Some("s")))?;
+            Some(Self(number(count)? / crate::time::unit(period)?.as_secs()))
+        };
+        rate().map_or_else(
+            || refused(text, "a rate such as 100/s, 6/min or 3600/h"),
+            Ok,
+        )
     }
 }
 
@@ -87,7 +95,7 @@ impl FromStr for Bytes {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, String> {
         let trimmed = text.trim();
-        for (unit, size) in SIZES {
+        for (unit, size) in SIZES.into_iter().chain(OTHER_SIZES) {
             if let Some(count) = trimmed.strip_suffix(unit).and_then(number) {
                 return Ok(Self((count * size).round() as u64));
             }
@@ -149,7 +157,10 @@ mod tests {
             assert_eq!(text.parse::<Bytes>().unwrap().to_string(), text);
         }
         assert_eq!("$6400".parse::<Money>().unwrap().to_string(), "$6400");
-        assert_eq!("60/min".parse::<Rate>(), Ok(Rate(1.0)));
+        for text in ["60/min", "60/m", "1/sec", "3600/hour", "1 rps"] {
+            assert_eq!(text.parse::<Rate>(), Ok(Rate(1.0)), "{text}");
+        }
+        assert_eq!("64KiB".parse::<Bytes>(), Ok(Bytes(65_536)));
     }
 
     #[test]

@@ -2,7 +2,7 @@
 //!
 //! Metrics and verdicts are made of recordings, which know the plan: it gets their names handed in, as a catalogue.
 
-use netsplit_base::params::{Money, Rate, Share, listed, shorten};
+use netsplit_base::params::{Money, Rate, Share, shorten, unknown};
 use netsplit_base::summary::Holds;
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
@@ -90,8 +90,7 @@ impl Goal {
         match split {
             Some((id, comparison, bound)) => {
                 let unit = catalogue.unit_of(id).ok_or_else(|| {
-                    let metrics = listed(catalogue.metrics.iter().map(|(id, _)| *id));
-                    refuse(&format!("a metric ({metrics})"), id)
+                    unknown("metric", id, catalogue.metrics.iter().map(|(id, _)| *id))
                 })?;
                 let bound = magnitude(bound, unit).ok_or_else(|| {
                     refuse(
@@ -113,10 +112,10 @@ impl Goal {
                 text,
             )),
             _ => {
-                let verdicts = catalogue.verdicts.join(", ");
-                let expected =
-                    format!("an SLO such as \"p99 <= 250ms\", or a verdict ({verdicts})");
-                Err(refuse(&expected, text))
+                let problem = unknown("verdict", text.trim(), catalogue.verdicts.iter().copied());
+                Err(format!(
+                    "{problem} (an SLO on a metric looks like \"p99 <= 250ms\")"
+                ))
             }
         }
     }
@@ -149,14 +148,7 @@ pub fn check_type<'a>(
     if types.any(|name| name == kind) {
         return Ok(());
     }
-    Err(format!(
-        "expected a request type defined in `requests` ({}), found \"{}\"",
-        Some(listed(known))
-            .filter(|known| !known.is_empty())
-            .as_deref()
-            .unwrap_or("there are none"),
-        shorten(kind)
-    ))
+    Err(unknown("request type", kind, known))
 }
 
 /// A bound as people write it, in the base unit of the metric: with its unit, or as a plain number. One below zero is read as

@@ -5,7 +5,7 @@ use std::slice;
 use std::sync::Arc;
 
 use netsplit_base::luck::Zipf;
-use netsplit_base::params::{Issues, Money, Path, listed, shorten};
+use netsplit_base::params::{Issues, Money, Path, shorten, unknown};
 use netsplit_base::topology::Auxiliaries;
 use netsplit_engine::plan::{NodeSettings, Notice, Shape, Traits};
 use netsplit_engine::vocabulary::{MessageKind, RequestKind};
@@ -104,8 +104,7 @@ impl<'a> Site<'a> {
                 format!("expected the name of the broker that hosts this topic, found \"{found}\"");
             issues.add(&path.child("to"), problem);
         } else if !topics.contains(&topic) {
-            let (found, known) = (shorten(topic), listed(topics));
-            let problem = format!("expected a topic of the broker ({known}), found \"{found}\"");
+            let problem = unknown("topic", topic, topics);
             issues.add(&path.child("publish"), problem);
         }
     }
@@ -136,14 +135,13 @@ impl<'a> Site<'a> {
         if known.contains(&name) {
             return;
         }
-        let (name, at) = (shorten(name), shorten(database));
+        let at = shorten(database);
         let problem = if known.is_empty() {
             format!(
                 "expected a database with transactions, found {at}, which declares no transactions"
             )
         } else {
-            let known = listed(known);
-            format!("expected a transaction of {at} ({known}), found \"{name}\"")
+            unknown("transaction", name, known)
         };
         issues.add(&path.child(field), problem);
     }
@@ -226,10 +224,7 @@ impl<'a> Site<'a> {
         let nodes = &self.scenario.nodes;
         let found = shorten(callee);
         let Some(node) = nodes.get(callee) else {
-            let known = listed(nodes.keys().map(String::as_str));
-            return Some(format!(
-                "expected a node ({known}), found a call to \"{found}\""
-            ));
+            return Some(unknown("node", callee, nodes.keys().map(String::as_str)));
         };
         if let Some(why) = (self.of)(node).traits().refuses_calls {
             let kind = node.kind.word();

@@ -31,6 +31,7 @@ pub(crate) use cache::unconfirmed_flushes;
 
 use netsplit_engine::observer::Observer;
 
+pub(crate) use self::service::params::RolloutPercentages;
 use crate::node_kinds::contract::NodeKind;
 use crate::scenario::{Kind, Node};
 

@@ -3,7 +3,7 @@
 use std::cell::LazyCell;
 use std::ops::Deref;
 
-use netsplit_base::params::{Field, Issues, Path, is_name, listed, shorten};
+use netsplit_base::params::{Field, Issues, Path, is_name, shorten, unknown};
 use serde_json::Value;
 
 use super::calls;
@@ -189,11 +189,7 @@ fn check_known<'a>(
     for key in keys.filter(|key| !known.contains(key)) {
         issues.add(
             &path.child(key),
-            format!(
-                "expected an existing call ({}), found \"{}\"",
-                listed(known.iter().map(String::as_str)),
-                shorten(key)
-            ),
+            unknown("call", key, known.iter().map(String::as_str)),
         );
     }
 }
@@ -304,13 +300,19 @@ fn check_control(
     // The parameters of a hidden control need not exist.
     let is_active = control.when.is_empty() || unmet_condition(control, json).is_none();
     let conditions = control.when.keys();
-    let unknown = conditions.filter(|target| !may_set(scenario, json, target));
-    for target in lost.filter(|_| is_active).chain(unknown) {
-        let target = shorten(target);
-        issues.add(
-            &path.child("path"),
-            format!("expected the path of a parameter, found {target}; a parameter path looks like nodes.app.replicas"),
+    let missing = conditions.filter(|target| !may_set(scenario, json, target));
+    // A suggestion lists the whole scenario, so it is made only for issues that will be shown.
+    for target in lost
+        .filter(|_| is_active)
+        .chain(missing)
+        .take(issues.room())
+    {
+        let problem = format!(
+            "{} (in the path {})",
+            crate::scenario::unknown_path(scenario, target),
+            shorten(target)
         );
+        issues.add(&path.child("path"), problem);
     }
     check_range(scenario, control, path, issues);
     if let Some(other) = &control.at_most
@@ -321,7 +323,11 @@ fn check_control(
     {
         issues.add(
             &path.child("at_most"),
-            format!("expected the name of a control, found {}", shorten(other)),
+            unknown(
+                "control",
+                other,
+                scenario.controls.iter().map(|own| own.name.as_str()),
+            ),
         );
     }
 }

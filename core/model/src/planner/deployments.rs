@@ -6,7 +6,7 @@ use netsplit_machines::traffic::RolloutSettings;
 
 use crate::node_kinds;
 use crate::node_kinds::contract::{Hosting, Site};
-use crate::node_kinds::service::params::{Autoscale, RolloutPolicy, RolloutStrategy, Service};
+use crate::node_kinds::service::params::{Autoscale, RolloutStrategy, Service};
 use crate::scenario::{FaultKind, Kind, Node, Rollout, Scenario, Set};
 
 /// The range of a service's `replicas`.
@@ -65,7 +65,7 @@ pub(crate) fn hosting<'a>(scenario: &'a Scenario, name: &str, node: &'a Node) ->
         let counts = counts.chain(service.autoscale.as_ref().map(|own| own.max));
         let max = counts.fold(service.replicas, u32::max);
         let rollout = service.rollout.as_ref();
-        hosting.replicas = max + rollout.map_or(0, |own| own.settings().surge(max));
+        hosting.replicas = max + rollout.map_or(0, |own| own.settings(scenario, name).surge(max));
     }
     hosting
 }
@@ -136,7 +136,8 @@ pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<Deplo
             } else if let FaultKind::Rollout(rollout) = &fault.kind
                 && rollout.target == *name
             {
-                plan.releases.push(release(place, rollout, service));
+                plan.releases
+                    .push(release(scenario, place, rollout, service));
                 is_needed |= has_defects(rollout);
             }
         }
@@ -149,10 +150,10 @@ pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<Deplo
 }
 
 /// Without a strategy of its own, a service gets a rolling update without surge that keeps `serve` replicas available.
-fn release(fault: u32, rollout: &Rollout, service: &Service) -> Release {
+fn release(scenario: &Scenario, fault: u32, rollout: &Rollout, service: &Service) -> Release {
     let in_place = RolloutSettings::in_place(rollout.serve);
     let settings = service.rollout.as_ref();
-    let settings = settings.map_or(in_place, RolloutPolicy::settings);
+    let settings = settings.map_or(in_place, |own| own.settings(scenario, &rollout.target));
     let mut release = Release::new(fault, settings, rollout.boot);
     (release.errors, release.slowdown) = (rollout.errors.0, rollout.slowdown);
     release

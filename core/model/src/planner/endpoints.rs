@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use netsplit_base::params::{Issues, Path, listed, shorten};
+use netsplit_base::params::{Issues, Path, shorten, unknown};
 
 use super::calls::site;
 use crate::node_kinds;
@@ -58,7 +58,6 @@ pub(crate) fn check_endpoint(
     path: &Path,
     issues: &mut Issues,
 ) {
-    let found = shorten(endpoint);
     let (mut next, mut visited) = (vec![callee.to_owned()], BTreeSet::new());
     while let Some(name) = next.pop() {
         let (Some(kind), true) = (caller.kind_of(&name), visited.insert(name.clone())) else {
@@ -66,9 +65,11 @@ pub(crate) fn check_endpoint(
         };
         if let Some(handlers) = kind.handlers() {
             if !handlers.contains_key(endpoint) {
-                let known = listed(handlers.keys().map(String::as_str));
-                let problem =
-                    format!("expected an endpoint of {name} ({known}), found \"{found}\"");
+                let problem = unknown(
+                    &format!("{name} endpoint"),
+                    endpoint,
+                    handlers.keys().map(String::as_str),
+                );
                 issues.add(path, problem);
             }
             continue;

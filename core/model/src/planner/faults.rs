@@ -312,7 +312,7 @@ fn check_path(scenario: &Scenario, path: &str) -> Result<(), Issue> {
     match param {
         None => Err(refused(
             path,
-            "expected the path of a parameter, such as nodes.app.concurrency, found no parameter with this name; check its spelling",
+            &crate::scenario::unknown_path(scenario, path),
         )),
         Some(param)
             if !param.live
@@ -533,11 +533,7 @@ impl Finder<'_> {
                 self.notices.push(Notice::empty_area(self.path, target));
             }
             Found::Unknown => {
-                let problem = format!(
-                    "expected {}, found \"{}\"",
-                    target::allowed(self.shape),
-                    shorten(target)
-                );
+                let problem = target::unknown(self.shape, target);
                 self.issues.add(&self.path.child(field), problem);
             }
         }

@@ -1,6 +1,6 @@
 //! Resolves and validates health checks and probes.
 
-use netsplit_base::params::{Issues, Path, listed, shorten};
+use netsplit_base::params::{Issues, Path, shorten, unknown};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::{CheckSettings, HealthCheckSettings, Shape};
 use netsplit_machines::detection::ProbeSettings;
@@ -79,10 +79,11 @@ pub(crate) fn check_endpoint(
             "expected no endpoint in a TCP check, found \"{found}\"; set `check` to http, or remove `endpoint`"
         ),
         Some(handlers) if handlers.contains_key(endpoint) => return,
-        Some(handlers) => {
-            let known = listed(handlers.keys().map(String::as_str));
-            format!("expected a handler of {node} ({known}), found \"{found}\"")
-        }
+        Some(handlers) => unknown(
+            &format!("{node} endpoint"),
+            endpoint,
+            handlers.keys().map(String::as_str),
+        ),
         None => format!(
             "expected no health check endpoint, because {node} has no handlers, found \"{found}\"; remove `endpoint`"
         ),

@@ -1,6 +1,6 @@
 //! Messages between two nodes, and the time that each kind takes beyond the latency of its link.
 
-use netsplit_base::params::{Issues, Path, listed, shorten};
+use netsplit_base::params::{Issues, Path, unknown};
 use netsplit_engine::plan::MessageTimes;
 use netsplit_engine::vocabulary::MessageKind;
 
@@ -28,11 +28,7 @@ pub(super) fn check(scenario: &Scenario, known: &[String], issues: &mut Issues) 
             .keys()
             .filter(|word| words().all(|known| known != *word))
         {
-            let problem = format!(
-                "expected a message type of this link ({}), found \"{}\"",
-                listed(words()),
-                shorten(word)
-            );
+            let problem = unknown("message type", word, words());
             issues.add(&path.child("kinds").child(word), problem);
         }
     }

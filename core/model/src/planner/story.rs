@@ -2,7 +2,7 @@
 //!
 //! These checks are apart from planning, because an edit that removes a figure must not stop a run.
 
-use netsplit_base::params::{Issues, Path, listed, shorten};
+use netsplit_base::params::{Issues, Path, listed, shorten, unknown};
 use netsplit_engine::plan::{Plan, check_type};
 
 use crate::scenario::{
@@ -45,11 +45,8 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
         if let Err(problem) = check_type(id, scenario.requests.keys().map(String::as_str)) {
             issues.add(&path.child("tiles"), problem);
         } else if catalogue.unit_of(id).is_none() {
-            let metrics = listed(catalogue.metrics.iter().map(|(id, _)| *id));
-            issues.add(
-                &path.child("tiles"),
-                mismatch(&format!("a metric ({metrics})"), id),
-            );
+            let metrics = catalogue.metrics.iter().map(|(id, _)| *id);
+            issues.add(&path.child("tiles"), unknown("metric", id, metrics));
         }
     }
     let states = [
@@ -98,10 +95,7 @@ fn check_embed(names: &[String], states: &[ControlState], path: &Path, issues: &
         .iter()
         .filter(|name| known().all(|known| known != *name))
     {
-        issues.add(
-            path,
-            mismatch(&format!("a control ({})", listed(known())), name),
-        );
+        issues.add(path, unknown("control", name, known()));
     }
 }
 

@@ -131,12 +131,13 @@ pub(super) fn is_client(shape: &Shape, process: u32) -> bool {
     shape.is_client(node)
 }
 
-/// Allowed targets, for a sentence.
-pub(super) fn allowed(shape: &Shape) -> String {
+/// The error for a target that does not exist.
+pub(super) fn unknown(shape: &Shape, target: &str) -> String {
     let nodes = &shape.topology.nodes;
-    let names = netsplit_base::params::listed(nodes.iter().map(|node| node.name.as_str()));
+    let names = nodes.iter().map(|node| node.name.as_str());
     format!(
-        "a node ({names}), an instance such as {}/1, zone:REGION/ZONE, region:REGION, leader:STORE or leader:STORE+1",
+        "{} (a target is a node, an instance such as {}/1, zone:REGION/ZONE, region:REGION, leader:STORE or leader:STORE+1)",
+        netsplit_base::params::unknown("target", target, names),
         nodes[0].name
     )
 }

@@ -157,21 +157,13 @@ fn apply_control(
         labels::value_of(&labels, text)
     };
     if !control.options.is_empty() {
-        let names: Vec<_> = control
-            .options
-            .iter()
-            .map(|option| option.name.as_str())
-            .collect();
-        let option = control
-            .options
-            .iter()
-            .find(|option| option.name == text.trim())
+        let (options, text) = (|| control.options.iter(), text.trim());
+        let option = options()
+            .find(|option| option.name == text)
+            .or_else(|| options().find(|option| option.name.replace(' ', "-") == text))
             .ok_or_else(|| {
-                refuse(format!(
-                    "expected one of {}, found \"{}\"",
-                    names.join(", "),
-                    netsplit_base::params::shorten(text)
-                ))
+                let names = options().map(|option| option.name.as_str());
+                refuse(netsplit_base::params::unknown("option", text, names))
             })?;
         return option
             .set

@@ -2,12 +2,12 @@
 
 use std::sync::{Arc, OnceLock};
 
-use netsplit_base::params::{Field, Issue, Issues, item_name, place};
+use netsplit_base::params::{self, Field, Issue, Issues, item_name, place};
 use serde_json::{Map, Value};
 
-use super::{RunLimits, Scenario, VERSION};
+use super::{RunLimits, Scenario, VERSION, aliases, canonical_path};
 
-/// A JSON document that should be a scenario. Whatever stands in it is kept, so nothing is lost on the way.
+/// A JSON document that should be a scenario. Aliases are replaced by their canonical spelling; all else is kept as given.
 #[derive(Clone, Debug)]
 pub struct Document {
     /// Set on the original of a link; text and equality ignore it.
@@ -74,7 +74,9 @@ impl Document {
             .into());
         }
         match value.get("v").map(Value::as_u64) {
-            Some(Some(version)) if version == u64::from(VERSION) => Ok(Self::holding(value)),
+            Some(Some(version)) if version == u64::from(VERSION) => {
+                aliases::normalized(value).map(Self::holding)
+            }
             Some(Some(version)) if version > u64::from(VERSION) => refuse(format!(
                 "expected version {VERSION}, found version {version}; this scenario needs a newer Netsplit"
             )),
@@ -131,20 +133,34 @@ impl Document {
         if let Some(read) = self.read.get() {
             return Ok(Arc::clone(read));
         }
-        let scenario = Arc::new(Scenario::read_value(&self.value)?);
+        let scenario = Arc::new(params::read(&self.value)?);
         Ok(Arc::clone(self.read.get_or_init(|| scenario)))
     }
 
     /// The value at a dotted path, if the document says one.
     pub fn get(&self, path: &str) -> Option<&Value> {
-        get(&self.value, path)
+        get(&self.value, path).or_else(|| get(&self.value, &canonical_path(&self.value, path)))
     }
 
     /// Sets the value at a dotted path, making objects on the way; `null` removes it.
     ///
     /// # Errors
     /// If the path leads through something that is neither an object nor a list with that index.
-    pub fn set(&mut self, path: &str, value: Value) -> Result<(), Issue> {
+    pub fn set(&mut self, path: &str, mut value: Value) -> Result<(), Issue> {
+        let path = canonical_path(&self.value, path);
+        aliases::normalize(&self.value, &path, &mut value);
+        let may_hold_paths = value.is_object()
+            || value.is_array()
+            || matches!(path.rsplit('.').next(), Some("path" | "value"));
+        self.set_canonical(&path, value)?;
+        if !may_hold_paths {
+            return Ok(());
+        }
+        let duplicates = aliases::normalize_paths(&mut self.value, path.split('.').next());
+        duplicates.0.into_iter().next().map_or(Ok(()), Err)
+    }
+
+    fn set_canonical(&mut self, path: &str, value: Value) -> Result<(), Issue> {
         let refuse = |problem: &str| Issue {
             path: path.to_owned(),
             problem: problem.to_owned(),
@@ -182,8 +198,9 @@ impl Document {
         Ok(())
     }
 
-    /// The path with names in place of numbers, where faults have names: one way to say each path.
+    /// The canonical path with names in place of numbers, where faults have names: one way to say each path.
     pub(crate) fn by_names(&self, path: &str) -> String {
+        let path = canonical_path(&self.value, path);
         let mut here = Some(&self.value);
         let mut named = Vec::new();
         for part in path.split('.') {
@@ -199,7 +216,9 @@ impl Document {
     }
 
     /// Adds a fault at the end of `faults`: an intervention.
-    pub fn intervene(&mut self, fault: Value) {
+    pub fn intervene(&mut self, mut fault: Value) {
+        aliases::normalize(&self.value, "faults.*", &mut fault);
+        aliases::normalize_targets(&self.value, &mut fault);
         if let Value::Object(map) = self.change() {
             let faults = map
                 .entry("faults")
@@ -232,7 +251,7 @@ pub(crate) fn get<'a>(value: &'a Value, path: &str) -> Option<&'a Value> {
 }
 
 /// One part of a path further. Items of lists are found by their number or by their name.
-fn step<'a>(here: &'a Value, part: &str) -> Option<&'a Value> {
+pub(super) fn step<'a>(here: &'a Value, part: &str) -> Option<&'a Value> {
     match here {
         Value::Array(items) => items.get(place(items, part)?),
         Value::Object(map) => map.get(part),

@@ -218,9 +218,13 @@ pub enum Shown {
 
 one_entry! {
     Shown {
+        /// The metric whose tile is shown.
         Metric(String) = "metric": "\"p99\"",
+        /// The verdict whose evidence is shown.
         Verdict(String) = "verdict": "\"linearizable\"",
+        /// The tab that opens below the diagram.
         Tab(Tab) = "tab": "\"log\"",
+        /// The node, instance or call that opens in the inspector.
         Select(String) = "select": "\"app\"",
     }
 }

@@ -123,8 +123,11 @@ pub(super) fn of(path: &str, param: &Param) -> Vec<(String, String)> {
     let all = terms
         .map(|(_, value, term)| (*value, *term))
         .chain(none.map(|label| (NONE, label)));
-    all.map(|(value, label)| (value.to_owned(), label.to_owned()))
-        .collect()
+    let mut all: Vec<_> = all
+        .map(|(value, label)| (value.to_owned(), label.to_owned()))
+        .collect();
+    all.dedup_by(|later, first| later.0 == first.0);
+    all
 }
 
 /// The value that typed text stands for: that of a label, or the text itself.

@@ -10,10 +10,13 @@ pub fn line_of(text: &str, path: &str) -> usize {
     position_of(text, path).0
 }
 
-/// The issues of a JSON text, each with its line and column. Syntax errors have no path and name their position already.
+/// The issues of a JSON text, each with its line and column, and with its path as the text spells it. Syntax errors have no path
+/// and name their position already.
 pub fn located(text: &str, mut issues: Issues) -> Issues {
+    let source = source(text);
     for issue in issues.0.iter_mut().filter(|issue| !issue.path.is_empty()) {
-        let (line, column) = position_of(text, &issue.path);
+        issue.path = super::source_path(&source, &issue.path);
+        let (line, column) = position_as_spelled(text, &issue.path);
         issue.problem = format!("{} (line {line}, column {column})", issue.problem);
     }
     issues
@@ -23,6 +26,16 @@ pub fn located(text: &str, mut issues: Issues) -> Issues {
 ///
 /// A comment `/*@12:5*/` directly before a key or an item overrides its position. JSON converted from YAML has these comments.
 pub fn position_of(text: &str, path: &str) -> (usize, usize) {
+    position_as_spelled(text, &super::source_path(&source(text), path))
+}
+
+/// The value of a text with its aliases; `null` if the text is invalid.
+fn source(text: &str) -> Value {
+    let json = super::strict_json(text.trim_start_matches('\u{feff}'));
+    super::read_json(json.as_bytes()).unwrap_or_default()
+}
+
+fn position_as_spelled(text: &str, path: &str) -> (usize, usize) {
     let text = text.trim_start_matches('\u{feff}');
     let json = super::strict_json(text);
     let (mut place, mut rest) = (0, json.as_str());

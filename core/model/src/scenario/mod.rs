@@ -6,6 +6,7 @@
 //! Run limits travel with the `Document`, outside its text, so an experiment that edits a clone honours the caller's limits.
 
 mod accepts;
+mod aliases;
 mod call;
 mod change;
 mod control;
@@ -24,12 +25,14 @@ mod lines;
 mod network;
 mod node;
 mod parameter;
+mod pattern;
 mod provenance;
 mod queueing;
 mod standard;
 mod step;
 mod store;
 mod typed;
+mod unknown_keys;
 mod workload;
 
 use std::collections::BTreeMap;
@@ -37,6 +40,7 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 pub use accepts::Accepts;
+pub use aliases::{canonical_key, canonical_path, source_path};
 pub use call::{
     Active, Balance, Budget, Call, Eject, Failed, Fallback, Growth, Hedge, Jitter, Retry,
     RetryHost, Tokens,
@@ -63,6 +67,7 @@ pub use lines::{line_of, located, position_of};
 pub use netsplit_engine::plan::RunLimits;
 pub use network::{Link, Network, Transport};
 pub use node::{Common, Kind, Node, Place};
+pub(crate) use parameter::unknown_path;
 pub use parameter::{differences, parameters};
 pub use provenance::Provenance;
 pub use queueing::{CoDel, Order, Queueing};
@@ -135,9 +140,19 @@ declare! {
     }
 }
 
-/// The JSON Schema of scenarios.
+/// The JSON Schema of scenarios. It accepts aliases.
 pub fn schema() -> Value {
+    let mut schema = annotated_schema();
+    aliases::expand(&mut schema);
+    schema
+}
+
+/// The schema in canonical spelling, for the reference and for completion. A key or option that has aliases lists its
+/// `spellings`, with the preferred one first.
+#[doc(hidden)]
+pub fn annotated_schema() -> Value {
     let mut schema = Scenario::schema();
+    aliases::annotate(&mut schema);
     schema[params::SCHEMA] = "https://json-schema.org/draft/2020-12/schema".into();
     schema["title"] = "Netsplit scenario".into();
     schema["properties"][params::SCHEMA] = serde_json::json!({ "type": "string" });
@@ -157,6 +172,6 @@ impl Scenario {
     /// # Errors
     /// Everything that is wrong with it, each with its path, what was found and what is allowed.
     pub fn read_value(value: &Value) -> Result<Self, Issues> {
-        params::read(value)
+        params::read(&aliases::normalized(value.clone())?)
     }
 }

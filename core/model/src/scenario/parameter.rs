@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use netsplit_base::params::{
-    Field, Issue, Issues, Kind, Param, STANDARD_TERMS, capital, is_same_term, listed, shorten,
-    unknown_key,
+    self, Field, Issue, Issues, Kind, Param, STANDARD_TERMS, capital, is_same_term, listed,
+    shorten, unknown_key,
 };
 use serde_json::{Map, Value};
 
@@ -91,7 +91,7 @@ pub(super) fn apply(document: &mut Document, name: &str, text: &str) -> Result<(
     let path = document.by_names(name);
     let mut changed = document.clone();
     let scenario = grow(&mut changed, &path)?;
-    let param = find(&scenario, &path).ok_or_else(|| refuse(unknown(&scenario, &path)))?;
+    let param = find(&scenario, &path).ok_or_else(|| refuse(unknown_path(&scenario, &path)))?;
     let labels = labels::of(&path, &param);
     let text = labels::value_of(&labels, text);
     let value = parse(&param, (param.min, param.max), text).map_err(refuse)?;
@@ -107,12 +107,14 @@ pub(super) fn apply(document: &mut Document, name: &str, text: &str) -> Result<(
         };
         return write_sparsely(document, &path, value);
     }
-    let is_structured = value.is_object() || value.is_array();
+    // `parse` has checked the range of every other value.
+    let is_unchecked =
+        value.is_object() || value.is_array() || param.kind == Kind::Count && value.is_string();
     write(&mut changed, &scenario.write(), &path, value)?;
     if param.tag {
         drop_strangers(&mut changed, &path);
     }
-    if is_structured {
+    if is_unchecked {
         read(&changed)?;
     }
     *document = changed;
@@ -218,7 +220,7 @@ fn missing(scenario: &Scenario, part: &str) -> Option<Value> {
 }
 
 /// Says which parameters there are, as far as a path leads.
-fn unknown(scenario: &Scenario, path: &str) -> String {
+pub(crate) fn unknown_path(scenario: &Scenario, path: &str) -> String {
     let mut all = Vec::new();
     scenario.list("", &mut all);
     let keys = |start: &str| {
@@ -246,7 +248,14 @@ fn unknown(scenario: &Scenario, path: &str) -> String {
             );
         }
         if !known.is_empty() {
-            return unknown_key(key, &known);
+            let parent: Vec<_> = group.split_terminator('.').collect();
+            let aliases = super::aliases::of_object(&scenario.write(), &parent);
+            let mut spellings = known.clone();
+            spellings.extend(aliases.iter().map(|[alias, ..]| *alias));
+            return match params::nearest(key, &spellings) {
+                Some(_) => params::unknown("key", key, spellings),
+                None => unknown_key(key, &known),
+            };
         }
     }
     let controls = super::control_names(&scenario.controls);
@@ -262,14 +271,16 @@ fn unknown(scenario: &Scenario, path: &str) -> String {
         let path = || all.iter().map(|(path, _)| path).find(|path| ends_so(path));
         control.map(|control| &control.name).or_else(path)
     });
-    let fix = meant
-        .next()
-        .map_or_else(String::new, |name| format!("; did you mean `{name}`?"));
-    let known = listed(controls.iter().map(String::as_str));
-    format!(
-        "expected a control ({known}) or the path of a parameter, found \"{}\"{fix}",
-        shorten(path)
-    )
+    match meant.next() {
+        Some(name) => format!(
+            "found the unknown control or path \"{}\"; did you mean `{name}`?",
+            shorten(path)
+        ),
+        None if path.contains('.') => {
+            unknown_key(path.split('.').next().unwrap_or_default(), &keys(""))
+        }
+        None => params::unknown("control or path", path, controls.iter().map(String::as_str)),
+    }
 }
 
 /// After a tag has changed, drops the fields beside it that the new variant does not have.

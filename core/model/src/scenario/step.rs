@@ -360,15 +360,25 @@ one_entry! {
         [AsyncSteps(AsyncSteps) = "async" if has_lists: "{\"async\": [[steps]]}"]
         [CorrelatedWork(CorrelatedWork) = "work" if has_correlation: "{\"work\": time, \"correlation\": percentage}"]
         [CorrelatedWait(CorrelatedWait) = "wait" if has_correlation: "{\"wait\": time, \"correlation\": percentage}"]
+        /// Processing time, as a constant or a distribution. It occupies a thread.
         Work(Distribution) = "work": "time",
+        /// Calls this node and waits for the response. The handler fails if the call fails.
         Call(String) = "call": "node",
+        /// Calls these nodes concurrently. Every call must succeed.
         Parallel(Vec<String>) = "parallel": "[nodes]",
+        /// Calls these nodes without waiting for their responses.
         Async(Vec<String>) = "async": "[nodes]",
+        /// Reads the request's key from this store, even if the request is a write.
         Read(String) = "read": "store",
+        /// Writes the key to this store if it is unchanged since the preceding `read`; otherwise the handler fails with a conflict.
         CompareAndSet(String) = "compare_and_set": "store",
+        /// Fails the request at random: a map from HTTP status to probability.
         Fail(BTreeMap<String, Share>) = "fail": "{status: share}",
+        /// A delay that holds the thread and uses no CPU, as a constant or a distribution.
         Wait(Distribution) = "wait": "time",
+        /// Runs one of several lists of steps, chosen at random by weight.
         Branch(Vec<Arm>) = "branch": "[{\"weight\": number, \"do\": [steps]}]",
+        /// Poison requests: this percentage of client requests crashes the replica.
         Poison(Share) = "poison": "percentage",
     }
 

@@ -1,7 +1,7 @@
 //! Values as people type them, and as they are shown.
 
 use netsplit_base::luck::Distribution;
-use netsplit_base::params::{Kind, Param, shorten};
+use netsplit_base::params::{Kind, Param, shorten, unknown};
 use serde_json::Value;
 
 /// Word that leaves a value out, or takes a part away.
@@ -17,7 +17,12 @@ pub(super) fn parse(param: &Param, range: (f64, f64), text: &str) -> Result<Valu
         return Ok(Value::Null);
     }
     match param.kind {
-        Kind::Choice(words) => chosen(words, text),
+        Kind::Count if text.ends_with('%') && super::extension::takes_percentage(param.name) => {
+            Kind::Share
+                .parse(text)
+                .map(|ratio| Kind::Share.value(ratio))
+        }
+        Kind::Choice(words) => chosen(param, words, text),
         Kind::Flag => text
             .parse::<bool>()
             .map(Value::from)
@@ -31,7 +36,7 @@ pub(super) fn parse(param: &Param, range: (f64, f64), text: &str) -> Result<Valu
         Kind::Names => Ok(names(text).into_iter().map(Value::from).collect()),
         Kind::Several(words) => names(text)
             .into_iter()
-            .map(|word| chosen(words, word))
+            .map(|word| chosen(param, words, word))
             .collect(),
         Kind::Group => part(param, text),
         Kind::Count
@@ -48,12 +53,10 @@ pub(super) fn parse(param: &Param, range: (f64, f64), text: &str) -> Result<Valu
     }
 }
 
-fn chosen(words: &[&str], text: &str) -> Result<Value, String> {
-    if words.contains(&text) {
-        return Ok(Value::from(text));
-    }
-    let (found, words) = (shorten(text), words.join(", "));
-    Err(format!("expected one of {words}, found \"{found}\""))
+fn chosen(param: &Param, words: &[&str], text: &str) -> Result<Value, String> {
+    let word = super::aliases::canonical_word(param.name, text, words);
+    word.map(Value::from)
+        .ok_or_else(|| unknown("option", text, words.iter().copied()))
 }
 
 /// Names with commas between them.

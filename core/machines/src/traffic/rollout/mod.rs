@@ -41,6 +41,12 @@ pub struct RolloutSettings {
     pub max_surge: Option<u32>,
     /// Replicas of the desired count that may be unavailable; by default 25 %, rounded down.
     pub max_unavailable: Option<u32>,
+    /// The surge as a ratio of the desired count, rounded up. It applies if `max_surge` is not set.
+    pub surge_ratio: f64,
+    /// The unavailable replicas as a ratio of the desired count, rounded down. It applies if `max_unavailable` is not set.
+    pub unavailable_ratio: f64,
+    /// The canaries as a ratio of the desired count, rounded up. The count in [`Strategy::Canary`] is the minimum.
+    pub canary_ratio: f64,
     /// Replicas that must stay available, in place of `max_unavailable`.
     pub min_available: Option<u32>,
     /// The analysis of a new version, if there is one.
@@ -54,6 +60,9 @@ impl RolloutSettings {
             strategy,
             max_surge: None,
             max_unavailable: None,
+            surge_ratio: 0.25,
+            unavailable_ratio: 0.25,
+            canary_ratio: 0.0,
             min_available: None,
             analysis: None,
         }
@@ -73,15 +82,17 @@ impl RolloutSettings {
         match self.strategy {
             Strategy::Recreate => 0,
             Strategy::BlueGreen => desired,
-            Strategy::Rolling | Strategy::Canary(_) => {
-                self.max_surge.unwrap_or(desired.div_ceil(4))
-            }
+            Strategy::Rolling | Strategy::Canary(_) => self
+                .max_surge
+                .unwrap_or(rounded_up(self.surge_ratio, desired)),
         }
     }
 
     /// The number of `available` replicas that a rolling update may stop now.
     pub fn spare(&self, desired: u32, available: u32) -> u32 {
-        let unavailable = self.max_unavailable.unwrap_or(desired / 4);
+        let unavailable = self
+            .max_unavailable
+            .unwrap_or(rounded_down(self.unavailable_ratio, desired));
         // Without surge, at least one replica must make room.
         let unavailable = unavailable.max(u32::from(self.surge(desired) == 0));
         let floor = self
@@ -89,6 +100,17 @@ impl RolloutSettings {
             .unwrap_or(desired.saturating_sub(unavailable));
         available.saturating_sub(floor)
     }
+}
+
+/// Absorbs the floating-point error in a product such as `0.28 * 25`, which must round to 7 either way.
+const EPSILON: f64 = 1e-9;
+
+fn rounded_up(ratio: f64, count: u32) -> u32 {
+    (ratio * f64::from(count) - EPSILON).ceil() as u32
+}
+
+fn rounded_down(ratio: f64, count: u32) -> u32 {
+    (ratio * f64::from(count) + EPSILON) as u32
 }
 
 /// Periodic checks of a new version's error rate.
@@ -284,7 +306,9 @@ impl Deployment {
             };
         };
         let goal = match own.settings.strategy {
-            Strategy::Canary(replicas) if own.checks > 0 => replicas.min(desired),
+            Strategy::Canary(replicas) if own.checks > 0 => replicas
+                .max(rounded_up(own.settings.canary_ratio, desired))
+                .min(desired),
             Strategy::Canary(_) | Strategy::Rolling | Strategy::Recreate | Strategy::BlueGreen => {
                 desired
             }

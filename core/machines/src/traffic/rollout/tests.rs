@@ -87,3 +87,16 @@ fn blue_green_switches_back_to_the_old_set_at_once() {
         ([true, false], 0)
     );
 }
+
+#[test]
+fn percentages_round_as_in_integer_arithmetic() {
+    let mut settings = RolloutSettings::new(Strategy::Rolling);
+    for percent in 1..=100_u32 {
+        settings.surge_ratio = f64::from(percent) / 100.0;
+        settings.unavailable_ratio = settings.surge_ratio;
+        for desired in 1..=1000 {
+            assert_eq!(settings.surge(desired), (desired * percent).div_ceil(100));
+            assert_eq!(settings.spare(desired, desired), desired * percent / 100);
+        }
+    }
+}

@@ -3,7 +3,7 @@
 use std::any::Any;
 use std::sync::Arc;
 
-use netsplit_base::params::{Issues, Path, is_name, listed, shorten};
+use netsplit_base::params::{Issues, Path, is_name, listed, shorten, unknown};
 use netsplit_base::time::Span;
 use netsplit_base::topology::Auxiliaries;
 use netsplit_engine::driver::{Driver, MachineSettings};
@@ -350,7 +350,16 @@ fn check_subscribers(site: Site<'_>, names: &[String], path: &Path, issues: &mut
     }
     for (index, name) in names.iter().enumerate() {
         let path = path.child(&index.to_string());
-        if !takes(name) {
+        if !nodes.contains_key(name) {
+            issues.add(
+                &path,
+                unknown(
+                    "node",
+                    name,
+                    nodes.keys().map(String::as_str).filter(|name| takes(name)),
+                ),
+            );
+        } else if !takes(name) {
             let found = shorten(name);
             let problem = format!("expected a service ({}), found \"{found}\"", known());
             issues.add(&path, problem);

@@ -1,6 +1,6 @@
 //! A client in a plan.
 
-use netsplit_base::params::{Issue, Issues, Money, Path, Rate, listed, shorten};
+use netsplit_base::params::{Issue, Issues, Money, Path, Rate, unknown};
 use netsplit_engine::plan::{
     Load, MixSettings, NodeSettings, Traits, TypeSettings, WorkloadSettings,
 };
@@ -86,11 +86,8 @@ impl NodeKind for Client {
 fn check_types(sent: &[String], site: Site<'_>, path: &Path, issues: &mut Issues) {
     let path = path.child("mix").child("requests");
     let types = &site.scenario.requests;
-    let known = listed(types.keys().map(String::as_str));
     for name in sent.iter().filter(|name| !types.contains_key(*name)) {
-        let name = shorten(name);
-        let problem =
-            format!("expected a request type defined in `requests` ({known}), found \"{name}\"");
+        let problem = unknown("request type", name, types.keys().map(String::as_str));
         issues.add(&path, problem);
     }
     let shares = sent.iter().filter_map(|name| types.get(name));

@@ -1,6 +1,6 @@
 //! Validation of a database.
 
-use netsplit_base::params::{Issues, Path, listed, shorten};
+use netsplit_base::params::{Issues, Path, shorten, unknown};
 use netsplit_machines::transactions::database::{Expression, Formula};
 
 use super::params::{Condition, Database, Statement};
@@ -119,15 +119,13 @@ fn check_statement(database: &Database, statement: &Statement, path: &Path, issu
 }
 
 fn check_names(database: &Database, names: &[String], path: &Path, issues: &mut Issues) {
-    let unknown = names
+    let undeclared = names
         .iter()
         .filter(|name| !database.values.contains_key(*name));
-    for name in unknown {
-        let known = listed(database.values.keys().map(String::as_str));
-        let name = shorten(name);
+    for name in undeclared {
         issues.add(
             path,
-            format!("expected a column ({known}), found \"{name}\""),
+            unknown("column", name, database.values.keys().map(String::as_str)),
         );
     }
 }

@@ -107,8 +107,11 @@ declare! {
 one_entry! {
     Statement {
         [Work(OpenWork) = "work": "{\"work\": time}"]
+        /// Reads these columns. Other columns are read on first use.
         Read(Vec<String>) = "read": "[columns]",
+        /// Rolls back the transaction unless this condition is true.
         Require(Condition) = "require": "condition",
+        /// Sets each column to the value of its expression.
         Write(BTreeMap<String, Sum>) = "write": "{column: sum}",
     }
 

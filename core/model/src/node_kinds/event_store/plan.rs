@@ -4,7 +4,7 @@ use std::any::Any;
 use std::sync::Arc;
 
 use netsplit_base::luck::{Distribution, Sampler};
-use netsplit_base::params::{Issues, Path, listed, shorten};
+use netsplit_base::params::{Issues, Path, unknown};
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::driver::{Driver, MachineSettings};
 use netsplit_engine::plan::{Handlers, NodeSettings, Op, Program, Traits};
@@ -159,14 +159,9 @@ impl NodeKind for Projection {
     fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
         let nodes = site.scenario.nodes.iter();
         let stores = nodes.filter(|(_, node)| matches!(node.kind, Kind::EventStore(_)));
-        let mut stores = stores.map(|(name, _)| name.as_str());
+        let stores = stores.map(|(name, _)| name.as_str());
         if !stores.clone().any(|name| name == self.follows) {
-            let found = shorten(&self.follows);
-            let allowed = match stores.clone().next() {
-                Some(_) => listed(&mut stores),
-                None => "the scenario has none".to_owned(),
-            };
-            let problem = format!("expected an event store ({allowed}), found \"{found}\"");
+            let problem = unknown("event store", &self.follows, stores);
             issues.add(&path.child("follows"), problem);
         }
         let why = "a projection polls with its own `timeout`";

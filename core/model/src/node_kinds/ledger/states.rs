@@ -1,6 +1,6 @@
 //! The state machine of a ledger's orders: from names to numbers, and what can be wrong with it.
 
-use netsplit_base::params::{Issues, Path, listed, shorten};
+use netsplit_base::params::{Issues, Path, listed, shorten, unknown};
 use netsplit_machines::events;
 
 use super::params::{Effect, Ledger, Rule, Transition};
@@ -123,8 +123,7 @@ fn place(names: &[&str], name: &str) -> u8 {
 /// Reports a name that is not among those that are known.
 pub(super) fn check_name(what: &str, name: &str, known: &[&str], path: &Path, issues: &mut Issues) {
     if !known.contains(&name) {
-        let (found, known) = (shorten(name), listed(known.iter().copied()));
-        let problem = format!("expected a known {what} ({known}), found \"{found}\"");
+        let problem = unknown(what, name, known.iter().copied());
         issues.add(path, problem);
     }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use netsplit_base::params::{Issues, Path, listed, shorten};
+use netsplit_base::params::{Issues, Path, shorten, unknown};
 use netsplit_engine::driver::Reach;
 use netsplit_engine::plan::{NodeSettings, Op, Program, Traits};
 use netsplit_engine::vocabulary::MessageKind;
@@ -265,10 +265,9 @@ impl Router {
 fn check_types(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issues) {
     let types = &site.scenario.requests;
     for name in names.iter().filter(|name| !types.contains_key(*name)) {
-        let (found, known) = (shorten(name), listed(types.keys().map(String::as_str)));
         issues.add(
             path,
-            format!("expected a request type from `requests` ({known}), found \"{found}\""),
+            unknown("request type", name, types.keys().map(String::as_str)),
         );
     }
 }

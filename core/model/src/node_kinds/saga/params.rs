@@ -189,8 +189,11 @@ one_entry! {
     SagaStep {
         [Call(ServiceStep) = "call": "{\"call\": \"service\", \"compensate\": \"service\"}"]
         [Transaction(DatabaseStep) = "transaction": "{\"transaction\": \"name\", \"at\": \"database\"}"]
+        /// Debits the amount from an account of this participant.
         Debit(String) = "debit": "node",
+        /// Credits the amount to an account of this participant.
         Credit(String) = "credit": "node",
+        /// Runs a step that moves no money, such as a reservation, at this participant.
         Action(String) = "action": "node",
     }
 }

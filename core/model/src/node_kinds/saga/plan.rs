@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use netsplit_base::params::{Issues, Path, listed, shorten};
+use netsplit_base::params::{Issues, Path, listed, shorten, unknown};
 use netsplit_engine::driver::replicated_log;
 use netsplit_engine::plan::{NodeSettings, Notice, Op, Program, Traits};
 use netsplit_engine::vocabulary::MessageKind;
@@ -386,7 +386,7 @@ pub(super) fn check_kind(
     let allowed = if known.is_empty() {
         format!("expected a {kind} (the scenario has none)")
     } else {
-        format!("expected a {kind} ({})", listed(known))
+        format!("expected a {kind} ({})", listed(known.iter().copied()))
     };
     let found = shorten(name);
     match scenario.nodes.get(name) {
@@ -395,6 +395,6 @@ pub(super) fn check_kind(
             let kind = other.kind.word();
             issues.add(path, format!("{allowed}, found the {kind} {found}"));
         }
-        None => issues.add(path, format!("{allowed}, found \"{found}\"")),
+        None => issues.add(path, unknown(kind, name, known)),
     }
 }

@@ -2,11 +2,13 @@
 
 use netsplit_base::params::{Issues, Path, Share, choices, declare};
 use netsplit_base::time::Span;
+use netsplit_engine::plan::{Settings, Shape};
 use netsplit_machines::traffic::{
     self, AutoscalerSettings, RolloutSettings, ScalingRules, SelectPolicy,
 };
 
-use crate::scenario::defaults;
+use crate::scenario::extension::Extension;
+use crate::scenario::{Kind, Scenario, defaults};
 
 declare! {
     /// The Kubernetes Horizontal Pod Autoscaler (HPA): it scales the number of replicas by the ratio of their utilisation to the target.
@@ -89,15 +91,56 @@ declare! {
     pub struct RolloutPolicy {
         /// Deployment strategy.
         strategy: RolloutStrategy = RolloutStrategy::Rolling, @fixed;
-        /// Maximum number of extra replicas during a rolling update or canary release (`maxSurge` in Kubernetes). By default, `max_surge` is 25% of the replica count, rounded up.
+        /// Maximum number of extra replicas during a rolling update or canary release (`maxSurge` in Kubernetes): a count, or a
+        /// percentage of the replicas, rounded up. Defaults to 25%.
         max_surge: Option<u32> = None, in 0.0..=1000.0, @fixed;
         /// Maximum number of replicas that may be unavailable during a rolling update or canary release (`maxUnavailable` in
-        /// Kubernetes). By default, 25% of the replicas, rounded down, may be unavailable.
+        /// Kubernetes): a count, or a percentage of the replicas, rounded down. Defaults to 25%.
         max_unavailable: Option<u32> = None, in 0.0..=1000.0, @fixed;
-        /// Number of canary replicas: the replicas that get the new version first, so that its error rate can be checked before the rollout continues. Defaults to 1.
+        /// Number of canary replicas: the replicas that get the new version first, so that its error rate can be checked before the rollout continues.
+        /// A percentage of the replicas is rounded up. Defaults to 1.
         canary: Option<u32> = None, in 1.0..=1000.0, @fixed;
         /// Automatic rollback based on the new version's error rate. If `analysis` is omitted, a canary release uses the default rollback thresholds, and other deployment strategies never roll back automatically.
         analysis: Option<RolloutAnalysis> = None, @fixed;
+    }
+}
+
+declare! {
+    /// The counts of a [`RolloutPolicy`] that are given as percentages of the desired replicas.
+    pub(crate) struct RolloutPercentages {
+        /// Extra replicas, rounded up.
+        max_surge: Option<Share> = None, in 0.0..=10.0, @fixed;
+        /// Unavailable replicas, rounded down.
+        max_unavailable: Option<Share> = None, in 0.0..=1.0, @fixed;
+        /// Canary replicas, rounded up.
+        canary: Option<Share> = None, in 0.000_1..=1.0, @fixed;
+    }
+}
+
+impl Extension for RolloutPercentages {
+    const OWNER: &'static [&'static str] = &["nodes", "*", "kind=service", "rollout"];
+    const PERCENTAGES: bool = true;
+
+    /// Checks percentages by the rules for counts. [`RolloutPolicy::settings`] passes them to the engine.
+    fn apply(
+        self,
+        owner: &str,
+        scenario: &Scenario,
+        _: &Shape,
+        _: &mut Settings,
+    ) -> Result<(), Issues> {
+        let name = owner.split('.').nth(1).unwrap_or_default();
+        let mut issues = Issues::default();
+        if let Kind::Service(service) = &scenario.nodes[name].kind
+            && let Some(mut policy) = service.rollout.clone()
+        {
+            let count = |ratio: Option<Share>| ratio.map(|ratio| u32::from(ratio.0 > 0.0));
+            policy.max_surge = policy.max_surge.or(count(self.max_surge));
+            policy.max_unavailable = policy.max_unavailable.or(count(self.max_unavailable));
+            policy.canary = policy.canary.or(count(self.canary));
+            policy.check(&Path::root().child(owner), &mut issues);
+        }
+        issues.or(())
     }
 }
 
@@ -193,7 +236,7 @@ impl Shutdown {
 }
 
 impl RolloutPolicy {
-    pub(crate) fn settings(&self) -> RolloutSettings {
+    pub(crate) fn settings(&self, scenario: &Scenario, service: &str) -> RolloutSettings {
         let mut settings = RolloutSettings::new(match self.strategy {
             RolloutStrategy::Rolling => traffic::Strategy::Rolling,
             RolloutStrategy::Recreate => traffic::Strategy::Recreate,
@@ -201,6 +244,15 @@ impl RolloutPolicy {
             RolloutStrategy::Canary => traffic::Strategy::Canary(self.canary.unwrap_or(1)),
         });
         (settings.max_surge, settings.max_unavailable) = (self.max_surge, self.max_unavailable);
+        let percentages: RolloutPercentages =
+            scenario.extension(&format!("nodes.{service}.rollout"));
+        for (ratio, given) in [
+            (&mut settings.surge_ratio, percentages.max_surge),
+            (&mut settings.unavailable_ratio, percentages.max_unavailable),
+            (&mut settings.canary_ratio, percentages.canary),
+        ] {
+            *ratio = given.map_or(*ratio, |given| given.0);
+        }
         let is_canary = self.strategy == RolloutStrategy::Canary;
         let analysis = self.analysis.clone().or_else(|| is_canary.then(defaults));
         settings.analysis = analysis.map(|own| {

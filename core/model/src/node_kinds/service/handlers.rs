@@ -4,7 +4,7 @@ use std::cell::LazyCell;
 
 use std::collections::BTreeMap;
 
-use netsplit_base::params::{Issues, Path, Share, listed, shorten};
+use netsplit_base::params::{Issues, Path, Share, listed, shorten, unknown};
 use netsplit_engine::plan::{Notice, STATUSES};
 
 use super::params::Service;
@@ -40,14 +40,10 @@ pub(super) fn check(service: &Service, site: Site<'_>, path: &Path, issues: &mut
         let types = site.scenario.requests.keys().map(String::as_str);
         let known = OPERATIONS.into_iter().chain(types).chain(site.topics());
         if !known.clone().any(|known| known == operation) && !*has_endpoints {
-            let known = listed(known);
-            issues.add(
-                &path,
-                format!(
-                    "expected a handler named after an operation, request type or topic ({known}) or after the `endpoint` of a call, found \"{}\"",
-                    shorten(operation)
-                ),
-            );
+            let problem = unknown("handler name", operation, known);
+            let rule =
+                "a handler is named after an operation, request type, topic or called `endpoint`";
+            issues.add(&path, format!("{problem} ({rule})"));
         }
         if steps.iter().any(|step| step.depth() > DEPTH) {
             issues.add(

@@ -8,6 +8,7 @@ use netsplit_base::time::Span;
 
 pub use super::cpu::Cpu;
 pub use super::crashes::OutOfMemory;
+pub(crate) use super::deployment::RolloutPercentages;
 pub use super::deployment::{
     Autoscale, RolloutAnalysis, RolloutPolicy, RolloutStrategy, ScalingBehavior, ScalingLimits,
     ScalingSelect, Shutdown,

@@ -2,11 +2,11 @@
 
 use std::borrow::Cow;
 
-use netsplit_base::params::{Field, Issues, Kind, Object, Param, Path, declared, unknown_key};
-use serde_json::{Map, Value};
+use netsplit_base::params::{Field, Issues, Kind, Object, Param, Path, declared};
+use serde_json::{Map, Value, json};
 
 use super::{EXTENSIONS, owners, storage};
-use crate::scenario::{Scenario, VERSION};
+use crate::scenario::{Scenario, VERSION, pattern, unknown_keys};
 
 impl Scenario {
     pub(super) fn released_fields(&self) -> Value {
@@ -15,16 +15,17 @@ impl Scenario {
 
     /// The declarations of all extension keys, grouped by the path of their owner.
     fn extension_params(&self) -> Vec<(String, Vec<(String, Param)>)> {
-        if EXTENSIONS.is_empty() {
+        if EXTENSIONS.iter().all(|own| own.is_percentages()) {
             return Vec::new();
         }
         let all = owners::all(&self.released_fields()).into_iter();
-        all.map(|(extension, owner)| {
-            let (owner, mut params) = (owner.join("."), Vec::new());
-            extension.values(&owner, self).listed(&owner, &mut params);
-            (owner, params)
-        })
-        .collect()
+        all.filter(|(own, _)| !own.is_percentages())
+            .map(|(extension, owner)| {
+                let (owner, mut params) = (owner.join("."), Vec::new());
+                extension.values(&owner, self).listed(&owner, &mut params);
+                (owner, params)
+            })
+            .collect()
     }
 }
 
@@ -37,7 +38,7 @@ impl Field for Scenario {
         let mut object = Object::open(&released, path, issues)?;
         let scenario = Self::read_fields(&mut object, issues);
         object.close(issues);
-        suggest_extensions(value, path, issues);
+        unknown_keys::explain(value, issues);
         let mut scenario = scenario?;
         storage::refuse_entries(&scenario, issues);
         for (path, value) in settings? {
@@ -73,9 +74,17 @@ impl Field for Scenario {
         let mut schema = Self::declared_schema();
         for extension in EXTENSIONS {
             let own = extension.schema();
-            for properties in owners::properties(&mut schema, extension.owner()) {
-                properties.extend(own["properties"].as_object().cloned().unwrap_or_default());
-            }
+            pattern::each_schema(&mut schema, extension.owner(), &mut |owner| {
+                for (key, own) in own["properties"].as_object().into_iter().flatten() {
+                    let property = &mut owner["properties"][key];
+                    match property.get_mut("anyOf") {
+                        Some(Value::Array(types)) => types.push(
+                            json!({ "type": "string", "pattern": "%$", "examples": ["25%"] }),
+                        ),
+                        _ => property.clone_from(own),
+                    }
+                }
+            });
         }
         schema
     }
@@ -120,8 +129,11 @@ fn take_extensions(
 ) -> Option<Vec<(String, Value)>> {
     let (mut settings, mut is_valid) = (Vec::new(), true);
     for (extension, owner) in owners::all(scenario) {
-        let defaults = extension.defaults();
+        let mut defaults = extension.defaults();
         let object = owner.iter().fold(&**scenario, |value, key| &value[key]);
+        if extension.is_percentages() {
+            defaults.retain(|key, _| object[key].as_str().is_some_and(|text| text.ends_with('%')));
+        }
         if defaults.keys().all(|key| object.get(key).is_none()) {
             continue;
         }
@@ -142,29 +154,4 @@ fn take_extensions(
         );
     }
     is_valid.then_some(settings)
-}
-
-/// Adds an owner's extension keys to the alternatives in its "unknown key" errors.
-fn suggest_extensions(scenario: &Value, root: &Path, issues: &mut Issues) {
-    for issue in &mut issues.0 {
-        let known = issue.problem.strip_prefix("expected one of ");
-        let Some((known, _)) = known.and_then(|rest| rest.split_once(", found the unknown key"))
-        else {
-            continue;
-        };
-        let (parent, key) = issue.path.rsplit_once('.').unwrap_or(("", &issue.path));
-        let own = owners::all(scenario)
-            .into_iter()
-            .filter(|(_, owner)| descend(root, owner).as_str() == parent);
-        let added: Vec<_> = own
-            .flat_map(|(extension, _)| extension.defaults())
-            .collect();
-        if !added.is_empty() {
-            let known: Vec<_> = known
-                .split(", ")
-                .chain(added.iter().map(|(key, _)| &**key))
-                .collect();
-            issue.problem = unknown_key(key, &known);
-        }
-    }
 }

@@ -16,10 +16,12 @@ use netsplit_engine::plan::{Settings, Shape};
 use serde_json::{Map, Value};
 
 use super::{Scenario, defaults};
+use crate::node_kinds::RolloutPercentages;
 pub(crate) use storage::check;
 
 /// Every extension, each as `&PhantomData::<Type>`.
 const EXTENSIONS: &[&dyn Registered] = &[
+    &PhantomData::<RolloutPercentages>,
     #[cfg(test)]
     &PhantomData::<tests::PoolKeys>,
     #[cfg(test)]
@@ -33,6 +35,9 @@ pub(crate) trait Extension: Field + PartialEq + 'static {
     /// The path of the owners; empty for the scenario itself. `*` matches every entry of a map, and `tag=word` keeps one variant,
     /// as in `["nodes", "*", "kind=service"]`.
     const OWNER: &'static [&'static str];
+
+    /// True if the keys are optional counts of the owner, and the extension holds only the values that are percentages.
+    const PERCENTAGES: bool = false;
 
     /// Applies one owner's values to the engine's settings, at the start and after each `set` fault. It is not called for the defaults.
     ///
@@ -50,6 +55,7 @@ pub(crate) trait Extension: Field + PartialEq + 'static {
 /// An [`Extension`] without its type.
 trait Registered {
     fn owner(&self) -> &'static [&'static str];
+    fn is_percentages(&self) -> bool;
     fn defaults(&self) -> Map<String, Value>;
     fn schema(&self) -> Value;
     /// Validates the keys of one owner, and returns them in canonical form.
@@ -67,6 +73,10 @@ trait Registered {
 impl<T: Extension> Registered for PhantomData<T> {
     fn owner(&self) -> &'static [&'static str] {
         T::OWNER
+    }
+
+    fn is_percentages(&self) -> bool {
+        T::PERCENTAGES
     }
 
     fn defaults(&self) -> Map<String, Value> {
@@ -114,6 +124,24 @@ impl Scenario {
         // Only a program that edits the stored entries can make them invalid, and `check` refuses those.
         params::read(&stored.collect()).unwrap_or_else(|_| defaults())
     }
+}
+
+/// The keys that extensions add to the object at a path.
+pub(super) fn keys(scenario: &Value, path: &str) -> Vec<String> {
+    let mut keys = Vec::new();
+    for (extension, owner) in owners::all(scenario) {
+        if owner.join(".") == path && !extension.is_percentages() {
+            keys.extend(extension.defaults().keys().cloned());
+        }
+    }
+    keys
+}
+
+/// True if the count with this key may be a percentage.
+pub(super) fn takes_percentage(key: &str) -> bool {
+    EXTENSIONS
+        .iter()
+        .any(|own| own.is_percentages() && own.defaults().contains_key(key))
 }
 
 /// Applies every extension that a scenario sets.

@@ -1,4 +1,4 @@
-//! Finds the objects that an extension adds keys to, in a scenario and in its schema.
+//! Finds the objects that an extension adds keys to.
 
 use serde_json::{Map, Value};
 
@@ -37,7 +37,7 @@ fn visit(
         return found(path);
     };
     if let Some((tag, word)) = first.split_once('=') {
-        if value[tag] == word {
+        if crate::scenario::pattern::admits(tag, word, &value[tag]) {
             visit(value, rest, path, found);
         }
         return;
@@ -60,31 +60,4 @@ pub(super) fn get_mut<'a>(
     path.iter()
         .try_fold(scenario, |value, key| value.get_mut(key))?
         .as_object_mut()
-}
-
-/// The `properties` of each schema that a pattern matches.
-pub(super) fn properties<'a>(
-    schema: &'a mut Value,
-    pattern: &[&str],
-) -> Vec<&'a mut Map<String, Value>> {
-    if let Some(union) = ["oneOf", "anyOf"]
-        .into_iter()
-        .find(|key| schema[key].is_array())
-    {
-        let variants = schema[union].as_array_mut().into_iter().flatten();
-        return variants
-            .flat_map(|variant| properties(variant, pattern))
-            .collect();
-    }
-    let Some((first, rest)) = pattern.split_first() else {
-        return Vec::from_iter(schema.get_mut("properties").and_then(Value::as_object_mut));
-    };
-    let next = match first.split_once('=') {
-        Some((tag, word)) => (schema["properties"][tag]["const"] == word).then_some(schema),
-        None if *first == "*" => schema.get_mut("additionalProperties"),
-        None => schema
-            .get_mut("properties")
-            .and_then(|all| all.get_mut(first)),
-    };
-    next.map_or_else(Vec::new, |next| properties(next, rest))
 }

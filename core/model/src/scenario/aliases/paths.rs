@@ -1,0 +1,82 @@
+//! Aliases in the paths that a scenario contains: those of controls, `set` faults, claims, tries and provenance.
+
+use netsplit_base::params::{Issues, Path, shorten};
+use serde_json::{Map, Value};
+
+use super::table::PATH_MAPS;
+use super::{Context, duplicate};
+use crate::scenario::pattern::each_value;
+
+/// Normalises the paths in one top-level section, or in all, and the values that are set at them. Returns the duplicates.
+pub(in crate::scenario) fn normalize_paths(scenario: &mut Value, only: Option<&str>) -> Issues {
+    let mut issues = Issues::default();
+    for name in ["faults", "controls", "claims", "story", "provenance"] {
+        let section = scenario
+            .get_mut(name)
+            .filter(|_| only.is_none_or(|only| only == name));
+        let Some(mut section) = section.map(Value::take) else {
+            continue;
+        };
+        for pattern in PATH_MAPS.iter().filter(|pattern| pattern[0] == name) {
+            each_value(&mut section, &pattern[1..], &mut |map| {
+                path_map(scenario, name, map, &mut issues)
+            });
+        }
+        if matches!(name, "faults" | "controls") {
+            each_value(&mut section, &["*"], &mut |item| {
+                normalize_targets(scenario, item)
+            });
+        }
+        scenario[name] = section;
+    }
+    issues
+}
+
+/// Normalises the targets of a control or a `set` fault.
+pub(in crate::scenario) fn normalize_targets(scenario: &Value, item: &mut Value) {
+    let overrides = &item["when"].clone();
+    let context = Context {
+        scenario,
+        overrides,
+    };
+    for pattern in [&["path"][..], &["also", "*"]] {
+        each_value(item, pattern, &mut |path| {
+            if let Value::String(path) = path {
+                *path = context.path(path);
+            }
+        });
+    }
+    if let (Value::String(path), Some(value)) = (item["path"].clone(), item.get_mut("value")) {
+        context.value(&path, value);
+    }
+}
+
+fn path_map(scenario: &Value, section: &str, map: &mut Value, issues: &mut Issues) {
+    let Value::Object(entries) = &*map else {
+        return;
+    };
+    let context = Context {
+        scenario,
+        overrides: map,
+    };
+    let mut normalized = Map::new();
+    for (name, value) in entries {
+        let (mut path, mut value) = (name.clone(), value.clone());
+        let mut controls = scenario["controls"].as_array().into_iter().flatten();
+        if section == "provenance" {
+            path = context.path(name);
+        } else if !controls.any(|control| control["name"] == *name) {
+            path = context.path(name);
+            context.value(&path, &mut value);
+        }
+        if path != *name && (entries.contains_key(&path) || normalized.contains_key(&path)) {
+            issues.add(
+                &Path::root().child(section),
+                duplicate(&shorten(name), &shorten(&path)),
+            );
+            path.clone_from(name);
+        }
+        normalized.insert(path, value);
+    }
+    *map = Value::Object(normalized);
+}

@@ -1,0 +1,131 @@
+//! Aliases in the JSON Schema.
+
+use netsplit_base::params::OPTION_TERMS;
+use serde_json::{Value, json};
+
+use super::table::{KEYS, LISTS, OPTIONS, SINGLE};
+use crate::scenario::pattern::each_schema;
+
+const SPELLINGS: &str = "spellings";
+
+/// Gives each key and option that has aliases the list of its `spellings`, with the preferred one first.
+pub(in crate::scenario) fn annotate(schema: &mut Value) {
+    for (owner, keys) in KEYS {
+        each_schema(schema, owner, &mut |object| {
+            for key in *keys {
+                let mut all = [key.aliases, &[key.canonical]].concat();
+                all.rotate_right(usize::from(key.preferred == key.canonical));
+                object["properties"][key.canonical][SPELLINGS] = all.into();
+            }
+        });
+    }
+    for (owner, key, words) in OPTIONS {
+        for inside in [&[*key][..], &[key, "*"]] {
+            each_schema(schema, &[owner, inside].concat(), &mut |option| {
+                if let Some(word) = words.iter().find(|word| option["const"] == **word) {
+                    option[SPELLINGS] = option_spellings(key, word).into();
+                }
+            });
+        }
+    }
+}
+
+fn option_spellings(key: &str, word: &str) -> Vec<String> {
+    let terms = OPTION_TERMS
+        .iter()
+        .filter(|own| (own.0, own.1) == (key, word));
+    let terms = terms.map(|own| own.2).chain([word]);
+    let mut all: Vec<_> = terms
+        .map(|term| term.to_ascii_lowercase().replace(' ', "-"))
+        .collect();
+    all.push(word.to_owned());
+    all.dedup();
+    // The manual and the page name each kind of node by its canonical word.
+    all.rotate_right(usize::from(key == "kind"));
+    all
+}
+
+/// Turns an annotated schema into a standard one that accepts every spelling.
+pub(in crate::scenario) fn expand(schema: &mut Value) {
+    expand_spellings(schema);
+    // Each alias of a zone has the type that its number suggests.
+    for list in LISTS {
+        let owner = &list[..list.len() - 1];
+        each_schema(schema, &[owner, &["zone"]].concat(), &mut |zone| {
+            if zone["type"] == "array" {
+                *zone = json!({ "type": "string", "description": "A single availability zone, in place of `zones`." });
+            }
+        });
+    }
+    let owner = &SINGLE[..SINGLE.len() - 1];
+    each_schema(schema, &[owner, &["zones"]].concat(), &mut |zones| {
+        *zones = json!({
+            "type": "array", "items": { "type": "string" }, "minItems": 1, "maxItems": 1,
+            "description": "A list of one availability zone, in place of `zone`.",
+        });
+    });
+}
+
+fn expand_spellings(schema: &mut Value) {
+    match schema {
+        Value::Array(items) => items.iter_mut().for_each(expand_spellings),
+        Value::Object(map) => map.values_mut().for_each(expand_spellings),
+        _ => return,
+    }
+    if let Some(Value::Array(variants)) = schema.get_mut("oneOf") {
+        let aliases: Vec<_> = variants.iter_mut().flat_map(variant_aliases).collect();
+        variants.extend(aliases);
+    }
+    let properties = schema["properties"].as_object().into_iter().flatten();
+    let aliased = properties.filter(|(_, own)| own[SPELLINGS].is_array() && own["const"].is_null());
+    for key in aliased.map(|(key, _)| key.clone()).collect::<Vec<_>>() {
+        add_key_aliases(schema, &key);
+    }
+}
+
+fn take_spellings(schema: &mut Value) -> Vec<String> {
+    let all = schema.as_object_mut().and_then(|own| own.remove(SPELLINGS));
+    all.and_then(|all| serde_json::from_value(all).ok())
+        .unwrap_or_default()
+}
+
+/// A copy of an option, or of a tagged object, for each of its aliases.
+fn variant_aliases(variant: &mut Value) -> Vec<Value> {
+    let mut properties = variant["properties"].as_object().into_iter().flatten();
+    let tag = properties.find(|(_, own)| own["const"].is_string());
+    let pointer = tag.map_or_else(String::new, |(tag, _)| format!("/properties/{tag}"));
+    let spellings = variant.pointer_mut(&pointer).map(take_spellings);
+    let copy = |spelling: String| {
+        let mut copy = variant.clone();
+        copy.pointer_mut(&pointer)?["const"] = spelling.into();
+        (copy != *variant).then_some(copy)
+    };
+    spellings.into_iter().flatten().filter_map(copy).collect()
+}
+
+fn add_key_aliases(object: &mut Value, key: &str) {
+    let spellings = take_spellings(&mut object["properties"][key]);
+    let own = object["properties"][key].clone();
+    for (index, spelling) in spellings.iter().enumerate() {
+        let copy = &mut object["properties"][spelling];
+        copy.clone_from(&own);
+        if index > 0 && spelling != key {
+            copy["description"] = format!("Alias of `{}`.", spellings[0]).into();
+        }
+        for other in &spellings[..index] {
+            object["dependentSchemas"][spelling]["properties"][other] = false.into();
+        }
+    }
+    if let Some(required) = object["required"].as_array_mut()
+        && let Some(index) = required.iter().position(|own| own == key)
+    {
+        required.remove(index);
+        let any: Value = spellings
+            .iter()
+            .map(|own| json!({ "required": [own] }))
+            .collect();
+        let mut all = object["allOf"].as_array().cloned().unwrap_or_default();
+        all.push(json!({ "anyOf": any }));
+        object["allOf"] = all.into();
+    }
+}
