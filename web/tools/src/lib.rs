@@ -4,5 +4,6 @@ pub mod guidance;
 pub mod histories;
 pub mod inputs;
 pub mod policies;
+pub mod source;
 pub mod stress;
 pub mod system;

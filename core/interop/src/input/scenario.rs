@@ -56,8 +56,9 @@ pub fn scenario_json(text: &str) -> Result<String, Refusal> {
             second.position
         ),
         _ => format!(
-            "expected a scenario in JSON or YAML, found \"{}\"",
-            shorten(text.trim())
+            "expected a scenario in JSON or YAML, found \"{}\" at line {}",
+            shorten(text.trim()),
+            documents.first().map_or(1, |root| root.position.line)
         ),
     };
     Err(problem.into())

@@ -1,0 +1,143 @@
+//! Pairs the entries of a collection before and after an edit, so that comments stay with their entries.
+
+use std::cmp::Reverse;
+
+use serde_json::{Map, Value};
+
+/// The similarity of equal values.
+const EQUAL: usize = 1000;
+
+/// Longer lists are paired by index, because alignment takes quadratic time.
+const MAX_COMPARISONS: usize = 250_000;
+
+/// Equality that survives printing and parsing, which turn `1.0` into `1` in JavaScript and may change the last bit of a number.
+pub(super) fn same(old: &Value, new: &Value) -> bool {
+    match (old, new) {
+        (Value::Object(old), Value::Object(new)) => {
+            let is_kept = |(key, old)| new.get(key).is_some_and(|new| same(old, new));
+            old.len() == new.len() && old.iter().all(is_kept)
+        }
+        (Value::Array(old), Value::Array(new)) => {
+            old.len() == new.len() && old.iter().zip(new).all(|(old, new)| same(old, new))
+        }
+        _ if old.is_f64() || new.is_f64() => (old.as_f64().zip(new.as_f64()))
+            .is_some_and(|(old, new)| (old - new).abs() <= 4.0 * f64::EPSILON * old.abs()),
+        _ => old == new,
+    }
+}
+
+/// The number of values in a tree.
+pub(super) fn size(value: &Value) -> usize {
+    1 + match value {
+        Value::Object(map) => map.values().map(size).sum(),
+        Value::Array(items) => items.iter().map(size).sum(),
+        _ => 0,
+    }
+}
+
+/// The number of values that two trees have in common.
+fn shared(old: &Value, new: &Value) -> usize {
+    match (old, new) {
+        (Value::Object(old), Value::Object(new)) => {
+            let below = |(key, old)| new.get(key).map(|new| shared(old, new));
+            1 + old.iter().filter_map(below).sum::<usize>()
+        }
+        (Value::Array(old), Value::Array(new)) => {
+            let below = |(old, new)| shared(old, new);
+            1 + old.iter().zip(new).map(below).sum::<usize>()
+        }
+        _ => usize::from(same(old, new)),
+    }
+}
+
+fn similarity(old: &Value, new: &Value) -> usize {
+    EQUAL * shared(old, new) / size(old).max(size(new))
+}
+
+/// Pairs removed keys with added keys that have a similar value. Similar names break ties, as between `a->b` and `b->c`.
+pub(super) fn renames<'a>(
+    old: &'a Map<String, Value>,
+    new: &'a Map<String, Value>,
+) -> Vec<(&'a str, &'a str)> {
+    let added: Vec<_> = new.keys().filter(|key| !old.contains_key(*key)).collect();
+    let mut candidates = Vec::new();
+    for from in old.keys().filter(|key| !new.contains_key(*key)) {
+        for to in &added {
+            let score = similarity(&old[from], &new[*to]);
+            if 2 * score > EQUAL {
+                candidates.push((
+                    Reverse((score, common_ends(from, to))),
+                    from.as_str(),
+                    to.as_str(),
+                ));
+            }
+        }
+    }
+    candidates.sort_unstable();
+    let mut pairs: Vec<(&str, &str)> = Vec::new();
+    for (_, from, to) in candidates {
+        if pairs.iter().all(|pair| pair.0 != from && pair.1 != to) {
+            pairs.push((from, to));
+        }
+    }
+    pairs
+}
+
+fn common_ends(old: &str, new: &str) -> usize {
+    let is_equal = |(old, new): &(u8, u8)| old == new;
+    let suffix = old
+        .bytes()
+        .rev()
+        .zip(new.bytes().rev())
+        .take_while(is_equal);
+    old.bytes().zip(new.bytes()).take_while(is_equal).count() + suffix.count()
+}
+
+/// For each new item, the index of the old item that it continues. The pairs keep their order and maximise the total similarity.
+pub(super) fn origins(old: &[Value], new: &[Value]) -> Vec<Option<usize>> {
+    let is_same = |(old, new): &(&Value, &Value)| same(old, new);
+    let start = old.iter().zip(new).take_while(is_same).count();
+    let tails = old[start..].iter().rev().zip(new[start..].iter().rev());
+    let tail = tails.take_while(is_same).count();
+    let end = old.len() - tail;
+    let middle = best_pairs(&old[start..end], &new[start..new.len() - tail]);
+    let middle = middle.into_iter().map(|index| Some(start + index?));
+    (0..start)
+        .map(Some)
+        .chain(middle)
+        .chain((end..old.len()).map(Some))
+        .collect()
+}
+
+/// Needleman-Wunsch alignment without a gap penalty.
+fn best_pairs(old: &[Value], new: &[Value]) -> Vec<Option<usize>> {
+    if old.len().saturating_mul(new.len()) > MAX_COMPARISONS {
+        return (0..new.len())
+            .map(|index| (index < old.len()).then_some(index))
+            .collect();
+    }
+    let score = |from: usize, to: usize| match similarity(&old[from], &new[to]) {
+        // An unchanged item outweighs two edited ones.
+        EQUAL => 2 * EQUAL + 1,
+        partial => partial + 1,
+    };
+    let mut best = vec![vec![0; new.len() + 1]; old.len() + 1];
+    for from in (0..old.len()).rev() {
+        for to in (0..new.len()).rev() {
+            let paired = best[from + 1][to + 1] + score(from, to);
+            best[from][to] = paired.max(best[from + 1][to]).max(best[from][to + 1]);
+        }
+    }
+    let (mut origins, mut from, mut to) = (vec![None; new.len()], 0, 0);
+    while from < old.len() && to < new.len() {
+        if best[from][to] == best[from + 1][to + 1] + score(from, to) {
+            origins[to] = Some(from);
+            (from, to) = (from + 1, to + 1);
+        } else if best[from][to] == best[from + 1][to] {
+            from += 1;
+        } else {
+            to += 1;
+        }
+    }
+    origins
+}

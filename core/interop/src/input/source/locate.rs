@@ -1,0 +1,63 @@
+//! Finds the text that an issue refers to.
+
+use std::ops::Range;
+
+use netsplit_base::params::{place, shorten};
+use netsplit_model::scenario::source_path;
+use serde_json::Value;
+
+use super::syntax::{Entry, Node, Source};
+
+/// For each dotted path, its byte range in a scenario text: the key with a scalar value, the key alone for a collection, or
+/// the first line of a list item.
+///
+/// A path that the text lacks gives its nearest ancestor, or else the first entry. If the text does not parse, the range is `0..0`.
+pub fn locate_paths(text: &str, paths: &[impl AsRef<str>]) -> Vec<Range<usize>> {
+    let body = text.trim_start_matches('\u{feff}');
+    let offset = text.len() - body.len();
+    let parsed = super::read(body)
+        .ok()
+        .and_then(|value| Some((Source::parse(body)?, value)));
+    let locate = |path: &str| {
+        let (source, value) = parsed.as_ref()?;
+        let entry =
+            find(&source.root, value, &source_path(value, path)).or(source.root.entries.first())?;
+        let Range { start, end } = match &entry.key {
+            Some(key) if !entry.value.entries.is_empty() => key.range.clone(),
+            _ => entry.range(),
+        };
+        let length = source.code[start..end.min(source.line_end(start))]
+            .trim_end()
+            .len();
+        Some(offset + start..offset + start + length)
+    };
+    paths
+        .iter()
+        .map(|path| locate(path.as_ref()).unwrap_or_default())
+        .collect()
+}
+
+/// The deepest entry on a path.
+fn find<'a>(node: &'a Node, value: &Value, path: &str) -> Option<&'a Entry> {
+    let (entry, value, rest) = if let Value::Array(items) = value {
+        let (part, rest) = path.split_once('.').unwrap_or((path, ""));
+        let index = place(items, part)?;
+        (node.entries.get(index)?, &items[index], rest)
+    } else {
+        // A key may contain dots, so the longest match wins. Paths abbreviate long keys.
+        let matches = node.entries.iter().filter_map(|entry| {
+            let name = entry.name()?;
+            let rest = path
+                .strip_prefix(name)
+                .or_else(|| path.strip_prefix(&shorten(name)))?;
+            let rest = if rest.is_empty() {
+                rest
+            } else {
+                rest.strip_prefix('.')?
+            };
+            Some((entry, &value[name], rest))
+        });
+        matches.min_by_key(|(.., rest)| rest.len())?
+    };
+    find(&entry.value, value, rest).or(Some(entry))
+}

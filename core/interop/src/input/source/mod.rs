@@ -1,0 +1,84 @@
+//! Lossless editing of a scenario's source text: YAML, JSON, or JSON with comments.
+//!
+//! `yaml_parser` and `jsonc-parser` supply the byte range of every key, value and comment. An edit replaces ranges of the text, so
+//! all other bytes stay. Values always come from the scenario reader, which also checks the result.
+
+mod align;
+mod diff;
+mod locate;
+mod print;
+mod spelling;
+mod splice;
+mod style;
+mod syntax;
+#[cfg(test)]
+mod tests;
+
+use netsplit_model::scenario::{Document, read_json, strict_json};
+use serde_json::Value;
+
+use super::{Refusal, scenario_json};
+use align::same;
+pub use locate::locate_paths;
+use style::Style;
+use syntax::Source;
+
+/// Edits the text of a scenario so that it parses to `after`.
+///
+/// Only values that differ change. Comments, key order, quoting, key aliases and the format stay, and new parts follow the
+/// surrounding style. A removed entry takes only the comments on its own lines with it. A YAML alias stays while it has the right value.
+///
+/// ```
+/// use netsplit_interop::input::{scenario, update_source};
+///
+/// let text = "v: 1\nduration: '5s' # keep it short\nnodes: {}\nworkload: {}\n";
+/// let mut document = scenario(text).unwrap();
+/// document.set("duration", "9s".into()).unwrap();
+/// assert_eq!(update_source(text, &document).unwrap(), text.replace("5s", "9s"));
+/// ```
+///
+/// # Errors
+/// If `text` does not parse, or the edited text would not parse to `after`.
+pub fn update_source(text: &str, after: &Document) -> Result<String, Refusal> {
+    let written = read(text)?;
+    let before = Document::from_value(written.clone()).map_err(|issues| issues.to_string())?;
+    let target = spelling::respell(&written, before.value(), after.value());
+    let body = text.trim_start_matches('\u{feff}');
+    let edited = rewrite(body, written, &target).ok_or_else(|| {
+        "cannot apply this change without reformatting the scenario; edit its text instead"
+            .to_owned()
+    })?;
+    Ok(format!("{}{edited}", &text[..text.len() - body.len()]))
+}
+
+/// A scenario as compact YAML, with its keys in reading order.
+pub fn print_source(document: &Document) -> String {
+    Style::default().document(document.value())
+}
+
+/// The value of a text, with its keys as written.
+fn read(text: &str) -> Result<Value, Refusal> {
+    let json = strict_json(&scenario_json(text.trim_start_matches('\u{feff}'))?);
+    read_json(json.as_bytes()).map_err(|issues| issues.to_string().into())
+}
+
+/// Edits a text in passes until it parses to `target`. Parsing after each pass reveals the aliases that an edited anchor affects.
+fn rewrite(text: &str, mut current: Value, target: &Value) -> Option<String> {
+    /// A value may lose its tag or alias, be renamed, be removed and be inserted.
+    const PASSES_PER_VALUE: usize = 4;
+    let (mut text, mut style) = (text.to_owned(), None);
+    for _ in 0..PASSES_PER_VALUE * (align::size(&current) + align::size(target)) {
+        if same(&current, target) {
+            return Some(text);
+        }
+        let source = Source::parse(&text)?;
+        let style = *style.get_or_insert_with(|| Style::of(&source));
+        let edited = splice::apply(&text, diff::next_pass(&source, style, &current, target))?;
+        if edited == text {
+            break;
+        }
+        current = read(&edited).ok()?;
+        text = edited;
+    }
+    None
+}

@@ -1,0 +1,231 @@
+//! Prints new values as YAML or JSON.
+
+use serde_json::{Map, Value};
+
+use super::style::Style;
+
+/// A collection that would pass this column is written on several lines.
+const WIDTH: usize = 100;
+
+/// The top-level keys in reading order. Others follow.
+const SECTIONS: &str = "$schema v id family title description duration warm_up cool_down nodes calls network requests \
+    workload global faults objectives slos controls claims story provenance";
+
+/// The keys that identify a map, and therefore come first.
+const LEADING_KEYS: &str = "kind fault mode loop name label want work call target at for from to rate replicas timeout min least";
+
+/// The position of a new value.
+pub(super) struct Place {
+    /// The indentation of its entry.
+    pub(super) indent: String,
+    /// It is inside brackets.
+    pub(super) in_flow: bool,
+    pub(super) layout: Layout,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Layout {
+    /// One line.
+    Inline,
+    /// One line if it is short and the style is compact.
+    Fit,
+    /// One line for each entry.
+    Expanded,
+}
+
+fn rank(keys: &str, key: &str) -> usize {
+    keys.split(' ')
+        .position(|known| known == key)
+        .unwrap_or(usize::MAX)
+}
+
+pub(super) fn section_rank(key: &str) -> usize {
+    rank(SECTIONS, key)
+}
+
+fn is_collection(value: &Value) -> bool {
+    value.is_object() || value.is_array()
+}
+
+/// The entries of a map: leading keys, other scalars, then collections.
+pub(super) fn ordered(map: &Map<String, Value>) -> Vec<(&str, &Value)> {
+    let mut entries: Vec<_> = map
+        .iter()
+        .map(|(key, value)| (key.as_str(), value))
+        .collect();
+    entries.sort_by_cached_key(|(key, value)| (rank(LEADING_KEYS, key), is_collection(value)));
+    entries
+}
+
+/// The entries of a map or the items of a list.
+pub(super) fn children(value: &Value) -> Vec<(Option<&str>, &Value)> {
+    match value {
+        Value::Object(map) => ordered(map)
+            .into_iter()
+            .map(|(key, value)| (Some(key), value))
+            .collect(),
+        Value::Array(items) => items.iter().map(|item| (None, item)).collect(),
+        _ => Vec::new(),
+    }
+}
+
+impl Style {
+    pub(super) fn document(&self, root: &Value) -> String {
+        let mut sections = children(root);
+        sections.sort_by_key(|(key, _)| key.map(section_rank));
+        let place = Place {
+            indent: String::new(),
+            in_flow: false,
+            layout: Layout::Expanded,
+        };
+        sections
+            .into_iter()
+            .map(|(key, value)| self.entry(key, value, &place) + "\n")
+            .collect()
+    }
+
+    /// A map entry or a list item, without the indentation of its first line.
+    pub(super) fn entry(&self, key: Option<&str>, value: &Value, place: &Place) -> String {
+        let text = self.value(key, value, place);
+        let space = if text.starts_with('\n') {
+            ""
+        } else {
+            self.space
+        };
+        match key {
+            Some(key) => format!("{}:{space}{text}", self.string(key, true)),
+            None if place.in_flow => text,
+            None => format!("- {}", text.trim_start()),
+        }
+    }
+
+    pub(super) fn inline_entry(&self, key: Option<&str>, value: &Value) -> String {
+        let place = Place {
+            indent: String::new(),
+            in_flow: true,
+            layout: Layout::Inline,
+        };
+        self.entry(key, value, &place)
+    }
+
+    /// The value of an entry. A block collection starts with a line break.
+    pub(super) fn value(&self, key: Option<&str>, value: &Value, place: &Place) -> String {
+        let children = children(value);
+        let (open, padding, close) = match value {
+            Value::String(text) => return self.string(text, place.in_flow),
+            _ if children.is_empty() => return value.to_string(),
+            Value::Array(_) => ('[', "", ']'),
+            _ => ('{', self.padding, '}'),
+        };
+        let inline: Vec<_> = children
+            .iter()
+            .map(|(key, value)| self.inline_entry(*key, value))
+            .collect();
+        let inline = format!(
+            "{open}{padding}{}{padding}{close}",
+            inline.join(&format!(",{}", self.space))
+        );
+        let fits = self.is_compact
+            && place.indent.len() + key.map_or(0, str::len) + 2 + inline.len() <= WIDTH;
+        let is_scalar_list = children
+            .iter()
+            .all(|(key, value)| key.is_none() && !is_collection(value));
+        if place.layout == Layout::Inline || fits && (place.layout == Layout::Fit || is_scalar_list)
+        {
+            return inline;
+        }
+        let step = match (place.in_flow, key) {
+            (false, None) => "  ",
+            (false, Some(_)) if value.is_array() => self.list_indent,
+            _ => self.indent,
+        };
+        let inner = Place {
+            indent: format!("{}{step}", place.indent),
+            in_flow: place.in_flow,
+            layout: Layout::Fit,
+        };
+        let line = |(key, value)| format!("\n{}{}", inner.indent, self.entry(key, value, &inner));
+        let lines: Vec<_> = children.into_iter().map(line).collect();
+        if place.in_flow {
+            format!("{open}{}\n{}{close}", lines.join(","), place.indent)
+        } else {
+            lines.concat()
+        }
+    }
+
+    /// A string in the quotes of the scalar that it replaces.
+    pub(super) fn string_like(&self, old: &str, text: &str, in_flow: bool) -> String {
+        match old.chars().next() {
+            Some('\'') if !text.contains(needs_escape) => format!("'{}'", text.replace('\'', "''")),
+            Some('"') => double_quoted(text),
+            _ => self.string(text, in_flow),
+        }
+    }
+
+    fn string(&self, text: &str, in_flow: bool) -> String {
+        if !self.is_json && is_plain(text, in_flow) {
+            text.to_owned()
+        } else {
+            double_quoted(text)
+        }
+    }
+}
+
+/// A string in the style of the block scalar `old` (`|` or `>`), if `old` is one and that style can hold the string.
+pub(super) fn block_scalar(old: &str, text: &str) -> Option<String> {
+    let mut lines = old.strip_prefix(['|', '>'])?.lines();
+    let comment = lines
+        .next()?
+        .trim_start_matches(|c: char| c == '+' || c == '-' || c.is_ascii_digit());
+    let indents = lines.filter_map(|line| line.find(|c| c != ' '));
+    let indent = " ".repeat(indents.min()?);
+    let (body, chomping) = text
+        .strip_suffix('\n')
+        .map_or((text, "-"), |body| (body, ""));
+    if body.is_empty() || body.trim() != body || body.contains(|c| c != '\n' && needs_escape(c)) {
+        return None;
+    }
+    let indicator = if body.contains('\n') { "|" } else { &old[..1] };
+    let mut new = format!("{indicator}{chomping}{comment}");
+    for line in body.lines() {
+        new.extend(["\n", if line.is_empty() { "" } else { &indent }, line]);
+    }
+    Some(new)
+}
+
+fn needs_escape(c: char) -> bool {
+    c.is_control()
+        || matches!(
+            c,
+            '\u{2028}' | '\u{2029}' | '\u{feff}' | '\u{fffe}' | '\u{ffff}'
+        )
+}
+
+fn double_quoted(text: &str) -> String {
+    let escape = |c| {
+        if needs_escape(c) {
+            format!("\\u{:04x}", u32::from(c))
+        } else {
+            String::from(c)
+        }
+    };
+    Value::from(text).to_string().chars().map(escape).collect()
+}
+
+/// True if YAML 1.1 and 1.2 both read the text as a string without quotes.
+fn is_plain(text: &str, in_flow: bool) -> bool {
+    const KEYWORDS: [&str; 7] = ["yes", "no", "on", "off", "true", "false", "null"];
+    let is_numeric = text.starts_with(|c: char| c.is_ascii_digit())
+        && (text.starts_with("0x")
+            || text
+                .chars()
+                .all(|c| c.is_ascii_digit() || "+-._:eEob".contains(c)));
+    let is_special = |c: char| needs_escape(c) || in_flow && ",[]{}?:".contains(c);
+    text.starts_with(|c: char| c.is_alphanumeric() || "$_/(".contains(c))
+        && !text.ends_with([' ', ':', '-'])
+        && !text.contains(is_special)
+        && !text.contains(": ")
+        && !text.contains(" #")
+        && !is_numeric
+        && !KEYWORDS.contains(&text.to_ascii_lowercase().as_str())
+}

@@ -1,0 +1,289 @@
+//! One syntax tree of byte ranges for YAML and JSON.
+
+use std::ops::Range;
+
+use jsonc_parser::common::Ranged;
+use jsonc_parser::{CollectOptions, CommentCollectionStrategy, ParseOptions, ast};
+use netsplit_model::scenario::is_yaml;
+use yaml_parser::{SyntaxElement, SyntaxKind as Yaml, SyntaxNode};
+
+use crate::input::tree::{self, Content};
+
+/// A parsed text without a byte order mark.
+pub(super) struct Source<'a> {
+    pub(super) text: &'a str,
+    /// The text with a space for each byte of a comment.
+    pub(super) code: String,
+    pub(super) root: Node,
+    /// The offset of an anchor, and the range of an alias that refers to it.
+    pub(super) aliases: Vec<(usize, Range<usize>)>,
+}
+
+pub(super) struct Node {
+    pub(super) kind: Kind,
+    /// Excludes the anchor, the tag and trailing comments. It is empty for an omitted value.
+    pub(super) range: Range<usize>,
+    pub(super) entries: Vec<Entry>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Kind {
+    /// A value that can only be replaced as a whole.
+    Scalar,
+    Alias,
+    /// A map or a list in brackets.
+    Flow,
+    /// An indented map or list.
+    Block,
+}
+
+/// A map entry or a list item.
+pub(super) struct Entry {
+    pub(super) key: Option<Key>,
+    /// From the start of the entry to the end of its colon, dash, anchor or tag.
+    pub(super) head: Range<usize>,
+    pub(super) tag: Option<Range<usize>>,
+    pub(super) value: Node,
+}
+
+pub(super) struct Key {
+    pub(super) name: String,
+    pub(super) range: Range<usize>,
+}
+
+impl Node {
+    fn leaf(kind: Kind, range: Range<usize>) -> Self {
+        let entries = Vec::new();
+        Self {
+            kind,
+            range,
+            entries,
+        }
+    }
+
+    pub(super) fn is_map(&self) -> bool {
+        self.entries
+            .first()
+            .is_some_and(|entry| entry.key.is_some())
+    }
+
+    pub(super) fn position(&self, name: &str) -> Option<usize> {
+        self.entries
+            .iter()
+            .position(|entry| entry.name() == Some(name))
+    }
+}
+
+impl Entry {
+    pub(super) fn name(&self) -> Option<&str> {
+        self.key.as_ref().map(|key| key.name.as_str())
+    }
+
+    pub(super) fn range(&self) -> Range<usize> {
+        self.head.start..self.value.range.end
+    }
+}
+
+impl<'a> Source<'a> {
+    /// Parses a text that the scenario reader has accepted, so its size and depth are limited.
+    pub(super) fn parse(text: &'a str) -> Option<Self> {
+        if is_yaml(text) {
+            Self::yaml(text)
+        } else {
+            Self::json(text)
+        }
+    }
+
+    fn json(text: &'a str) -> Option<Self> {
+        let collect = CollectOptions {
+            comments: CommentCollectionStrategy::AsTokens,
+            tokens: true,
+        };
+        let parsed = jsonc_parser::parse_to_ast(text, &collect, &ParseOptions::default()).ok()?;
+        let tokens = parsed.tokens.iter().flatten().map(json_range);
+        let comments = tokens.filter(|range| text[range.clone()].starts_with('/'));
+        Some(Self {
+            text,
+            code: blanked(text, comments),
+            root: json_node(&parsed.value?),
+            aliases: Vec::new(),
+        })
+    }
+
+    fn yaml(text: &'a str) -> Option<Self> {
+        let tree = yaml_parser::parse(text).ok()?;
+        let ranges = |kind| {
+            let all = tree.descendants_with_tokens();
+            all.filter(move |one| one.kind() == kind)
+                .map(|one| yaml_range(&one))
+        };
+        let anchors: Vec<_> = ranges(Yaml::ANCHOR_PROPERTY).collect();
+        let name = |range: &Range<usize>| &text[range.start + 1..range.end];
+        let aliases = ranges(Yaml::ALIAS).filter_map(|alias| {
+            let mut earlier = anchors.iter().filter(|anchor| anchor.start < alias.start);
+            Some((
+                earlier.rfind(|anchor| name(anchor) == name(&alias))?.start,
+                alias,
+            ))
+        });
+        let is_map = |node: &SyntaxNode| matches!(node.kind(), Yaml::BLOCK_MAP | Yaml::FLOW_MAP);
+        Some(Self {
+            text,
+            code: blanked(text, ranges(Yaml::COMMENT)),
+            root: yaml_node(&tree.descendants().find(is_map)?.into()),
+            aliases: aliases.collect(),
+        })
+    }
+
+    pub(super) fn line_start(&self, at: usize) -> usize {
+        self.code[..at].rfind('\n').map_or(0, |end| end + 1)
+    }
+
+    /// The offset of the next line break.
+    pub(super) fn line_end(&self, at: usize) -> usize {
+        let length = self.code[at..].find(['\r', '\n']);
+        length.map_or(self.code.len(), |length| at + length)
+    }
+
+    pub(super) fn column(&self, at: usize) -> usize {
+        at - self.line_start(at)
+    }
+
+    /// The leading white space of the line that contains an offset.
+    pub(super) fn indentation(&self, at: usize) -> &'a str {
+        let line = &self.text[self.line_start(at)..];
+        &line[..line.len() - line.trim_start_matches([' ', '\t']).len()]
+    }
+
+    pub(super) fn starts_line(&self, at: usize) -> bool {
+        self.code[self.line_start(at)..at].trim().is_empty()
+    }
+
+    pub(super) fn ends_line(&self, at: usize) -> bool {
+        self.code[at..self.line_end(at)].trim().is_empty()
+    }
+
+    /// True for a collection whose entries start below its key or bracket.
+    pub(super) fn is_expanded(&self, node: &Node) -> bool {
+        let first = node.entries.first();
+        node.kind == Kind::Block || first.is_some_and(|first| self.starts_line(first.head.start))
+    }
+}
+
+fn blanked(text: &str, comments: impl Iterator<Item = Range<usize>>) -> String {
+    let mut code = text.to_owned();
+    for range in comments {
+        code.replace_range(range.clone(), &" ".repeat(range.len()));
+    }
+    code
+}
+
+fn json_range(node: &impl Ranged) -> Range<usize> {
+    node.start()..node.end()
+}
+
+fn json_node(value: &ast::Value<'_>) -> Node {
+    let entry = |key, start, value: &ast::Value<'_>| Entry {
+        key,
+        head: start..value.start(),
+        tag: None,
+        value: json_node(value),
+    };
+    let property = |property: &ast::ObjectProp<'_>| {
+        let (name, range) = (
+            property.name.as_str().to_owned(),
+            json_range(&property.name),
+        );
+        entry(Some(Key { name, range }), property.start(), &property.value)
+    };
+    let item = |item: &ast::Value<'_>| entry(None, item.start(), item);
+    let (kind, entries) = match value {
+        ast::Value::Object(map) => (Kind::Flow, map.properties.iter().map(property).collect()),
+        ast::Value::Array(list) => (Kind::Flow, list.elements.iter().map(item).collect()),
+        _ => (Kind::Scalar, Vec::new()),
+    };
+    let range = json_range(value);
+    Node {
+        kind,
+        range,
+        entries,
+    }
+}
+
+fn yaml_range(element: &SyntaxElement) -> Range<usize> {
+    element.text_range().into()
+}
+
+/// The children of an element, without white space, comments and wrapper nodes.
+fn parts(element: &SyntaxElement) -> Vec<SyntaxElement> {
+    let node = element.as_node().into_iter();
+    node.flat_map(SyntaxNode::children_with_tokens)
+        .flat_map(|child| match child.kind() {
+            Yaml::WHITESPACE | Yaml::COMMENT => Vec::new(),
+            Yaml::BLOCK
+            | Yaml::BLOCK_MAP_VALUE
+            | Yaml::FLOW
+            | Yaml::FLOW_MAP_ENTRIES
+            | Yaml::FLOW_MAP_VALUE
+            | Yaml::FLOW_SEQ_ENTRIES
+            | Yaml::PROPERTIES => parts(&child),
+            _ => vec![child],
+        })
+        .collect()
+}
+
+fn yaml_node(element: &SyntaxElement) -> Node {
+    let mut range = yaml_range(element);
+    let kind = match element.kind() {
+        Yaml::BLOCK_MAP | Yaml::BLOCK_SEQ => Kind::Block,
+        Yaml::FLOW_MAP | Yaml::FLOW_SEQ => Kind::Flow,
+        Yaml::ALIAS => return Node::leaf(Kind::Alias, range),
+        _ => return Node::leaf(Kind::Scalar, range),
+    };
+    let parts = parts(element);
+    let nodes = parts.iter().filter(|part| part.as_node().is_some());
+    let entries: Vec<_> = nodes.map(yaml_entry).collect();
+    if let (Kind::Block, Some(last)) = (kind, entries.last()) {
+        range.end = last.value.range.end;
+    }
+    Node {
+        kind,
+        range,
+        entries,
+    }
+}
+
+fn yaml_entry(element: &SyntaxElement) -> Entry {
+    let start = yaml_range(element).start;
+    let (mut key, mut head, mut tag, mut value) = (None, start..start, None, None);
+    for part in parts(element) {
+        match part.kind() {
+            Yaml::BLOCK_MAP_KEY | Yaml::FLOW_MAP_KEY => key = yaml_key(&part),
+            Yaml::TAG_PROPERTY => tag = Some(yaml_range(&part)),
+            Yaml::COLON | Yaml::MINUS | Yaml::ANCHOR_PROPERTY => {}
+            _ => {
+                value = Some(yaml_node(&part));
+                break;
+            }
+        }
+        head.end = yaml_range(&part).end;
+    }
+    let value = value.unwrap_or_else(|| Node::leaf(Kind::Scalar, head.end..head.end));
+    Entry {
+        key,
+        head,
+        tag,
+        value,
+    }
+}
+
+fn yaml_key(element: &SyntaxElement) -> Option<Key> {
+    let scalar = parts(element).pop()?;
+    let (mut name, range) = (scalar.to_string(), yaml_range(&scalar));
+    if scalar.kind() != Yaml::PLAIN_SCALAR
+        && let Content::Scalar(unquoted, _) = &*tree::parse(&name).ok()?.first()?.content
+    {
+        name.clone_from(unquoted);
+    }
+    Some(Key { name, range })
+}

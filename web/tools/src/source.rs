@@ -1,0 +1,52 @@
+//! Lossless edits of the scenario text in the page's editor.
+
+use netsplit_core::input;
+use netsplit_core::scenario::Document;
+use serde_json::{Value, json};
+use wasm_bindgen::prelude::wasm_bindgen;
+
+/// Edits `text` so that it parses to the scenario `after_json`. Its comments, key order and format stay.
+///
+/// # Errors
+/// A sentence, if either argument does not parse or the edit cannot be made in place.
+#[wasm_bindgen(js_name = updateSource, skip_typescript)]
+pub fn update_source(text: &str, after_json: &str) -> Result<String, String> {
+    input::update_source(text, &document(after_json)?).map_err(|refusal| refusal.problem)
+}
+
+/// A scenario as compact YAML.
+///
+/// # Errors
+/// A sentence, if `json` does not parse.
+#[wasm_bindgen(js_name = printSource, skip_typescript)]
+pub fn print_source(json: &str) -> Result<String, String> {
+    Ok(input::print_source(&document(json)?))
+}
+
+/// For a JSON array of issue paths, a JSON array of `[from, to]` offsets in UTF-16 code units. See [`input::locate_paths`].
+///
+/// # Errors
+/// A sentence, if `paths_json` is not an array of strings.
+#[wasm_bindgen(js_name = locateIssues, skip_typescript)]
+pub fn locate_issues(text: &str, paths_json: &str) -> Result<String, String> {
+    let paths: Vec<String> = serde_json::from_str(paths_json).map_err(|error| error.to_string())?;
+    let utf16 = |at: usize| text[..at].encode_utf16().count();
+    let ranges = input::locate_paths(text, &paths).into_iter();
+    let ranges = ranges.map(|range| json!([utf16(range.start), utf16(range.end)]));
+    Ok(ranges.collect::<Value>().to_string())
+}
+
+fn document(json: &str) -> Result<Document, String> {
+    Document::parse(json).map_err(|issues| issues.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn offsets_count_utf16_code_units() {
+        let text = "\u{feff}# \u{1f600}\u{e9}\nv: 1\n";
+        assert_eq!(locate_issues(text, r#"["v"]"#).unwrap(), "[[7,11]]");
+    }
+}
