@@ -23,7 +23,7 @@ pub(crate) struct Options {
     /// The browser of the end-to-end tests.
     #[arg(long, default_value = "chromium")]
     browser: In,
-    /// Takes no samples: every lab and validation row, 100 seeds and 100,000 histories. All stages take hours.
+    /// Disables sampling: tests every lab and validation row, with 100 seeds and 100,000 histories. Running all stages takes hours.
     #[arg(long)]
     full: bool,
 }
@@ -92,7 +92,7 @@ pub(crate) fn test(options: &Options) -> Outcome {
     };
     let stages = options.stages();
     let needs_site = stages.contains(&Stage::Journeys) || stages.contains(&Stage::E2e);
-    // Any question of the set-up comes before the long builds.
+    // Set-up may prompt for `sudo`, so it runs before the long builds.
     if needs_site {
         setup::for_end_to_end()?;
         if stages.contains(&Stage::Page) {

@@ -166,7 +166,7 @@ impl CargoTool {
         self.compile()
     }
 
-    /// Installs a compiled tool. Returns false if none can be had.
+    /// Installs a prebuilt binary. Returns false if none is available.
     fn download(&self) -> Outcome<bool> {
         let (package, version) = (self.package, self.version);
         if let Some(published) = &self.published {

@@ -40,7 +40,7 @@ pub(crate) struct SegmentId {
 pub(crate) enum Expiry<M> {
     /// Transmit the message again. It has been lost this many times.
     Retransmit(M, u32),
-    /// The message has timed out too often.
+    /// The message has reached the retransmission limit and is discarded.
     GiveUp,
 }
 
@@ -71,7 +71,7 @@ struct Backlog<M> {
 pub(crate) struct Streams<M> {
     /// The time of the latest delivery on each link that has only one connection.
     last_on_link: Vec<Instant>,
-    /// The same for the other streams.
+    /// The time of the latest delivery on each pooled connection.
     last_on_connection: BTreeMap<StreamId, Instant>,
     backlogs: BTreeMap<StreamId, Backlog<M>>,
     /// The number of segments ever created.

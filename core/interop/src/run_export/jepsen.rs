@@ -33,16 +33,16 @@ pub(super) struct Event {
     /// The key, and with it nothing, a value, or the expected one with the new one.
     value: Value,
     process: u32,
-    /// The user's first process, if this is another.
+    /// The session id, which is the number of the user's first process. Omitted for that process.
     session: Option<u32>,
     is_end_to_end: bool,
-    /// True for the event that declares the order of writes on which the run's verdicts rest.
+    /// True if the event carries the `write-order` field, which declares that writes are ordered in real time.
     declares_order: bool,
     /// Why it failed, where that says nothing about the value that was there.
     error: Option<&'static str>,
 }
 
-/// The history on which the run's consistency verdicts rest, one event a line: a checker of it must agree with the run.
+/// Exports the history that the run's consistency verdicts checked, one event per line. Checking the export gives the same verdicts.
 pub(super) fn history(run: &Run, line: fn(&Event) -> String) -> Result<String, Issue> {
     let facts = Facts::new(&run.plan, &run.recording);
     let mut requests = session_history(&facts).filter(|requests| !requests.is_empty());

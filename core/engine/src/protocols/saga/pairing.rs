@@ -46,9 +46,9 @@ pub struct Undo {
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Pairing {
-    /// Those of the action.
+    /// The transactions of the action.
     pub actions: BTreeSet<Procedure>,
-    /// Those of the compensation.
+    /// The transactions of the compensation, each with the transactions that it undoes.
     pub compensations: BTreeMap<Procedure, Undo>,
 }
 

@@ -21,9 +21,9 @@ pub(super) struct ParticipantDriver {
     settings: ParticipantSettings,
     machine: Participant,
     disk: Disk<Entry, Waiting<ParticipantOutput>>,
-    /// Its log, if that is in a store, and the delay before it retries a failed call to the store.
+    /// The log in a remote store, if one is configured, and the retry delay for calls to that store.
     stored: Option<(StoredLog, Span)>,
-    /// True while it reads that log back.
+    /// True while recovery reads the log from the remote store.
     is_reading: bool,
     /// Sum of all accounts, in dollars.
     total: i64,
@@ -159,7 +159,7 @@ impl Driver for ParticipantDriver {
         }
     }
 
-    /// A call to its store has ended.
+    /// Handles the result of a log read or write at the remote store.
     fn called(&mut self, number: u32, outcome: Outcome, value: u32, run: &mut dyn Runtime) {
         let stored = self.stored.as_mut();
         match stored.and_then(|(log, pause)| log.called(number, (outcome, value), *pause, run)) {

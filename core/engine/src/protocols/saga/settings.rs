@@ -139,7 +139,8 @@ impl MachineSettings for OrchestratorSettings {
 }
 
 impl ParticipantSettings {
-    /// The participant with its log in the store at the end of a route. It retries a failed call after `pause`.
+    /// Returns settings that keep the participant's log in the remote store that `route` leads to. Failed calls to the store are
+    /// retried after `pause`.
     #[doc(hidden)]
     pub fn with_store(self, route: u16, pause: Span) -> impl MachineSettings {
         let base = self;

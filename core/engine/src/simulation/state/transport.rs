@@ -65,7 +65,7 @@ impl<'a> Path<'a> {
         }
     }
 
-    /// The random draws of a packet, and the link's condition with the delay of the packet's message type.
+    /// Returns the packet's source of randomness and the link's condition, including any extra latency configured for the message type.
     #[inline(always)]
     fn of(&self, packet: &Packet, shape: &Shape) -> (MessageLuck, LinkCondition) {
         let route = shape.topology.links[packet.link as usize].route as usize;

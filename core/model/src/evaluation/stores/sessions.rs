@@ -190,7 +190,7 @@ impl Check {
         }
     }
 
-    /// The last of the calls is the violating read.
+    /// Builds a failed verdict with `calls` as evidence. The last call must be the read that violates the guarantee.
     fn violation(&self, calls: &[StoreCall]) -> Judgement {
         let (others, read) = calls.split_at(calls.len() - 1);
         let StoreCall {

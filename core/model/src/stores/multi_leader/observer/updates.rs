@@ -88,7 +88,7 @@ enum Wrong {
 struct Audit {
     /// By replica: the writes that it has, and those that their writers had.
     replicas: BTreeMap<u32, (Vector, Vector)>,
-    /// By replica: since when it lacks some of the latter.
+    /// By replica: the time since which it has lacked a causal dependency.
     incomplete: BTreeMap<u32, Instant>,
     /// By replica and key.
     keys: BTreeMap<(u32, u32), Key>,
