@@ -180,7 +180,7 @@ impl Simulation {
             unfinished.add_work(call.request(), self.processes[call.process].node);
         }
         unfinished.saga_writes = self.saga_steps.into_writes();
-        unfinished.retried_writes = self.tasks.executions.retried();
+        unfinished.retried_writes = self.tasks.executions.into_retried();
         Recording {
             unfinished,
             ..self

@@ -45,8 +45,8 @@ impl Executions {
     }
 
     /// The requests that submitted a write more than once.
-    pub(crate) fn retried(&self) -> Vec<RetriedWrite> {
-        let mut all = self.submissions.clone();
+    pub(crate) fn into_retried(self) -> Vec<RetriedWrite> {
+        let mut all = self.submissions;
         all.sort_unstable();
         all.dedup_by(|one, other| one.call.is_some() && one == other);
         let groups =

@@ -56,10 +56,8 @@ fn of(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
     let Some(log) = final_log(facts, store) else {
         return Vec::new();
     };
-    let (kept, node) = (
-        values(&log),
-        facts.plan.shape.processes[store.first as usize].node,
-    );
+    let kept = values(&log);
+    let node = facts.plan.shape.processes[store.first as usize].node;
     let calls = facts.calls_of(node as usize).into_iter();
     let confirmed =
         calls.filter(|call| call.kind.mutates() && call.outcome == Some(Outcome::Success));
@@ -97,25 +95,20 @@ fn masked(
     for entry in log {
         *kept.entry((entry.key, entry.value)).or_default() += 1;
     }
-    let losses = confirmed.iter().filter_map(
-        |&&StoreCall {
-             request,
-             key,
-             value,
-             ..
-         }| {
-            let left = kept.get_mut(&(key, value))?;
-            *left -= 1;
-            let &Observation { at, process, .. } =
-                by_request.get_mut(&request).filter(|_| *left < 0)?.pop()?;
-            Some(Loss {
-                at,
-                process,
-                key,
-                value,
-            })
-        },
-    );
+    let losses = confirmed.iter().filter_map(|call| {
+        let left = kept.get_mut(&(call.key, call.value))?;
+        *left -= 1;
+        let lost = by_request
+            .get_mut(&call.request)
+            .filter(|_| *left < 0)?
+            .pop()?;
+        Some(Loss {
+            at: lost.at,
+            process: lost.process,
+            key: call.key,
+            value: call.value,
+        })
+    });
     losses.collect()
 }
 

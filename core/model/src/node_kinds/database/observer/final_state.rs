@@ -85,18 +85,21 @@ impl Versions<'_> {
     fn check(&self, invariant: &Formula, last: &Row<'_>) -> Finding {
         let holds_finally = holds(invariant, &last.after);
         let count = |wanted| self.0.iter().filter(|own| own.1 == wanted).count();
-        match count(Progress::Finished) {
-            all if all == self.0.len() && holds_finally => return Finding::Holds,
-            all if all == self.0.len() => return Finding::Violated,
-            _ => {}
+        if count(Progress::Finished) == self.0.len() {
+            return if holds_finally {
+                Finding::Holds
+            } else {
+                Finding::Violated
+            };
         }
         // The initial values need not meet an invariant of the final state.
         let is_untouched = count(Progress::InFlight) == self.0.len();
+        if is_untouched || holds(invariant, &self.without_in_flight(last)) {
+            return Finding::Holds;
+        }
         let at_rest = self.last_at_rest().map(|index| &self.0[index].0.after);
         let held = at_rest.is_none_or(|values| holds(invariant, values));
-        if is_untouched || holds(invariant, &self.without_in_flight(last)) {
-            Finding::Holds
-        } else if held || holds_finally {
+        if held || holds_finally {
             Finding::Unknown
         } else {
             Finding::Violated

@@ -48,6 +48,9 @@ const THREE_ATTEMPTS: f64 = (1.0 + 2.0 + 4.0) * 1.5;
 
 /// Withholds a pass if the run ends with sagas that may never finish: cut off from a participant, or failing again and again.
 fn unless_stalled(facts: &Facts<'_>, result: Judgement) -> Judgement {
+    if result.holds != Holds::Yes {
+        return result;
+    }
     let (plan, separated) = (facts.plan, separated(facts));
     let node = |process: u32| plan.shape.processes[process as usize].node;
     let is_stalled = |saga: &&Saga| {
@@ -64,7 +67,7 @@ fn unless_stalled(facts: &Facts<'_>, result: Judgement) -> Judgement {
         is_overdue || is_cut_off && waited > timeout
     };
     let stalled = facts.get::<All>().0.iter().filter(is_stalled).count();
-    if stalled == 0 || result.holds != Holds::Yes {
+    if stalled == 0 {
         return result;
     }
     Judgement::inconclusive(format!(

@@ -155,6 +155,12 @@ pub(super) fn transactions(plan: &Plan, recording: &Recording, until: Instant) -
         else {
             continue;
         };
+        let own_attempt = || {
+            (
+                transaction,
+                *lives.get(&(transaction, process)).unwrap_or(&0),
+            )
+        };
         match change {
             CommitmentChange::Begun { life } => {
                 lives.insert((transaction, process), life);
@@ -169,11 +175,7 @@ pub(super) fn transactions(plan: &Plan, recording: &Recording, until: Instant) -
                 }
             }
             CommitmentChange::Decided(decision) => {
-                let life = lives
-                    .get(&(transaction, process))
-                    .copied()
-                    .unwrap_or_default();
-                if let Some(own) = all.get_mut(&(transaction, life)) {
+                if let Some(own) = all.get_mut(&own_attempt()) {
                     own.decision = Some(decision);
                 }
             }
@@ -183,11 +185,7 @@ pub(super) fn transactions(plan: &Plan, recording: &Recording, until: Instant) -
                 }
             }
             CommitmentChange::Routed { part, route } => {
-                let life = lives
-                    .get(&(transaction, process))
-                    .copied()
-                    .unwrap_or_default();
-                if let Some(own) = all.get_mut(&(transaction, life)) {
+                if let Some(own) = all.get_mut(&own_attempt()) {
                     let shard = plan.shape.routes[route as usize].to;
                     own.parts[part as usize].participant =
                         plan.shape.topology.nodes[shard as usize].first;
