@@ -10,6 +10,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::{Observed, Outcome, TransactionChange, written_by};
 
 use crate::node_kinds::unconfirmed_flushes;
+use crate::stores::stranded_writes;
 
 /// Losses, whoever has them.
 pub(super) const LOSSES: Observer = Observer {
@@ -46,8 +47,8 @@ struct All(Vec<Loss>);
 impl Derived for All {
     fn of(facts: &Facts<'_>) -> Self {
         let losses = super::all().flat_map(|observer| observer.losses);
-        let there = losses.filter(|one| (one.applies)(facts.plan));
-        let mut all: Vec<_> = there.flat_map(|one| (one.find)(facts)).collect();
+        // Once any part calls for the verdict, it covers all parts.
+        let mut all: Vec<_> = losses.flat_map(|one| (one.find)(facts)).collect();
         all.extend(unsynced(facts));
         sort::by_key(&mut all, |loss| (loss.at, loss.value));
         Self(all)
@@ -97,6 +98,12 @@ fn confirmed_writes(facts: &Facts<'_>) -> usize {
 fn check(facts: &Facts<'_>) -> Judgement {
     let losses = facts.get::<All>();
     let Some(first) = losses.0.first() else {
+        let stranded = stranded_writes(facts);
+        if stranded > 0 {
+            return Judgement::inconclusive(format!(
+                "Some acknowledged writes exist only on replicas that are down at the end of the run (keys: {stranded}). The writes are lost unless those replicas restart."
+            ));
+        }
         let says = "No acknowledged write was lost.";
         return Judgement::checked(
             confirmed_writes(facts),

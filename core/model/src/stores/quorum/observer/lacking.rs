@@ -12,7 +12,27 @@ use netsplit_engine::vocabulary::{Observed, written_by};
 use super::stores;
 
 /// Version of a write, as replicas order them: its timestamp, its coordinator, and its value, which no other write has.
-type Version = (u64, u8, u32);
+pub(super) type Version = (u64, u8, u32);
+
+/// The key and version that a replica or a spare has made durable.
+pub(super) fn stored_version(seen: &Observation) -> Option<(u32, Version)> {
+    match seen.what {
+        Observed::Stored {
+            key,
+            value,
+            timestamp,
+            coordinator,
+        }
+        | Observed::Hinted {
+            key,
+            value,
+            timestamp,
+            coordinator,
+            ..
+        } => Some((key, (timestamp, coordinator, value))),
+        _ => None,
+    }
+}
 
 /// All versions of a key.
 struct Versions {
@@ -65,21 +85,8 @@ impl Copies {
     }
 
     fn take(&mut self, seen: &Observation) {
-        let (key, version) = match seen.what {
-            Observed::Stored {
-                key,
-                value,
-                timestamp,
-                coordinator,
-            }
-            | Observed::Hinted {
-                key,
-                value,
-                timestamp,
-                coordinator,
-                ..
-            } => (key, (timestamp, coordinator, value)),
-            _ => return,
+        let Some((key, version)) = stored_version(seen) else {
+            return;
         };
         let replicas = self.lacking.len();
         let of_key = self.keys.entry(key).or_insert_with(|| Versions {

@@ -3,13 +3,16 @@
 mod expected;
 mod hints;
 mod lacking;
+mod losses;
 mod table;
+
+pub(crate) use losses::stranded_writes;
 
 use netsplit_base::summary::Better;
 use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    ChartDefinition, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
+    ChartDefinition, LossDefinition, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_machines::replication::quorum::QuorumSettings;
@@ -39,6 +42,10 @@ pub(in crate::stores) const QUORUM: Observer = Observer {
             lines: hints::lines,
         },
     ],
+    losses: &[LossDefinition {
+        applies: |plan| is_there(plan) && (plan.wants("nothing-lost") || plan.wants("writes_lost")),
+        find: losses::find,
+    }],
     expectations: &[expected::FRESHNESS],
     tables: &[table::of],
     ..Observer::NONE

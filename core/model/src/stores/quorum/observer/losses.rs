@@ -1,0 +1,86 @@
+//! Compares the acknowledged writes of a quorum store with the versions on its disks.
+//!
+//! A later or concurrent write may replace a write. Under clock skew, last-write-wins can instead keep an earlier write, and discard the
+//! new one although it is acknowledged.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::time::Instant;
+use netsplit_base::topology::NodeShape;
+use netsplit_engine::observer::{Facts, Loss};
+use netsplit_engine::recording::StoreCall;
+use netsplit_engine::vocabulary::Outcome;
+
+use super::lacking::{Version, stored_version};
+use super::stores;
+
+/// The acknowledged writes by key and value. Of the retries of one write, the last counts.
+fn acknowledged<'a>(facts: &Facts<'a>, store: &NodeShape) -> BTreeMap<(u32, u32), &'a StoreCall> {
+    let node = facts.plan.shape.processes[store.first as usize].node;
+    let calls = facts.calls_of(node.into()).into_iter();
+    let writes = calls.filter(|call| call.kind.mutates() && call.outcome == Some(Outcome::Success));
+    writes.map(|call| ((call.key, call.value), call)).collect()
+}
+
+pub(super) fn find(facts: &Facts<'_>) -> Vec<Loss> {
+    let stores = stores(facts.plan);
+    stores
+        .flat_map(|(store, _)| discarded(facts, store))
+        .collect()
+}
+
+/// The writes at whose acknowledgement the highest version on any disk was still that of an earlier write.
+fn discarded(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
+    // For each key, the versions that were the highest in turn.
+    let mut winners: BTreeMap<u32, Vec<(Instant, Version)>> = BTreeMap::new();
+    for seen in facts.observations_of(store) {
+        if let Some((key, version)) = stored_version(seen) {
+            let of_key = winners.entry(key).or_default();
+            if of_key.last().is_none_or(|(_, last)| *last < version) {
+                of_key.push((seen.at, version));
+            }
+        }
+    }
+    let writes = acknowledged(facts, store);
+    let lost = writes.values().filter(|call| {
+        let of_key = winners.get(&call.key).map_or(&[][..], Vec::as_slice);
+        let known = &of_key[..of_key.partition_point(|(at, _)| *at <= call.completed)];
+        known.last().is_none_or(|&(stored, (.., value))| {
+            let winner = writes.get(&(call.key, value));
+            winner.is_some_and(|winner| stored.max(winner.completed) < call.invoked)
+        })
+    });
+    let loss = |call: &&StoreCall| Loss {
+        at: call.completed,
+        process: store.first,
+        key: call.key,
+        value: call.value,
+    };
+    lost.map(loss).collect()
+}
+
+/// The number of keys whose newest acknowledged write exists only on processes that are down at the end of the run.
+pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
+    let is_down = |process| facts.recording.unfinished.is_unready(process);
+    let count = |store: &NodeShape| {
+        let writes = acknowledged(facts, store);
+        let mut keys: BTreeMap<u32, (Version, Version)> = BTreeMap::new();
+        for seen in facts.observations_of(store) {
+            let Some((key, version)) = stored_version(seen) else {
+                continue;
+            };
+            let (required, available) = keys.entry(key).or_default();
+            if !is_down(seen.process) {
+                *available = version.max(*available);
+            } else if writes.contains_key(&(key, version.2)) {
+                *required = version.max(*required);
+            }
+        }
+        // A retry stores the same value under another timestamp.
+        keys.values()
+            .filter(|(required, available)| available < required && available.2 != required.2)
+            .count()
+    };
+    let degraded = stores(facts.plan).filter(|(store, _)| store.processes().any(is_down));
+    degraded.map(|(store, _)| count(store)).sum()
+}
