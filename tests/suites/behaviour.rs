@@ -3,7 +3,8 @@
 //! A case has a `name`, the derivation (`why`), a `scenario`, and either the objectives that must pass (`expect`) or part of
 //! the message that refuses it (`error`). It may also list verdicts that must find a violation (`fails`) or be
 //! `inconclusive`, and part of a `notice` that the run must report. `zero` lists metrics that must be 0, for a run without a
-//! successful request: there, an objective on such a metric is inconclusive.
+//! successful request: there, an objective on such a metric is inconclusive. The scenario's own `objectives` need not pass; they
+//! enable the verdicts that apply only on request.
 
 use std::fs;
 
@@ -36,11 +37,22 @@ fn problem(case: &Value) -> Option<String> {
     let mut scenario = case["scenario"].clone();
     scenario["v"] = json!(1);
     scenario["title"] = case["name"].clone();
-    scenario["objectives"] = json!(objectives);
+    let enabling = case["scenario"]["objectives"]
+        .as_array()
+        .into_iter()
+        .flatten();
+    scenario["objectives"] = enabling.chain(&objectives).cloned().collect();
     match (experiment::run(&labs::document(scenario), 1), error) {
         (Ok(_), Some(_)) => Some("it was accepted".to_owned()),
         (Ok(run), None) => {
             let mut broken = labs::broken(&run);
+            let optional = case["scenario"]["objectives"].as_array();
+            broken.retain(|(want, _)| {
+                optional
+                    .into_iter()
+                    .flatten()
+                    .all(|own| own["want"] != *want)
+            });
             for (key, holds) in [("fails", Holds::No), ("inconclusive", Holds::Undecided)] {
                 for id in case[key].as_array().into_iter().flatten() {
                     let mut verdicts = run.summary.verdicts.iter();

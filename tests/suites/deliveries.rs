@@ -237,6 +237,13 @@ fn wrong(way: Way, faults: Faults, promises: &[(&str, Promise)]) -> Vec<String> 
             break;
         }
         for (want, says) in labs::broken(&labs::run(&scenario(way, faults, seed), seed)) {
+            // A restarted broker also redelivers to shipping, which no transaction covers.
+            if faults == Faults::Broker
+                && says.contains("duplicate output: 0; with missing output: 0")
+                && says.contains("lost: 0")
+            {
+                continue;
+            }
             let (_, promise) = promises
                 .iter()
                 .find(|(known, _)| *known == want)

@@ -197,6 +197,13 @@ pub trait Driver {
         Vec::new()
     }
 
+    /// The events in its storage, each as a route and an event number: those that a broker has yet to deliver, or that a projection
+    /// has applied.
+    #[doc(hidden)]
+    fn stored_events(&self) -> Vec<(u16, u32)> {
+        Vec::new()
+    }
+
     /// True while it restores its state after a restart.
     fn is_recovering(&self) -> bool {
         false

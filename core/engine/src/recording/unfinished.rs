@@ -1,6 +1,6 @@
 //! Work that is unfinished when a run ends: verdicts must not mistake a backlog for a violation.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Queued, running and deferred work at the end of a run.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -12,6 +12,8 @@ pub struct Unfinished {
     work: BTreeSet<(u32, u16)>,
     /// Processes that are down or still restoring their state.
     unready: BTreeSet<u32>,
+    /// The events in the storage of each process, sorted.
+    events: BTreeMap<u32, Vec<(u16, u32)>>,
     pub(crate) retried_writes: Vec<RetriedWrite>,
 }
 
@@ -37,6 +39,20 @@ impl Unfinished {
 
     pub(crate) fn add_unready(&mut self, process: u32) {
         self.unready.insert(process);
+    }
+
+    pub(crate) fn add_events(&mut self, process: u32, mut events: Vec<(u16, u32)>) {
+        if !events.is_empty() {
+            events.sort_unstable();
+            self.events.insert(process, events);
+        }
+    }
+
+    /// True if the process stores the event; see [`Driver::stored_events`](crate::driver::Driver::stored_events).
+    #[doc(hidden)]
+    pub fn stores_event(&self, process: u32, route: u16, event: u32) -> bool {
+        let events = self.events.get(&process);
+        events.is_some_and(|events| events.binary_search(&(route, event)).is_ok())
     }
 
     /// The writes whose number of executions is in doubt.

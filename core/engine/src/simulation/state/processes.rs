@@ -130,6 +130,7 @@ impl Processes {
             for request in driver.into_iter().flat_map(Driver::deferred_requests) {
                 unfinished.add_work(request, self[process].node);
             }
+            unfinished.add_events(process, driver.map_or_else(Vec::new, Driver::stored_events));
             if !faults.process(process).is_running() || driver.is_some_and(Driver::is_recovering) {
                 unfinished.add_unready(process);
             }

@@ -76,6 +76,15 @@ impl ReplicatedLog {
         self.delivered.is_some()
     }
 
+    /// The records of this replica. After a crash, only the durable records remain.
+    pub(super) fn records(&self) -> Vec<Record> {
+        let InSync::Replica(log) = &self.replica.protocol.machine else {
+            return Vec::new();
+        };
+        let entries = log.entries(0, log.length()).iter();
+        entries.map(|entry| entry.what).collect()
+    }
+
     /// The process is gone, and leads no more.
     pub(super) fn crash(&mut self, run: &mut dyn Runtime) {
         self.replica.crash(run);

@@ -289,6 +289,11 @@ impl Driver for ProjectionDriver {
         (self.newest.len() + self.seen.len() + saved) as u64
     }
 
+    fn stored_events(&self) -> Vec<(u16, u32)> {
+        let route = self.settings.route;
+        self.seen.iter().map(|event| (route, *event)).collect()
+    }
+
     fn configure(&mut self, settings: &dyn MachineSettings) {
         if let Some(settings) = settings.as_any().downcast_ref::<ProjectionSettings>() {
             self.settings = settings.clone();

@@ -309,6 +309,22 @@ impl Driver for BrokerDriver {
         self.log.records() + self.events.len() as u64
     }
 
+    fn stored_events(&self) -> Vec<(u16, u32)> {
+        let open: Vec<_> = match &self.log {
+            Log::Memory => {
+                let all = self.subscriptions.iter().enumerate();
+                all.flat_map(|(place, own)| own.open().map(move |event| (event, place)))
+                    .collect()
+            }
+            Log::Disk(log) => self.open(log.disk.durable()).into_keys().collect(),
+            Log::Replicated(log) => self.open(&log.records()).into_keys().collect(),
+        };
+        let plans = &self.settings.subscriptions;
+        open.into_iter()
+            .map(|(event, place)| (plans[place].route, event))
+            .collect()
+    }
+
     fn callee(&self, route: u16, key: u32, value: u32) -> Option<u32> {
         let mut places = self.subscribed(EventId(value).topic());
         let place = places.find(|place| self.settings.subscriptions[*place].route == route)?;

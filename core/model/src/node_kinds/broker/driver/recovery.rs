@@ -44,7 +44,7 @@ impl BrokerDriver {
     }
 
     /// Events of a log that subscriptions need, each with the moment since which it is there.
-    fn open(&self, records: &[Record]) -> BTreeMap<(u32, usize), (Request, Instant)> {
+    pub(super) fn open(&self, records: &[Record]) -> BTreeMap<(u32, usize), (Request, Instant)> {
         let mut open = BTreeMap::new();
         for record in records {
             for event in record.published() {

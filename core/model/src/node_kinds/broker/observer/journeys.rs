@@ -9,6 +9,7 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{EventId, Observed, RequestKind};
 use netsplit_machines::events::EventChange;
 
+use super::backlog::{self, Pending};
 use crate::node_kinds::broker::plan::Settings;
 
 /// The way of an event to one subscriber.
@@ -86,7 +87,11 @@ impl Derived for Journeys {
             }
         }
         for own in &mut fold.journeys {
-            own.end = own.end.filter(|_| !is_being_delivered(facts, own));
+            if is_being_delivered(facts, own) {
+                own.end = None;
+            } else if own.fate() == Fate::Waits && backlog::classify(facts, own) == Pending::Lost {
+                own.end = Some((EventChange::Dropped { to: own.to }, facts.recording.end));
+            }
         }
         Self(fold.journeys)
     }

@@ -1,5 +1,6 @@
 //! Broker metrics and verdicts: consumer lag, lost events and duplicates.
 
+mod backlog;
 mod chains;
 mod figure;
 mod groups;

@@ -8,6 +8,7 @@ use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Facts, Judgement, VerdictDefinition};
 use netsplit_engine::plan::Shape;
 
+use super::backlog;
 use super::groups::has_groups;
 use super::has_brokers;
 use super::journeys::{Fate, Journey, Journeys};
@@ -56,7 +57,7 @@ fn check_losses(facts: &Facts<'_>) -> Judgement {
     let evidence = lost.first().map(|(own, at)| {
         let shape = &facts.plan.shape;
         let says = format!(
-            "Event {}, published at {:.3} s, was never processed by {}. The broker discarded the unprocessed event at {:.3} s.",
+            "Event {}, published at {:.3} s, was never processed by {}. The broker no longer had the event at {:.3} s.",
             name(shape, own),
             own.published.as_secs(),
             subscriber(shape, own),
@@ -65,6 +66,7 @@ fn check_losses(facts: &Facts<'_>) -> Judgement {
         evidence(shape, own, *at, requests, says)
     });
     Judgement::checked(handled + dead, "completed event deliveries", says, evidence)
+        .unless_unfinished(backlog::at_risk(facts), backlog::AT_RISK)
 }
 
 fn check_repetitions(facts: &Facts<'_>) -> Judgement {

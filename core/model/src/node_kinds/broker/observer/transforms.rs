@@ -1,17 +1,17 @@
 //! Promise of a chain of events from read to write: what a subscriber handles leads to what it publishes, once, whatever crashes.
 //!
 //! Judged by what is in the log for good, beside what each handler should have published: a subscriber that handles an event twice may still
-//! have told of it once.
+//! have told of it once. A subscriber that publishes nothing, such as the last of a chain, must process each event once.
 
 use std::collections::BTreeMap;
 
-use netsplit_base::summary::Evidence;
+use netsplit_base::summary::{Evidence, Holds};
 use netsplit_engine::observer::{Facts, IN_TRANSIT, Judgement, VerdictDefinition};
 use netsplit_engine::plan::{Op, Plan};
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 
 use super::journeys::{Fate, Journey, Journeys, is_pending};
-use super::promises;
+use super::{backlog, promises};
 use crate::node_kinds::broker::plan::{Settings, SubscriptionPlan};
 
 pub(super) const VERDICT: VerdictDefinition = VerdictDefinition {
@@ -73,18 +73,33 @@ pub(super) fn published(journeys: &Journeys, topic: RequestKind) -> BTreeMap<u32
 
 fn check(facts: &Facts<'_>) -> Judgement {
     let (journeys, transforms) = (facts.get::<Journeys>(), transforms(facts.plan));
-    let is_in_chain = |own: &Journey| {
-        let topic = own.event.topic();
+    let is_sink = |own: &&Journey| {
         let mut ways = transforms.iter();
-        ways.any(|way| way.to == topic || way.from == topic && way.by == own.to)
+        !ways.any(|way| way.from == own.event.topic() && way.by == own.to)
     };
-    // A subscriber that publishes nothing has no output but its handling of the event.
-    let sinks = journeys.0.iter().filter(|own| !is_in_chain(own));
-    let sinks = check_sinks(facts, sinks);
-    if transforms.is_empty() || sinks.evidence.is_some() {
-        return sinks;
+    let sinks = journeys.0.iter().filter(is_sink);
+    let result = if transforms.is_empty() {
+        check_sinks(facts, sinks)
+    } else if sinks.clone().next().is_none() {
+        check_transforms(facts, &journeys, &transforms)
+    } else {
+        combine(
+            check_transforms(facts, &journeys, &transforms),
+            check_sinks(facts, sinks),
+        )
+    };
+    result.unless_unfinished(backlog::at_risk(facts), backlog::AT_RISK)
+}
+
+/// The worse of two results, with the counts of both if both are conclusive.
+fn combine(outputs: Judgement, sinks: Judgement) -> Judgement {
+    let says = format!("{} {}", outputs.says, sinks.says);
+    match (outputs.holds, sinks.holds) {
+        (Holds::Undecided, Holds::No) | (Holds::Yes, Holds::Undecided) => sinks,
+        (Holds::Undecided, _) | (_, Holds::Undecided) => outputs,
+        (Holds::No, _) => Judgement { says, ..outputs },
+        (Holds::Yes, _) => Judgement { says, ..sinks },
     }
-    check_transforms(facts, &journeys, &transforms)
 }
 
 /// Each event must be handled once: neither lost nor repeated.
@@ -99,7 +114,7 @@ fn check_sinks<'a>(facts: &Facts<'_>, all: impl Iterator<Item = &'a Journey> + C
     let handled = all.filter(|own| own.fate() == Fate::Handled).count();
     let (twice, never) = (repeated.clone().count(), lost.clone().count());
     let says = format!(
-        "Events processed once: {}; more than once: {twice}; lost: {never}.",
+        "Events that final subscribers processed once: {}; more than once: {twice}; lost: {never}.",
         handled - twice
     );
     let first = repeated.chain(lost).min_by_key(|(_, at, _)| *at);

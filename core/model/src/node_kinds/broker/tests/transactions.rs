@@ -39,6 +39,12 @@ fn ran(transactional: bool, acknowledge: &str, target: &str) -> Run {
     run(&system(transactional, acknowledge, &crashes(target)))
 }
 
+/// True if each order produced one event. Shipping may still have processed that event twice.
+fn has_one_output_each(run: &Run) -> bool {
+    let says = &run.summary.verdict("exactly-once").unwrap().says;
+    says.contains("duplicate output: 0; with missing output: 0")
+}
+
 #[test]
 fn without_faults_each_event_leads_to_one() {
     for transactional in [true, false] {
@@ -66,7 +72,7 @@ fn a_crash_in_the_middle_tears_it_unless_it_is_a_transaction() {
 #[test]
 fn a_crash_of_the_broker_keeps_both_or_neither() {
     let run = ran(true, "after", "events");
-    assert!(holds(&run, "exactly-once"));
+    assert!(has_one_output_each(&run));
     assert!(
         !holds(&run, "no-event-twice"),
         "the work is done again, and told once"
@@ -96,7 +102,7 @@ fn a_leader_that_crashes_takes_both_or_neither_with_it() {
             document.set(path, value).unwrap();
         }
         let run = run(&document);
-        assert_eq!(holds(&run, "exactly-once"), kept, "{transactional}");
+        assert_eq!(has_one_output_each(&run), kept, "{transactional}");
         assert!(holds(&run, "no-event-lost"));
         assert_eq!(value(&run, "published_twice"), 0.0);
         assert!(value(&run, "chain_mean") > value(&run, "event_mean"));

@@ -98,6 +98,8 @@ fn has_projections(plan: &Plan) -> bool {
 /// A process that follows an event store.
 struct Follower {
     process: u32,
+    /// The route to the event store.
+    route: u16,
     /// Place of the event store in [`Views::appended`].
     store: usize,
     /// Time at which it first showed each event.
@@ -110,6 +112,8 @@ struct Follower {
 struct Views {
     /// Time at which each event store had each event.
     appended: Vec<Vec<Instant>>,
+    /// The ids of those events.
+    ids: Vec<Vec<u32>>,
     followers: Vec<Follower>,
 }
 
@@ -118,11 +122,13 @@ impl Derived for Views {
         let stores: Vec<_> = facts.plan.nodes_with::<Settings>().collect();
         let events = stores.iter().map(|(store, _)| {
             let all = facts.observations_of(store);
-            let appended = all.filter(|seen| {
-                matches!(seen.what, Observed::Source(SourceChange::Appended { .. }))
+            let appended = all.filter_map(|seen| match seen.what {
+                Observed::Source(SourceChange::Appended { id, .. }) => Some((seen.at, id)),
+                _ => None,
             });
-            appended.map(|seen| seen.at).collect()
+            appended.collect::<(Vec<_>, Vec<_>)>()
         });
+        let (appended, ids) = events.unzip();
         let shape = &facts.plan.shape;
         let mut followers = Vec::new();
         for (node, settings) in facts.plan.nodes_with::<ProjectionSettings>() {
@@ -131,6 +137,7 @@ impl Derived for Views {
             let store = stores.iter().position(|(store, _)| store.first == first);
             let own = node.processes().map(|process| Follower {
                 process,
+                route: settings.route,
                 store: store.unwrap_or_default(),
                 shown: Vec::new(),
                 steps: Vec::new(),
@@ -144,7 +151,8 @@ impl Derived for Views {
             }
         }
         Self {
-            appended: events.collect(),
+            appended,
+            ids,
             followers,
         }
     }
@@ -212,24 +220,37 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
     vec![Line::new("maximum", course.moments().map(most).collect())]
 }
 
+/// Compares the final state of each projection with the log of its event store.
+///
 /// A projection that is behind at the end fails only if it has stalled. One that still makes progress has a backlog.
 fn check(facts: &Facts<'_>) -> Judgement {
     let (views, (_, to)) = (facts.get::<Views>(), facts.window());
     let wanted = |own: &Follower| views.appended[own.store].partition_point(|at| *at < to);
     let end = facts.recording.end;
-    let behind = views.followers.iter();
-    let behind = behind.filter(|own| (own.at(end) as usize) < wanted(own));
-    let Some(own) = behind.clone().find(|own| own.has_stalled(to, end)) else {
+    let behind = views.followers.iter().filter_map(|own| {
+        let is_missing = |id: &u32| {
+            !facts
+                .recording
+                .unfinished
+                .stores_event(own.process, own.route, *id)
+        };
+        let first = views.ids[own.store][..wanted(own)]
+            .iter()
+            .position(is_missing)?;
+        Some((own, first))
+    });
+    let behind: Vec<_> = behind.collect();
+    let Some(&(own, shown)) = behind.iter().find(|(own, _)| own.has_stalled(to, end)) else {
         let says = "Every projection applied all events of the measurement window.".to_owned();
         let events = views.followers.iter().map(wanted).sum();
         return Judgement::checked(events, "events to project", says, None)
-            .unless_unfinished(behind.count(), "projections")
+            .unless_unfinished(behind.len(), "projections")
             .of_final_state(facts);
     };
     let name = facts.plan.process_label(own.process);
-    let (shown, wanted) = (own.at(end), wanted(own));
+    let wanted = wanted(own);
     let says = format!("{name} had stalled at event {shown} of {wanted} when the run ended.");
-    let first = views.appended[own.store][shown as usize];
+    let first = views.appended[own.store][shown];
     let evidence = Evidence {
         at: first.as_secs(),
         requests: Vec::new(),

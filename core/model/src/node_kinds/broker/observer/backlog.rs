@@ -1,0 +1,102 @@
+//! Looks up the events that are pending at the end of a run in the storage of their brokers.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::topology::NodeShape;
+use netsplit_engine::observer::{Derived, Facts, IN_TRANSIT};
+use netsplit_engine::vocabulary::{Observed, ReplicaRole};
+use netsplit_machines::replication::in_sync::Acknowledge;
+
+use super::journeys::{Fate, Journey, Journeys};
+use crate::node_kinds::broker::plan::Settings;
+
+/// The state of a pending event.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Pending {
+    /// It is stored durably, or its delivery is in progress.
+    Safe,
+    /// It exists only in memory, or its survival depends on the next leader election.
+    AtRisk,
+    /// No process can deliver it any more.
+    Lost,
+}
+
+#[derive(Clone, Copy)]
+struct Storage {
+    /// The leader of the highest term, or the only process.
+    leader: u32,
+    /// True if the broker acknowledges an event only after an fsync.
+    is_durable: bool,
+}
+
+/// The storage of each broker, by its first process.
+struct Brokers(BTreeMap<u32, Storage>);
+
+impl Derived for Brokers {
+    fn of(facts: &Facts<'_>) -> Self {
+        let storage = |(node, settings): (&NodeShape, &Settings)| {
+            let (leader, is_durable) = match settings.replicated {
+                None => (node.first, settings.durable),
+                Some(log) => (
+                    last_leader(facts, node),
+                    log.acknowledge != Acknowledge::None,
+                ),
+            };
+            (node.first, Storage { leader, is_durable })
+        };
+        Self(facts.plan.nodes_with().map(storage).collect())
+    }
+}
+
+fn last_leader(facts: &Facts<'_>, broker: &NodeShape) -> u32 {
+    let leaders = facts
+        .observations_of(broker)
+        .filter_map(|seen| match seen.what {
+            Observed::Became {
+                role: ReplicaRole::Leader,
+                term,
+            } => Some((term, seen.process)),
+            _ => None,
+        });
+    leaders.max().map_or(broker.first, |(_, process)| process)
+}
+
+/// Classifies an event that its subscriber has not processed, and that its broker has not reported as discarded.
+pub(super) fn classify(facts: &Facts<'_>, own: &Journey) -> Pending {
+    let (shape, unfinished) = (&facts.plan.shape, &facts.recording.unfinished);
+    let route = &shape.routes[own.to as usize];
+    let broker = &shape.topology.nodes[route.from as usize];
+    let Storage { leader, is_durable } = facts.get::<Brokers>().0[&broker.first];
+    let has_work = |node| own.delivered.is_some() && unfinished.has_at(own.request, node);
+    let is_recent = |at| facts.recording.end - at < IN_TRANSIT;
+    let is_in_transit = own.delivered.is_some_and(is_recent);
+    if has_work(route.to) || has_work(route.from) && is_in_transit {
+        return Pending::Safe;
+    }
+    let stores = |process| unfinished.stores_event(process, own.to, own.event.number());
+    // If the leader is down, any running replica may succeed it.
+    let replicas = broker.first..broker.first + broker.members();
+    let mut successors = replicas
+        .filter(|process| unfinished.is_unready(leader) && !unfinished.is_unready(*process));
+    if successors.any(|process| stores(process) != stores(leader)) {
+        Pending::AtRisk
+    } else if stores(leader) && (is_durable || is_recent(own.published)) {
+        Pending::Safe
+    } else if stores(leader) || has_work(route.from) || is_in_transit {
+        Pending::AtRisk
+    } else {
+        Pending::Lost
+    }
+}
+
+/// Describes the events that [`at_risk`] counts.
+pub(super) const AT_RISK: &str = "events that may not be durable";
+
+/// The number of pending deliveries that prevent a pass.
+pub(super) fn at_risk(facts: &Facts<'_>) -> usize {
+    let all = facts.get::<Journeys>();
+    let pending = all.0.iter().filter(|own| own.fate() == Fate::Waits);
+    pending
+        .filter(|own| classify(facts, own) != Pending::Safe)
+        .count()
+}
