@@ -2765,6 +2765,8 @@ export type Scenario = {
     /** The SLO to check, such as `availability >= 99.9%`, `p99 <= 250ms` or the id of a correctness check (verdict). */
     want: string;
   }[];
+  /** The centre of each node in the diagram as `[x, y]` in whole pixels, keyed by node name; y grows downwards. A node without a position is drawn near its neighbours. Positions take precedence over `place` and never change a result. */
+  positions?: Record<string, number[]>;
   /** A map from parameter path to the origin of each imported value: `measured`, `declared` or `assumed`. An entry for a path, such as `nodes.app`, also covers every value that the scenario sets under that path. A parameter that keeps its default value is always marked `assumed`. */
   provenance?: Record<string, "measured" | "declared" | "assumed">;
   /** Named request types, such as `checkout` or `search`, each of which can have its own handler in a service. */

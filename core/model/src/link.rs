@@ -14,7 +14,7 @@ use netsplit_base::time::Span;
 use serde_json::Value;
 
 use crate::presets;
-use crate::scenario::{ControlState, Document, apply, controls, differences};
+use crate::scenario::{ControlState, Document, POSITIONS, apply, controls, differences};
 
 pub use packed::{pack, unpack};
 pub use stem::Stem;
@@ -258,13 +258,15 @@ impl Link {
         self.stem().address(self.seed, self.at, &[])
     }
 
-    /// Differences from the original, if only controls, parameters and interventions differ.
+    /// Differences from the original, if only controls, parameters, positions and interventions differ.
     fn changes(&self) -> Option<Changes> {
         let states = controls(&self.document, &self.original);
+        let moves = self.document.moves_since(&self.original);
         let settings: Vec<_> = states
             .into_iter()
             .filter(ControlState::is_changed)
             .map(|state| (state.name, state.text))
+            .chain(moves.map(|moves| (POSITIONS.to_owned(), moves)))
             .collect();
         let faults = |document: &Document| match document.get("faults") {
             Some(Value::Array(faults)) => faults.clone(),

@@ -2,7 +2,7 @@
 
 use netsplit_base::params::{Issues, is_name, shorten};
 use netsplit_model::link::is_reserved;
-use netsplit_model::scenario::{Document, Editor, parameters};
+use netsplit_model::scenario::{Editor, parameters};
 use serde_json::{Map, Value, json};
 
 use super::{Design, refused};
@@ -26,12 +26,16 @@ impl Design {
             let new = self.new_control(path, &names)?;
             all.push(new);
         }
-        design.value["controls"] = all.into();
+        if all.is_empty() {
+            design.remove_section("controls");
+        } else {
+            design.value["controls"] = all.into();
+        }
         design.tried()
     }
 
     fn new_control(&self, path: &str, taken: &[&str]) -> Result<Value, Issues> {
-        let document = Document::from_value(self.value.clone())?;
+        let document = self.document()?;
         let (owner, _) = path.rsplit_once('.').unwrap_or_default();
         let listed = parameters(&document, &document, owner);
         let state = listed.into_iter().find(|state| state.name == path);

@@ -1,8 +1,9 @@
 //! Leftovers: parts of a scenario that are about others that are gone.
 
+use std::cell::OnceCell;
+
 use netsplit_analysis::experiment;
 use netsplit_base::params::{Issues, place};
-use netsplit_model::scenario::Document;
 use serde_json::Value;
 
 use super::Design;
@@ -19,27 +20,50 @@ const LISTS: &[(&str, usize, &str)] = &[
 ];
 
 impl Design {
-    /// The design without what no longer fits, if it can be run.
+    /// The design without the parts that the edit has invalidated, if it can be run. A part that was invalid before is never dropped.
     pub(super) fn tried(mut self) -> Result<Self, Issues> {
+        let earlier = OnceCell::new();
         loop {
-            let document = Document::from_value(self.value.clone())?;
+            let document = self.document()?;
             let Err(issues) = experiment::plan(&document) else {
                 return Ok(self);
             };
+            let earlier =
+                earlier.get_or_init(|| experiment::plan(&self.original).err().unwrap_or_default());
+            let is_new = |path: &&str| {
+                earlier
+                    .0
+                    .iter()
+                    .all(|old| section(&old.path) != section(path))
+            };
             // One at a time: the numbers of those behind it change.
-            let mut paths = issues.0.iter().map(|issue| issue.path.as_str());
-            match paths.find_map(|path| self.drop_at(path)) {
+            let mut paths = issues
+                .0
+                .iter()
+                .map(|issue| issue.path.as_str())
+                .filter(is_new);
+            match paths.find_map(|path| self.drop_policy(path).or_else(|| self.drop_at(path))) {
                 Some(told) => self.dropped.push(told),
                 None => return Err(issues),
             }
         }
     }
 
+    /// Drops the one call policy that a path leads to or through.
+    fn drop_policy(&mut self, path: &str) -> Option<String> {
+        let (call, rest) = path.strip_prefix("calls.")?.split_once('.')?;
+        let policies = self
+            .value
+            .get_mut("calls")?
+            .get_mut(call)?
+            .as_object_mut()?;
+        let (policy, _) = policies.remove_entry(section(rest))?;
+        Some(format!("call policy {policy} of {call}"))
+    }
+
     /// Drops the item that a path leads to or through, if it may go.
     fn drop_at(&mut self, path: &str) -> Option<String> {
-        let (_, length, word) = LISTS
-            .iter()
-            .find(|(list, ..)| path.split('.').next() == Some(list))?;
+        let (_, length, word) = LISTS.iter().find(|(list, ..)| section(path) == *list)?;
         let item = path.split('.').nth(length - 1)?;
         let mut here = &mut self.value;
         for part in path.split('.').take(length - 1) {
@@ -60,4 +84,9 @@ impl Design {
             name.or_else(|| told.next()).unwrap_or_default()
         ))
     }
+}
+
+/// The first key of a path.
+fn section(path: &str) -> &str {
+    path.split_once('.').map_or(path, |(first, _)| first)
 }

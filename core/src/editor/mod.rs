@@ -18,12 +18,13 @@ pub use provenance::provenance;
 pub(crate) use provenance::track_changes;
 pub use zones::Zones;
 
+use std::cell::RefCell;
 use std::rc::Rc;
 
-use netsplit_base::params::{Field, Issue, Issues, shorten};
+use netsplit_base::params::{Issue, Issues, shorten};
 use netsplit_model::node_kinds;
 use netsplit_model::node_kinds::contract::Site;
-use netsplit_model::scenario::Document;
+use netsplit_model::scenario::{Document, POSITIONS};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
@@ -50,7 +51,7 @@ pub enum Edit {
     Duplicate(String),
     /// Removes a node or a call.
     Remove(String),
-    /// Leaves the places of all nodes to the layout.
+    /// Removes every `place` and position, so that the layout is automatic.
     Tidy,
     /// Spreads a node over one more zone, or takes it out of one.
     Zone {
@@ -78,7 +79,6 @@ pub struct Edited {
 /// If there is no such part, or the plan refuses what would come of it.
 pub fn edit(document: &Document, edit: &Edit) -> Result<Edited, Issues> {
     let design = Design::of(document)?;
-    let before = design.value.clone();
     let (design, new) = match edit {
         Edit::Add { kind, at } => design.add(kind, at.as_deref())?,
         Edit::Connect { from, to } => (design.connect(from, to)?, None),
@@ -88,10 +88,10 @@ pub fn edit(document: &Document, edit: &Edit) -> Result<Edited, Issues> {
         Edit::Tidy => (design.tidy(), None),
         Edit::Zone { node, zone } => (design.zone(node, zone)?, None),
     };
-    let mut document = Document::from_value(design.value)?;
-    track_changes(&before, &mut document);
+    let mut edited = Rc::unwrap_or_clone(design.document()?);
+    track_changes(document.value(), &mut edited);
     Ok(Edited {
-        document,
+        document: edited,
         new,
         dropped: design.dropped,
     })
@@ -101,6 +101,10 @@ pub fn edit(document: &Document, edit: &Edit) -> Result<Edited, Issues> {
 #[derive(Clone, Debug)]
 struct Design {
     value: Value,
+    /// The document before the edit.
+    original: Rc<Document>,
+    /// The last document that was made of `value`. It keeps its parsed scenario.
+    parsed: RefCell<Rc<Document>>,
     palette: Rc<Palette>,
     /// Parts that no longer fitted, in words.
     dropped: Vec<String>,
@@ -108,22 +112,31 @@ struct Design {
 
 impl Design {
     fn of(document: &Document) -> Result<Self, Issues> {
-        // Whatever is left out by default, such as the handlers of a service, is there to be changed.
-        let mut value = document.value().clone();
-        for (name, node) in &document.scenario()?.nodes {
-            let own = &mut value["nodes"][name];
-            if node_kinds::of(node).handlers().is_some() && own.get("handlers").is_none() {
-                own["handlers"] = node.write()["handlers"].take();
-            }
-        }
+        document.scenario()?;
+        let original = Rc::new(document.clone());
         Ok(Self {
-            value,
+            value: document.value().clone(),
+            parsed: RefCell::new(Rc::clone(&original)),
+            original,
             palette: Rc::new(palette()),
             dropped: Vec::new(),
         })
     }
 
+    fn document(&self) -> Result<Rc<Document>, Issues> {
+        let mut parsed = self.parsed.borrow_mut();
+        if *parsed.value() != self.value {
+            *parsed = Rc::new(Document::from_value(self.value.clone())?);
+        }
+        Ok(Rc::clone(&parsed))
+    }
+
+    fn remove_section(&mut self, key: &str) {
+        self.value.as_object_mut().map(|all| all.remove(key));
+    }
+
     fn tidy(mut self) -> Self {
+        self.remove_section(POSITIONS);
         for (_, node) in self.value["nodes"].as_object_mut().into_iter().flatten() {
             node.as_object_mut().map(|node| node.remove("place"));
         }
@@ -143,8 +156,7 @@ impl Design {
 
     /// All calls, each with its caller and its callee.
     fn routes(&self) -> Result<Vec<(String, String)>, Issues> {
-        let document = Document::from_value(self.value.clone())?;
-        let scenario = document.scenario()?;
+        let scenario = self.document()?.scenario()?;
         let calls = scenario.nodes.iter().flat_map(|(name, node)| {
             let callees = node_kinds::of(node).callees(Site::new(&scenario, name, node_kinds::of));
             callees.into_iter().map(|callee| (name.clone(), callee))
@@ -330,6 +342,12 @@ impl Design {
             design.value[all]
                 .as_object_mut()
                 .map(|all| all.remove(part));
+        }
+        if let Some(Value::Object(positions)) = design.value.get_mut(POSITIONS)
+            && positions.remove(part).is_some()
+            && positions.is_empty()
+        {
+            design.remove_section(POSITIONS);
         }
         design.drop_policies(part);
         design.tried()

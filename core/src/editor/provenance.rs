@@ -1,10 +1,13 @@
 //! Keeps a scenario's `provenance` correct while the scenario is edited.
 
 use netsplit_base::params::Field;
-use netsplit_model::scenario::{Document, Provenance};
+use netsplit_model::scenario::{Document, POSITIONS, Provenance};
 use serde_json::{Map, Value};
 
 const KEY: &str = "provenance";
+
+/// Top-level keys that do not describe the system, and so get no marks.
+const UNMARKED: [&str; 5] = [KEY, POSITIONS, "controls", "story", "title"];
 
 /// The source of the value at a path; `None` if the scenario records no provenance.
 ///
@@ -29,10 +32,12 @@ pub(crate) fn track_changes(before: &Value, after: &mut Document) {
     let Some(Value::Object(marks)) = after.get(KEY).filter(|_| before.get(KEY).is_some()) else {
         return;
     };
-    let mut marks = Marks(marks.clone());
-    marks.compare("", Some(before), Some(after.value()));
-    // A top-level key can always be set.
-    let _ = after.set(KEY, marks.0.into());
+    let mut changed = Marks(marks.clone());
+    changed.compare("", Some(before), Some(after.value()));
+    if changed.0 != *marks {
+        // A top-level key can always be set.
+        let _ = after.set(KEY, changed.0.into());
+    }
 }
 
 struct Marks(Map<String, Value>);
@@ -40,7 +45,7 @@ struct Marks(Map<String, Value>);
 impl Marks {
     fn compare(&mut self, path: &str, before: Option<&Value>, after: Option<&Value>) {
         match (before, after) {
-            _ if before == after || path == KEY => {}
+            _ if before == after || UNMARKED.contains(&path) => {}
             (Some(Value::Object(before)), Some(Value::Object(after))) => {
                 let added = after.keys().filter(|key| !before.contains_key(*key));
                 for key in before.keys().chain(added) {

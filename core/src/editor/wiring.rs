@@ -1,6 +1,7 @@
 //! Calls between nodes: made by the patches of the palette, turned to another callee, and cut.
 
-use netsplit_base::params::Issues;
+use netsplit_base::params::{self, Field, Issues};
+use netsplit_model::scenario::Node;
 use serde_json::{Map, Value};
 
 use super::{Design, Wire, references, refused};
@@ -99,6 +100,14 @@ impl Design {
             for old in self.callees(from).unwrap_or_default() {
                 self.move_policies(from, &old, to);
             }
+        }
+        // A call is added to the default handlers, so they must be written out.
+        let caller = &mut self.value["nodes"][from];
+        if wire.adds["nodes"]["$from"].get("handlers").is_some()
+            && caller.get("handlers").is_none()
+            && let Ok(node) = params::read::<Node>(caller)
+        {
+            caller["handlers"] = node.write()["handlers"].take();
         }
         merge(&mut self.value, &wire.adds, &[("$from", from), ("$to", to)]);
     }

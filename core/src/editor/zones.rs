@@ -46,7 +46,7 @@ impl Design {
     /// Spreads a node over one more zone, or takes it out of one. If it has no more processes than zones, it leaves the last one for it.
     pub(super) fn zone(&self, name: &str, zone: &str) -> Result<Self, Issues> {
         self.kind(name)?;
-        let scenario = Document::from_value(self.value.clone())?.scenario()?;
+        let scenario = self.document()?.scenario()?;
         let node = &scenario.nodes[name];
         let mut own = zones(node).to_vec();
         if own.iter().any(|one| one == zone) {

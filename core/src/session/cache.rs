@@ -112,7 +112,7 @@ impl Cache {
 
     /// Stores a result in place of the same run's result for another view, and evicts entries beyond the capacity.
     pub(super) fn insert(&mut self, key: RunKey, view: View, result: RunResult) {
-        let bytes = key.scenario.len() + result.bytes();
+        let bytes = key.bytes() + result.bytes();
         if bytes > CAPACITY {
             return;
         }
@@ -132,10 +132,10 @@ impl Cache {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::session::Documents;
 
     fn key(seed: u32) -> RunKey {
-        let scenario = "{}".to_owned();
-        RunKey { seed, scenario }
+        RunKey::new(seed, "{}".to_owned(), &Documents::default())
     }
 
     fn insert(cache: &mut Cache, seed: u32, bytes: usize) {
@@ -171,10 +171,7 @@ mod tests {
             at: Instant(at),
             figure: figure.to_owned(),
         };
-        let edited = RunKey {
-            seed: 1,
-            scenario: "{\"v\":1}".to_owned(),
-        };
+        let edited = RunKey::new(1, "{\"v\":1}".to_owned(), &Documents::default());
         assert!(cache.get(&edited, &view(0, "")).is_none());
         assert!(cache.get(&key(2), &view(0, "")).is_none());
         assert!(cache.get(&key(1), &view(1, "")).is_none());

@@ -31,8 +31,9 @@ pub struct Design {
     pub fault_list: String,
     /// Name and label of each of its nodes.
     pub nodes: Vec<(String, String)>,
-    /// True if its author has placed a node. The others are laid out anew with each change.
+    /// True if a node has a `place` or a position.
     pub has_places: bool,
+    positions: Vec<(String, [f64; 2])>,
 }
 
 impl PartialEq for Design {
@@ -56,6 +57,7 @@ impl Design {
             controls(document, original),
             global_controls(document, original),
         );
+        let positions = document.positions();
         Ok(Arc::new(Self {
             text: document.text(),
             outline: Arc::new(Outline::of(&scenario)),
@@ -67,7 +69,8 @@ impl Design {
                 .get("faults")
                 .map_or_else(String::new, Value::to_string),
             nodes: nodes().map(labelled).collect(),
-            has_places: nodes().any(|(_, node)| !node["place"].is_null()),
+            has_places: !positions.is_empty() || nodes().any(|(_, node)| !node["place"].is_null()),
+            positions,
         }))
     }
 
@@ -75,6 +78,11 @@ impl Design {
     pub fn control(&self, name: &str) -> Option<&ControlState> {
         let mut all = self.controls.iter().chain(&self.global);
         all.find(|control| control.name == name)
+    }
+
+    /// The centres of the positioned nodes in diagram pixels, sorted by name.
+    pub fn positions(&self) -> &[(String, [f64; 2])] {
+        &self.positions
     }
 
     /// The scenario as compact JSON.

@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::time::Span;
-use netsplit_model::scenario::{Document, apply, change, changed, read_json};
+use netsplit_model::scenario::{Document, POSITIONS, change, changed, read_json};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::design::runnable;
-use super::{Design, Documents, Opened, Source};
+use super::{Design, Documents, Opened, Source, settings};
 use crate::editor::{self, Edit};
 
 /// A change of the scenario that a person wants.
@@ -18,6 +18,8 @@ pub enum Intention {
     /// Another scenario is opened.
     Open(Source),
     /// A control, or a parameter by its path, gets a value as people write it.
+    ///
+    /// `title`, `story.claim` and node labels take the text literally. `positions` merges a JSON object, in which `null` removes an entry.
     Set(String, String),
     /// Several do.
     Change(Vec<(String, String)>),
@@ -101,9 +103,17 @@ impl Intention {
     /// The scenario after a change of settings or faults, which is all that a slider does. Other intentions leave it unchanged.
     pub(super) fn apply_to(&self, before: &Document) -> Result<Document, Issues> {
         amend(before, |document| match self {
-            Self::Set(name, text) if is_slo(name) => set_slo(document, name, text),
-            Self::Set(name, text) => Ok(apply(document, name, text)?),
-            Self::Change(settings) => change(document, settings),
+            Self::Set(name, text) => {
+                settings::set(document, name, text)?;
+                settings::drop_defaults(before, document, &[name]);
+                Ok(())
+            }
+            Self::Change(all) => {
+                change(document, all)?;
+                let names: Vec<_> = all.iter().map(|(name, _)| name.as_str()).collect();
+                settings::drop_defaults(before, document, &names);
+                Ok(())
+            }
             Self::Intervene(fault, at) => intervene(document, fault, *at),
             Self::Remove(place) => remove_fault(document, *place),
             Self::Open(_) | Self::Edit(_) | Self::Write(_) | Self::Try(_) | Self::Compare(..) => {
@@ -136,24 +146,18 @@ impl Amended {
     }
 }
 
-fn is_slo(path: &str) -> bool {
-    let rest = path.strip_prefix("objectives.");
-    rest.is_some_and(|rest| rest.strip_suffix(".want").is_some())
-}
-
-/// Only the planner can check an SLO, so an invalid one is refused here instead of in the next run.
-fn set_slo(document: &mut Document, path: &str, text: &str) -> Result<(), Issues> {
-    document.set(path, text.trim().into())?;
-    runnable(&document.text()).map(drop)
-}
-
-/// The settings of a try apply to the original, so that it shows what it says, whatever was done before.
+/// The settings of a try apply to the original, so that it shows what it says, whatever was done before. Nodes keep their positions.
 fn try_out(document: &mut Document, original: &Document, place: u32) -> Result<(), Issues> {
     let scenario = document.scenario()?;
     let one = scenario.story.tries.0.get(place as usize);
     let one = one.ok_or_else(|| gone("story.tries", place))?;
     if !one.set.is_empty() {
+        let positions = document.get(POSITIONS).and_then(Value::as_object).cloned();
         *document = changed(original, &one.set)?;
+        if let Some(mut positions) = positions {
+            positions.retain(|name, _| document.value()["nodes"].get(name).is_some());
+            document.set(POSITIONS, positions.into())?;
+        }
     }
     Ok(())
 }

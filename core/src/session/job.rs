@@ -1,5 +1,6 @@
 //! A simulation that advances in slices.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use netsplit_analysis::experiment;
@@ -9,7 +10,9 @@ use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::simulation::{Progress, Simulation};
-use netsplit_model::scenario::Document;
+use netsplit_model::scenario::{Document, POSITIONS};
+
+use super::Documents;
 
 /// An early frame pays for its drawing only if at least this many events remain.
 const MIN_REMAINING_EVENTS: f64 = 10_000.0;
@@ -18,10 +21,56 @@ const MIN_REMAINING_EVENTS: f64 = 10_000.0;
 const MAX_PROGRESS: f64 = 0.7;
 
 /// Everything that a run depends on, given the engine.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct RunKey {
     pub(super) seed: u32,
     pub(super) scenario: String,
+    /// The text to compare instead, if the scenario is valid and has positions.
+    without_positions: Option<String>,
+}
+
+impl RunKey {
+    pub(super) fn new(seed: u32, scenario: String, documents: &Documents) -> Self {
+        let document = scenario
+            .contains(POSITIONS)
+            .then(|| documents.read(&scenario));
+        let without_positions = document.and_then(|document| without_positions(&*document.ok()?));
+        Self {
+            seed,
+            scenario,
+            without_positions,
+        }
+    }
+
+    pub(super) fn of(seed: u32, document: &Document) -> Self {
+        Self {
+            seed,
+            scenario: document.text(),
+            without_positions: without_positions(document),
+        }
+    }
+
+    pub(super) fn bytes(&self) -> usize {
+        self.scenario.len() + self.without_positions.as_ref().map_or(0, String::len)
+    }
+
+    fn compared_text(&self) -> &str {
+        self.without_positions.as_ref().unwrap_or(&self.scenario)
+    }
+}
+
+impl PartialEq for RunKey {
+    fn eq(&self, other: &Self) -> bool {
+        self.seed == other.seed && self.compared_text() == other.compared_text()
+    }
+}
+
+fn without_positions(document: &Document) -> Option<String> {
+    document.get(POSITIONS)?;
+    document.scenario().ok()?;
+    let entries = document.value().as_object()?.iter();
+    let others: BTreeMap<_, _> = entries.filter(|(key, _)| *key != POSITIONS).collect();
+    serde_json::to_string(&others).ok()
 }
 
 /// A run from its plan to its recording.

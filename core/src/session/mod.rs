@@ -16,6 +16,7 @@ mod outline;
 mod past;
 mod prefetch;
 mod request;
+mod settings;
 #[cfg(test)]
 mod tests;
 
@@ -162,7 +163,7 @@ impl Session {
                 scenario,
                 seed,
                 at,
-            } => self.start(run, RunKey { seed, scenario }, at),
+            } => self.start(run, RunKey::new(seed, scenario, &self.documents), at),
             Request::Frames { run, at } => self.look(run, |past| {
                 let replay = past.replay();
                 let frames = at
@@ -231,10 +232,8 @@ impl Session {
             && design.text() != scenario
             && self.running.is_none()
         {
-            let key = RunKey {
-                seed: other_seed.unwrap_or(*seed),
-                scenario: design.text().to_owned(),
-            };
+            let seed = other_seed.unwrap_or(*seed);
+            let key = RunKey::new(seed, design.text().to_owned(), &self.documents);
             let is_cached = self.cache.get(&key, &self.view).is_some();
             self.ahead = if is_cached { None } else { self.job(key).ok() };
         }
@@ -254,7 +253,10 @@ impl Session {
 
     /// Answers a run request from the cache, starts the run, or refuses it.
     fn start(&mut self, run: u32, key: RunKey, at: f64) {
-        self.running = None;
+        // A node that is moved during a run does not restart it.
+        if let Some(running) = self.running.take().filter(|running| running.job.key == key) {
+            self.ahead = Some(running.job);
+        }
         self.view.at = Instant::from_secs(at);
         if let Some(result) = self.cache.get(&key, &self.view).cloned() {
             self.counters.hits += 1;

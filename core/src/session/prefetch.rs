@@ -94,10 +94,7 @@ impl Prefetcher {
     fn next_key(&mut self, documents: &Documents) -> Option<RunKey> {
         let change = self.hint.changes.pop_front()?;
         let before = documents.read(&self.hint.scenario).ok()?;
-        Some(RunKey {
-            seed: self.hint.seed,
-            scenario: change.apply_to(&before).ok()?.text(),
-        })
+        Some(RunKey::of(self.hint.seed, &change.apply_to(&before).ok()?))
     }
 
     fn start(&mut self, key: RunKey) -> Option<Job> {

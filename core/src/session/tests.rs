@@ -1,4 +1,5 @@
 mod caching;
+mod editing;
 
 use super::past::{KEPT, MEMORY};
 use super::*;

@@ -128,6 +128,7 @@ pub fn apply(document: &mut Document, name: &str, text: &str) -> Result<(), Issu
     let named = |control: &&Control| control.name == name;
     match scenario.controls.iter().find(named) {
         Some(control) => apply_control(document, &scenario, control, text),
+        None if name == super::POSITIONS => super::positions::merge(document, text),
         None => parameter::apply(document, name, text),
     }
 }

@@ -26,6 +26,7 @@ mod network;
 mod node;
 mod parameter;
 mod pattern;
+mod positions;
 mod provenance;
 mod queueing;
 mod standard;
@@ -69,6 +70,8 @@ pub use network::{Link, Network, Transport};
 pub use node::{Common, Kind, Node, Place};
 pub(crate) use parameter::unknown_path;
 pub use parameter::{differences, parameters};
+#[doc(hidden)]
+pub use positions::POSITIONS;
 pub use provenance::Provenance;
 pub use queueing::{CoDel, Order, Queueing};
 pub(crate) use standard::control_names;

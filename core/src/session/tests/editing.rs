@@ -1,0 +1,211 @@
+//! Positions, free text, and edits that change only their own part of the document.
+
+use netsplit_analysis::experiment;
+use netsplit_model::link::Link;
+use netsplit_model::scenario::{Document, apply};
+use serde_json::{Value, json};
+
+use super::*;
+use crate::editor::Edit;
+
+fn sparse() -> Value {
+    json!({
+        "v": 1, "duration": "2s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "app": { "kind": "service", "handlers": { "any": [{ "call": "db" }, { "call": "mail" }] } },
+            "mail": { "kind": "service" },
+            "db": { "kind": "store" },
+        },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "20/s" } },
+    })
+}
+
+fn document(value: &Value) -> Document {
+    Document::from_value(value.clone()).unwrap()
+}
+
+fn with(path: &str, value: Value) -> Value {
+    let mut document = document(&sparse());
+    document.set(path, value).unwrap();
+    document.value().clone()
+}
+
+fn design(before: &Value, intention: &Intention) -> Result<Design, Issues> {
+    let text = before.to_string();
+    let amended = intention.carry_out(&text, &text, &Documents::default())?;
+    Ok(amended.next_run().unwrap().0.clone())
+}
+
+fn after(before: &Value, intention: &Intention) -> Value {
+    design(before, intention).unwrap().text().parse().unwrap()
+}
+
+fn set(name: &str, text: &str) -> Intention {
+    Intention::Set(name.to_owned(), text.to_owned())
+}
+
+#[test]
+fn positions_merge_and_get_no_provenance_mark() {
+    let mut expected = with("provenance", json!({ "nodes.app": "measured" }));
+    let first = after(
+        &expected,
+        &set("positions", r#"{"app":[1,2],"db":[3,4],"mail":[0,0]}"#),
+    );
+    let second = set("positions", r#"{"app":[-5.0,6],"mail":null}"#);
+    expected["positions"] = json!({ "app": [-5, 6], "db": [3, 4] });
+    assert_eq!(after(&first, &second), expected);
+    let design = design(&first, &second).unwrap();
+    assert!(design.has_places);
+    assert_eq!(design.positions()[0], ("app".to_owned(), [-5.0, 6.0]));
+}
+
+#[test]
+fn invalid_positions_are_refused_at_their_path() {
+    for (positions, path) in [
+        (json!([1, 2]), "positions"),
+        (json!({ "ap": [1, 2] }), "positions.ap"),
+        (json!({ "app": [1] }), "positions.app"),
+        (json!({ "app": [0.5, 2] }), "positions.app.0"),
+        (json!({ "app": [0, -100_001] }), "positions.app.1"),
+    ] {
+        let refused = design(&sparse(), &set("positions", &positions.to_string()));
+        assert_eq!(refused.unwrap_err().0[0].path, path);
+        let refused = document(&with("positions", positions)).scenario();
+        assert_eq!(refused.unwrap_err().0[0].path, path);
+    }
+}
+
+#[test]
+fn positions_change_no_result_and_need_no_simulation() {
+    let moved = with("positions.app", json!([7, -7]));
+    let summary = |value| {
+        format!(
+            "{:?}",
+            experiment::run(&document(value), 1).unwrap().summary
+        )
+    };
+    assert_eq!(summary(&moved), summary(&sparse()));
+    let mut session = Session::new();
+    let invalid = with("positions.nowhere", json!([0, 0]));
+    for (run, value, at) in [
+        (1, &sparse(), 1.0),
+        (2, &moved, 1.0),
+        (3, &moved, 0.5),
+        (4, &invalid, 0.5),
+    ] {
+        let scenario = value.to_string();
+        session.ask(Request::Run {
+            run,
+            scenario,
+            seed: 1,
+            at,
+        });
+        assert_eq!(
+            matches!(answer(&mut session), Response::Ran { .. }),
+            run < 4
+        );
+        settle(&mut session);
+    }
+    assert_eq!(session.counters().hits, 1);
+    let past = &session.past.0;
+    assert_eq!(past.len(), 3);
+    assert!(
+        past.iter()
+            .all(|run| Arc::ptr_eq(&run.recording, &past[0].recording))
+    );
+}
+
+#[test]
+fn links_carry_positions() {
+    let mut link = Link::open("lab=start", "");
+    apply(&mut link.document, "positions", r#"{"app":[-3,4]}"#).unwrap();
+    assert!(link.address().starts_with("?lab=start&positions="));
+    for address in [link.address(), Link::to(link.document.clone()).address()] {
+        assert_eq!(Link::follow(&address).unwrap().document, link.document);
+    }
+    std::mem::swap(&mut link.original, &mut link.document);
+    let tidied = Link::follow_with(&link.address(), |_| Ok(link.original.clone()));
+    assert_eq!(tidied.unwrap().document, link.document);
+}
+
+#[test]
+fn tidying_and_removing_drop_positions() {
+    let before = with("positions", json!({ "app": [1, 2], "db": [3, 4] }));
+    assert_eq!(after(&before, &Intention::Edit(Edit::Tidy)), sparse());
+    let removed = after(&before, &Intention::Edit(Edit::Remove("db".to_owned())));
+    assert_eq!(removed["positions"], json!({ "app": [1, 2] }));
+}
+
+#[test]
+fn free_text_is_stored_literally() {
+    for path in ["title", "story.claim", "nodes.app.label"] {
+        for text in ["none", "default", "12", "{a}", " a\nb ", ""] {
+            assert_eq!(after(&sparse(), &set(path, text)), with(path, text.into()));
+        }
+    }
+    assert!(design(&sparse(), &set("nodes.nowhere.label", "a")).is_err());
+}
+
+#[test]
+fn a_setting_writes_no_defaults() {
+    for (path, text) in [
+        ("network.latency", "7ms"),
+        ("calls.app->db.timeout", "2s"),
+        ("calls.app->db.retry.budget.ratio", "30%"),
+        ("calls.app->db.breaker.open", "2s"),
+        ("nodes.db.replication.mode", "raft"),
+        ("story.watch", "The queue."),
+    ] {
+        assert_eq!(after(&sparse(), &set(path, text)), with(path, text.into()));
+    }
+}
+
+#[test]
+fn an_edit_and_its_inverse_leave_no_trace() {
+    let add = |kind: &str, at: &str| Edit::Add {
+        kind: kind.to_owned(),
+        at: Some(at.to_owned()),
+    };
+    let remove = |name: &str| Edit::Remove(name.to_owned());
+    let control = Edit::Control("nodes.mail.replicas".to_owned());
+    for edits in [
+        [add("service", "app"), remove("service")],
+        [add("balancer", "app->mail"), remove("balancer")],
+        [Edit::Duplicate("mail".to_owned()), remove("mail2")],
+        [control.clone(), control],
+    ] {
+        let [edit, inverse] = edits.map(Intention::Edit);
+        assert_eq!(
+            after(&after(&sparse(), &edit), &inverse),
+            sparse(),
+            "{edit:?}"
+        );
+    }
+}
+
+#[test]
+fn an_edit_drops_only_the_parts_that_it_invalidates() {
+    let insert = Intention::Edit(Edit::Add {
+        kind: "balancer".to_owned(),
+        at: Some("app->mail".to_owned()),
+    });
+    let mistyped = with(
+        "faults",
+        json!([{ "fault": "crash", "at": "1s", "target": "bd" }]),
+    );
+    assert!(
+        design(&mistyped, &insert).unwrap_err().0[0]
+            .path
+            .starts_with("faults.0")
+    );
+    let mut before = with(
+        "calls.app->mail",
+        json!({ "timeout": "1s", "discovery": { "registry": "names" } }),
+    );
+    before["nodes"]["names"] = json!({ "kind": "registry" });
+    assert_eq!(
+        after(&before, &insert)["calls"]["app->balancer"],
+        json!({ "timeout": "1s" })
+    );
+}
