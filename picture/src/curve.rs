@@ -122,7 +122,8 @@ fn apart(piece: &[Point; 4], order: [usize; 3], from: Point) -> Point {
     other.map_or(from, |index| piece[index])
 }
 
-fn bezier(piece: &[Point; 4], share: f64) -> Point {
+/// The point of a cubic piece at a parameter from 0 to 1.
+pub(crate) fn bezier(piece: &[Point; 4], share: f64) -> Point {
     let [first, second, third] = [0, 1, 2].map(|i| piece[i].towards(piece[i + 1], share));
     let (left, right) = (first.towards(second, share), second.towards(third, share));
     left.towards(right, share)

@@ -94,6 +94,11 @@ impl Rect {
         }
     }
 
+    /// This rectangle with x and y exchanged.
+    pub(crate) fn transposed(self) -> Self {
+        Self::new(self.y, self.x, self.height, self.width)
+    }
+
     /// This rectangle, larger by a margin on each side.
     #[must_use]
     pub fn grown(self, margin: f64) -> Self {

@@ -33,6 +33,7 @@ pub(crate) struct Lab {
     /// Its scenario.
     pub(crate) scenario: Arc<Scenario>,
     topology: Topology,
+    positions: Vec<(String, [f64; 2])>,
     frame: Frame,
     /// The figure that its story opens on, unless that is the architecture diagram.
     figure: Option<Figure>,
@@ -92,12 +93,14 @@ impl Lab {
 
     pub(crate) fn new(preset: &Preset, snapshot: Snapshot) -> Result<Self, String> {
         let Snapshot(listed, topology, frame, figure) = snapshot;
-        let scenario = preset.document().scenario();
+        let document = preset.document();
+        let scenario = document.scenario();
         Ok(Self {
             listed,
             text: preset.text,
             scenario: scenario.map_err(|issues| format!("{}: {issues}", preset.id))?,
             topology,
+            positions: document.positions(),
             frame,
             figure,
         })
@@ -105,7 +108,7 @@ impl Lab {
 
     /// Its diagram, for wide places or for narrow ones.
     pub(crate) fn scene(&self, direction: Direction) -> Scene {
-        let layout = Layout::of(&self.topology, direction);
+        let layout = Layout::with_positions(&self.topology, direction, &self.positions);
         diagram::draw(&self.topology, &layout, &self.frame, &Marks::default())
     }
 

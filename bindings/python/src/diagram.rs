@@ -45,7 +45,7 @@ pub(crate) fn svg(
     } else {
         let topology = &run.summary.topology;
         let frame = Replay::first_frame(&run.plan, &run.recording, at);
-        let layout = Layout::of(topology, Direction::Across);
+        let layout = Layout::with_positions(topology, Direction::Across, &document.positions());
         diagram::draw(topology, &layout, &frame, &Marks::default())
     };
     Ok(svg::standalone(&scene, Theme::Light))

@@ -34,6 +34,9 @@ fn part(view: &View<'_>, shape: &NodeShape, node: &NodeBox, rate: f64) -> Elemen
         selected: view.marks.has_node(&shape.name),
         stop: true,
     };
+    if node.is_compact() {
+        return view.part(part, compact(view, shape, node, &load));
+    }
     let mut children = vec![Element::rect("p-box", node.rect, 10.0)];
     children.extend(text(shape, node, &load));
     children.extend(zones(node));
@@ -45,6 +48,44 @@ fn part(view: &View<'_>, shape: &NodeShape, node: &NodeBox, rate: f64) -> Elemen
         children.extend(bar(node.crowd.bar, &load));
     }
     view.part(part, children)
+}
+
+/// A name above a bar. The bar shows the utilisation from the left, and the replicas that are not up from the right.
+fn compact(view: &View<'_>, shape: &NodeShape, node: &NodeBox, load: &Load) -> Vec<Element> {
+    let bar = node.crowd.bar;
+    let at = Point::new(node.rect.center().x, node.rect.y + 16.0);
+    let is_strained = load.waiting > 0 || load.impaired > 0;
+    let (track, fill) = if is_strained {
+        ("p-bar is-strained", "p-bar-busy is-strained")
+    } else {
+        ("p-bar", "p-bar-busy")
+    };
+    let down = bar.width * (load.all - load.up) as f64 / load.all.max(1) as f64;
+    let busy = (bar.width - down) * load.busy;
+    let mut elements = vec![
+        Element::rect("p-box", node.rect, 6.0),
+        Element::words(
+            "p-live",
+            Face::Detail,
+            at,
+            Anchor::Middle,
+            node.label.clone(),
+        ),
+    ];
+    for (class, x, width) in [
+        (track, bar.x, bar.width),
+        (fill, bar.x, busy),
+        ("p-bar-down", bar.right() - down, down),
+    ] {
+        if width > 0.0 {
+            elements.push(Element::rect(class, Rect { x, width, ..bar }, 1.5));
+        }
+    }
+    let mut evidence = view.marks.evidence_processes.iter();
+    if evidence.any(|process| shape.processes().contains(process)) {
+        elements.insert(0, Element::rect("p-evidence", node.rect.grown(4.0), 9.0));
+    }
+    elements
 }
 
 fn class(load: &Load) -> &'static str {

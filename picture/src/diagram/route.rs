@@ -22,9 +22,36 @@ pub(super) fn all(view: &View<'_>) -> Vec<Element> {
 
 /// The words beside each call that has room for them.
 pub(super) fn tags(view: &View<'_>) -> Vec<Element> {
-    known(view)
-        .filter_map(|(shape, state, wire)| Some(tag(shape, &state, wire.tag?)))
-        .collect()
+    if view.layout.is_compact() {
+        return trouble_tags(view);
+    }
+    let tagged = known(view).filter_map(|(shape, state, wire)| {
+        let rate = (words::rate(state.rate), "", Face::Detail);
+        let lines = [rate].into_iter().chain(trouble(&state)).collect();
+        Some(tag(shape, lines, wire.tag?))
+    });
+    tagged.collect()
+}
+
+/// Compact layouts reserve no room for tags. A call in trouble gets one at its curve, unless it would cover a box or another tag.
+fn trouble_tags(view: &View<'_>) -> Vec<Element> {
+    let sheet = Rect::new(0.0, 0.0, view.layout.width, view.layout.height);
+    let mut taken: Vec<_> = view.layout.boxes.iter().map(|node| node.rect).collect();
+    let tagged = known(view).filter_map(|(shape, state, wire)| {
+        let line = trouble(&state)?;
+        let width = line.2.width(&line.0) + 4.0;
+        let mut spots = [0.0, -12.0, 12.0, -24.0, 24.0].into_iter().flat_map(|dy| {
+            [0.5, 0.35, 0.65, 0.2, 0.8]
+                .map(|share| Rect::around(wire.at(share).shifted(0.0, dy), width, LINE + 2.0))
+        });
+        let rect = spots.find(|spot| {
+            sheet.united(*spot) == sheet && !taken.iter().any(|other| other.overlaps(spot))
+        })?;
+        taken.push(rect);
+        let towards = (0.0, 0.0);
+        Some(tag(shape, vec![line], Tag { rect, towards }))
+    });
+    tagged.collect()
 }
 
 /// Each route that has a curve, with its state.
@@ -49,7 +76,8 @@ fn part(view: &View<'_>, shape: &RouteShape, state: &RouteFrame, wire: &Wire) ->
         stop: true,
     };
     let data = wire.curve.data();
-    let thick = thickness(state.rate);
+    let weight = if view.layout.is_compact() { 0.7 } else { 1.0 };
+    let thick = weight * thickness(state.rate);
     let mut children = vec![Element::stroke("p-wire", data.clone(), thick)];
     let failed = words::share(state.failed);
     if failed > 0.0 {
@@ -120,13 +148,17 @@ fn cut_mark(wire: &Wire) -> Vec<Element> {
     vec![gap, across(-3.0), across(3.0)]
 }
 
-/// Rate, and below it what is cut or failed; a lone line stands next to the curve.
-fn tag(shape: &RouteShape, state: &RouteFrame, tag: Tag) -> Element {
-    let rate = (words::rate(state.rate), "", Face::Detail);
+/// A line of a tag: its text, class and face.
+type Line = (String, &'static str, Face);
+
+/// The line about a network partition or failures, if there are any.
+fn trouble(state: &RouteFrame) -> Option<Line> {
     let failed = words::failed(state).map(|failed| format!("{failed} failed"));
-    let trouble = words::cut(state).or(failed);
-    let trouble = trouble.map(|words| (words, "p-bad", Face::Notice));
-    let lines: Vec<_> = [Some(rate), trouble].into_iter().flatten().collect();
+    Some((words::cut(state).or(failed)?, "p-bad", Face::Notice))
+}
+
+/// The lines of a tag; a lone line stands next to the curve.
+fn tag(shape: &RouteShape, lines: Vec<Line>, tag: Tag) -> Element {
     let widths = lines.iter().map(|(words, _, face)| face.width(words));
     let height = LINE * lines.len() as f64;
     let rect = lean(tag, widths.fold(0.0, f64::max) + 4.0, height + 2.0);

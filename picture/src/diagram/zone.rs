@@ -16,7 +16,7 @@ const MAX_JOINED: usize = 40;
 
 /// The frames with their labels.
 pub(super) fn all(view: &View<'_>) -> Vec<Element> {
-    if !layout::has_zones(view.topology) {
+    if view.layout.is_compact() || !layout::has_zones(view.topology) {
         return Vec::new();
     }
     let nodes = view.topology.nodes.iter().zip(&view.layout.boxes);

@@ -3,22 +3,16 @@
 //! For one layer this is the least-squares problem "stay near your wish, keep your order and your distance", which
 //! pooling adjacent violators solves exactly (Ayer et al. 1955).
 
-use super::grid::{Grid, space_between};
+use super::grid::Grid;
 use super::neighbours::Neighbours;
 use crate::steps;
 
 /// Sweeps over all layers.
 const SWEEPS: usize = 24;
-/// Space between two boxes that a straight line joins, with its words.
-const STACKED: f64 = 54.0;
-/// Space between a passage and its neighbour.
-const BESIDE_PASSAGE: f64 = 12.0;
 
 /// Gives every item its middle.
 pub(super) fn align(grid: &mut Grid) {
-    let longest = (0..grid.layers.len())
-        .map(|layer| offsets(grid, layer).1)
-        .fold(0.0, f64::max);
+    let longest = longest(grid);
     let pitch = pitch(grid);
     let bounds = if grid.placed {
         (f64::NEG_INFINITY, f64::INFINITY)
@@ -41,11 +35,18 @@ pub(super) fn align(grid: &mut Grid) {
     }
 }
 
+/// The length of the longest layer, if packed.
+pub(super) fn longest(grid: &Grid) -> f64 {
+    (0..grid.layers.len())
+        .map(|layer| offsets(grid, layer).1)
+        .fold(0.0, f64::max)
+}
+
 /// Distance between two rows of the author.
 fn pitch(grid: &Grid) -> f64 {
     let solid = grid.items.iter().filter(|item| item.solid);
     let tallest = solid.map(|item| item.cross).fold(0.0, f64::max);
-    tallest + space_between(grid.direction)
+    tallest + grid.gaps.boxes
 }
 
 /// Desired middle of an item: that of its row, or the mean of its neighbours.
@@ -68,11 +69,11 @@ fn offsets(grid: &Grid, layer: usize) -> (Vec<f64>, f64) {
         if place > 0 {
             let above = &grid.items[items[place - 1]];
             end += if above.below.is_some() {
-                STACKED
+                grid.gaps.stacked
             } else if own.solid && above.solid {
-                space_between(grid.direction)
+                grid.gaps.boxes
             } else {
-                BESIDE_PASSAGE
+                grid.gaps.passage
             };
         }
         middles.push(end + own.cross / 2.0);

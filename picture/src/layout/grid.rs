@@ -8,8 +8,9 @@ use std::collections::BTreeMap;
 use netsplit_base::sort;
 use netsplit_base::topology::Topology;
 
+use super::gaps::Gaps;
 use super::neighbours::Neighbours;
-use super::{Direction, NodeBox, is_inside, measure, rank};
+use super::{Direction, NodeBox, align, is_inside, measure, rank};
 use crate::geometry::{Point, Rect};
 use crate::steps;
 
@@ -26,10 +27,6 @@ const LONGEST_FOLD: f64 = 680.0;
 const SHORTER: f64 = 24.0;
 /// Desired ratio of width to height of a layout on a wide screen.
 const ASPECT: f64 = 1.9;
-/// Least space between layers on a wide screen: the words at a call just fit.
-const LEAST_GAP: f64 = 93.0;
-/// Most space that is added between two layers where many calls cross.
-const CROSSING: f64 = 90.0;
 /// Extent of a passage.
 const PASSAGE: f64 = 8.0;
 /// Passages for each box and each call, on average.
@@ -38,6 +35,7 @@ const PASSAGES_APIECE: usize = 12;
 /// Layers of boxes and passages.
 pub(super) struct Grid {
     pub(super) direction: Direction,
+    pub(super) gaps: Gaps,
     pub(super) items: Vec<Item>,
     pub(super) layers: Vec<Layer>,
     /// Items of neighbouring layers that a call connects, the upper one first.
@@ -88,12 +86,52 @@ impl Grid {
         let groups = groups(&rank::ranks(topology, calls), calls, &items);
         let split = split(&groups, &items, direction, pressure);
         let whole = pressure == 0 && split.len() == groups.len();
+        let placed = whole && topology.nodes.iter().all(|node| node.place.is_some());
+        Self {
+            placed,
+            ..Self::new(items, split, calls, direction, Gaps::detailed(direction))
+        }
+    }
+
+    /// A grid of compact nodes. Layers are split to `length` pixels, and folded while together they are thicker than `depth`.
+    pub(super) fn compact(
+        topology: &Topology,
+        boxes: &[NodeBox],
+        calls: &[(usize, usize)],
+        direction: Direction,
+        (length, depth): (f64, f64),
+    ) -> Self {
+        let (items, gaps) = (items(topology, boxes, direction), Gaps::COMPACT);
+        let groups = groups(&rank::ranks(topology, calls), calls, &items);
+        let split = groups
+            .iter()
+            .flat_map(|group| pieces(group, &items, length, gaps.boxes));
+        let mut layers: Vec<_> = split.collect();
+        let pitch = |layer: &Vec<usize>| thickness(layer, &items) + gaps.min_layers;
+        while layers.iter().map(pitch).sum::<f64>() > depth
+            && fold(&mut layers, &items, gaps.stacked, length)
+        {}
+        let placed = layers == groups && topology.nodes.iter().all(|node| node.place.is_some());
+        Self {
+            placed,
+            ..Self::new(items, layers, calls, direction, gaps)
+        }
+    }
+
+    fn new(
+        items: Vec<Item>,
+        split: Vec<Vec<usize>>,
+        calls: &[(usize, usize)],
+        direction: Direction,
+        gaps: Gaps,
+    ) -> Self {
         let mut grid = Self {
             direction,
+            gaps,
             items,
             layers: Vec::new(),
             links: Vec::new(),
-            placed: whole && topology.nodes.iter().all(|node| node.place.is_some()),
+            placed: false,
             reach: 0,
             passages: BTreeMap::new(),
         };
@@ -219,16 +257,17 @@ impl Grid {
             .collect()
     }
 
-    fn thickness(&self, layer: &Layer) -> f64 {
-        let extents = layer.items.iter().map(|item| self.items[*item].along);
-        extents.fold(0.0, f64::max)
+    /// Width and height with the smallest gaps.
+    pub(super) fn min_size(&self) -> (f64, f64) {
+        let corner = self.point(self.least_width(), align::longest(self));
+        (corner.x, corner.y)
     }
 
     /// Width of the layers side by side, as close as they can stand.
     pub(super) fn least_width(&self) -> f64 {
         let layers = self.layers.iter();
-        layers.fold(-LEAST_GAP, |sum, layer| {
-            sum + self.thickness(layer) + LEAST_GAP
+        layers.fold(-self.gaps.min_layers, |sum, layer| {
+            sum + thickness(&layer.items, &self.items) + self.gaps.min_layers
         })
     }
 
@@ -241,14 +280,14 @@ impl Grid {
         let pleasant = |(pair, links): (&[Layer], usize)| {
             // Without a crossing there are fewer calls than ends.
             let crosses = links >= pair[0].items.len() + pair[1].items.len();
-            gap(self.direction) + if crosses { CROSSING } else { 0.0 }
+            self.gaps.layers + if crosses { self.gaps.crossing } else { 0.0 }
         };
         let mut gaps: Vec<f64> = self.layers.windows(2).zip(links).map(pleasant).collect();
         if self.direction == Direction::Across {
-            let wanted: f64 = gaps.iter().map(|gap| gap - LEAST_GAP).sum();
+            let wanted: f64 = gaps.iter().map(|gap| gap - self.gaps.min_layers).sum();
             let share = ((room - self.least_width()) / wanted).clamp(0.0, 1.0);
             for gap in &mut gaps {
-                *gap = (LEAST_GAP + (*gap - LEAST_GAP) * share).floor();
+                *gap = (self.gaps.min_layers + (*gap - self.gaps.min_layers) * share).floor();
             }
         }
         gaps
@@ -259,7 +298,7 @@ impl Grid {
         let mut start = 0.0;
         let gaps = self.gaps(room).into_iter().chain([0.0]);
         for (index, gap) in (0..self.layers.len()).zip(gaps) {
-            let largest = self.thickness(&self.layers[index]);
+            let largest = thickness(&self.layers[index].items, &self.items);
             let layer = &mut self.layers[index];
             if self.direction == Direction::Across {
                 even(&mut self.items, &layer.items, largest);
@@ -314,12 +353,11 @@ fn even(items: &mut [Item], layer: &[usize], largest: f64) {
     }
 }
 
-/// Pleasant space between layers, with room for the words at a call.
-fn gap(direction: Direction) -> f64 {
-    match direction {
-        Direction::Across => 124.0,
-        Direction::Down => 66.0,
-    }
+fn thickness(layer: &[usize], items: &[Item]) -> f64 {
+    layer
+        .iter()
+        .map(|item| items[*item].along)
+        .fold(0.0, f64::max)
 }
 
 fn items(topology: &Topology, boxes: &[NodeBox], direction: Direction) -> Vec<Item> {
@@ -387,54 +425,46 @@ fn split(
     direction: Direction,
     pressure: u32,
 ) -> Vec<Vec<usize>> {
+    let gaps = Gaps::detailed(direction);
     let (limit, folds) = match direction {
         Direction::Down => (DOWN_WIDTH + 1.0 - SHORTER * f64::from(pressure), 0),
-        Direction::Across => (limit_across(groups, items, gap(direction)), pressure),
+        Direction::Across => (limit_across(groups, items, gaps), pressure),
     };
-    let space = space_between(direction);
+    let space = gaps.boxes;
     let pieces = groups.iter().flat_map(|group| match direction {
         Direction::Across if group.len() <= MAX_SIBLINGS => vec![group.clone()],
         _ => pieces(group, items, limit, space),
     });
     let mut layers = pieces.collect();
     for _ in 0..folds {
-        fold(&mut layers, items, space);
+        fold(&mut layers, items, space, LONGEST_FOLD);
     }
     layers
 }
 
-/// Makes one layer of the two neighbours that are shortest together.
-fn fold(layers: &mut Vec<Vec<usize>>, items: &[Item], space: f64) {
+/// Makes one layer of the two neighbours that are shortest together. Returns false if it would be longer than `limit`.
+fn fold(layers: &mut Vec<Vec<usize>>, items: &[Item], space: f64, limit: f64) -> bool {
     let own = |layer: usize| length(&layers[layer], items, space);
     let together = |second: &usize| own(second - 1) + own(*second);
-    let short = (1..layers.len()).filter(|second| together(second) <= LONGEST_FOLD);
-    if let Some(second) = short.min_by_key(|second| together(second) as u32) {
-        let items = layers.remove(second);
-        layers[second - 1].extend(items);
-    }
-}
-
-/// Space between two boxes of a layer.
-pub(super) fn space_between(direction: Direction) -> f64 {
-    match direction {
-        Direction::Across => 26.0,
-        Direction::Down => 16.0,
-    }
+    let short = (1..layers.len()).filter(|second| together(second) <= limit);
+    let Some(second) = short.min_by_key(|second| together(second) as u32) else {
+        return false;
+    };
+    let items = layers.remove(second);
+    layers[second - 1].extend(items);
+    true
 }
 
 /// The length of a layer that brings the whole nearest to the shape of a wide screen.
-fn limit_across(groups: &[Vec<usize>], items: &[Item], gap: f64) -> f64 {
+fn limit_across(groups: &[Vec<usize>], items: &[Item], gaps: Gaps) -> f64 {
     let error = |limit: f64| {
-        let space = space_between(Direction::Across);
+        let space = gaps.boxes;
         let layers: Vec<Vec<usize>> = groups
             .iter()
             .flat_map(|group| pieces(group, items, limit, space))
             .collect();
-        let thickness = |layer: &Vec<usize>| {
-            let extents = layer.iter().map(|item| items[*item].along);
-            extents.fold(0.0, f64::max) + gap
-        };
-        let width: f64 = layers.iter().map(thickness).sum();
+        let pitch = |layer: &Vec<usize>| thickness(layer, items) + gaps.layers;
+        let width: f64 = layers.iter().map(pitch).sum();
         let height = layers
             .iter()
             .map(|layer| length(layer, items, space))
@@ -443,8 +473,9 @@ fn limit_across(groups: &[Vec<usize>], items: &[Item], gap: f64) -> f64 {
     };
     (0..40)
         .map(|step| LEAST_SPLIT * libm::pow(1.1, f64::from(step)))
-        .min_by(|a, b| error(*a).total_cmp(&error(*b)))
-        .unwrap_or(LEAST_SPLIT)
+        .map(|limit| (error(limit), limit))
+        .min_by(|a, b| a.0.total_cmp(&b.0))
+        .map_or(LEAST_SPLIT, |(_, limit)| limit)
 }
 
 fn length(layer: &[usize], items: &[Item], space: f64) -> f64 {

@@ -75,7 +75,7 @@ fn measured(topology: &Topology, node: &NodeShape, zoned: bool, spacing: Spacing
 }
 
 /// Label of a node, or what else is known of it.
-fn node_label(node: &NodeShape) -> String {
+pub(super) fn node_label(node: &NodeShape) -> String {
     [&node.label, &node.name, &node.kind]
         .into_iter()
         .map(|text| lettering::name(text))
@@ -281,6 +281,9 @@ pub(super) fn widen(node: &mut NodeBox, width: f64) {
     let more = width - node.rect.width;
     if node.crowd.lone().is_some() {
         node.crowd.seats[0].center.x += more;
+    }
+    if node.is_compact() {
+        node.crowd.bar.width += more;
     }
     node.rect.width = width;
     node.text_width += more;

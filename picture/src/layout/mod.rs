@@ -14,18 +14,26 @@
 //!
 //! Each step takes time in proportion to boxes, processes and calls, times a logarithm (`growth`).
 //!
+//! On a `canvas`, large systems get `compact` boxes. Given positions replace the layers: `placement` and `routing` then compare each
+//! box and call with every box.
+//!
 //! After Sugiyama, Tagawa and Toda, "Methods for Visual Understanding of Hierarchical System Structures", 1981.
 
 mod align;
+mod canvas;
+mod compact;
+mod gaps;
 mod grid;
 #[cfg(test)]
 mod growth;
 mod measure;
 mod neighbours;
 mod order;
+mod placement;
 mod rank;
 mod ring;
 mod room;
+mod routing;
 mod stack;
 mod tag;
 mod wire;
@@ -98,7 +106,7 @@ pub struct NodeBox {
     pub rect: Rect,
     /// Its label, as far as it fits.
     pub label: String,
-    /// Lines of words under the label, as far as they fit; one at least.
+    /// Lines of words under the label, as far as they fit; none only in the compact nodes of [`Layout::for_canvas`].
     pub details: Vec<String>,
     /// Extent that a line of text may have.
     pub text_width: f64,
@@ -229,8 +237,31 @@ impl Layout {
                 *curve = None;
             }
         }
+        Self::wired(topology, boxes, curves, direction, Some(for_words))
+    }
+
+    /// The layout of placed boxes and their curves. Tags keep it within `room` pixels, if that is given.
+    fn wired(
+        topology: &Topology,
+        boxes: Vec<NodeBox>,
+        curves: Vec<Option<Curve>>,
+        direction: Direction,
+        room: Option<f64>,
+    ) -> Self {
+        if boxes.first().is_some_and(NodeBox::is_compact) {
+            let untagged = |curve: Option<Curve>| curve.map(|curve| Wire { curve, tag: None });
+            return Self::framed(
+                boxes,
+                curves.into_iter().map(untagged).collect(),
+                direction,
+                0.0,
+            );
+        }
         let rects: Vec<Rect> = boxes.iter().map(|node| node.rect).collect();
-        let bounds = bounds(&rects, &curves, direction, for_words);
+        let bounds = match room {
+            Some(room) => bounds(&rects, &curves, direction, room),
+            None => bounds(&rects, &curves, direction, 0.0).grown(BEHIND),
+        };
         let wires = tag::tagged(topology, curves, &rects, bounds);
         let heading = if has_zones(topology) {
             ZONE_HEADING
@@ -238,6 +269,10 @@ impl Layout {
             0.0
         };
         Self::framed(boxes, wires, direction, heading)
+    }
+
+    pub(crate) fn is_compact(&self) -> bool {
+        self.boxes.first().is_some_and(NodeBox::is_compact)
     }
 
     /// The smallest sheet in either direction: a lone box is not blown up to fill the screen.
@@ -329,6 +364,11 @@ impl Crowd {
 }
 
 impl NodeBox {
+    /// True if it shows only a name and a load bar.
+    pub(crate) fn is_compact(&self) -> bool {
+        self.details.is_empty()
+    }
+
     fn shift(&mut self, dx: f64, dy: f64) {
         self.rect = self.rect.shifted(dx, dy);
         self.crowd.bar = self.crowd.bar.shifted(dx, dy);

@@ -10,9 +10,7 @@ use crate::curve::Curve;
 use crate::geometry::Point;
 
 /// Largest distance between two ports of a side.
-const PORTS_APART: f64 = 30.0;
-/// Distance by which the curve of a call within a layer swings out.
-const SWING: f64 = 46.0;
+pub(super) const PORTS_APART: f64 = 30.0;
 
 /// Side of a box: towards the clients, or away from them.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -192,7 +190,7 @@ fn straight(grid: &Grid, call: (usize, usize)) -> Curve {
     let (aside, half) = if from.middle < to.middle {
         (0.0, 0.5)
     } else {
-        (PORTS_APART, -0.5)
+        (PORTS_APART.min(from.along.min(to.along) / 3.0), -0.5)
     };
     let layer = &grid.layers[from.layer];
     let along = f64::midpoint(layer.start, layer.end) - aside;
@@ -207,7 +205,7 @@ fn swing(grid: &Grid, call: (usize, usize), first: f64, last: f64) -> Curve {
     // Boxes between its ends may reach further than they do.
     let layer = &grid.layers[grid.items[call.0].layer];
     let clear = if call.0 == call.1 { from } else { layer.end };
-    let out = clear + SWING + (first - last).abs().min(120.0) * 0.15;
+    let out = clear + grid.gaps.swing + (first - last).abs().min(120.0) * 0.15;
     let bow = [(clear, first), (out, first), (out, last), (clear, last)];
     let mut all = pieces(grid, &[(from, first), (clear, first)]);
     all.push(bow.map(|(along, cross)| grid.point(along, cross)));

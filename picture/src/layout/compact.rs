@@ -1,0 +1,91 @@
+//! Compact boxes for large systems: a short name above a thin load bar.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::topology::Topology;
+
+use super::{Crowd, Form, NodeBox, measure};
+use crate::geometry::Rect;
+use crate::lettering::Face;
+
+const HEIGHT: f64 = 28.0;
+const PADDING: f64 = 6.0;
+const MIN_TEXT_WIDTH: f64 = 40.0;
+const MAX_TEXT_WIDTH: f64 = 130.0;
+const SEPARATORS: [char; 4] = ['-', '_', '.', ' '];
+
+/// The box of each node, at the origin.
+pub(super) fn boxes(topology: &Topology) -> Vec<NodeBox> {
+    let labels: Vec<_> = topology.nodes.iter().map(measure::node_label).collect();
+    let boxed = |label: String| {
+        let text_width = Face::Detail.width(&label).ceil().max(MIN_TEXT_WIDTH);
+        NodeBox {
+            rect: Rect::new(0.0, 0.0, text_width + 2.0 * PADDING, HEIGHT),
+            label,
+            details: Vec::new(),
+            text_width,
+            crowd: Crowd {
+                form: Form::Bar,
+                bar: Rect::new(PADDING, HEIGHT - 7.0, text_width, 3.0),
+                ..Crowd::default()
+            },
+        }
+    };
+    abbreviated(&labels).into_iter().map(boxed).collect()
+}
+
+/// Drops a first and a last word that most labels share, as in `shop-cart-service`. A label that would be ambiguous stays whole.
+fn abbreviated(labels: &[String]) -> Vec<String> {
+    let prefix = majority(labels, |label| Some(&label[..=label.find(SEPARATORS)?]));
+    let suffix = majority(labels, |label| Some(&label[label.rfind(SEPARATORS)?..]));
+    let shorten = |label: &String| {
+        let is_name = |rest: &&str| rest.starts_with(char::is_alphabetic);
+        let rest = label.strip_prefix(prefix).filter(is_name).unwrap_or(label);
+        let rest = rest.strip_suffix(suffix).filter(is_name).unwrap_or(rest);
+        Face::Detail.fit(rest, MAX_TEXT_WIDTH).into_owned()
+    };
+    let short: Vec<_> = labels.iter().map(shorten).collect();
+    let uses = counts(short.iter().map(String::as_str));
+    let pairs = short.iter().zip(labels);
+    pairs
+        .map(|(short, whole)| {
+            if uses[short.as_str()] == 1 {
+                short
+            } else {
+                whole
+            }
+        })
+        .cloned()
+        .collect()
+}
+
+/// The affix that more than half of the labels have; empty if there is none.
+fn majority(labels: &[String], affix: fn(&str) -> Option<&str>) -> &str {
+    let mut uses = counts(labels.iter().filter_map(|label| affix(label))).into_iter();
+    let shared = uses.find(|(_, count)| 2 * count > labels.len());
+    shared.map_or("", |(affix, _)| affix)
+}
+
+fn counts<'a>(words: impl Iterator<Item = &'a str>) -> BTreeMap<&'a str, usize> {
+    let mut counts = BTreeMap::new();
+    for word in words {
+        *counts.entry(word).or_default() += 1;
+    }
+    counts
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn shared_words_are_dropped_while_names_stay_distinct() {
+        let short = |labels: [&str; 3]| abbreviated(&labels.map(str::to_owned));
+        assert_eq!(
+            short(["a-cart-api", "a-users-api", "users"]),
+            ["cart", "a-users-api", "users"]
+        );
+        let numbered = ["Shard 1", "Shard 2", "Shard 3"];
+        assert_eq!(short(numbered), numbered);
+    }
+}

@@ -1,0 +1,53 @@
+//! The distances that a layered layout keeps, in pixels.
+
+use super::Direction;
+
+/// How far the curve of a call within a layer swings out.
+pub(super) const SWING: f64 = 46.0;
+
+#[derive(Clone, Copy)]
+pub(super) struct Gaps {
+    /// Between layers, if there is room.
+    pub(super) layers: f64,
+    /// Between layers on a wide screen, at least.
+    pub(super) min_layers: f64,
+    /// Between two boxes of a layer.
+    pub(super) boxes: f64,
+    /// Between two boxes of a layer that a straight line joins.
+    pub(super) stacked: f64,
+    /// Between a passage and its neighbour.
+    pub(super) passage: f64,
+    /// Added between two layers where calls cross, at most.
+    pub(super) crossing: f64,
+    pub(super) swing: f64,
+}
+
+impl Gaps {
+    /// For compact nodes, whose calls have no tags.
+    pub(super) const COMPACT: Self = Self {
+        layers: 52.0,
+        min_layers: 32.0,
+        boxes: 12.0,
+        stacked: 22.0,
+        passage: 2.0,
+        crossing: 30.0,
+        swing: 20.0,
+    };
+
+    /// With room for a tag at each call.
+    pub(super) fn detailed(direction: Direction) -> Self {
+        let (layers, boxes) = match direction {
+            Direction::Across => (124.0, 26.0),
+            Direction::Down => (66.0, 16.0),
+        };
+        Self {
+            layers,
+            min_layers: 93.0,
+            boxes,
+            stacked: 54.0,
+            passage: 12.0,
+            crossing: 90.0,
+            swing: SWING,
+        }
+    }
+}

@@ -1,0 +1,198 @@
+//! Curves between the facing sides of freely positioned boxes.
+
+use netsplit_base::sort;
+use netsplit_base::topology::{RouteShape, Topology};
+
+use super::gaps::SWING;
+use super::wire::PORTS_APART;
+use super::{Direction, NodeBox, is_inside};
+use crate::curve::{Curve, bezier};
+use crate::geometry::{Point, Rect};
+
+/// Boxes that are this far apart in the direction of the requests are joined in that direction.
+const MIN_GAP: f64 = 24.0;
+/// The distance between a detour and the boxes that it passes.
+const CLEARANCE: f64 = 7.0;
+/// The points per piece that are tested against boxes.
+const SAMPLES: u32 = 16;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Side {
+    Left,
+    Right,
+    Top,
+    Bottom,
+}
+
+impl Side {
+    fn is_horizontal(self) -> bool {
+        matches!(self, Self::Top | Self::Bottom)
+    }
+
+    /// A rectangle in the coordinates in which wires leave this side along x.
+    fn turned(self, rect: Rect) -> Rect {
+        if self.is_horizontal() {
+            rect.transposed()
+        } else {
+            rect
+        }
+    }
+}
+
+/// One end of a route. Coordinates are [turned](Side::turned).
+struct Port {
+    route: usize,
+    is_callee: bool,
+    node: usize,
+    side: Side,
+    /// The y of the other end, which orders the ports of a side.
+    towards: f64,
+    at: Point,
+}
+
+/// The curve of each route, from caller to callee.
+pub(super) fn curves(
+    topology: &Topology,
+    boxes: &[NodeBox],
+    direction: Direction,
+) -> Vec<Option<Curve>> {
+    let routes = topology.routes.iter().enumerate();
+    let drawn = routes.filter(|(_, route)| !is_inside(route, boxes));
+    let pairs = drawn.filter_map(|(index, route)| ports(index, route, boxes, direction));
+    let mut ports: Vec<_> = pairs.flatten().collect();
+    spread(&mut ports, boxes);
+    sort::by(&mut ports, |a, b| {
+        (a.route, a.is_callee).cmp(&(b.route, b.is_callee))
+    });
+    let mut curves = vec![None; topology.routes.len()];
+    for pair in ports.chunks(2) {
+        let mut pieces = pieces(&pair[0], &pair[1], boxes);
+        if pair[0].side.is_horizontal() {
+            for point in pieces.iter_mut().flatten() {
+                *point = Point::new(point.y, point.x);
+            }
+        }
+        curves[pair[0].route] = Some(Curve::new(pieces));
+    }
+    curves
+}
+
+fn ports(
+    route: usize,
+    shape: &RouteShape,
+    boxes: &[NodeBox],
+    direction: Direction,
+) -> Option<[Port; 2]> {
+    let nodes = [shape.from as usize, shape.to as usize];
+    let rects = [boxes.get(nodes[0])?.rect, boxes.get(nodes[1])?.rect];
+    let sides = if shape.from == shape.to {
+        [Side::Right; 2]
+    } else {
+        facing_sides(rects[0], rects[1], direction)
+    };
+    Some([0, 1].map(|end| Port {
+        route,
+        is_callee: end == 1,
+        node: nodes[end],
+        side: sides[end],
+        towards: sides[end].turned(rects[1 - end]).center().y,
+        at: Point::default(),
+    }))
+}
+
+fn facing_sides(from: Rect, to: Rect, direction: Direction) -> [Side; 2] {
+    let gap_x = (to.x - from.right()).max(from.x - to.right());
+    let gap_y = (to.y - from.bottom()).max(from.y - to.bottom());
+    let is_across = match direction {
+        Direction::Across => gap_x >= gap_y.min(MIN_GAP),
+        Direction::Down => gap_y < gap_x.min(MIN_GAP),
+    };
+    match is_across {
+        true if from.center().x <= to.center().x => [Side::Right, Side::Left],
+        true => [Side::Left, Side::Right],
+        false if from.center().y <= to.center().y => [Side::Bottom, Side::Top],
+        false => [Side::Top, Side::Bottom],
+    }
+}
+
+/// Distributes the ports of each side around its middle.
+fn spread(ports: &mut [Port], boxes: &[NodeBox]) {
+    sort::by(ports, |a, b| {
+        let side = (a.node, a.side).cmp(&(b.node, b.side));
+        side.then(a.towards.total_cmp(&b.towards))
+    });
+    for group in ports.chunk_by_mut(|a, b| (a.node, a.side) == (b.node, b.side)) {
+        let (side, count) = (group[0].side, group.len() as f64);
+        let rect = side.turned(boxes[group[0].node].rect);
+        let apart = (rect.height / (count + 1.0)).min(PORTS_APART);
+        let x = match side {
+            Side::Left | Side::Top => rect.x,
+            Side::Right | Side::Bottom => rect.right(),
+        };
+        for (index, port) in group.iter_mut().enumerate() {
+            let offset = (index as f64 - (count - 1.0) / 2.0) * apart;
+            port.at = Point::new(x, rect.center().y + offset);
+        }
+    }
+}
+
+/// An S-curve, or a detour if that passes behind fewer boxes.
+fn pieces(from: &Port, to: &Port, boxes: &[NodeBox]) -> Vec<[Point; 4]> {
+    let (start, end) = (from.at, to.at);
+    if from.node == to.node {
+        return vec![[
+            start,
+            start.shifted(SWING, 0.0),
+            end.shifted(SWING, 0.0),
+            end,
+        ]];
+    }
+    let rects = boxes.iter().map(|node| from.side.turned(node.rect));
+    let is_between = |rect: &Rect| start.x.min(end.x) < rect.x && rect.right() < start.x.max(end.x);
+    let obstacles: Vec<_> = rects.filter(is_between).collect();
+    let direct = vec![bend(start, end)];
+    let Some(blocked) = crossed(&direct, &obstacles).reduce(Rect::united) else {
+        return direct;
+    };
+    let (near, far) = if start.x < end.x {
+        (blocked.x, blocked.right())
+    } else {
+        (blocked.right(), blocked.x)
+    };
+    let clearance = if boxes[from.node].is_compact() {
+        CLEARANCE
+    } else {
+        3.0 * CLEARANCE
+    };
+    let mut lanes = [blocked.y - clearance, blocked.bottom() + clearance];
+    if f64::midpoint(start.y, end.y) > blocked.center().y {
+        lanes.reverse();
+    }
+    let detours = lanes.map(|y| {
+        let (enter, leave) = (Point::new(near, y), Point::new(far, y));
+        vec![bend(start, enter), bend(enter, leave), bend(leave, end)]
+    });
+    let all = [direct].into_iter().chain(detours);
+    all.min_by_key(|pieces| crossed(pieces, &obstacles).count())
+        .unwrap_or_default()
+}
+
+fn bend(start: Point, end: Point) -> [Point; 4] {
+    let half = f64::midpoint(start.x, end.x);
+    [
+        start,
+        Point::new(half, start.y),
+        Point::new(half, end.y),
+        end,
+    ]
+}
+
+fn crossed(pieces: &[[Point; 4]], obstacles: &[Rect]) -> impl Iterator<Item = Rect> {
+    obstacles.iter().copied().filter(|rect| {
+        pieces.iter().any(|piece| {
+            let hull = Rect::around(piece[0], 1.0, 1.0).united(Rect::around(piece[3], 1.0, 1.0));
+            let point = |step| bezier(piece, f64::from(step) / f64::from(SAMPLES));
+            hull.overlaps(rect) && (1..SAMPLES).any(|step| rect.holds(point(step)))
+        })
+    })
+}
