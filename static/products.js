@@ -1,8 +1,10 @@
 // The policies of a call as configuration of products. The page loads this when a call is selected, for a node's product defaults,
 // when latencies are imported, and for a scenario in YAML.
 // publish.mjs writes the name of the tools binary, which changes with each build.
-import load, { convertScenario, defaults, exported, formats, importFormats, nodeDefaults, readConfiguration, readLatencies } from "./TOOLS.js";
+import load, { convertScenario, decodeText, defaults, exported, formats, importFormats, nodeDefaults, readConfiguration, readLatencies } from "./TOOLS.js";
 import { ImportForm, element } from "./import-form.js?TOOLS";
+
+export * as tools from "./TOOLS.js";
 
 const pairs = (list) => Array.from({ length: list.length / 2 }, (_, pair) => list.slice(2 * pair, 2 * pair + 2));
 
@@ -141,4 +143,13 @@ export async function loadNodeDefaults([node, scenario]) {
 export async function scenarioJson(source) {
   await loadTools();
   return convertScenario(new Uint8Array(await new Blob([source]).arrayBuffer()));
+}
+
+/**
+ * The text of a file in any encoding.
+ * @param {Blob | string} source
+ */
+export async function scenarioText(source) {
+  await loadTools();
+  return decodeText(new Uint8Array(await new Blob([source]).arrayBuffer()));
 }

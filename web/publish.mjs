@@ -3,6 +3,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync, readdirSync, renameSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { bundle } from "./bundle.mjs";
 import { writeProvisional } from "./provisional.mjs";
 import { compress, generate } from "./site.mjs";
 
@@ -25,6 +26,7 @@ for (const name of ["index.html", "netsplit.js", "products.js", "guidance.js", "
   writeFileSync(file, readFileSync(file, "utf8").replaceAll(/PROGRAM|TOOLS|WASM_BYTES/g, (placeholder) => values[placeholder]));
 }
 
+await bundle(site);
 if (process.env.TRUNK_PROFILE === "release") compress(site);
 if (process.env.NETSPLIT_SERVING) writeProvisional(site);
 else await generate(site);

@@ -40,6 +40,7 @@ export class WarmProfile {
     for (const event of ["request", "requestfailed", "requestfinished"]) this.#context.removeAllListeners(event);
     await this.#context.setOffline(false);
     await this.#idle.evaluate(() => globalThis.localStorage.clear());
+    await this.#idle.evaluate(() => new Promise((onsuccess) => Object.assign(indexedDB.deleteDatabase("netsplit-designs"), { onsuccess })));
   }
 
   /** Closes the profile, because a failed test may have left its process in any state. */

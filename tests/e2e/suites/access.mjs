@@ -55,8 +55,8 @@ export const tests = {
     const page = await world.open(`?lab=${LAB}`);
     await button(page, /^edit$/i).click();
     await node(page, "app").click({ position: { x: 20, y: 12 } });
-    await button(page, "Edit as JSON").click();
-    await page.getByRole("textbox", { name: "The scenario as JSON" }).waitFor();
+    await button(page, /^text$/i).click();
+    await page.getByRole("textbox", { name: "The scenario as text" }).waitFor();
     await settled(page);
     none(await violations(page));
   },

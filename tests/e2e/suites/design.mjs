@@ -1,7 +1,8 @@
 // A design of one's own: drawn from nothing by mouse, by keyboard and by touch.
 
 import assert from "node:assert/strict";
-import { afterRun, button, metrics, settled, shows, typed } from "../page.mjs";
+import { replaceText } from "../workspace.mjs";
+import { afterRun, button, metrics, settled, shows, small, typed } from "../page.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
@@ -9,9 +10,6 @@ const editor = (page) => page.getByRole("region", { name: "Edit the design" });
 const node = (page, name) => page.locator(`[data-node="${name}"]`);
 const add = (page, title) => editor(page).getByRole("button", { name: title, exact: true });
 const told = (page) => editor(page).getByRole("status");
-
-/** Replaces a text at once; the driver of Firefox would type it letter by letter. */
-const paste = (field, text) => field.evaluate((own, value) => Object.assign(own, { value }).dispatchEvent(new InputEvent("input", { bubbles: true })), text);
 
 /** All calls of the diagram. */
 const calls = (page) =>
@@ -142,16 +140,15 @@ export const tests = {
   "the text and the diagram are one": async (world) => {
     const page = await world.open();
     await button(page, /^edit$/i).click();
-    await add(page, "Edit as JSON").click();
-    const text = editor(page).getByRole("textbox", { name: "The scenario as JSON" });
-    const scenario = JSON.parse(await text.inputValue());
+    await add(page, "Text").click();
+    const scenario = small();
     scenario.nodes.db.colour = "red";
-    await paste(text, JSON.stringify(scenario, null, 2));
-    const line = (await text.inputValue()).split("\n").findIndex((line) => line.includes("colour")) + 1;
+    await replaceText(page, JSON.stringify(scenario, null, 2));
+    const line = JSON.stringify(scenario, null, 2).split("\n").findIndex((line) => line.includes("colour")) + 1;
     await shows(told(page), new RegExp(`Line ${line}: nodes.db.colour`));
     delete scenario.nodes.db.colour;
     scenario.nodes.db.label = "Ledger";
-    await afterRun(page, () => paste(text, JSON.stringify(scenario)));
+    await afterRun(page, () => replaceText(page, JSON.stringify(scenario)));
     assert.match(await node(page, "db").textContent(), /Ledger/);
   },
 

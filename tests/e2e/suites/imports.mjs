@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { PREFIX } from "../harness.mjs";
 import { BUTTON, afterRun, alert, button, dialog, inspector, node, small, typed, violations } from "../page.mjs";
+import { replaceText } from "../workspace.mjs";
 
 /** The scenario of `small()`. */
 const YAML = `# A small system.
@@ -84,11 +85,10 @@ export const tests = {
   "the text editor accepts YAML": async (world) => {
     const page = await world.open();
     await button(page, /^edit$/i).click();
-    await button(page, "Edit as JSON").click();
-    const text = page.getByRole("textbox", { name: "The scenario as JSON" });
-    await text.fill(INVALID);
+    await button(page, /^text$/i).click();
+    await replaceText(page, INVALID);
     await page.getByText("Line 14: workload.users.to").waitFor();
-    await text.fill(LABELLED);
+    await replaceText(page, LABELLED);
     await showsLedger(page);
   },
 

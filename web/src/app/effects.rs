@@ -134,7 +134,7 @@ fn obey(command: Command, state: &Handle, engine: &Engine) {
 /// The root element tells the state of the page to style sheets and tests.
 #[hook]
 pub(crate) fn use_root(state: &Handle, drawn: bool) {
-    let says = if state.broken || !state.issues.0.is_empty() {
+    let says = if state.broken || state.is_stale() {
         "error"
     } else if state.drawn_run() == 0 || !drawn {
         "loading"

@@ -22,6 +22,8 @@ pub(crate) struct HeaderProps {
     pub theme: Theme,
     /// True if a run is pinned to compare with.
     pub pinned: bool,
+    /// The autosave indicator.
+    pub status: Html,
     /// Receiver of actions.
     pub dispatch: Dispatch,
 }
@@ -51,6 +53,8 @@ pub(crate) fn Header(props: &HeaderProps) -> Html {
     let (setter, is_open) = (menu.setter(), *menu);
     let toggle = Callback::from(move |_: MouseEvent| setter.set(!is_open));
     let setter = menu.setter();
+    let close = move |_: MouseEvent| setter.set(false);
+    let setter = menu.setter();
     let escape = Callback::from(move |event: KeyboardEvent| {
         if event.key() == "Escape" {
             setter.set(false);
@@ -63,12 +67,14 @@ pub(crate) fn Header(props: &HeaderProps) -> Html {
                 <button type="button" class="quiet" aria-haspopup="dialog" onclick={send(|| Action::Show(Some(Dialog::Labs)))}>{ "Labs" }</button>
                 <button type="button" class="quiet" aria-haspopup="dialog" onclick={send(|| Action::Show(Some(Dialog::Beginning)))}>{ "New design" }</button>
                 <button type="button" class="quiet square menu" aria-label="Menu" aria-expanded={menu.to_string()} onclick={toggle}>{ Icon::Menu.draw() }</button>
-                <span class="pages">
+                <span class="pages" onclick={close}>
+                    <button type="button" class="quiet" aria-haspopup="dialog" onclick={send(|| Action::Show(Some(Dialog::Designs)))}>{ "My designs" }</button>
                     { for PAGES.iter().map(|(name, path)| html! { <a href={format!("{base}{path}")}>{ *name }</a> }) }
                 </span>
             </nav>
             <span class="crumb">{ &props.title }</span>
             <span class="gap" />
+            { props.status.clone() }
             { icon_button(Icon::Undo, "Undo", !props.steps.0, send(|| Action::Undo)) }
             { icon_button(Icon::Redo, "Redo", !props.steps.1, send(|| Action::Redo)) }
             <button type="button" class="quiet optional" disabled={!props.changed} onclick={send(|| Action::Reset)}>{ "Reset" }</button>

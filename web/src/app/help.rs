@@ -38,6 +38,13 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
                 <button type="button" class="do" onclick={find_cheapest}>{ "Find the cheapest" }</button>
                 { " design that meets the SLOs, for example how many replicas you need. The optimizer, parameter sweeps and the failure search are under Compare and analyse." }
             </p>
+            <h3>{ "Your own design" }</h3>
+            <p>
+                { "New design, or Edit above any figure, opens the workspace. Drag a node to move it, or onto another node to connect the two. \
+                   Drag the background to pan, and pinch or use Ctrl and the wheel to zoom. Text shows the design as YAML or JSON; \
+                   Ctrl + Space lists the keys. Every change is saved in this browser, under My designs." }
+            </p>
+            <p>{ "On the canvas, the arrow keys pan, + and \u{2212} zoom, and 0 fits the design. On a node, Shift and an arrow key move it, and F2 renames it." }</p>
             <h3>{ "Offline use" }</h3>
             <Offline />
             <h3>{ "Keyboard shortcuts" }</h3>

@@ -19,7 +19,7 @@ use yew::prelude::*;
 use crate::controls::{panel, prefetch};
 use crate::embed::options::Embed;
 use crate::embed::use_embed;
-use crate::evidence::notices::{before_a_run, notices, preview_notice, refused};
+use crate::evidence::notices::{STALE, before_a_run, notices, preview_notice, refused};
 use crate::evidence::panel::Panel;
 use crate::evidence::pending;
 use crate::evidence::tiles::Tiles;
@@ -42,7 +42,7 @@ use crate::ui::first_paint::{Step, use_steps};
 use crate::ui::size::use_size;
 use crate::workspace::guidance::Guidance;
 use crate::workspace::import::System;
-use crate::workspace::toolbar::Editor;
+use crate::workspace::{self, designs};
 use header::Header;
 use help::Help;
 
@@ -62,6 +62,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
     effects::use_engine(&state, &engine);
     let step = use_steps(state.summary.is_some());
     use_address(&state, &embed);
+    designs::use_resume(&state, !embed.on);
     effects::use_keys(&state, &engine);
     effects::use_root(&state, step == Step::Shown);
     use_drop(&state, !embed.on);
@@ -71,7 +72,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
     prefetch::use_hint(&state, &engine, &place, step == Step::Shown);
     let is_outdated = pending::use_outdated(&state);
     let (outdated, label) = (
-        is_outdated.then_some("outdated"),
+        (is_outdated || state.is_stale()).then_some("outdated"),
         pending::label(is_outdated),
     );
     let on_write = {
@@ -91,14 +92,17 @@ pub(crate) fn App(props: &AppProps) -> Html {
         return html! { <div class={classes!("app", "embed", outdated)} ref={place}>{ label }{ crate::embed::draw(&state, &embed, step, on_step) }</div> };
     }
     let is_selected = state.selection.is_some();
-    let is_covered = sheet.is_some() || is_selected;
+    let is_editing = state.editing.is_some();
+    let is_covered = !is_editing && (sheet.is_some() || is_selected);
     html! {
-        <div class={classes!("app", "page", outdated, is_covered.then_some("covered"), is_selected.then_some("inspecting"), sheets::class(&sheet))} ref={place}>
+        <div class={classes!("app", "page", outdated, is_editing.then_some("editing"), is_covered.then_some("covered"), is_selected.then_some("inspecting"), sheets::class(&sheet))} ref={place}>
             { head(&state) }
             { label }
             <Banner problems={state.problems.clone()} missing={state.missing.clone()} broken={state.broken} dispatch={state.dispatcher()} />
-            <Story lab={state.lab.clone()} outline={state.outline.clone()} {glossary} changed={state.lab.is_some() && state.is_changed()}
-                done={state.done()} dispatch={state.dispatcher()} />
+            if !is_editing {
+                <Story lab={state.lab.clone()} outline={state.outline.clone()} {glossary} changed={state.lab.is_some() && state.is_changed()}
+                    done={state.done()} dispatch={state.dispatcher()} />
+            }
             { middle(&state, step) }
             { panel::draw(&state, step) }
             if let Some(summary) = state.summary.as_ref().filter(|_| step >= Step::Time) {
@@ -115,36 +119,45 @@ pub(crate) fn App(props: &AppProps) -> Html {
 fn head(state: &Handle) -> Html {
     html! {
         <Header title={state.outline.title.clone()} seed={state.seed()} steps={(state.can_undo(), state.can_redo())}
-            changed={state.is_changed()} theme={state.theme} pinned={state.baseline.is_some()} dispatch={state.dispatcher()} />
+            changed={state.is_changed()} theme={state.theme} pinned={state.baseline.is_some()} status={designs::autosave(state)} dispatch={state.dispatcher()} />
     }
 }
 
 fn middle(state: &Handle, step: Step) -> Html {
     let Some(summary) = state.summary.clone() else {
-        return html! { <main class="main">{ before_a_run(state) }</main> };
+        return html! {
+            <main class="main">
+                if state.editing.is_some() { { workspace::draw(state, Html::default()) } } else { { before_a_run(state) } }
+            </main>
+        };
     };
     let cursor = coarse(state.cursor, summary.duration);
     let dispatch = state.dispatcher();
     let why = state.why.clone().filter(|(run, _)| *run == state.shown);
     let why = why.map(|(_, why)| why);
-    let editor = state.editing.clone().map(|told| html! {
-        <Editor design={state.design().clone()} selection={state.selection.clone()} {told}
-            draft={state.draft.clone()} issues={state.issues.clone()} dispatch={dispatch.clone()} />
-    });
     let has_panel = step >= Step::Panel;
-    html! {
-        <main class={classes!("main", state.look.proof.is_some().then_some("with-evidence"))} aria-busy={state.is_pending().then_some("true")}>
-            { refused(state, "The current settings are invalid. The results shown are from the last run with valid settings.") }
+    let results = html! {
+        <>
             { preview_notice(state) }
             if let Some(baseline) = &state.baseline {
                 <Differences baseline={baseline.clone()} design={state.design().clone()} seed={state.seed()}
                     names={state.names.clone()} dispatch={dispatch.clone()} />
             }
-            <Verdicts summary={summary.clone()} baseline={state.baseline.clone()} proof={state.look.proof.clone()}
+            <Verdicts is_stale={state.is_stale()} summary={summary.clone()} baseline={state.baseline.clone()} proof={state.look.proof.clone()}
                 entries={state.look.proof.as_ref().map(|_| state.entries.clone())} dispatch={dispatch.clone()} />
             <Tiles featured={state.outline.tiles.clone()} summary={summary.clone()} baseline={state.baseline.clone()} pointed={state.pointed.clone()}
                 before={state.before_try.clone().filter(|_| state.is_current())} {cursor} dispatch={has_panel.then(|| dispatch.clone())} />
-            if step >= Step::Diagram { { stage::draw(state, editor) } }
+        </>
+    };
+    html! {
+        <main class={classes!("main", state.look.proof.is_some().then_some("with-evidence"))} aria-busy={state.is_pending().then_some("true")}>
+            if state.editing.is_some() {
+                { workspace::draw(state, results) }
+            } else {
+                { refused(state, STALE) }
+                { results }
+                if step >= Step::Diagram { { stage::draw(state) } }
+            }
             { notices(state) }
             if let Some(study) = &state.study {
                 <StudyCard study={study.clone()} design={state.design().clone()} baseline={state.pinned()} dispatch={dispatch.clone()} />
@@ -166,6 +179,7 @@ fn dialog(state: &Handle, on_write: Callback<Format>) -> Html {
         Some(Dialog::Share) => {
             html! { <Share state={Rc::new((**state).clone())} {on_write} {dispatch} /> }
         }
+        Some(Dialog::Designs) => html! { <designs::Designs {dispatch} /> },
         Some(Dialog::Help) => html! { <Help {dispatch} /> },
         Some(Dialog::Advice) => {
             html! { <Guidance design={state.design().clone()} {dispatch} /> }

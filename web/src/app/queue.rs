@@ -1,6 +1,6 @@
 //! Steps that change the settings. The worker carries out intentions, one at a time; later steps wait, so that they keep their order.
 
-use netsplit_core::params::Issues;
+use netsplit_core::params::{Issue, Issues};
 use netsplit_core::session::{Amended, Intention, Source};
 
 use crate::store::{Entry, Manner, Missing, State, Step};
@@ -30,7 +30,16 @@ impl State {
     fn go_on(&mut self) {
         while let Some(step) = self.steps.first().cloned() {
             match &*step {
-                Step::Ask(..) => return self.asked += 1,
+                Step::Ask(..) | Step::Reset | Step::Swap
+                    if self.invalid_draft().is_some() && !step.opens() =>
+                {
+                    self.protect_draft();
+                }
+                Step::Ask(..) | Step::Write(_, Ok(_)) => return self.asked += 1,
+                Step::Write(text, Err(error)) => {
+                    self.record_text(text, Amended::Refused(Issue::whole(error).into()));
+                }
+                Step::Own(ownership) => self.own(ownership),
                 Step::Settle => self.settle(),
                 Step::Seed(seed) => self.edit(self.design().clone(), *seed, None),
                 Step::Reset => self.edit_to(self.original.clone()),
@@ -48,12 +57,38 @@ impl State {
         let Some(step) = self.is_changing().then(|| self.steps.remove(0)) else {
             return;
         };
-        let Step::Ask(intention, manner) = &*step else {
-            return;
-        };
+        let is_refused = matches!(amended, Amended::Refused(_));
+        match &*step {
+            Step::Ask(intention, manner) => {
+                self.workspace.has_own_edits |=
+                    !is_refused && (self.editing.is_some() || self.lab.is_none());
+                self.apply(amended, intention, *manner, step.gesture());
+            }
+            Step::Write(text, _) => self.record_text(text, amended),
+            _ => {}
+        }
+        if is_refused
+            && self
+                .steps
+                .first()
+                .is_some_and(|next| matches!(**next, Step::Own(_)))
+        {
+            self.steps.remove(0);
+        }
+        self.go_on();
+        self.list_entries();
+    }
+
+    fn apply(
+        &mut self,
+        amended: Amended,
+        intention: &Intention,
+        manner: Manner,
+        gesture: Option<&str>,
+    ) {
         match (amended, intention) {
-            (Amended::Refused(issues), _) => self.refuse(intention, issues),
-            (Amended::Opened(opened), _) => self.replace(&opened, *manner),
+            (Amended::Refused(issues), _) => self.refuse(intention, &issues),
+            (Amended::Opened(opened), _) => self.replace(&opened, manner),
             (Amended::Compared(a, b), _) => self.compare(a.into(), b.into()),
             (
                 Amended::Edited {
@@ -67,20 +102,23 @@ impl State {
                 self.redesigned(intention, new, &dropped);
             }
             (Amended::Changed(design), Intention::Try(place)) => self.tried(*place, design.into()),
-            (Amended::Changed(design), Intention::Write(_)) => self.written(design.into()),
-            (Amended::Changed(design), _) => self.edit(design.into(), self.seed(), step.gesture()),
+            (Amended::Changed(design), _) => self.edit(design.into(), self.seed(), gesture),
         }
-        self.go_on();
-        self.list_entries();
+    }
+
+    fn settle(&mut self) {
+        self.history.settle();
+        if self.is_preview() {
+            self.ask_again();
+        }
     }
 
     /// Says why nothing has changed, at the place where it was asked for.
-    fn refuse(&mut self, intention: &Intention, issues: Issues) {
+    fn refuse(&mut self, intention: &Intention, issues: &Issues) {
         let mut problems = issues.0.iter().map(|issue| issue.problem.clone());
         match intention {
             Intention::Set(name, text) => self.enter(name, text, problems.next()),
             Intention::Edit(_) => self.editing = Some(Shared::new(problems.collect())),
-            Intention::Write(_) => self.mark_draft(issues),
             Intention::Open(
                 Source::Link {
                     query, fragment, ..
@@ -88,12 +126,12 @@ impl State {
                 | Source::LinkWithRevisions {
                     query, fragment, ..
                 },
-            ) => self.miss(Missing::unreadable(query, fragment, &issues)),
+            ) => self.miss(Missing::unreadable(query, fragment, issues)),
             Intention::Open(Source::File { name, .. }) => {
                 self.dialog = None;
-                self.complain(&format!("{name}: "), &issues);
+                self.complain(&format!("{name}: "), issues);
             }
-            _ => self.complain("", &issues),
+            _ => self.complain("", issues),
         }
     }
 

@@ -26,9 +26,10 @@ impl Reducible for State {
             Action::EnterSlider(slider) => state.slider = Some(Shared::new(slider)),
             Action::LeaveSlider(name) => drop(state.slider.take_if(|slider| slider.name == name)),
             Action::Editor(open) => state.edit_design(open),
+            Action::ShowText(is_shown) => state.workspace.shows_text = is_shown,
             Action::Edit(edit) => state.intend(Intention::Edit(edit)),
-            Action::Write(text) => state.write(text),
-            Action::Converted(yaml, json) => state.converted(&yaml, json),
+            Action::Write(text, json) => state.step(Step::Write(text, json)),
+            Action::Own(ownership) => state.step(Step::Own(ownership)),
             Action::Try(place) => state.intend(Intention::Try(place)),
             Action::Intervene(fault) => state.intend(Intention::Intervene(fault, self.cursor)),
             Action::Remove(place) => state.intend(Intention::Remove(place)),
@@ -85,9 +86,14 @@ impl State {
             chosen_speed: before.chosen_speed,
             theme: before.theme,
             range: before.range,
-            editing: before.editing.map(|_| Shared::default()),
+            editing: before
+                .editing
+                .filter(|_| link.lab.is_none())
+                .map(|_| Shared::default()),
             ..opened
         };
+        self.workspace.shows_text = before.workspace.shows_text;
+        self.history.now_mut().origin.change().number = self.run;
         if manner == Manner::Undoable {
             let mut history = before.history;
             history.edit(self.history.now().clone(), None);

@@ -134,7 +134,7 @@ pub(crate) const BINDINGS: &[Binding] = &[
     },
     Binding {
         keys: "Delete",
-        says: "In the editor: remove the selected node or call",
+        says: "In the workspace: remove the selected node or call",
         finds: |press| press.plain("Delete", Command::Remove),
     },
     Binding {
@@ -176,7 +176,7 @@ impl Press {
                 .and_then(|target| target.closest(selector).ok());
             found.flatten().is_some()
         };
-        let typing = within("input, select, textarea, dialog");
+        let typing = within("input, select, textarea, dialog, [contenteditable]");
         let pressing = event.key() == " " && within("button, a, summary, [role=button]");
         let taken = event.default_prevented() || event.alt_key() || typing || pressing;
         (!taken).then(|| Self {

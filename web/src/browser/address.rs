@@ -76,5 +76,13 @@ pub fn push(address: &str) {
 pub fn replace(address: &str) {
     let history = window().history();
     let _ = history
-        .and_then(|history| history.replace_state_with_url(&JsValue::NULL, "", Some(address)));
+        .and_then(|history| history.replace_state_with_url(&history.state()?, "", Some(address)));
+}
+
+/// The data of the current history entry. Unlike the link, it never leaves this tab.
+pub fn entry_state() -> JsValue {
+    window()
+        .history()
+        .and_then(|history| history.state())
+        .unwrap_or_default()
 }

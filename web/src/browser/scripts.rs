@@ -15,11 +15,6 @@ pub fn load_by(import: Option<Function>) {
     IMPORT.set(import);
 }
 
-/// Loads a script; false where that is not possible.
-pub async fn load(script: &str) -> bool {
-    import(script).await.is_some()
-}
-
 /// Loads a script and returns its module; `None` if that fails.
 pub(crate) async fn import(script: &str) -> Option<JsValue> {
     let import = IMPORT.with_borrow(Clone::clone)?;

@@ -47,7 +47,10 @@ impl ControlProps {
             .labels
             .iter()
             .find(|(_, label)| label == typed.trim());
-        found.map_or(typed, |(value, _)| value.clone())
+        found.map_or_else(
+            || with_unit(&self.control, typed),
+            |(value, _)| value.clone(),
+        )
     }
 
     fn set(&self, text: String, dragging: bool) {
@@ -75,6 +78,22 @@ impl ControlProps {
         let safe = |c: char| if c.is_ascii_alphanumeric() { c } else { '-' };
         let name: String = self.control.name.chars().map(safe).collect();
         format!("c-{part}-{name}")
+    }
+}
+
+/// Adds the percent sign to a bare number in a percentage field. Files and links read that number as a ratio.
+pub(crate) fn with_unit(control: &ControlState, typed: String) -> String {
+    let is_percentage = matches!(
+        control.editor,
+        Editor::Slider {
+            kind: Kind::Share,
+            ..
+        }
+    );
+    if is_percentage && typed.trim().parse::<f64>().is_ok() {
+        format!("{}%", typed.trim())
+    } else {
+        typed
     }
 }
 

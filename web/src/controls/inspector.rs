@@ -69,6 +69,7 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
     use_effect_with(shown, |(place, ..)| bring_up(place));
     use_in_sight(props);
     let (usual, load_defaults) = use_usual(props);
+    let sliders = sliders(props, &possible.value, &faults);
     let name = props.selection.name();
     let close = {
         let dispatch = props.dispatch.clone();
@@ -89,25 +90,44 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
                 <span class="gap" />
                 { icon_button(Icon::Close, "Close the inspector", false, close) }
             </div>
-            { sliders(props, &possible.value, &faults) }
-            if rows.is_empty() {
-                <p class="nothing">{ "The selected node or call does not exist in the current scenario." }</p>
-            }
-            <dl class="rows">
-                { for rows.into_iter().enumerate().map(|(index, (label, value))| html! {
-                    <div key={index}><dt>{ label }</dt><dd>{ value }</dd></div>
-                }) }
-            </dl>
-            { state_tables::draw(&props.state_tables) }
-            { interventions(props, &possible, &lasting) }
-            { load_defaults }
+            // A lab is for breaking things, so there the failure sliders come first.
+            if !props.editing { { sliders.clone() } }
             <Parameters key={name.to_owned()} paths={props.selection.paths()} design={props.design.clone()} original={props.original.clone()}
-                entries={props.entries.clone()} editing={props.editing} {usual} dispatch={props.dispatch.clone()} />
+                entries={props.entries.clone()} editing={props.editing} {usual} calls={calls_of(props)} dispatch={props.dispatch.clone()}>
+                { interventions(props, &possible, &lasting) }
+                if props.editing { { sliders } }
+                if rows.is_empty() {
+                    <p class="nothing">{ "The selected node or call does not exist in the current scenario." }</p>
+                }
+                <dl class="rows">
+                    { for rows.into_iter().enumerate().map(|(index, (label, value))| html! {
+                        <div key={index}><dt>{ label }</dt><dd>{ value }</dd></div>
+                    }) }
+                </dl>
+                { state_tables::draw(&props.state_tables) }
+                { load_defaults }
+            </Parameters>
             if let Selection::Call(name) = &props.selection {
                 <Configuration key={format!("as {name}")} call={name.clone()} design={props.design.clone()} dispatch={props.dispatch.clone()} />
             }
         </section>
     }
+}
+
+/// The calls to the selected node, then those that it makes.
+fn calls_of(props: &InspectorProps) -> Vec<(String, String)> {
+    let (topology, name) = (&props.summary.topology, props.selection.node_or_call());
+    let is_selected = |node: u32| topology.nodes[node as usize].name == name;
+    let calls = || {
+        topology
+            .routes
+            .iter()
+            .filter(|route| !route.is_between_peers())
+    };
+    let inbound = calls().filter(|route| is_selected(route.to));
+    let all = inbound.chain(calls().filter(|route| is_selected(route.from)));
+    all.map(|route| (route.name.clone(), route.label.clone()))
+        .collect()
 }
 
 /// Faults that can hit the selected part. They depend on the nodes, not on their parameters.
@@ -167,7 +187,7 @@ fn use_in_sight(props: &InspectorProps) {
 
 /// Scrolls to the selected part in the diagram: on a phone the sheet below would cover it.
 fn show_selected() {
-    let Some(part) = browser::find("[data-diagram] [aria-pressed=true]") else {
+    let Some(part) = browser::find(".stage [data-diagram] [aria-pressed=true]") else {
         return;
     };
     browser::bring_into_sight(&part);
@@ -300,13 +320,13 @@ fn interventions(
         }
     };
     html! {
-        <div class="break">
-            <h3 id="break">{ "Inject a fault at the current time" }</h3>
+        <details class="break" open={!props.editing}>
+            <summary id="break">{ "Inject a fault at the current time" }</summary>
             <div class="buttons" role="group" aria-labelledby="break">{ for possible.value.iter().map(button) }</div>
             <div class="seg small" role="group" aria-label="Fault duration">
                 { for LASTING.iter().enumerate().map(|(index, (said, _))| last(index, said)) }
             </div>
-        </div>
+        </details>
     }
 }
 

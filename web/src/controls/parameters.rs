@@ -31,9 +31,15 @@ pub(crate) struct ParametersProps {
     /// Each parameter can be made a control.
     #[prop_or_default]
     pub editing: bool,
+    /// The name and label of each call whose timeout is shown too.
+    #[prop_or_default]
+    pub calls: Vec<(String, String)>,
     /// Defaults of products.
     #[prop_or_default]
     pub usual: Shared<Vec<Usual>>,
+    /// The content between the primary parameters and the others.
+    #[prop_or_default]
+    pub children: Html,
     /// Receiver of actions.
     pub dispatch: Dispatch,
 }
@@ -44,6 +50,7 @@ pub(crate) fn Parameters(props: &ParametersProps) -> Html {
     let explained = use_state(|| false);
     let listing = use_answer(Some(queries::Parameters {
         paths: props.paths.clone(),
+        calls: props.calls.clone(),
         scenario: props.design.text().to_owned(),
         original: props.original.text().to_owned(),
     }));
@@ -54,14 +61,17 @@ pub(crate) fn Parameters(props: &ParametersProps) -> Html {
         provenance: &listing.value.provenance,
     };
     let listed = &listing.value.groups;
-    if listed.is_empty() {
-        return Html::default();
-    }
     let toggle = {
         let explained = explained.clone();
         move |_: MouseEvent| explained.set(!*explained)
     };
     html! {
+        <>
+        <div class={classes!("primary-fields", explained.then_some("explained"))}>
+            { for listing.value.primary.iter().map(|state| parameter(&form, state)) }
+        </div>
+        { props.children.clone() }
+        if !listed.is_empty() {
         <div class={classes!("parameters", explained.then_some("explained"))}>
             <div class="row">
                 <h3>{ "Parameters" }</h3>
@@ -70,6 +80,8 @@ pub(crate) fn Parameters(props: &ParametersProps) -> Html {
             </div>
             { for listed.iter().enumerate().map(|(place, one)| place_of(&form, place, one)) }
         </div>
+        }
+        </>
     }
 }
 

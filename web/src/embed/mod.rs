@@ -7,6 +7,7 @@ pub(crate) mod stage;
 use yew::prelude::*;
 
 use crate::controls::field::Control;
+use crate::evidence::notices::STALE;
 use crate::lesson::banner::Banner;
 use crate::playback::comparison::Differences;
 use crate::playback::timeline::CompactTimeline;
@@ -46,9 +47,7 @@ fn errors(state: &State, embed: &Embed) -> Html {
     let mut lines: Vec<_> = state.issues.0.iter().map(ToString::to_string).collect();
     if !lines.is_empty() {
         let heading = match state.summary {
-            Some(_) => {
-                "The current settings are invalid. The results shown are from the last run with valid settings."
-            }
+            Some(_) => STALE,
             None => "This scenario is invalid.",
         };
         lines.insert(0, heading.to_owned());

@@ -4,12 +4,13 @@ use netsplit_core::frame::Frame;
 use netsplit_core::summary::{Chart, Summary};
 use netsplit_core::topology::Topology;
 use netsplit_picture::chart::{self, ChartOptions};
-use netsplit_picture::diagram::{self, Marks, Selected};
+use netsplit_picture::diagram::{self, Marks};
 use netsplit_picture::layout::{Direction, Layout};
 use yew::prelude::*;
 
 use super::options::{Embed, Pictures};
 use crate::evidence::panel::Panel;
+use crate::playback::diagram::{Positions, layout, mark};
 use crate::playback::figure::FigureView;
 use crate::store::{Baseline, Handle, Selection, State, Tab};
 use crate::ui::first_paint::Step;
@@ -45,7 +46,9 @@ pub(crate) fn draw(state: &Handle, embed: &Embed, step: Step) -> Html {
 fn picture(state: &State, embed: &Embed, topology: Topology, frame: Shared<Frame>) -> Html {
     match state.drawn_figure().filter(|_| embed.allows_figure()) {
         Some(figure) => html! { <FigureView {figure} /> },
-        None => html! { <FittedDiagram {topology} {frame} selection={state.selection.clone()} /> },
+        None => {
+            html! { <FittedDiagram positions={state.design().positions().to_vec()} {topology} {frame} selection={state.selection.clone()} /> }
+        }
     }
 }
 
@@ -69,6 +72,7 @@ fn detail(state: &Handle, summary: Shared<Summary>) -> Html {
 #[derive(Properties, PartialEq)]
 struct FittedDiagramProps {
     topology: Topology,
+    positions: Positions,
     frame: Shared<Frame>,
     selection: Option<Selection>,
 }
@@ -79,31 +83,28 @@ fn FittedDiagram(props: &FittedDiagramProps) -> Html {
     let (place, (width, height)) = use_size();
     let scale = move |layout: &Layout| (width / layout.width).min(height / layout.height);
     let topology = &props.topology;
-    let layout = use_memo((width, height, topology.clone()), |_| {
-        let [mut across, down] =
-            [Direction::Across, Direction::Down].map(|way| Layout::within(topology, way, width));
-        // In a low box, a wide layout may shrink less than one that is folded to the box's width.
-        let unfolded = Layout::within(topology, Direction::Across, 2.0 * width);
-        if scale(&unfolded) > scale(&across) {
-            across = unfolded;
-        }
-        if scale(&down) > scale(&across) && scale(&across) < 1.0 {
-            down
-        } else {
-            across
-        }
-    });
+    let layout = use_memo(
+        (width, height, topology.clone(), props.positions.clone()),
+        |_| {
+            let within = |direction, width| layout(topology, direction, width, &props.positions);
+            let [mut across, down] =
+                [Direction::Across, Direction::Down].map(|way| within(way, width));
+            // In a low box, a wide layout may shrink less than one that is folded to the box's width.
+            let unfolded = within(Direction::Across, 2.0 * width);
+            if scale(&unfolded) > scale(&across) {
+                across = unfolded;
+            }
+            if scale(&down) > scale(&across) && scale(&across) < 1.0 {
+                down
+            } else {
+                across
+            }
+        },
+    );
     let selected = props
         .selection
-        .clone()
-        .and_then(|selection| match selection {
-            Selection::Node(name) => Some(Selected::Node(name)),
-            Selection::Call(name) => Some(Selected::Route(name)),
-            Selection::Process(name) => {
-                let index = topology.processes.iter().position(|one| one.name == name)?;
-                Some(Selected::Process(index as u32))
-            }
-        });
+        .as_ref()
+        .and_then(|selection| mark(selection, topology));
     let marks = Marks {
         selected,
         ..Marks::default()

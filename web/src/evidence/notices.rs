@@ -4,6 +4,8 @@ use yew::prelude::*;
 
 use crate::store::State;
 
+pub(crate) const STALE: &str = "The current settings are invalid. The results shown are from the last run with valid settings.";
+
 /// Notices that are seen at once.
 const NOTICES: usize = 3;
 
@@ -22,10 +24,10 @@ pub(crate) fn before_a_run(state: &State) -> Html {
 
 /// Reasons why the present settings cannot be run; nothing if they can.
 pub(crate) fn refused(state: &State, what: &str) -> Html {
-    if state.issues.0.is_empty() {
+    if !state.is_stale() {
         return Html::default();
     }
-    let said = state.issues.0.iter().map(ToString::to_string);
+    let said = state.errors().0.iter().map(ToString::to_string);
     html! {
         <div class="refused" role="alert">
             <b>{ what }</b>

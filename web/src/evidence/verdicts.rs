@@ -22,6 +22,8 @@ pub(crate) struct VerdictsProps {
     /// Values that were refused or are pending. SLOs can be edited only if this is given.
     #[prop_or_default]
     pub entries: Option<Shared<Vec<Entry>>>,
+    /// True if the results belong to an earlier design.
+    pub is_stale: bool,
     /// Receiver of actions.
     pub dispatch: Dispatch,
 }
@@ -73,6 +75,9 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
     let pinned = pinned.map_or_else(Vec::new, |pinned| badges(&pinned.summary));
     let badges = badges(&props.summary).into_iter();
     let badges: Vec<_> = badges.map(|badge| badge.compare(&pinned)).collect();
+    if props.is_stale {
+        return stale(&badges);
+    }
     let folded = folded(&badges);
     let quiet = folded.len();
     let is_seen = |badge: &&Badge<'_>| {
@@ -112,6 +117,21 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
             if let Some(badge) = shown {
                 { details(badge, props) }
             }
+        </section>
+    }
+}
+
+/// The SLOs without their outcomes, which are unknown for the current design.
+fn stale(badges: &[Badge<'_>]) -> Html {
+    let slos = badges.iter().filter(|badge| badge.key.starts_with(WANTED));
+    let names = ["Results"]
+        .into_iter()
+        .chain(slos.map(|badge| badge.name.as_str()));
+    html! {
+        <section class="verdicts" aria-label="Verdicts">
+            <ul class="badges" tabindex="0">
+                { for names.map(|name| html! { <li class="badge stale">{ Icon::Unknown.draw() }{ name }{ ": out of date" }</li> }) }
+            </ul>
         </section>
     }
 }

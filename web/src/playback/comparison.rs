@@ -88,7 +88,7 @@ fn Pinned(props: &PinnedProps) -> Html {
     html! {
         <Diagram topology={baseline.summary.topology.clone()} evidence={crate::playback::diagram::evidence(&baseline.summary, frame.at)}
             frame={(*frame).clone()} selection={props.selection.clone()}
-            current=true dispatch={props.dispatch.clone()} />
+            positions={baseline.design.positions().to_vec()} current=true dispatch={props.dispatch.clone()} />
     }
 }
 

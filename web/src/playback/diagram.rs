@@ -17,11 +17,15 @@ use crate::ui::scene;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 
+/// The centres of the nodes that the user has placed, by name.
+pub(crate) type Positions = Vec<(String, [f64; 2])>;
+
 /// Properties of the diagram.
 #[derive(Properties, PartialEq)]
 pub(crate) struct DiagramProps {
     /// The nodes and calls to draw.
     pub topology: Topology,
+    pub positions: Positions,
     /// State of everything at the cursor.
     pub frame: Shared<Frame>,
     /// The processes to mark as evidence of a verdict.
@@ -44,7 +48,10 @@ const LARGEST: f64 = 1.15;
 const SMALLEST: f64 = 0.7;
 
 /// Places narrower than this are laid out from top to bottom.
-const NARROW: f64 = 560.0;
+pub(crate) const NARROW: f64 = 560.0;
+
+/// All narrow boxes share the layout for this width.
+const PHONE_WIDTH: f64 = 364.0;
 
 /// The least and the most height of a wide picture, in pixels.
 const HEIGHTS: (f64, f64) = (220.0, 460.0);
@@ -55,6 +62,9 @@ const HIGHEST: f64 = 820.0;
 /// The most height of a narrow picture, in pixels.
 const LONGEST: f64 = 2400.0;
 
+/// Larger systems are drawn as on the canvas, with compact nodes.
+const MAX_DETAILED_NODES: usize = 20;
+
 /// Space around the picture in pixels.
 const MARGIN: f64 = 14.0;
 
@@ -63,7 +73,7 @@ const MARGIN: f64 = 14.0;
 pub(crate) fn Diagram(props: &DiagramProps) -> Html {
     let (place, (width, _)) = use_size();
     let narrow = width < NARROW;
-    let layout = use_layout(&props.topology, width);
+    let layout = use_layout(props, width);
     let whole = use_state_eq(|| None);
     let fit = Fit::of(&layout, width, *whole, props.narrow_height);
     let focus = use_focus(props);
@@ -113,12 +123,30 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
 
 /// The layout of the present topology, made anew when that changes.
 #[hook]
-fn use_layout(topology: &Topology, width: f64) -> Rc<Layout> {
-    let wide = (width >= NARROW).then_some(width);
-    use_memo((wide, topology.clone()), |(wide, topology)| match wide {
-        Some(width) => Layout::within(topology, Direction::Across, *width),
-        None => Layout::of(topology, Direction::Down),
-    })
+fn use_layout(props: &DiagramProps, width: f64) -> Rc<Layout> {
+    let (direction, width) = if width < NARROW {
+        (Direction::Down, PHONE_WIDTH)
+    } else {
+        (Direction::Across, width)
+    };
+    use_memo(
+        (width, props.topology.clone(), props.positions.clone()),
+        |(_, topology, positions)| layout(topology, direction, width, positions),
+    )
+}
+
+/// The layout outside the workspace, for a box of this width.
+pub(crate) fn layout(
+    topology: &Topology,
+    direction: Direction,
+    width: f64,
+    positions: &Positions,
+) -> Layout {
+    if positions.is_empty() && topology.nodes.len() <= MAX_DETAILED_NODES {
+        Layout::within(topology, direction, width)
+    } else {
+        Layout::for_canvas(topology, direction, (width, HEIGHTS.1), positions)
+    }
 }
 
 /// The node to show first: the latest broken one, or else the client. It stays as it is while the user works on a selection.
@@ -239,7 +267,7 @@ fn picture(props: &DiagramProps, layout: &Layout, scale: f64) -> Html {
         selected: props
             .selection
             .as_ref()
-            .and_then(|selection| mark(selection, props)),
+            .and_then(|selection| mark(selection, &props.topology)),
         evidence_processes: props.evidence.clone(),
         interactive: true,
     };
@@ -265,12 +293,12 @@ pub(crate) fn evidence(summary: &Summary, at: f64) -> Vec<u32> {
 }
 
 /// The mark of a selection in the picture, if its part is still there.
-fn mark(selection: &Selection, props: &DiagramProps) -> Option<Selected> {
+pub(crate) fn mark(selection: &Selection, topology: &Topology) -> Option<Selected> {
     match selection {
         Selection::Node(name) => Some(Selected::Node(name.clone())),
         Selection::Call(name) => Some(Selected::Route(name.clone())),
         Selection::Process(name) => {
-            let processes = &props.topology.processes;
+            let processes = &topology.processes;
             let index = processes.iter().position(|process| process.name == *name)?;
             Some(Selected::Process(index as u32))
         }
@@ -278,7 +306,7 @@ fn mark(selection: &Selection, props: &DiagramProps) -> Option<Selected> {
 }
 
 /// The part that an event happened on.
-fn chosen(target: Option<EventTarget>, topology: &Topology) -> Option<Selection> {
+pub(crate) fn chosen(target: Option<EventTarget>, topology: &Topology) -> Option<Selection> {
     let target = target?.dyn_into::<Element>().ok()?;
     let part = target
         .closest("[data-process], [data-node], [data-call]")

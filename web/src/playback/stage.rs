@@ -13,18 +13,14 @@ use crate::ui::shared::Shared;
 /// Height in pixels of the visible part of a phone's diagram.
 const PHONE_DIAGRAM: f64 = 300.0;
 
-pub(crate) fn draw(state: &Handle, editor: Option<Html>) -> Html {
+pub(crate) fn draw(state: &Handle) -> Html {
     let (shows_figure, dispatch) = (state.shows_figure(), state.dispatcher());
     let find = |id: &str| state.figures.iter().find(|name| name.matches(id));
     let featured = find(state.wanted_figure()).or_else(|| find(&state.outline.figure));
     let featured = featured.or(state.figures.first()).cloned();
     html! {
         <section class="card diagram" aria-label="Figure and architecture diagram">
-            if let Some(editor) = editor {
-                { editor }
-            } else {
-                <Switcher figures={state.figures.clone()} {featured} {shows_figure} {dispatch} />
-            }
+            <Switcher figures={state.figures.clone()} {featured} {shows_figure} {dispatch} />
             if shows_figure { { figure(state) } } else { { diagrams(state) } }
         </section>
     }
@@ -32,7 +28,7 @@ pub(crate) fn draw(state: &Handle, editor: Option<Html>) -> Html {
 
 /// The figure and its caption. Both have a fixed height and keep it while the figure is in flight.
 fn figure(state: &Handle) -> Html {
-    let is_stale = !state.issues.0.is_empty();
+    let is_stale = state.is_stale();
     let figure = state.drawn_figure();
     html! {
         <figure class={classes!("mechanism", is_stale.then_some("stale"))}>
@@ -55,7 +51,7 @@ fn diagrams(state: &Handle) -> Html {
     let evidence = summary.map_or_else(Vec::new, |summary| evidence(summary, frame.at));
     let diagram = html! {
         <Diagram key={state.lab.clone().unwrap_or_default()} {topology} {frame} {evidence} selection={selection.clone()}
-            current={state.issues.0.is_empty()} narrow_height={state.editing.is_none().then_some(PHONE_DIAGRAM)} dispatch={dispatch.clone()} />
+            current={!state.is_stale()} positions={state.design().positions().to_vec()} narrow_height={PHONE_DIAGRAM} dispatch={dispatch.clone()} />
     };
     match state.baseline.clone() {
         Some(baseline) => {

@@ -159,7 +159,8 @@ impl Job {
             Response::Ran { .. } => {}
             Response::Frames { frames, .. } => {
                 let topology = &self.props.summary.topology;
-                let layout = Layout::of(topology, Direction::Across);
+                let positions = self.props.design.positions();
+                let layout = Layout::with_positions(topology, Direction::Across, positions);
                 for frame in &frames {
                     scenes.push(diagram::draw(topology, &layout, frame, &Marks::default()));
                 }

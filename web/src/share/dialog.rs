@@ -2,8 +2,9 @@
 
 use std::rc::Rc;
 
-use netsplit_core::params::Issues;
+use js_sys::futures::spawn_local;
 use netsplit_core::run_export::{self, Format};
+use netsplit_core::scenario::read_json;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -11,12 +12,11 @@ use yew::prelude::*;
 use super::embed_code::Embedding;
 use super::export::Export;
 use super::files;
-use crate::browser;
 use crate::browser::address::{LONG, TOO_LONG};
+use crate::browser::{self, scripts};
 use crate::store::{Action, Dispatch, State};
 use crate::ui::copy::Snippet;
 use crate::ui::modal::Modal;
-use crate::workers::reader::{self, queries};
 
 /// Properties of the dialog.
 #[derive(Properties, PartialEq)]
@@ -69,6 +69,9 @@ pub(crate) fn Share(props: &ShareProps) -> Html {
             <Embedding state={props.state.clone()} moment={*moment} />
             <h3>{ "Scenario file" }</h3>
             <div class="buttons">
+                if props.state.source().is_some() {
+                    <button type="button" onclick={save_text(props)}>{ "Save your text" }</button>
+                }
                 <button type="button" onclick={save(props)}>{ "Save as .json" }</button>
                 { open(props) }
             </div>
@@ -88,13 +91,20 @@ fn save(props: &ShareProps) -> Callback<MouseEvent> {
     let state = Rc::clone(&props.state);
     Callback::from(move |_| {
         let name = format!("{}.json", state.lab.as_deref().unwrap_or("scenario"));
-        let print = queries::Print {
-            scenario: state.design().text().to_owned(),
-            draft: None,
-            issues: Issues::default(),
-        };
-        reader::ask(print, move |(text, _)| {
-            browser::save(&name, "application/json", &text);
+        let value = read_json(state.design().text().as_bytes()).unwrap_or_default();
+        browser::save(&name, "application/json", &format!("{value:#}"));
+    })
+}
+
+/// Saves the scenario in the user's format, with its comments.
+fn save_text(props: &ShareProps) -> Callback<MouseEvent> {
+    let (state, dispatch) = (Rc::clone(&props.state), props.dispatch.clone());
+    Callback::from(move |_| {
+        let (content, dispatch) = (state.content().to_string(), dispatch.clone());
+        spawn_local(async move {
+            if let Err(problem) = scripts::call("designs", "downloadJson", &content.into()).await {
+                dispatch.dispatch(Action::Problem(problem));
+            }
         });
     })
 }

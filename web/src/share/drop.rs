@@ -49,7 +49,8 @@ pub(crate) fn use_drop(state: &Handle, can_import: bool) {
     let dispatch = state.dispatcher();
     use_listener("paste", move |event: &Event| {
         let data = js_sys::Reflect::get(event, &"clipboardData".into()).unwrap_or_default();
-        let field = browser::document().query_selector("input:read-write:focus, textarea:focus");
+        let field = browser::document()
+            .query_selector("input:read-write:focus, textarea:focus, [contenteditable]:focus");
         if let (Ok(None), Ok(data)) = (field, data.dyn_into::<web_sys::DataTransfer>()) {
             files::paste(data.get_data("text").unwrap_or_default(), dispatch.clone());
         }

@@ -9,7 +9,7 @@ use web_sys::{Blob, File};
 use yew::UseReducerDispatcher;
 
 use crate::browser::{self, scripts};
-use crate::store::{Action, Manner, State};
+use crate::store::{Action, Manner, Ownership, State};
 
 /// Opens a file; what is wrong with it is said, and what was open stays.
 pub(crate) fn open(file: &File, dispatch: UseReducerDispatcher<State>) {
@@ -37,20 +37,33 @@ pub(crate) fn paste(text: String, dispatch: UseReducerDispatcher<State>) {
 
 /// Opens `source`, a file or a string, whose `text` was read as UTF-8. Other encodings and YAML need the tools binary.
 async fn load(name: &str, text: String, source: &JsValue, dispatch: &UseReducerDispatcher<State>) {
-    let json = if is_yaml(&text) || text.contains(['\0', char::REPLACEMENT_CHARACTER]) {
-        to_json(source).await
-    } else {
-        Ok(text)
+    let read = async {
+        let text = if text.contains(['\0', char::REPLACEMENT_CHARACTER]) {
+            scripts::call_tools("scenarioText", source).await?
+        } else {
+            text
+        };
+        Ok::<_, String>((to_json(&text).await?, text))
     };
-    match json {
-        Ok(json) => show(name, &json, dispatch),
+    match read.await {
+        Ok((json, text)) => {
+            let ownership = Ownership {
+                text: Some(text),
+                ..Ownership::default()
+            };
+            show(name, &json, ownership, dispatch);
+        }
         Err(problem) => refuse(name, &problem, dispatch),
     }
 }
 
-/// Converts a file or a string to JSON in the tools binary, which has the YAML parser.
-pub(crate) async fn to_json(source: &JsValue) -> Result<String, String> {
-    scripts::call_tools("scenarioJson", source).await
+/// A scenario as JSON. Only YAML needs the tools binary.
+pub(crate) async fn to_json(text: &str) -> Result<String, String> {
+    if is_yaml(text) {
+        scripts::call_tools("scenarioJson", &text.into()).await
+    } else {
+        Ok(text.to_owned())
+    }
 }
 
 fn refuse(name: &str, problem: &str, dispatch: &UseReducerDispatcher<State>) {
@@ -59,9 +72,15 @@ fn refuse(name: &str, problem: &str, dispatch: &UseReducerDispatcher<State>) {
 }
 
 /// Opens the text of a scenario in the same way.
-pub(crate) fn show(name: &str, text: &str, dispatch: &UseReducerDispatcher<State>) {
+pub(crate) fn show(
+    name: &str,
+    text: &str,
+    ownership: Ownership,
+    dispatch: &UseReducerDispatcher<State>,
+) {
     let (name, text) = (name.to_owned(), text.to_owned());
     dispatch.dispatch(Action::Open(Source::File { name, text }, Manner::Own));
+    dispatch.dispatch(Action::Own(ownership));
 }
 
 /// Saves a run that was written in a format, or says why there is nothing to save.

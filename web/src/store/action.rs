@@ -6,7 +6,7 @@ use netsplit_core::panel::Sought;
 use netsplit_core::session::{Response, Source};
 use netsplit_core::views::WantedRequests;
 
-use super::{ActiveSlider, Dialog, Looking, Manner, Missing, Selection, Tab, Topic};
+use super::{ActiveSlider, Dialog, Looking, Manner, Missing, Ownership, Selection, Tab, Topic};
 use crate::browser::theme::Theme;
 use crate::ui::shared::Shared;
 
@@ -36,12 +36,14 @@ pub enum Action {
     LeaveSlider(String),
     /// The editor of the diagram is opened or closed.
     Editor(bool),
+    /// Shows or hides the text in the workspace.
+    ShowText(bool),
     /// The diagram changes.
     Edit(Redesign),
-    /// The scenario was typed.
-    Write(String),
-    /// The typed YAML, and its JSON or its syntax error.
-    Converted(String, Result<String, String>),
+    /// The typed text, with its JSON or its syntax error.
+    Write(String, Result<String, String>),
+    /// Follows [`Self::Open`] for the user's own design. It has no effect if opening fails.
+    Own(Ownership),
     /// A try of the story is done, by its place.
     Try(u32),
     /// Something goes wrong at the cursor: a fault as JSON, without `at`.

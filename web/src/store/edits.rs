@@ -25,7 +25,7 @@ impl State {
     pub(crate) fn take(&mut self, edit: Edit, gesture: Option<&str>) {
         let now = self.history.now();
         let runs = !edit.runs_as(now);
-        if runs || edit.done != now.done {
+        if runs || edit.done != now.done || edit.source != now.source {
             self.history.edit(edit, gesture);
         }
         if runs {
@@ -42,7 +42,7 @@ impl State {
         if origin != before.origin {
             self.lab.clone_from(&origin.lab);
             self.original = origin.original.clone();
-            self.first_run = self.run;
+            (self.first_run, self.workspace.has_own_edits) = (self.run, false);
             (self.selection, self.study, self.chosen_figure) = (None, None, None);
             self.unpin();
         }

@@ -2,16 +2,20 @@
 
 use netsplit_core::session::Design;
 
+use super::{Ownership, SourceText, TEXT};
 use crate::ui::shared::Shared;
 
 /// Steps that can be taken back; older ones are forgotten.
 const KEPT: usize = 200;
 
 /// The lab or file that an edit descends from.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Origin {
     pub(crate) lab: Option<String>,
     pub(crate) original: Shared<Design>,
+    pub(crate) ownership: Option<Ownership>,
+    /// Differs for each scenario that this page opens.
+    pub(crate) number: u32,
 }
 
 /// A design, its seed, and what was tried.
@@ -19,6 +23,7 @@ pub(crate) struct Origin {
 pub(crate) struct Edit {
     /// Design that is run.
     pub(crate) design: Shared<Design>,
+    pub(crate) source: Option<Shared<SourceText>>,
     /// Seed of the run.
     pub(crate) seed: u32,
     /// Places of the tries that were done.
@@ -49,6 +54,7 @@ impl History {
         Self {
             now: Edit {
                 design,
+                source: None,
                 seed,
                 done: Vec::new(),
                 origin: Shared::new(origin),
@@ -61,6 +67,15 @@ impl History {
 
     pub(crate) fn now(&self) -> &Edit {
         &self.now
+    }
+
+    /// The current edit, to be changed without an undo step.
+    pub(crate) fn now_mut(&mut self) -> &mut Edit {
+        &mut self.now
+    }
+
+    pub(crate) fn is_typing(&self) -> bool {
+        self.gesture.as_deref() == Some(TEXT)
     }
 
     pub(crate) fn can_undo(&self) -> bool {

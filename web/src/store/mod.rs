@@ -11,6 +11,7 @@ pub(crate) mod link;
 pub(crate) mod pending;
 pub(crate) mod preview;
 pub mod scale;
+pub mod source;
 pub mod step;
 pub mod study;
 
@@ -33,7 +34,8 @@ pub use action::Action;
 pub use evidence::{Look, Looking, Proof, WANTED, Window};
 pub use faults::{FaultList, PART_SLIDERS, plain_control};
 pub use netsplit_core::scenario::Tab;
-pub use step::{Manner, Typed};
+pub use source::{Ownership, SourceText};
+pub use step::Manner;
 pub(crate) use step::{Step, TEXT};
 pub use study::{Range, SEEDS, Study, Topic};
 
@@ -74,8 +76,6 @@ pub struct State {
     pub stem: (u32, Shared<Stem>),
     /// The address that goes into the history of the browser, if the scenario was opened from within the page.
     pub visited: Option<Shared<String>>,
-    /// The scenario as it is being typed.
-    pub draft: Option<Shared<Typed>>,
     /// Number of the newest run that was asked for.
     pub run: u32,
     /// Number of the run that is shown; 0 before the first.
@@ -112,6 +112,7 @@ pub struct State {
     pub study: Option<Shared<Study>>,
     /// Outcome of the last change of the diagram, in sentences; `None` while the editor is closed.
     pub editing: Option<Shared<Vec<String>>>,
+    pub(crate) workspace: Workspace,
     /// The dialog that is open.
     pub dialog: Option<Dialog>,
     /// Sentences about what could not be done, until they are dismissed.
@@ -168,6 +169,15 @@ pub struct State {
     pub broken: bool,
 }
 
+/// The state of the workspace that outlasts closing it.
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
+pub(crate) struct Workspace {
+    /// True once a linked design has been changed, or a lab has been changed in the workspace.
+    pub has_own_edits: bool,
+    /// True if the workspace shows the text beside the canvas.
+    pub shows_text: bool,
+}
+
 /// A node, a process or a call, by its name: indices change with the topology.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Selection {
@@ -210,6 +220,8 @@ pub enum Reveal {
 pub enum Dialog {
     /// The gallery.
     Labs,
+    /// The designs that are saved in this browser.
+    Designs,
     /// Links and files.
     Share,
     /// Keys and words.
@@ -327,6 +339,8 @@ impl State {
         let origin = Origin {
             lab: link.lab.clone(),
             original: link.original.clone().into(),
+            ownership: None,
+            number: 0,
         };
         let mut state = Self {
             cursor: link.at.unwrap_or(link.first_moment),
@@ -338,7 +352,6 @@ impl State {
             asked: 0,
             stem: Default::default(),
             visited: None,
-            draft: None,
             run: 1,
             shown: 0,
             summary: None,
@@ -356,6 +369,7 @@ impl State {
             names: Shared::default(),
             study: None,
             editing: None,
+            workspace: Workspace::default(),
             dialog: None,
             problems: Shared::new(link.problems.clone()),
             missing: None,

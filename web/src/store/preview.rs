@@ -36,7 +36,10 @@ impl State {
 
     /// Labs always run in full, because their stories refer to times.
     pub(crate) fn needs_preview(&self) -> bool {
-        self.is_dragging() && self.draft.is_none() && self.lab.is_none() && self.full_events > HEAVY
+        self.is_dragging()
+            && !self.history.is_typing()
+            && self.lab.is_none()
+            && self.full_events > HEAVY
     }
 }
 

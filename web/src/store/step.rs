@@ -1,16 +1,18 @@
 //! Changes that wait for the worker.
 
-use netsplit_core::params::Issues;
 use netsplit_core::session::{Intention, Reading};
 
 use super::faults::{FaultList, PartSlider};
-use super::{State, Topic};
+use super::{Ownership, State, Topic};
 
 /// Something that a person does with the settings.
 #[derive(Debug)]
 pub(crate) enum Step {
     /// An intention, which the worker carries out.
     Ask(Intention, Manner),
+    /// The typed text, with its JSON or its syntax error.
+    Write(String, Result<String, String>),
+    Own(Ownership),
     /// The end of a gesture.
     Settle,
     Seed(u32),
@@ -33,11 +35,15 @@ pub enum Manner {
 }
 
 impl Step {
+    pub(crate) fn opens(&self) -> bool {
+        matches!(self, Self::Ask(Intention::Open(_), _) | Self::Own(_))
+    }
+
     /// Name of the gesture that it is a part of.
     pub(crate) fn gesture(&self) -> Option<&str> {
         match self {
             Self::Ask(Intention::Set(name, _), Manner::Continued) => Some(name),
-            Self::Ask(Intention::Write(_), _) => Some(TEXT),
+            Self::Write(..) => Some(TEXT),
             _ => None,
         }
     }
@@ -46,27 +52,16 @@ impl Step {
 /// Name of the gesture of typing the scenario: until the text is left, all of it is one step of undo. No control is called so.
 pub(crate) const TEXT: &str = "";
 
-/// The scenario as a person types it.
-#[derive(Clone, PartialEq, Debug, Default)]
-pub struct Typed {
-    /// The text.
-    pub text: String,
-    /// The text as JSON, if it is YAML and has been converted.
-    pub json: Option<String>,
-    /// True while the text waits for its conversion from YAML.
-    pub(crate) is_converting: bool,
-    /// Reasons why it cannot be run.
-    pub issues: Issues,
-}
-
 impl State {
     /// The question that the steps wait for; it is another one whenever [`Self::asked`] grows.
     pub fn question(&self) -> Option<Reading> {
-        let Step::Ask(intention, _) = &**self.steps.first()? else {
-            return None;
+        let intention = match &**self.steps.first()? {
+            Step::Ask(intention, _) => self.resolve(intention).unwrap_or_else(|| intention.clone()),
+            Step::Write(_, Ok(json)) => Intention::Write(json.clone()),
+            _ => return None,
         };
         Some(Reading::Amend {
-            intention: self.resolve(intention).unwrap_or_else(|| intention.clone()),
+            intention,
             scenario: self.design().text().to_owned(),
             original: self.original.text().to_owned(),
             seed: self.seed(),

@@ -11,6 +11,7 @@ use super::state::sliders;
 use super::{
     StudyCardProps, Work, choosing, progress, quoted, use_alike, use_in_sight, use_links, use_work,
 };
+use crate::controls::field::with_unit;
 use crate::store::{self, Action, Range, Topic};
 use crate::ui::copy::Snippet;
 use crate::ui::size::use_size;
@@ -140,7 +141,7 @@ fn Extent(props: &ExtentProps) -> Html {
         let (ask, refused) = (ask.clone(), refused.clone());
         let (range, swept) = (props.range.clone(), props.swept.clone());
         let onchange = move |event: Event| {
-            let text = typed(&event);
+            let text = with_unit(&swept.control, typed(&event));
             let problem = swept.check(&text).err();
             if problem.is_none() {
                 let mut range = range.clone();

@@ -9,6 +9,7 @@ pub(crate) mod modal;
 pub(crate) mod observer;
 pub(crate) mod pointer;
 pub(crate) mod scene;
+pub(crate) mod script;
 pub(crate) mod shared;
 pub(crate) mod size;
 pub(crate) mod visibility;

@@ -1,14 +1,14 @@
 //! Advice on the scenario, and the way to a new one: dialogs around elements that are loaded when they are asked for first.
 
-use js_sys::futures::spawn_local;
 use netsplit_core::editor::palette;
 use netsplit_core::session::Design;
 use yew::prelude::*;
 
 use crate::browser::scripts;
 use crate::share::files;
-use crate::store::{Action, Dispatch};
+use crate::store::{Action, Dispatch, Ownership};
 use crate::ui::modal::Modal;
+use crate::ui::script::use_script;
 use crate::ui::shared::Shared;
 
 /// Properties of the dialog.
@@ -24,31 +24,29 @@ pub(crate) struct GuidanceProps {
 /// The dialog.
 #[component]
 pub(crate) fn Guidance(props: &GuidanceProps) -> Html {
-    let missing = use_state(|| false);
-    {
-        let missing = missing.setter();
-        use_effect_with((), move |()| {
-            spawn_local(async move { missing.set(!scripts::load("guidance").await) });
-        });
-    }
+    let missing = use_script("guidance");
     let dispatch = props.dispatch.clone();
     let close = Callback::from(move |()| dispatch.dispatch(Action::Show(None)));
     let dispatch = props.dispatch.clone();
     let choose = Callback::from(move |event: Event| chosen(&event, &dispatch));
     let dispatch = props.dispatch.clone();
     let blank = move |_: MouseEvent| {
-        files::show("New design", &palette().blank.to_string(), &dispatch);
-        dispatch.dispatch(Action::Editor(true));
+        files::show(
+            "New design",
+            &palette().blank.to_string(),
+            Ownership::in_workspace(),
+            &dispatch,
+        );
     };
     html! {
         <Modal title={if props.design.is_some() { "Design advice" } else { "New design" }} on_close={close}>
-            if *missing {
+            if missing {
                 <p class="refused" role="alert">{ "This dialog could not be loaded. Check your network connection, then reopen the dialog." }</p>
             } else if let Some(design) = &props.design {
                 <netsplit-advice scenario={design.text().to_owned()} onchange={choose} />
             } else {
                 { crate::workspace::import::import_entry(&props.dispatch) }
-                <p><button type="button" class="do" onclick={blank}>{ "Start with a blank diagram" }</button>{ ". The diagram starts with one client and one service; add more nodes in the editor." }</p>
+                <p><button type="button" class="do" onclick={blank}>{ "Start with a blank diagram" }</button>{ ". The diagram starts with one client and one service; add more nodes in the workspace." }</p>
                 <netsplit-beginning onchange={choose} />
             }
         </Modal>
@@ -59,7 +57,7 @@ pub(crate) fn Guidance(props: &GuidanceProps) -> Html {
 fn chosen(event: &Event, dispatch: &Dispatch) {
     let texts = scripts::texts_of(event, "scenarios");
     match texts.as_slice() {
-        [design] => files::show("New design", design, dispatch),
+        [design] => files::show("New design", design, Ownership::in_workspace(), dispatch),
         [before, after] => dispatch.dispatch(Action::Compare(before.clone(), after.clone())),
         _ => {}
     }

@@ -1,13 +1,13 @@
 //! The dialogs that import a system and stress test a design. Their elements are in `static/system.js`, which loads on first use.
 
-use js_sys::futures::spawn_local;
 use netsplit_core::link::DEFAULT_SEED;
 use netsplit_core::session::{Design, Source};
 use yew::prelude::*;
 
 use crate::browser::scripts;
-use crate::store::{Action, Dialog, Dispatch, Manner};
+use crate::store::{Action, Dialog, Dispatch, Manner, Ownership};
 use crate::ui::modal::Modal;
+use crate::ui::script::use_script;
 use crate::ui::shared::Shared;
 
 #[derive(Properties, PartialEq)]
@@ -20,18 +20,14 @@ pub(crate) struct SystemProps {
 
 #[component]
 pub(crate) fn System(props: &SystemProps) -> Html {
-    let missing = use_state(|| false);
-    let setter = missing.setter();
-    use_effect_with((), move |()| {
-        spawn_local(async move { setter.set(!scripts::load("system").await) });
-    });
+    let missing = use_script("system");
     let dispatch = props.dispatch.clone();
     let close = Callback::from(move |()| dispatch.dispatch(Action::Show(None)));
     let dispatch = props.dispatch.clone();
     let onchange = Callback::from(move |event: Event| chosen(&event, &dispatch));
     html! {
         <Modal title={if props.design.is_some() { "What breaks it?" } else { "Import your system" }} on_close={close}>
-            if *missing {
+            if missing {
                 <p class="refused" role="alert">{ "This dialog could not be loaded. Check your network connection, then reopen the dialog." }</p>
             } else if let Some(design) = &props.design {
                 <netsplit-stress scenario={design.text().to_owned()} {onchange} />
@@ -48,6 +44,7 @@ fn chosen(event: &Event, dispatch: &Dispatch) {
         [model] => {
             let (name, text) = ("Imported system".to_owned(), model.clone());
             dispatch.dispatch(Action::Open(Source::File { name, text }, Manner::Undoable));
+            dispatch.dispatch(Action::Own(Ownership::in_workspace()));
         }
         [before, after] => {
             dispatch.dispatch(Action::Seed(DEFAULT_SEED));

@@ -1,9 +1,78 @@
-//! The workspace for the user's own design.
+//! The workspace for the user's own design: a canvas, its text, and autosave.
 
-pub(crate) mod canvas;
+mod canvas;
+pub(crate) mod designs;
 pub(crate) mod guidance;
 pub(crate) mod import;
+mod inline_field;
+mod palette;
+mod selection;
 pub(crate) mod state;
-pub(crate) mod text;
-pub(crate) mod toolbar;
-pub(crate) mod zones;
+mod text;
+mod zones;
+
+use netsplit_core::editor::Edit;
+use yew::prelude::*;
+
+use crate::browser;
+use crate::evidence::notices::{STALE, refused};
+use crate::store::{Action, Dispatch, Handle};
+use inline_field::InlineField;
+use palette::Palette;
+
+/// The workspace, with the SLOs and metrics in `results` below its canvas.
+pub(crate) fn draw(state: &Handle, results: Html) -> Html {
+    let dispatch = state.dispatcher();
+    let failed_fields = state.entries.iter().filter(|entry| {
+        ["title", "claim", "label", "positions"]
+            .iter()
+            .any(|key| entry.name.ends_with(key))
+    });
+    let messages = state.editing.iter().flat_map(|messages| messages.iter());
+    let messages: Vec<_> = messages
+        .chain(failed_fields.filter_map(|entry| entry.problem.as_ref()))
+        .collect();
+    html! {
+        <section class={classes!("workspace", state.workspace.shows_text.then_some("with-text"))} id="editor" aria-label="Edit the design">
+            { heading(state) }
+            <Palette selection={state.selection.clone()} {dispatch} />
+            <div class="panes">
+                if state.workspace.shows_text { { text::draw(state) } }
+                <div class="canvas-pane">
+                    { canvas::draw(state) }
+                    <div class="messages">
+                        if !state.workspace.shows_text { { refused(state, STALE) } }
+                        if !messages.is_empty() {
+                            <ul class="caution" role="status">{ for messages.into_iter().map(|message| html! { <li>{ message }</li> }) }</ul>
+                        }
+                    </div>
+                </div>
+            </div>
+            <div class="selection">{ selection::actions(state) }</div>
+            <div class="results">{ results }</div>
+        </section>
+    }
+}
+
+fn heading(state: &Handle) -> Html {
+    let (dispatch, shows_text) = (state.dispatcher(), state.workspace.shows_text);
+    let send = Callback::from(move |action| dispatch.dispatch(action));
+    let show_charts = |_: MouseEvent| {
+        browser::find(".main > .panel").inspect(browser::bring_into_sight);
+    };
+    html! {
+        <div class="heading">
+            <h1 class="unseen">{ &state.outline.title }</h1>
+            <InlineField label="Title" path="title" value={state.outline.title.clone()} dispatch={state.dispatcher()} />
+            <InlineField label="Description" path="story.claim" value={state.outline.claim.clone()} dispatch={state.dispatcher()} />
+            <button type="button" class="to-charts" onclick={show_charts}>{ "Show charts" }</button>
+            <button type="button" aria-pressed={shows_text.to_string()} onclick={send.reform(move |_| Action::ShowText(!shows_text))}>{ "Text" }</button>
+            <button type="button" onclick={send.reform(|_| Action::Editor(false))}>{ "Done" }</button>
+        </div>
+    }
+}
+
+fn on_click(dispatch: &Dispatch, edit: Edit) -> Callback<MouseEvent> {
+    let dispatch = dispatch.clone();
+    Callback::from(move |_| dispatch.dispatch(Action::Edit(edit.clone())))
+}

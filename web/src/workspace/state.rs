@@ -2,18 +2,19 @@
 
 use netsplit_core::editor::Edit;
 use netsplit_core::figures::DIAGRAM;
-use netsplit_core::params::{Issue, Issues};
-use netsplit_core::scenario::is_yaml;
-use netsplit_core::session::{Design, Intention};
+use netsplit_core::params::Issues;
+use netsplit_core::session::{Amended, Intention};
 
-use crate::store::{Selection, State, TEXT};
+use crate::store::{Ownership, Selection, SourceText, State, TEXT, history};
 use crate::ui::shared::Shared;
+
+const DRAFT_FIRST: &str =
+    "The change was not applied, because the text has an error. Fix the text, or undo it.";
 
 impl State {
     /// Opens or closes the editor.
     pub(crate) fn edit_design(&mut self, open: bool) {
         self.editing = open.then(Shared::default);
-        self.draft = None;
         self.chosen_figure = Some(DIAGRAM.to_owned());
     }
 
@@ -41,51 +42,54 @@ impl State {
         }
     }
 
-    pub(crate) fn write(&mut self, text: String) {
-        let draft = self.draft.get_or_insert_default().change();
-        draft.text.clone_from(&text);
-        draft.is_converting = is_yaml(&text);
-        if !draft.is_converting {
-            draft.json = None;
-            self.intend(Intention::Write(text));
-        }
-    }
-
-    /// Runs converted YAML, unless the text has changed since.
-    pub(crate) fn converted(&mut self, yaml: &str, json: Result<String, String>) {
-        let Some(draft) = self.draft.as_mut().filter(|draft| draft.text == yaml) else {
-            return;
+    /// Records typed text. An invalid draft keeps the last valid design.
+    pub(crate) fn record_text(&mut self, text: &str, checked: Amended) {
+        let (design, issues) = match checked {
+            Amended::Changed(design) => (design.into(), Issues::default()),
+            Amended::Refused(issues) => (self.design().clone(), issues),
+            _ => return,
         };
-        let draft = draft.change();
-        draft.is_converting = false;
-        match json {
-            Ok(json) => {
-                draft.json = Some(json.clone());
-                self.intend(Intention::Write(json));
-            }
-            Err(problem) => draft.issues = Issue::whole(problem).into(),
+        let text = text.to_owned();
+        let edit = history::Edit {
+            design,
+            source: Some(Shared::new(SourceText { text, issues })),
+            ..self.history.now().clone()
+        };
+        (self.workspace.has_own_edits, self.workspace.shows_text) = (true, true);
+        self.take(edit, Some(TEXT));
+        if self.invalid_draft().is_none() {
+            self.problems
+                .change()
+                .retain(|problem| problem != DRAFT_FIRST);
         }
     }
 
-    pub(crate) fn written(&mut self, design: Shared<Design>) {
-        self.mark_draft(Issues::default());
-        self.edit(design, self.seed(), Some(TEXT));
-    }
-
-    pub(crate) fn mark_draft(&mut self, issues: Issues) {
-        if let Some(draft) = &mut self.draft {
-            draft.change().issues = issues;
+    /// Refuses a change that the draft would overwrite once it is fixed.
+    pub(crate) fn protect_draft(&mut self) {
+        (self.dialog, self.workspace.shows_text) = (None, true);
+        self.edit_design(true);
+        if !self.problems.iter().any(|problem| problem == DRAFT_FIRST) {
+            self.problems.change().push(DRAFT_FIRST.to_owned());
         }
     }
 
-    /// A text that cannot be run stays, so that it can be mended; any other is now written as the page writes it.
-    pub(crate) fn settle(&mut self) {
-        self.history.settle();
-        if self.is_preview() {
-            self.ask_again();
+    pub(crate) fn own(&mut self, ownership: &Ownership) {
+        let now = self.history.now_mut();
+        let source = |text| SourceText {
+            text,
+            issues: Issues::default(),
+        };
+        now.source = ownership.text.clone().map(source).map(Shared::new);
+        now.origin.change().ownership = Some(ownership.clone());
+        if ownership.opens_workspace {
+            self.edit_design(true);
         }
-        let goes_on = self.steps.iter().any(|step| step.gesture() == Some(TEXT));
-        self.draft
-            .take_if(|draft| !goes_on && !draft.is_converting && draft.issues.0.is_empty());
+    }
+
+    /// True if the design belongs in "My designs". Opening a link or moving a lab's sliders saves nothing.
+    pub(crate) fn is_own_design(&self) -> bool {
+        self.workspace.has_own_edits
+            || self.source().is_some()
+            || self.history.now().origin.ownership.is_some()
     }
 }

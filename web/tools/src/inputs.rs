@@ -22,6 +22,15 @@ pub fn convert_scenario(bytes: &[u8]) -> Result<String, String> {
     json.map_err(|refusal| refusal.problem)
 }
 
+/// The text of a file in any encoding.
+///
+/// # Errors
+/// A sentence, if the file is not text.
+#[wasm_bindgen(js_name = decodeText, skip_typescript)]
+pub fn decode_text(bytes: &[u8]) -> Result<String, String> {
+    input::decode(bytes).map_err(|refusal| refusal.problem)
+}
+
 /// Merges product configuration into a call, whose `policies` are JSON. Returns the JSON of a `Reading` of `static/import-form.js`.
 #[wasm_bindgen(js_name = readConfiguration, skip_typescript)]
 pub fn read_configuration(call: &str, policies: &str, bytes: &[u8], options: &str) -> String {

@@ -29,6 +29,7 @@ pub(crate) fn everything() -> Outcome {
 /// Requirements of building the page.
 pub(crate) fn for_page() -> Outcome {
     wasm_std::install()?;
+    npm::install_page()?;
     cargo_tools::install_bindgen()?;
     cargo_tools::TRUNK.install()
 }
@@ -60,6 +61,7 @@ pub(crate) fn for_firefox() -> Outcome<PathBuf> {
 
 /// Requirements of the lints: scripts are checked by tools from npm.
 pub(crate) fn for_lint() -> Outcome {
+    npm::install_page()?;
     npm::install_end_to_end()
 }
 

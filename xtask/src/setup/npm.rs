@@ -1,4 +1,4 @@
-//! Packages from npm: the optimiser of the page, and the driver of the end-to-end tests.
+//! Packages from npm: the editor and the optimiser of the page, and the driver of the end-to-end tests.
 
 use super::has;
 use crate::run::{command, run};
@@ -39,6 +39,11 @@ pub(crate) fn wasm_opt_folder() -> Outcome<PathBuf> {
     Ok(places::tool("binaryen", BINARYEN)?
         .join("node_modules")
         .join(".bin"))
+}
+
+/// Installs the text editor and its bundler.
+pub(crate) fn install_page() -> Outcome {
+    install_locked(places::root().join("web"), "the page")
 }
 
 /// Installs the packages of the end-to-end tests.
@@ -83,9 +88,10 @@ mod tests {
     #[test]
     fn the_lock_file_names_no_host() {
         let lock = include_str!("../../../tests/e2e/package-lock.json");
+        let page = include_str!("../../../web/package-lock.json");
         assert!(
-            !lock.contains("resolved"),
-            "delete the lock file and run `npm install` in tests/e2e"
+            !lock.contains("resolved") && !page.contains("resolved"),
+            "delete the lock file and run `npm install` in its folder"
         );
     }
 }

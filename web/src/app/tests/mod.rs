@@ -1,4 +1,5 @@
 mod playground;
+mod source;
 mod steps;
 
 use std::rc::Rc;

@@ -44,18 +44,6 @@ fn a_slider_that_is_faster_than_the_worker_shows_its_last_value_and_skips_others
 }
 
 #[test]
-fn a_text_that_cannot_be_run_stays_even_if_it_is_left_before_the_answer() {
-    let state = opened()
-        .reduce(Action::Write("{".to_owned()))
-        .after(Action::Settle);
-    let draft = state.draft.clone().unwrap();
-    assert_eq!((draft.text.as_str(), draft.issues.0.len()), ("{", 1));
-    let mended = state.design().text().replace("150/s", "20/s");
-    let state = state.reduce(Action::Write(mended)).after(Action::Settle);
-    assert!(state.draft.is_none() && state.is_changed());
-}
-
-#[test]
 fn an_imported_model_opens_as_one_step_of_undo() {
     let before = opened().after(set("rate", "200/s", false));
     let (name, text) = (
@@ -111,18 +99,4 @@ fn every_lab_reaches_the_page_as_the_worker_has_read_it() {
         assert_eq!(came.original.outline, sent.original.outline);
         assert_eq!(read(&came.original), preset.document());
     }
-}
-
-#[test]
-fn typed_yaml_runs_after_its_conversion_unless_it_has_changed() {
-    let state = opened()
-        .reduce(Action::Write("v: 1".to_owned()))
-        .after(Action::Settle);
-    let json = state.design().text().replace("150/s", "20/s");
-    let converted = |yaml: &str| Action::Converted(yaml.to_owned(), Ok(json.clone()));
-    let state = state.after(converted("v:"));
-    assert!(state.draft.is_some() && !state.is_changed());
-    let state = state.after(converted("v: 1"));
-    assert_eq!(value(&state, "rate"), "20/s");
-    assert_eq!(state.draft.as_ref().unwrap().text, "v: 1");
 }

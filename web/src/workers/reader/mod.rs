@@ -4,6 +4,7 @@
 //! and no run waits for it. Where it fails, the page answers in its place.
 
 pub(crate) mod hook;
+mod primary;
 pub mod queries;
 #[cfg(test)]
 mod tests;

@@ -2,13 +2,14 @@
 
 use netsplit_core::editor::{Zones, provenance};
 use netsplit_core::experiment::mishaps;
-use netsplit_core::params::{Field, Issue, Issues, capital};
-use netsplit_core::scenario::{ControlState, Document, apply, differences, line_of, parameters};
+use netsplit_core::params::{Field, Issues, capital};
+use netsplit_core::scenario::{ControlState, Document, apply, differences, parameters};
 use netsplit_core::session::{Documents, WantedLink};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use super::primary;
 use super::variables::Variables;
 use crate::workers::protocol::Packed;
 
@@ -53,7 +54,6 @@ queries!(
     Mishaps,
     Policies,
     Standing,
-    Print,
     Differences,
     Alike,
     Addresses,
@@ -65,6 +65,8 @@ queries!(
 pub struct Parameters {
     /// Paths of parts of the scenario.
     pub paths: Vec<String>,
+    /// The name and label of each call whose timeout is listed too.
+    pub calls: Vec<(String, String)>,
     /// The scenario.
     pub scenario: String,
     /// The scenario that changes are compared with.
@@ -85,13 +87,20 @@ impl Query for Parameters {
             .into_iter()
             .flatten()
             .map(|control| &control["path"]);
-        let groups: Vec<_> = groups.filter(|group| !group.is_empty()).collect();
+        let mut groups: Vec<_> = groups.filter(|group| !group.is_empty()).collect();
+        let primary = primary::take(&mut groups, &self.calls, &now, &then);
         let source = |state: &ControlState| {
             let mark = provenance(&now, &state.name)?.write();
             Some((state.name.clone(), mark.as_str()?.to_owned()))
         };
         Ok(Listing {
-            provenance: groups.iter().flatten().filter_map(source).collect(),
+            provenance: groups
+                .iter()
+                .flatten()
+                .chain(&primary)
+                .filter_map(source)
+                .collect(),
+            primary,
             groups,
             controls: paths.filter_map(Value::as_str).map(str::to_owned).collect(),
         })
@@ -101,7 +110,9 @@ impl Query for Parameters {
 /// The answer to [`Parameters`].
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct Listing {
-    /// The parameters at each path that has any.
+    /// Replicas, service times and timeouts.
+    pub primary: Vec<ControlState>,
+    /// The other parameters at each path that has any.
     pub groups: Vec<Vec<ControlState>>,
     /// Paths of the parameters that are controls.
     pub controls: Vec<String>,
@@ -196,43 +207,6 @@ impl Query for Standing {
         let document = documents.read(&self.scenario)?;
         Ok(Zones::of(&document, &self.node).unwrap_or_default())
     }
-}
-
-/// A scenario as people read it, and its problems, each with its line.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Print {
-    /// The scenario.
-    pub scenario: String,
-    /// A text that is being typed in its place.
-    pub draft: Option<String>,
-    /// The problems.
-    pub issues: Issues,
-}
-
-impl Query for Print {
-    type Answer = (String, Vec<String>);
-
-    fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
-        let text = match &self.draft {
-            Some(draft) => draft.clone(),
-            None => documents.read(&self.scenario)?.pretty(),
-        };
-        let problems = self
-            .issues
-            .0
-            .iter()
-            .map(|issue| at_its_line(&text, issue))
-            .collect();
-        Ok((text, problems))
-    }
-}
-
-/// A text that is no JSON has a problem without a path, which names its line itself.
-fn at_its_line(text: &str, issue: &Issue) -> String {
-    if issue.path.is_empty() {
-        return issue.to_string();
-    }
-    format!("Line {}: {issue}", line_of(text, &issue.path))
 }
 
 /// The parameters in which two scenarios differ, each with both values; none if parameters do not say it.

@@ -1,8 +1,7 @@
-use netsplit_core::params::Issue;
 use netsplit_core::presets;
 use netsplit_core::scenario::apply;
 
-use super::queries::{Differences, Mishaps, Parameters, Print};
+use super::queries::{Differences, Mishaps, Parameters};
 use super::*;
 
 /// The answer to a query, both having travelled.
@@ -21,12 +20,22 @@ fn with_replicas(count: &str) -> String {
 fn parameters_stand_beside_those_of_the_original() {
     let listing = answer(Parameters {
         paths: vec!["nodes.nobody".to_owned(), "nodes.app".to_owned()],
+        calls: vec![("lb->app".to_owned(), "A->B".to_owned())],
         scenario: with_replicas("7"),
         original: with_replicas("5"),
     });
-    let changed = listing.groups[0].iter().filter(|one| one.is_changed());
+    let changed = listing
+        .primary
+        .iter()
+        .chain(&listing.groups[0])
+        .filter(|one| one.is_changed());
     let changed: Vec<_> = changed.map(|one| [&one.original, &one.text]).collect();
     assert_eq!(changed, [["5", "7"]]);
+    let first: Vec<_> = listing.primary.iter().map(|one| &one.label).collect();
+    assert_eq!(
+        first,
+        ["Replicas", "Service time", "Timeout (A \u{2192} B)"]
+    );
 }
 
 #[test]
@@ -51,15 +60,4 @@ fn a_mishap_has_each_duration_and_an_unreadable_scenario_has_none() {
     assert!(crash.faults[0].contains(r#""lasts":"9s""#));
     assert!(crash.faults[1].contains(r#""lasts":null"#));
     assert!(answer(of("{".to_owned())).is_empty());
-}
-
-#[test]
-fn a_problem_has_the_line_of_the_draft() {
-    let (path, problem) = ("v".to_owned(), "too new".to_owned());
-    let (_, problems) = answer(Print {
-        scenario: with_replicas("3"),
-        draft: Some("{\n\n\"v\": 2 }".to_owned()),
-        issues: Issue { path, problem }.into(),
-    });
-    assert_eq!(problems, ["Line 3: v: too new"]);
 }

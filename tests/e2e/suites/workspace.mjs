@@ -1,0 +1,135 @@
+// The canvas, the inspector and the text of the workspace.
+
+import assert from "node:assert/strict";
+import { afterRun, alert, button, editing, inspector, metrics, node, settled, shared, slider, typed, violations } from "../page.mjs";
+import { SHOP, append, replaceText, text, textBox, write } from "../workspace.mjs";
+
+const box = (page, name) => node(page, name).locator(".p-box").boundingBox();
+const near = (found, expected) => assert.ok(Math.abs(found - expected) < 2, `expected ${expected}, found ${found}`);
+const isInView = (locator) =>
+  locator.first().evaluate((own) => {
+    const { x, y, width, height } = own.getBoundingClientRect();
+    return own.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+  });
+
+async function dragBy(page, { x, y }, dx, dy) {
+  await page.mouse.move(x + 14, y + 10);
+  await page.mouse.down();
+  await page.mouse.move(x + 14 + dx, y + 10 + dy, { steps: 3 });
+  await page.mouse.up();
+}
+
+async function enter(page, name, value) {
+  await typed(page, name).fill(value);
+  await afterRun(page, () => page.keyboard.press("Enter"));
+}
+
+export const tests = {
+  "a dragged node stays where it is dropped, in the link too, and changes no result": async (world) => {
+    const page = await world.open();
+    await button(page, /^edit$/i).click();
+    const [results, app, db] = [await metrics(page), await box(page, "app"), await box(page, "db")];
+    await afterRun(page, () => dragBy(page, app, -20, -130));
+    near((await box(page, "app")).y, app.y - 130);
+    near((await box(page, "db")).y, db.y);
+    assert.deepEqual(await metrics(page), results);
+    const linked = await world.open(await shared(page));
+    const raised = await box(linked, "app");
+    assert.ok(raised.y + raised.height < (await box(linked, "db")).y + 20);
+    assert.deepEqual(await metrics(linked), results);
+    await dragBy(page, await page.locator(".viewport").boundingBox(), 50, 0);
+    near((await box(page, "db")).x, db.x + 50);
+  },
+
+  "the keyboard pans, zooms, fits, moves and renames": async (world) => {
+    const page = await editing(world, 3);
+    const [canvas, fitted] = [page.getByRole("group", { name: "Canvas" }), await box(page, "s0")];
+    await canvas.press("ArrowRight");
+    near((await box(page, "s0")).x, fitted.x - 60);
+    await canvas.press("+");
+    near((await box(page, "s0")).width, fitted.width * 1.25);
+    await canvas.press("0");
+    assert.deepEqual(await box(page, "s0"), fitted);
+    await afterRun(page, () => node(page, "s0").getByRole("button").press("Shift+ArrowDown"));
+    near((await box(page, "s0")).y, fitted.y + 20 * 1.15);
+    await page.keyboard.press("F2");
+    await page.keyboard.type("<b>Cart\n");
+    await node(page, "s0").filter({ hasText: "<b>Cart" }).waitFor();
+  },
+
+  "fingers move a node and pinch, with the sliders and SLOs in view": async (world) => {
+    const page = await world.open("", { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
+    await button(page, /^edit$/i).tap();
+    const [session, before] = [await page.context().newCDPSession(page), await box(page, "app")];
+    const touch = async (...frames) => {
+      for (const [index, points] of [...frames, []].entries()) {
+        const type = index === 0 ? "touchStart" : points.length ? "touchMove" : "touchEnd";
+        await session.send("Input.dispatchTouchEvent", { type, touchPoints: points.map((x, id) => ({ id, x, y: Math.round(before.y + 10) })) });
+      }
+    };
+    await afterRun(page, () => touch([before.x + 20], [before.x + 80]));
+    near((await box(page, "app")).x, before.x + 60);
+    await touch([20, 100], [20, 180]);
+    near((await box(page, "app")).width, 2 * before.width);
+    assert.ok((await isInView(slider(page, "global.loss"))) && (await isInView(page.locator(".badge"))));
+  },
+
+  "thirty nodes are readable at 1280x720": async (world) => {
+    const page = await editing(world, 30);
+    await node(page, "s0").waitFor();
+    const sizes = await page.locator(".viewport text").evaluateAll((all) => all.map((one) => parseFloat(getComputedStyle(one).fontSize) * one.getScreenCTM().a));
+    assert.ok(sizes.length >= 30 && Math.min(...sizes) >= 11, `${Math.min(...sizes)} px`);
+  },
+
+  "a slider or a field changes only its own value in the text": async (world) => {
+    const page = await write(await world.open());
+    await page.keyboard.press("Tab");
+    assert.equal(await text(page), SHOP);
+    await node(page, "app").click({ position: { x: 14, y: 10 } });
+    await afterRun(page, () => slider(page, "nodes.app.replicas").press("ArrowRight"));
+    assert.deepEqual((await inspector(page).locator(".label").allTextContents()).slice(0, 3), ["Replicas", "Service time", "Timeout (users → app)"]);
+    await afterRun(page, () => page.getByLabel("Title", { exact: true }).fill("Store"));
+    const expected = SHOP.replace("replicas: 2", "replicas: 3").replace("Shop", "Store");
+    assert.equal(await text(page), expected);
+    for (const percent of ["0.5", "5"]) {
+      await enter(page, "global.loss", percent);
+      assert.equal(await typed(page, "global.loss").inputValue(), `${percent}%`);
+      assert.match(await text(page), new RegExp(`loss: "?${percent}%`));
+    }
+    await enter(page, "global.loss", "0");
+    assert.equal(await text(page), expected);
+  },
+
+  "an error is marked at its line, and no result is green": async (world) => {
+    const page = await write(await world.open());
+    await page.locator(".badge.ok").first().waitFor();
+    const invalid = SHOP.replace("replicas", "replcas");
+    await replaceText(page, invalid);
+    assert.ok(await isInView(page.getByText(/^Line 11: .*replcas.*replicas/)));
+    assert.match((await page.locator(".cm-lintRange-error").allTextContents()).join(""), /^replcas/);
+    assert.equal(await page.locator(".badge.ok").count(), 0);
+    await slider(page, "global.loss").press("ArrowRight");
+    await alert(page).getByText("the text has an error").waitFor();
+    assert.equal(await text(page), invalid);
+    await replaceText(page, SHOP);
+    await page.locator(".badge.ok").first().waitFor();
+    assert.deepEqual(await violations(page), []);
+  },
+
+  "keys and values are completed and explained": async (world) => {
+    const page = await write(await world.open());
+    await textBox(page).getByText("replicas").hover();
+    await page.locator(".cm-help").getByText(/replicas|instances/i).waitFor();
+    for (const [start, prefix, option, completed] of [
+      ["v: 1\nnodes:\n  app:\n    kind: service\n    ", "concu", "concurrency", "concurrency: "],
+      ["v: 1\nnodes:\n  app: { kind: ", "serv", "service", "service"],
+      ['// Mine\n{ "v": 1, ', '"dura', "duration", '"duration": '],
+    ]) {
+      await replaceText(page, start);
+      await append(page, prefix);
+      await settled(page);
+      await page.getByRole("option", { name: option }).first().click();
+      assert.equal(await text(page), start + completed);
+    }
+  },
+};

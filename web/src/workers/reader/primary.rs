@@ -1,0 +1,55 @@
+//! Selects the parameters that the inspector shows first.
+
+use netsplit_core::scenario::{ControlState, Document, Editor, parameters};
+
+/// The keys of a node or call that come first, in order.
+const KEYS: [&str; 5] = ["replicas", "work", "read", "write", "timeout"];
+
+/// Further service times stay with their handlers, and further timeouts with their calls.
+const MAX_PER_KEY: usize = 2;
+
+/// Removes replicas, service times and the timeout from `groups`, and adds the timeouts of `calls`.
+pub(super) fn take(
+    groups: &mut [Vec<ControlState>],
+    calls: &[(String, String)],
+    document: &Document,
+    original: &Document,
+) -> Vec<ControlState> {
+    let mut primary = Vec::new();
+    for key in KEYS {
+        for group in &mut *groups {
+            let found = group.extract_if(.., |state| label(state, key).is_some());
+            primary.extend(found.take(MAX_PER_KEY).map(|state| ControlState {
+                label: label(&state, key).unwrap_or_default(),
+                ..state
+            }));
+        }
+    }
+    for (call, ends) in calls.iter().take(MAX_PER_KEY) {
+        let all = parameters(document, original, &format!("calls.{call}"));
+        let timeout = all
+            .into_iter()
+            .find(|state| label(state, "timeout").is_some());
+        let label = format!("Timeout ({})", ends.replace("->", " \u{2192} "));
+        primary.extend(timeout.map(|state| ControlState { label, ..state }));
+    }
+    primary
+}
+
+/// The label of a parameter outside its group, if it is the primary parameter `key`.
+fn label(state: &ControlState, key: &str) -> Option<String> {
+    if state.editor == Editor::Part || state.name.rsplit('.').next() != Some(key) {
+        return None;
+    }
+    match state.name.split('.').collect::<Vec<_>>()[..] {
+        ["nodes", _, "handlers", "any", _, "work"] | ["nodes", _, "work"] => {
+            Some("Service time".to_owned())
+        }
+        ["nodes", _, "handlers" | "endpoints", handler, _, "work"] => {
+            Some(format!("Service time ({handler})"))
+        }
+        ["nodes", _, "read" | "write"] => Some(format!("{} time", state.label)),
+        ["nodes" | "calls", _, _] => Some(state.label.clone()),
+        _ => None,
+    }
+}

@@ -1,0 +1,106 @@
+//! Maps between diagram coordinates, in which positions are saved, and pixels of the canvas.
+
+use netsplit_picture::geometry::{Point, Rect};
+
+const MIN_SCALE: f64 = 0.05;
+const MAX_SCALE: f64 = 3.0;
+
+/// Fitting enlarges a small diagram by at most this factor.
+const MAX_FIT: f64 = 1.15;
+
+/// Pixels between a revealed node and the edge of the canvas.
+const MARGIN: f64 = 12.0;
+
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(super) struct Camera {
+    /// Where the diagram's origin is on the canvas.
+    origin: Point,
+    pub scale: f64,
+}
+
+impl Camera {
+    /// Centres an area of the diagram on a canvas of this size.
+    pub(super) fn fit(area: Rect, (width, height): (f64, f64)) -> Self {
+        let scale = (width / area.width)
+            .min(height / area.height)
+            .clamp(MIN_SCALE, MAX_FIT);
+        let centre = area.center();
+        let origin = Point::new(
+            width / 2.0 - centre.x * scale,
+            height / 2.0 - centre.y * scale,
+        );
+        Self { origin, scale }
+    }
+
+    pub(super) fn project(self, area: Rect) -> Rect {
+        let corner = self
+            .origin
+            .shifted(area.x * self.scale, area.y * self.scale);
+        Rect::new(
+            corner.x,
+            corner.y,
+            area.width * self.scale,
+            area.height * self.scale,
+        )
+    }
+
+    pub(super) fn panned(self, dx: f64, dy: f64) -> Self {
+        Self {
+            origin: self.origin.shifted(dx, dy),
+            ..self
+        }
+    }
+
+    /// Zooms around a pixel of the canvas, which stays in place.
+    pub(super) fn zoomed(self, factor: f64, anchor: Point) -> Self {
+        let scale = (self.scale * factor).clamp(MIN_SCALE, MAX_SCALE);
+        Self {
+            origin: anchor.towards(self.origin, scale / self.scale),
+            scale,
+        }
+    }
+
+    /// Pans as little as possible to show an area of the diagram.
+    pub(super) fn revealing(self, area: Rect, (width, height): (f64, f64)) -> Self {
+        let seen = self.project(area).grown(MARGIN);
+        let shift = |from: f64, to: f64, length: f64| (length - to).min(0.0).max(-from);
+        self.panned(
+            shift(seen.x, seen.right(), width),
+            shift(seen.y, seen.bottom(), height),
+        )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const AREA: Rect = Rect::new(-100.0, 0.0, 800.0, 200.0);
+    const SIZE: (f64, f64) = (400.0, 300.0);
+
+    #[test]
+    fn zooming_keeps_its_anchor_in_place() {
+        let fitted = Camera::fit(AREA, SIZE);
+        assert_eq!(fitted.project(AREA), Rect::new(0.0, 100.0, 400.0, 100.0));
+        let zoomed = fitted.zoomed(2.0, Point::new(400.0, 200.0));
+        assert_eq!(zoomed.project(AREA), Rect::new(-400.0, 0.0, 800.0, 200.0));
+    }
+
+    #[test]
+    fn only_a_hidden_node_moves_the_camera() {
+        let camera = Camera::fit(AREA, SIZE);
+        let node = |x| Rect::new(x, 50.0, 100.0, 50.0);
+        assert_eq!(camera.revealing(node(200.0), SIZE), camera);
+        assert_eq!(
+            camera
+                .revealing(node(900.0), SIZE)
+                .project(node(900.0))
+                .right(),
+            400.0 - MARGIN
+        );
+        assert_eq!(
+            camera.revealing(node(-900.0), SIZE).project(node(-900.0)).x,
+            MARGIN
+        );
+    }
+}

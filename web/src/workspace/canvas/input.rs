@@ -1,0 +1,187 @@
+//! Pointer, wheel and keyboard input on the canvas.
+
+use netsplit_core::editor::Edit;
+use netsplit_picture::geometry::Point;
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::camera::Camera;
+use super::view::View;
+use crate::playback::diagram::{Positions, chosen};
+use crate::store::Action;
+use crate::ui::focus::walk;
+use crate::ui::pointer;
+
+/// Pixels that a pointer must move to start a drag.
+const DRAG_THRESHOLD: f64 = 6.0;
+
+/// Pixels by which an arrow key moves a node; it pans three times as far.
+const KEY_STEP: f64 = 20.0;
+
+pub(super) const ZOOM_STEP: f64 = 1.25;
+
+/// The part of the canvas's state that is not in the design.
+#[derive(Default)]
+pub(super) struct Interaction {
+    /// `None` while the camera fits the whole diagram.
+    pub camera: Option<Camera>,
+    /// The positions of all nodes while one is dragged.
+    pub dragged: Option<Positions>,
+    /// The node that a drop would connect to.
+    pub target: Option<usize>,
+    /// The node whose name is being edited.
+    pub renamed: Option<usize>,
+    /// The id and last position of each pressed pointer.
+    pointers: Vec<(i32, Point)>,
+    pressed_node: Option<usize>,
+    has_moved: bool,
+}
+
+impl Interaction {
+    pub(super) fn press(&mut self, view: &View, event: &PointerEvent) {
+        if event.is_primary() {
+            self.cancel();
+            self.has_moved = false;
+        }
+        // The secondary button opens the context menu.
+        if event.button() < 2 {
+            let grabs = self.pointers.is_empty() && event.button() == 0;
+            self.pressed_node = view.node_of(event).filter(|_| grabs);
+            (self.dragged, self.target) = (None, None);
+            self.pointers.push((event.pointer_id(), view.pixel(event)));
+        }
+    }
+
+    pub(super) fn drag(&mut self, view: &View, event: &PointerEvent) {
+        let Some(index) = self
+            .pointers
+            .iter()
+            .position(|(id, _)| *id == event.pointer_id())
+        else {
+            return;
+        };
+        let (from, to) = (self.pointers[index].1, view.pixel(event));
+        if !self.has_moved && from.distance(to) < DRAG_THRESHOLD {
+            return;
+        }
+        // Capturing on the press would send the click to the canvas instead of the node.
+        pointer::capture(event, ".viewport");
+        (self.has_moved, self.pointers[index].1) = (true, to);
+        let (dx, dy) = (to.x - from.x, to.y - from.y);
+        let camera = self.camera.get_or_insert(view.camera);
+        if let [(_, one), (_, other)] = self.pointers[..] {
+            let resting = if index == 0 { other } else { one };
+            let factor = to.distance(resting) / from.distance(resting).max(1.0);
+            *camera = camera
+                .panned(dx / 2.0, dy / 2.0)
+                .zoomed(factor, to.towards(resting, 0.5));
+        } else if let Some(node) = self.pressed_node {
+            shift(
+                self.dragged.get_or_insert_with(|| view.positions()),
+                node,
+                dx / camera.scale,
+                dy / camera.scale,
+            );
+            self.target = view.node_at(to, node);
+        } else {
+            *camera = camera.panned(dx, dy);
+        }
+    }
+
+    pub(super) fn release(&mut self, view: &View, event: &PointerEvent) {
+        self.pointers.retain(|(id, _)| *id != event.pointer_id());
+        let name = |node: Option<usize>| Some(view.props.topology.nodes.get(node?)?.name.clone());
+        let ends = name(self.pressed_node.take()).zip(name(self.target.take()));
+        match (self.dragged.take(), ends) {
+            (_, Some((from, to))) => view
+                .props
+                .dispatch
+                .dispatch(Action::Edit(Edit::Connect { from, to })),
+            (Some(positions), None) => view.save(positions),
+            (None, None) => {}
+        }
+    }
+
+    pub(super) fn cancel(&mut self) {
+        self.pointers.clear();
+        (self.dragged, self.target, self.pressed_node) = (None, None, None);
+    }
+
+    pub(super) fn click(&mut self, view: &View, event: &MouseEvent) {
+        if !std::mem::take(&mut self.has_moved) {
+            select(view, event);
+        }
+    }
+
+    /// The wheel pans. With Ctrl, which a pinch on a touchpad also sets, it zooms.
+    pub(super) fn wheel(&mut self, view: &View, event: &WheelEvent) {
+        event.prevent_default();
+        let unit = if event.delta_mode() == WheelEvent::DOM_DELTA_PIXEL {
+            1.0
+        } else {
+            KEY_STEP
+        };
+        let (dx, dy) = (event.delta_x() * unit, event.delta_y() * unit);
+        self.camera = Some(if event.ctrl_key() || event.meta_key() {
+            view.camera
+                .zoomed(libm::exp(-dy.clamp(-25.0, 25.0) / 100.0), view.pixel(event))
+        } else {
+            view.camera.panned(-dx, -dy)
+        });
+    }
+
+    pub(super) fn zoom(&mut self, view: &View, factor: f64) {
+        let centre = Point::new(view.size.0 / 2.0, view.size.1 / 2.0);
+        self.camera = Some(view.camera.zoomed(factor, centre));
+    }
+
+    /// Pans to a node, unless a pointer is pressed or the camera fits everything anyway.
+    pub(super) fn reveal(&mut self, view: &View, node: Option<usize>) {
+        if let Some(area) = node
+            .and_then(|node| view.area(node))
+            .filter(|_| self.pointers.is_empty())
+        {
+            self.camera = self.camera.map(|camera| camera.revealing(area, view.size));
+        }
+    }
+
+    pub(super) fn key(&mut self, view: &View, event: &KeyboardEvent) {
+        let is_on_part = event.target_dyn_into::<Element>() != view.element.cast();
+        let mut arrow = |dx: f64, dy: f64| match view.node_of(event).filter(|_| event.shift_key()) {
+            Some(node) => {
+                let mut positions = view.positions();
+                shift(&mut positions, node, dx, dy);
+                self.camera = Some(view.camera);
+                view.save(positions);
+            }
+            None if is_on_part => walk(event, "[data-diagram] [role=button]"),
+            None => self.camera = Some(view.camera.panned(-3.0 * dx, -3.0 * dy)),
+        };
+        match event.key().as_str() {
+            _ if event.ctrl_key() || event.meta_key() || event.alt_key() => return,
+            "ArrowLeft" => arrow(-KEY_STEP, 0.0),
+            "ArrowRight" => arrow(KEY_STEP, 0.0),
+            "ArrowUp" => arrow(0.0, -KEY_STEP),
+            "ArrowDown" => arrow(0.0, KEY_STEP),
+            "+" | "=" => self.zoom(view, ZOOM_STEP),
+            "-" => self.zoom(view, 1.0 / ZOOM_STEP),
+            "0" => self.camera = None,
+            "F2" => self.renamed = view.node_of(event),
+            "Enter" | " " if is_on_part => select(view, event),
+            "Escape" if self.dragged.is_some() => self.cancel(),
+            _ => return,
+        }
+        event.prevent_default();
+    }
+}
+
+fn select(view: &View, event: &Event) {
+    let selection = chosen(event.target(), &view.props.topology);
+    view.props.dispatch.dispatch(Action::Select(selection));
+}
+
+fn shift(positions: &mut Positions, node: usize, dx: f64, dy: f64) {
+    if let Some((_, [x, y])) = positions.get_mut(node) {
+        (*x, *y) = (*x + dx, *y + dy);
+    }
+}

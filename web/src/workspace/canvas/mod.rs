@@ -1,0 +1,220 @@
+//! The architecture diagram with pan, zoom and draggable nodes.
+
+mod camera;
+mod input;
+mod view;
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use netsplit_core::editor::Edit;
+use netsplit_core::frame::Frame;
+use netsplit_core::scenario::read_json;
+use netsplit_core::topology::Topology;
+use netsplit_picture::diagram::{self, Marks};
+use netsplit_picture::layout::{Direction, Layout};
+use yew::prelude::*;
+
+use super::inline_field::InlineField;
+use crate::playback::diagram::{NARROW, Positions, mark};
+use crate::store::{Action, Dispatch, Entry, Handle, Selection};
+use crate::ui::icon::{Icon, icon_button};
+use crate::ui::scene;
+use crate::ui::shared::Shared;
+use crate::ui::size::use_size;
+use camera::Camera;
+use input::{Interaction, ZOOM_STEP};
+use view::View;
+
+/// The scenario key of the node positions.
+const POSITIONS: &str = "positions";
+
+#[derive(Clone, Properties, PartialEq)]
+struct CanvasProps {
+    topology: Topology,
+    frame: Shared<Frame>,
+    positions: Positions,
+    can_tidy: bool,
+    selection: Option<Selection>,
+    is_stale: bool,
+    dispatch: Dispatch,
+}
+
+pub(super) fn draw(state: &Handle) -> Html {
+    let Some((topology, frame)) = state.drawn_frame() else {
+        return Html::default();
+    };
+    let positions = pending_positions(state).unwrap_or_else(|| state.design().positions().to_vec());
+    html! {
+        <Canvas key={state.first_run} {topology} {frame} {positions} can_tidy={state.design().has_places}
+            selection={state.selection.clone()} is_stale={state.is_stale()} dispatch={state.dispatcher()} />
+    }
+}
+
+/// The positions that the worker has not applied yet. Without them, a dropped node would jump back for a moment.
+fn pending_positions(state: &Handle) -> Option<Positions> {
+    let entry = Entry::find(&state.entries, POSITIONS).filter(|entry| entry.problem.is_none())?;
+    let positions = read_json(entry.text.as_bytes()).ok()?;
+    let positions = positions.as_object()?.iter();
+    positions
+        .map(|(name, at)| Some((name.clone(), [at[0].as_f64()?, at[1].as_f64()?])))
+        .collect()
+}
+
+/// Connects events to the interaction state.
+#[derive(Clone)]
+struct Handlers {
+    view: Rc<View>,
+    interaction: Rc<RefCell<Interaction>>,
+    redraw: UseForceUpdateHandle,
+}
+
+impl Handlers {
+    fn on<E: 'static>(&self, handle: fn(&mut Interaction, &View, &E)) -> Callback<E> {
+        let own = self.clone();
+        Callback::from(move |event| {
+            handle(&mut own.interaction.borrow_mut(), &own.view, &event);
+            own.redraw.force_update();
+        })
+    }
+}
+
+#[component]
+fn Canvas(props: &CanvasProps) -> Html {
+    let interaction = use_mut_ref(Interaction::default);
+    let view = use_view(props, &interaction.borrow());
+    let handlers = Handlers {
+        view: Rc::clone(&view),
+        interaction,
+        redraw: use_force_update(),
+    };
+    let selected = props
+        .selection
+        .as_ref()
+        .and_then(|selection| view.index_of(selection));
+    let reveal = handlers.on(|own, view, node| own.reveal(view, *node));
+    use_effect_with((selected, view.size), move |_| reveal.emit(selected));
+    let drag = handlers.on(Interaction::drag);
+    let corner = view.camera.project(view.bounds);
+    let style = format!(
+        "transform:translate({:.1}px,{:.1}px) scale({:.4})",
+        corner.x, corner.y, view.camera.scale
+    );
+    html! {
+        <>
+            <div class={classes!("viewport", props.is_stale.then_some("stale"))} ref={view.element.clone()} tabindex="0" role="group"
+                aria-label="Canvas" aria-description="Arrow keys pan, plus and minus zoom. On a node, Shift and an arrow key move it, and F2 renames it."
+                onpointerdown={handlers.on(Interaction::press)} onpointerup={handlers.on(Interaction::release)}
+                onpointermove={move |event: PointerEvent| if event.buttons() != 0 { drag.emit(event) }}
+                onpointercancel={handlers.on(|own, _, _: &PointerEvent| own.cancel())}
+                onclick={handlers.on(Interaction::click)} ondblclick={handlers.on(|own, view, event: &MouseEvent| own.renamed = view.node_of(event))}
+                onwheel={handlers.on(Interaction::wheel)} onkeydown={handlers.on(Interaction::key)}
+                onkeyup={handlers.on(|own, view, event: &KeyboardEvent| own.reveal(view, view.node_of(event)))}>
+                if view.size.0 > 0.0 {
+                    <div class="world" {style}>
+                        <Picture topology={props.topology.clone()} layout={view.layout.clone()} frame={props.frame.clone()} selection={props.selection.clone()} />
+                    </div>
+                }
+            </div>
+            { overlays(&handlers) }
+            { camera_buttons(&handlers) }
+        </>
+    }
+}
+
+#[hook]
+fn use_view(props: &CanvasProps, interaction: &Interaction) -> Rc<View> {
+    let (element, size) = use_size();
+    let positions = interaction.dragged.as_ref().unwrap_or(&props.positions);
+    let layout = use_memo((props.topology.clone(), size, positions.clone()), |_| {
+        let direction = if size.0 < NARROW {
+            Direction::Down
+        } else {
+            Direction::Across
+        };
+        Shared::new(Layout::for_canvas(
+            &props.topology,
+            direction,
+            size,
+            positions,
+        ))
+    });
+    let bounds = view::bounds(&layout, props, positions);
+    Rc::new(View {
+        camera: interaction
+            .camera
+            .unwrap_or_else(|| Camera::fit(bounds, size)),
+        props: props.clone(),
+        layout: (*layout).clone(),
+        element,
+        size,
+        bounds,
+    })
+}
+
+/// The highlight of a drop target, and the field that renames a node.
+fn overlays(handlers: &Handlers) -> Html {
+    let (view, interaction) = (&handlers.view, handlers.interaction.borrow());
+    let over = |index: usize| {
+        view.style_over(index)
+            .zip(view.props.topology.nodes.get(index))
+    };
+    let on_close = handlers.on(|own, _, (): &()| own.renamed = None);
+    html! {
+        <>
+            if let Some((style, node)) = interaction.target.and_then(over) {
+                <div class="drop-target" {style}><span>{ "Connect to " }{ &node.label }</span></div>
+            }
+            if let Some((style, node)) = interaction.renamed.and_then(over) {
+                <div class="rename" {style}>
+                    <InlineField label="New name" path={format!("nodes.{}.label", node.name)} value={node.label.clone()} {on_close} dispatch={view.props.dispatch.clone()} />
+                </div>
+            }
+        </>
+    }
+}
+
+fn camera_buttons(handlers: &Handlers) -> Html {
+    let tidy = handlers.on(|own, view, _: &MouseEvent| {
+        own.camera = None;
+        view.props.dispatch.dispatch(Action::Edit(Edit::Tidy));
+    });
+    html! {
+        <div class="camera">
+            if handlers.view.props.can_tidy {
+                <button type="button" class="quiet" onclick={tidy}>{ "Tidy layout" }</button>
+            }
+            { icon_button(Icon::Further, "Zoom out", false, handlers.on(|own, view, _| own.zoom(view, 1.0 / ZOOM_STEP))) }
+            { icon_button(Icon::Closer, "Zoom in", false, handlers.on(|own, view, _| own.zoom(view, ZOOM_STEP))) }
+            <button type="button" class="quiet" onclick={handlers.on(|own, _, _: &MouseEvent| own.camera = None)}>{ "Fit" }</button>
+        </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct PictureProps {
+    topology: Topology,
+    layout: Shared<Layout>,
+    frame: Shared<Frame>,
+    selection: Option<Selection>,
+}
+
+/// A separate component, so that panning and zooming do not draw the diagram again.
+#[component]
+fn Picture(props: &PictureProps) -> Html {
+    let marks = Marks {
+        selected: props
+            .selection
+            .as_ref()
+            .and_then(|selection| mark(selection, &props.topology)),
+        interactive: true,
+        ..Marks::default()
+    };
+    let drawn = diagram::draw(&props.topology, &props.layout, &props.frame, &marks);
+    let attributes = vec![
+        ("data-diagram", String::new()),
+        ("width", drawn.width.to_string()),
+        ("height", drawn.height.to_string()),
+    ];
+    scene::draw(&drawn, attributes)
+}

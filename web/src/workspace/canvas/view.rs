@@ -1,0 +1,118 @@
+//! The geometry of one rendering of the canvas.
+
+use netsplit_picture::geometry::{Point, Rect};
+use netsplit_picture::layout::Layout;
+use serde_json::{Value, json};
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::camera::Camera;
+use super::{CanvasProps, POSITIONS};
+use crate::playback::diagram::{Positions, chosen};
+use crate::store::{Action, Selection};
+use crate::ui::shared::Shared;
+
+pub(super) struct View {
+    pub props: CanvasProps,
+    pub element: NodeRef,
+    pub size: (f64, f64),
+    pub layout: Shared<Layout>,
+    /// The area of the layout, in diagram coordinates.
+    pub bounds: Rect,
+    pub camera: Camera,
+}
+
+/// The area of a layout in diagram coordinates. A layout starts at 0, so it is shifted against the positions.
+pub(super) fn bounds(layout: &Layout, props: &CanvasProps, positions: &Positions) -> Rect {
+    let mut nodes = props.topology.nodes.iter().zip(&layout.boxes);
+    let corner = nodes.find_map(|(node, shape)| {
+        let (_, [x, y]) = positions.iter().find(|(name, _)| *name == node.name)?;
+        Some((x - shape.rect.center().x, y - shape.rect.center().y))
+    });
+    let (x, y) = corner.unwrap_or_default();
+    Rect::new(x, y, layout.width, layout.height)
+}
+
+impl View {
+    /// The box of a node, in diagram coordinates.
+    pub(super) fn area(&self, node: usize) -> Option<Rect> {
+        Some(
+            self.layout
+                .boxes
+                .get(node)?
+                .rect
+                .shifted(self.bounds.x, self.bounds.y),
+        )
+    }
+
+    /// The centres of all nodes. Saving them all keeps the others in place when one moves.
+    pub(super) fn positions(&self) -> Positions {
+        let nodes = self.props.topology.nodes.iter().enumerate();
+        let centres = nodes.filter_map(|(index, node)| {
+            let centre = self.area(index)?.center();
+            Some((node.name.clone(), [centre.x, centre.y]))
+        });
+        centres.collect()
+    }
+
+    pub(super) fn save(&self, positions: Positions) {
+        let rounded = |(name, [x, y]): (String, [f64; 2])| {
+            (name, json!([x.round() as i64, y.round() as i64]))
+        };
+        self.props.dispatch.dispatch(Action::Set {
+            name: POSITIONS.to_owned(),
+            text: positions
+                .into_iter()
+                .map(rounded)
+                .collect::<Value>()
+                .to_string(),
+            dragging: false,
+        });
+    }
+
+    /// The position of a pointer on the canvas.
+    pub(super) fn pixel(&self, event: &MouseEvent) -> Point {
+        let frame = self
+            .element
+            .cast::<Element>()
+            .map(|own| own.get_bounding_client_rect());
+        let (left, top) = frame.map_or((0.0, 0.0), |frame| (frame.left(), frame.top()));
+        Point::new(
+            f64::from(event.client_x()) - left,
+            f64::from(event.client_y()) - top,
+        )
+    }
+
+    pub(super) fn node_at(&self, pixel: Point, except: usize) -> Option<usize> {
+        let is_hit = |node: &usize| {
+            self.area(*node)
+                .is_some_and(|area| self.camera.project(area).holds(pixel))
+        };
+        (0..self.layout.boxes.len())
+            .filter(|node| *node != except)
+            .find(is_hit)
+    }
+
+    /// The node that an event targets, directly or through one of its replicas.
+    pub(super) fn node_of(&self, event: &Event) -> Option<usize> {
+        self.index_of(&chosen(event.target(), &self.props.topology)?)
+    }
+
+    pub(super) fn index_of(&self, selection: &Selection) -> Option<usize> {
+        let mut nodes = self.props.topology.nodes.iter();
+        nodes.position(|node| node.name == selection.node_or_call())
+    }
+
+    /// The inline style that puts an element over a node.
+    pub(super) fn style_over(&self, node: usize) -> Option<String> {
+        let Rect {
+            x,
+            y,
+            width,
+            height,
+        } = self.camera.project(self.area(node)?);
+        Some(format!(
+            "left:{x:.0}px;top:{y:.0}px;width:{width:.0}px;height:{height:.0}px"
+        ))
+    }
+}

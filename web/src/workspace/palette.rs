@@ -1,0 +1,54 @@
+//! The buttons that add a node.
+
+use netsplit_core::editor::{Edit, Part, palette};
+use netsplit_picture::diagram::outline;
+use netsplit_picture::geometry::Point;
+use yew::prelude::*;
+
+use crate::store::{Dispatch, Selection};
+
+/// The number of node kinds that are shown at first.
+const COMMON_KINDS: usize = 7;
+
+#[derive(Properties, PartialEq)]
+pub(super) struct PaletteProps {
+    /// The node or call at which a node is added.
+    pub selection: Option<Selection>,
+    pub dispatch: Dispatch,
+}
+
+#[component]
+pub(super) fn Palette(props: &PaletteProps) -> Html {
+    let parts = use_memo((), |()| palette().parts);
+    let shows_all = use_state_eq(|| false);
+    let button = |part: &Part| {
+        let at = props
+            .selection
+            .as_ref()
+            .map(|one| one.node_or_call().to_owned());
+        let add = Edit::Add {
+            kind: part.kind.clone(),
+            at,
+        };
+        html! {
+            <button key={part.kind.clone()} type="button" data-kind={part.kind.clone()} title={part.says.clone()} onclick={super::on_click(&props.dispatch, add)}>
+                { sign(&part.kind) }{ &part.title }
+            </button>
+        }
+    };
+    let is_expanded = *shows_all;
+    html! {
+        <div class="palette" role="group" aria-label="Add a node">
+            { for parts.iter().take(if is_expanded { parts.len() } else { COMMON_KINDS }).map(button) }
+            <button type="button" class="quiet" aria-expanded={is_expanded.to_string()} onclick={move |_| shows_all.set(!is_expanded)}>
+                { if is_expanded { "Fewer" } else { "More node kinds" } }
+            </button>
+        </div>
+    }
+}
+
+/// The sign that the diagram has for a kind of node.
+fn sign(kind: &str) -> Html {
+    let path = outline(kind, Point { x: 0.0, y: 0.0 });
+    html! { <svg class="icon" viewBox="-7 -7 14 14" width="14" height="14" aria-hidden="true"><path d={path} /></svg> }
+}

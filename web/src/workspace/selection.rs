@@ -1,0 +1,58 @@
+//! The actions on the selected node or call.
+
+use netsplit_core::editor::Edit;
+use web_sys::HtmlSelectElement;
+use yew::prelude::*;
+
+use super::inline_field::InlineField;
+use super::on_click;
+use super::zones::Standing;
+use crate::store::{Action, Handle, Selection};
+use crate::ui::chosen;
+
+pub(super) fn actions(state: &Handle) -> Html {
+    let Some(selection) = &state.selection else {
+        return html! { <p class="hint">{ "Select a node or call to add a node there. Drag a node onto another to connect them." }</p> };
+    };
+    let (name, dispatch) = (selection.node_or_call().to_owned(), state.dispatcher());
+    let remove = on_click(&dispatch, Edit::Remove(name.clone()));
+    if let Selection::Call(_) = selection {
+        return html! {
+            <>
+                <button type="button" onclick={remove}>{ "Remove the call" }</button>
+                <span class="hint">{ "A new node is inserted into this call." }</span>
+            </>
+        };
+    }
+    let Some((_, label)) = state.design().nodes.iter().find(|(own, _)| *own == name) else {
+        return Html::default();
+    };
+    html! {
+        <>
+            <InlineField key={name.clone()} label="Name" path={format!("nodes.{name}.label")} value={label.clone()} dispatch={dispatch.clone()} />
+            { connector(state, &name) }
+            <button type="button" onclick={on_click(&dispatch, Edit::Duplicate(name.clone()))}>{ "Duplicate" }</button>
+            <button type="button" onclick={remove}>{ "Remove" }</button>
+            <Standing design={state.design().clone()} node={name} {dispatch} />
+        </>
+    }
+}
+
+/// A list of the nodes that `node` could call.
+fn connector(state: &Handle, node: &str) -> Html {
+    let others = state.design().nodes.iter().filter(|(name, _)| name != node);
+    let (dispatch, from) = (state.dispatcher(), node.to_owned());
+    let onchange = move |event: Event| {
+        let (from, to) = (from.clone(), chosen(&event));
+        dispatch.dispatch(Action::Edit(Edit::Connect { from, to }));
+        event
+            .target_unchecked_into::<HtmlSelectElement>()
+            .set_selected_index(0);
+    };
+    html! {
+        <select key={format!("from {node}")} aria-label="Connect to" {onchange}>
+            <option value="" selected=true disabled=true>{ "Connect to \u{2026}" }</option>
+            { for others.map(|(name, label)| html! { <option key={name.clone()} value={name.clone()}>{ label }</option> }) }
+        </select>
+    }
+}

@@ -1,0 +1,136 @@
+// "My designs": the list of saved designs. This is also the entry point of autosave.
+
+import { element } from "../../static/import-form.js";
+import { Autosave, describe, opened, unsaved } from "./autosave.js";
+import { download } from "./source.js";
+import { FORMAT, commit, designsOf, newVersion, prune, read, readAll } from "./versions.js";
+
+/** @import { Version } from "./versions.js" */
+
+/** @param {Version} version */
+const nameOf = ({ title }) => title || "Untitled design";
+
+/** @param {Version} version */
+function summary({ id, savedAt, isDraft }) {
+  const time = new Date(savedAt).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "medium" });
+  return `${time}${isDraft ? ", draft" : ""}${unsaved.has(id) ? ", not saved" : ""}`;
+}
+
+/** @type {(version: Version, title: string) => Version} */
+const titled = (version, title) => ({ ...version, title, scenario: JSON.stringify({ ...JSON.parse(version.scenario), title }) });
+
+/** @type {(version: Version, isEditing: boolean) => string} */
+function handOver(version, isEditing) {
+  opened.set(version.id, version);
+  return JSON.stringify({ ...version, isEditing });
+}
+
+/**
+ * The version that a history entry names, as JSON; empty if it is gone.
+ * @param {{ id: string, isEditing: boolean }} entry
+ */
+export async function resume({ id, isEditing }) {
+  const version = unsaved.get(id) ?? (await read(id).catch(() => undefined));
+  return version?.format === FORMAT ? handOver(version, isEditing) : "";
+}
+
+/** @param {string} content */
+export const downloadJson = (content) => download(JSON.parse(content));
+
+/** The list. With a `change` event, `command` asks the page to open a design, or to rename the open one. */
+class Designs extends HTMLElement {
+  /** @type {string[]} */
+  command = [];
+  #status = element("div", { role: "status" });
+  #list = element("ul", { className: "designs", tabIndex: -1 });
+
+  connectedCallback() {
+    const about = "Designs are saved only in this browser, and clearing its site data deletes them. Download a design to keep a copy.";
+    this.replaceChildren(element("p", { className: "hint" }, about), this.#status, this.#list);
+    this.#refresh();
+  }
+
+  async #refresh() {
+    const stored = await readAll().catch((error) => this.#fail(error));
+    const designs = designsOf([...(stored ?? []).filter(({ id }) => !unsaved.has(id)), ...unsaved.values()]);
+    const hadFocus = this.#list.contains(document.activeElement);
+    this.#list.replaceChildren(...designs.map((versions) => this.#item(versions)));
+    if (stored && !designs.length) this.#list.append(element("li", {}, "No designs yet. Choose New design, or Edit in any lab."));
+    if (hadFocus) this.#list.focus();
+  }
+
+  /** @param {unknown} error */
+  #fail(error) {
+    this.#status.querySelector(".refused")?.remove();
+    this.#status.append(element("p", { className: "refused" }, `My designs could not be read or changed: ${describe(error)}.`));
+  }
+
+  /** @param {Promise<unknown>} change */
+  #apply(change) {
+    change.then(() => this.#refresh(), (error) => this.#fail(error));
+  }
+
+  /** @param {string[]} command */
+  #send(...command) {
+    this.command = command;
+    this.dispatchEvent(new Event("change", { bubbles: true }));
+  }
+
+  /** @param {Version[]} versions */
+  #item([head, ...older]) {
+    if (head.format !== FORMAT) return element("li", {}, `${nameOf(head)}: expected format ${FORMAT}, found ${head.format}. It needs a newer Netsplit.`);
+    const name = button(nameOf(head), () => this.#send("open", handOver(head, true)), "do");
+    const actions = [
+      button("Rename", () => this.#rename(head, name)),
+      button("Duplicate", () => this.#apply(commit([newVersion(titled(head, `${nameOf(head)} (copy)`))]))),
+      button("Download", () => download(head)),
+      button("Delete", () => this.#apply(this.#delete(head))),
+    ];
+    const row = (/** @type {Version} */ version) => element("li", {}, `${summary(version)} `, button("Restore", () => this.#apply(this.#restore(version, head)), "link"));
+    const history = element("details", {}, element("summary", {}, `Earlier versions (${older.length})`), element("ul", {}, ...older.map(row)));
+    const heading = element("div", {}, name, element("p", { className: "hint" }, summary(head)));
+    return element("li", {}, heading, element("div", { className: "buttons" }, ...actions), older.length ? history : "");
+  }
+
+  /** @type {(head: Version, name: HTMLElement) => void} */
+  #rename(head, name) {
+    const input = element("input", { type: "text", value: head.title, ariaLabel: "Design name", required: true });
+    const form = element("form", { className: "row" }, input, element("button", {}, "Save"));
+    form.onsubmit = (event) => {
+      event.preventDefault();
+      const autosave = document.querySelector("netsplit-autosave");
+      if (autosave instanceof Autosave && autosave.version?.id === head.id) {
+        autosave.addEventListener("save", () => this.#refresh(), { once: true });
+        this.#send("rename", input.value);
+      } else {
+        this.#apply(commit([newVersion(titled(head, input.value), head)]));
+      }
+    };
+    name.replaceWith(form);
+    input.focus();
+    input.select();
+  }
+
+  /** @param {Version} head */
+  async #delete(head) {
+    const deleted = await prune(head.id);
+    unsaved.delete(head.id);
+    const undo = button("Undo", () => this.#apply(commit([head, ...deleted]).then(() => notice.remove())), "link");
+    const notice = element("p", { className: "caution" }, `Deleted "${nameOf(head)}". `, undo);
+    this.#status.append(notice);
+    undo.focus();
+  }
+
+  /** @type {(version: Version, head: Version) => Promise<void>} */
+  async #restore(version, head) {
+    const restored = newVersion(version, head);
+    await commit([restored]);
+    this.#send("open", handOver(restored, true));
+  }
+}
+
+/** @type {(text: string, onclick: () => void, className?: string) => HTMLButtonElement} */
+const button = (text, onclick, className = "") => element("button", { type: "button", className, onclick }, text);
+
+customElements.define("netsplit-autosave", Autosave);
+customElements.define("netsplit-designs", Designs);
