@@ -31,11 +31,11 @@ mod workspace;
 
 use js_sys::futures::spawn_local;
 
-/// Starts the page, under what was painted before: see [`browser::uncover`]. A worker may have been started already; `import` loads
-/// scripts that few visitors need.
+/// Mounts the page behind the static shell; see [`browser::remove_shell`]. `worker` is an already started worker, if any.
+/// `import` loads optional scripts.
 pub fn open_page(worker: Option<web_sys::Worker>, import: Option<js_sys::Function>) {
     report_panics();
-    browser::scripts::load_by(import);
+    browser::scripts::set_loader(import);
     let place = browser::document().get_element_by_id("app");
     let place = place.unwrap_or_else(browser::root);
     let show = move |opening| {
@@ -45,7 +45,7 @@ pub fn open_page(worker: Option<web_sys::Worker>, import: Option<js_sys::Functio
     spawn_local(lesson::loading::open_first(worker, show.into()));
 }
 
-/// A page that has panicked is dead: it says so instead of standing still.
+/// Installs a panic hook that shows an error message, so that the page does not freeze silently.
 fn report_panics() {
     yew::set_custom_panic_hook(Box::new(|panic| {
         let root = browser::root();

@@ -1,4 +1,4 @@
-//! Hooks that tie the state to the world: the worker, the address, the keys, the root element.
+//! Hooks that connect the state to the worker, the keyboard and the root element.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -9,62 +9,62 @@ use netsplit_core::session::{Request, Response};
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
-use super::shortcuts::{Command, Press};
+use super::shortcuts::{Command, KeyPress};
 use crate::browser;
 use crate::browser::theme::Theme;
 use crate::controls::field;
 use crate::embed::options::Embed;
-use crate::evidence::requests::{use_inside, use_log, use_stretch, use_why};
+use crate::evidence::requests::{use_latency_breakdown, use_log, use_state_tables, use_time_range};
 use crate::evidence::time_range::zoom_factor;
-use crate::lesson::loading::Opening;
+use crate::lesson::loading::InitialLink;
 use crate::playback::player::Player;
 use crate::playback::requests::{step, use_figure, use_frames, use_playing};
 use crate::share::address_bar::use_link;
 use crate::share::files;
-use crate::store::{Action, Dialog, Dispatch, Handle, Looking, State};
+use crate::store::{Action, Dialog, Dispatch, EvidenceAction, Handle, State};
 use crate::ui::listener::use_listener;
-use crate::workers::session::{Engine, Report};
+use crate::workers::session::{Report, SessionClient};
 
-/// The worker, and playing on top of it.
+/// Subscribes to the simulation worker and installs the hooks that send it requests.
 #[hook]
-pub(crate) fn use_engine(state: &Handle, engine: &Engine) {
+pub(crate) fn use_session(state: &Handle, client: &SessionClient) {
     let player = use_mut_ref(|| None::<Player>);
     use_memo((), |()| {
         let (player, dispatch) = (Rc::clone(&player), state.dispatcher());
-        engine.report_to(Callback::from(move |report| {
-            tell(report, &player, &dispatch);
+        client.set_listener(Callback::from(move |report| {
+            route_report(report, &player, &dispatch);
         }));
     });
-    use_link(state, engine);
-    use_runs(state, engine);
-    use_frames(state, engine);
-    use_log(state, engine);
-    use_stretch(state, engine);
-    use_inside(state, engine);
-    use_figure(state, engine);
-    use_why(state, engine);
-    use_playing(state, engine, player);
+    use_link(state, client);
+    use_runs(state, client);
+    use_frames(state, client);
+    use_log(state, client);
+    use_time_range(state, client);
+    use_state_tables(state, client);
+    use_figure(state, client);
+    use_latency_breakdown(state, client);
+    use_playing(state, client, player);
 }
 
-/// Passes on what the worker says: frames to the player while it plays, all else to the state.
-fn tell(report: Report, player: &RefCell<Option<Player>>, dispatch: &Dispatch) {
+/// Routes frames to the active player, exports to a download, and all other reports to the reducer.
+fn route_report(report: Report, player: &RefCell<Option<Player>>, dispatch: &Dispatch) {
     match report {
-        Report::Broke(why) => dispatch.dispatch(Action::Broke(why)),
-        Report::Response(answer) => match (*answer, &*player.borrow()) {
+        Report::Failed(why) => dispatch.dispatch(Action::WorkerFailed(why)),
+        Report::Response(response) => match (*response, &*player.borrow()) {
             (Response::Frames { run, frames }, Some(player)) => player.load(run, frames),
             (Response::Written { format, text, .. }, _) => files::written(format, text, dispatch),
-            (answer, _) => dispatch.dispatch(Action::Answered(Box::new(answer))),
+            (response, _) => dispatch.dispatch(Action::Received(Box::new(response))),
         },
     }
 }
 
-/// Every change of the settings is run at once. The worker is asked before the page draws the change rather than after it, so that
-/// both work at the same time.
+/// Requests runs and pending changes. They are sent during rendering, not in an effect, so that the worker and the page
+/// work in parallel.
 #[hook]
-fn use_runs(state: &Handle, engine: &Engine) {
+fn use_runs(state: &Handle, client: &SessionClient) {
     let asked = use_mut_ref(|| 0);
     if asked.replace(state.run) != state.run {
-        engine.ask(Request::Run {
+        client.request(Request::Run {
             run: state.run,
             scenario: state.scenario_to_run(),
             seed: state.seed(),
@@ -72,39 +72,39 @@ fn use_runs(state: &Handle, engine: &Engine) {
         });
     }
     let intended = use_mut_ref(|| 0);
-    if intended.replace(state.asked) != state.asked
-        && let Some(question) = state.question()
+    if intended.replace(state.amend_count) != state.amend_count
+        && let Some(request) = state.pending_request()
     {
-        engine.ask(Request::Read(question));
+        client.request(Request::Read(request));
     }
 }
 
-/// Asks for the run that is shown in a format that other tools read; it is saved when it comes.
-pub(crate) fn write(state: &State, engine: &Engine, format: Format) {
-    engine.ask(Request::Write {
+/// Requests an export of the displayed run. The file is downloaded when the response arrives.
+pub(crate) fn write(state: &State, client: &SessionClient, format: Format) {
+    client.request(Request::Write {
         run: state.shown,
         format,
     });
 }
 
-/// Keys, from the one list of them.
+/// Installs the keyboard shortcuts.
 #[hook]
-pub(crate) fn use_keys(state: &Handle, engine: &Engine) {
+pub(crate) fn use_keys(state: &Handle, client: &SessionClient) {
     let latest = use_mut_ref(|| state.clone());
     latest.replace(state.clone());
-    let engine = engine.clone();
+    let client = client.clone();
     use_listener("keydown", move |event: &KeyboardEvent| {
-        let command = Press::read(event).and_then(|press| press.command());
+        let command = KeyPress::read(event).and_then(|press| press.command());
         if let Some(command) = command {
             event.prevent_default();
-            obey(command, &latest.borrow(), &engine);
+            execute(command, &latest.borrow(), &client);
         }
     });
 }
 
-fn obey(command: Command, state: &Handle, engine: &Engine) {
+fn execute(command: Command, state: &Handle, client: &SessionClient) {
     let action = match command {
-        Command::Event { forward } => return step(state, engine, forward),
+        Command::Event { forward } => return step(state, client, forward),
         Command::Control(number) => return field::focus(number),
         Command::Play => Action::Play(!state.playing),
         Command::Cue { forward } => Action::Seek(state.next_mark(forward)),
@@ -112,9 +112,9 @@ fn obey(command: Command, state: &Handle, engine: &Engine) {
         Command::End => Action::Seek(state.duration()),
         Command::Pin if state.baseline.is_some() => Action::Unpin,
         Command::Pin => Action::Pin,
-        Command::Share => Action::Show(Some(Dialog::Share)),
-        Command::Labs => Action::Show(Some(Dialog::Labs)),
-        Command::Help => Action::Show(Some(Dialog::Help)),
+        Command::Share => Action::ShowDialog(Some(Dialog::Share)),
+        Command::Labs => Action::ShowDialog(Some(Dialog::Labs)),
+        Command::Help => Action::ShowDialog(Some(Dialog::Help)),
         Command::Deselect => Action::Deselect,
         Command::Remove => match &state.selection {
             Some(selection) if state.editing.is_some() => {
@@ -122,19 +122,23 @@ fn obey(command: Command, state: &Handle, engine: &Engine) {
             }
             _ => return,
         },
-        Command::Zoom { closer } => Action::Look(Looking::Zoom(zoom_factor(closer), None)),
-        Command::Pan { forward } => Action::Look(Looking::Pan(if forward { 0.25 } else { -0.25 })),
-        Command::Whole => Action::Look(Looking::Whole),
+        Command::Zoom { zoom_in } => {
+            Action::Evidence(EvidenceAction::Zoom(zoom_factor(zoom_in), None))
+        }
+        Command::Pan { forward } => {
+            Action::Evidence(EvidenceAction::Pan(if forward { 0.25 } else { -0.25 }))
+        }
+        Command::Whole => Action::Evidence(EvidenceAction::FullRun),
         Command::Undo => Action::Undo,
         Command::Redo => Action::Redo,
     };
     state.dispatch(action);
 }
 
-/// The root element tells the state of the page to style sheets and tests.
+/// Exposes the page's status to style sheets and tests as attributes of the root element.
 #[hook]
 pub(crate) fn use_root(state: &Handle, drawn: bool) {
-    let says = if state.broken || state.is_stale() {
+    let status = if state.broken || state.is_stale() {
         "error"
     } else if state.drawn_run() == 0 || !drawn {
         "loading"
@@ -143,13 +147,13 @@ pub(crate) fn use_root(state: &Handle, drawn: bool) {
     } else {
         "running"
     };
-    use_effect_with((says, state.drawn_run()), |(says, run)| {
+    use_effect_with((status, state.drawn_run()), |(status, run)| {
         let root = browser::root();
-        // An attribute with a plain name can always be set.
-        let _ = root.set_attribute("data-state", says);
+        // Cannot fail: the attribute name is valid.
+        let _ = root.set_attribute("data-state", status);
         let _ = root.set_attribute("data-run", &run.to_string());
-        if *says != "loading" {
-            browser::uncover();
+        if *status != "loading" {
+            browser::remove_shell();
         }
     });
     use_effect_with(state.pictured_run(), |run| {
@@ -161,11 +165,11 @@ pub(crate) fn use_root(state: &Handle, drawn: bool) {
     });
 }
 
-/// A link as the page opens it first.
-pub(crate) fn opened(opening: Opening, embed: &Embed) -> State {
+/// Builds the initial state from a link and its embed options.
+pub(crate) fn opened(opening: InitialLink, embed: &Embed) -> State {
     let mut state = State::open(&opening.link);
     state.missing = opening.missing;
-    state.theme = embed.theme.unwrap_or_else(Theme::remembered);
+    state.theme = embed.theme.unwrap_or_else(Theme::stored);
     if let Some(range) = embed.window {
         state.range = range;
         state.cursor = state

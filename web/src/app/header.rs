@@ -1,4 +1,4 @@
-//! The top of the page: its name, the labs, and what applies to the whole.
+//! The page header: navigation and global actions.
 
 use yew::prelude::*;
 
@@ -7,24 +7,20 @@ use crate::browser::{self, address};
 use crate::store::{Action, Dialog, Dispatch};
 use crate::ui::icon::{Icon, icon_button};
 
-/// Properties of the header.
 #[derive(Properties, PartialEq)]
 pub(crate) struct HeaderProps {
     /// Title of the scenario.
     pub title: AttrValue,
-    /// The seed.
     pub seed: u32,
-    /// True if there is a step to take back, and one to do again.
+    /// Whether undo and redo are available.
     pub steps: (bool, bool),
     /// True if anything differs from the original.
     pub changed: bool,
-    /// The theme.
     pub theme: Theme,
     /// True if a run is pinned to compare with.
     pub pinned: bool,
     /// The autosave indicator.
     pub status: Html,
-    /// Receiver of actions.
     pub dispatch: Dispatch,
 }
 
@@ -35,7 +31,6 @@ const PAGES: [(&str, &str); 3] = [
     ("Validation", "validate/"),
 ];
 
-/// The top of the page.
 #[component]
 pub(crate) fn Header(props: &HeaderProps) -> Html {
     let send = |action: fn() -> Action| {
@@ -45,7 +40,7 @@ pub(crate) fn Header(props: &HeaderProps) -> Html {
     let theme = {
         let (dispatch, next) = (props.dispatch.clone(), props.theme.next());
         Callback::from(move |_: MouseEvent| {
-            next.remember();
+            next.store();
             dispatch.dispatch(Action::Theme(next));
         })
     };
@@ -64,11 +59,11 @@ pub(crate) fn Header(props: &HeaderProps) -> Html {
         <header class={classes!("top", menu.then_some("open"))} onkeydown={escape}>
             <a class="logo" href={base.clone()}>{ logo() }<span>{ "Netsplit" }</span></a>
             <nav class="site" aria-label="Site">
-                <button type="button" class="quiet" aria-haspopup="dialog" onclick={send(|| Action::Show(Some(Dialog::Labs)))}>{ "Labs" }</button>
-                <button type="button" class="quiet" aria-haspopup="dialog" onclick={send(|| Action::Show(Some(Dialog::Beginning)))}>{ "New design" }</button>
+                <button type="button" class="quiet" aria-haspopup="dialog" onclick={send(|| Action::ShowDialog(Some(Dialog::Labs)))}>{ "Labs" }</button>
+                <button type="button" class="quiet" aria-haspopup="dialog" onclick={send(|| Action::ShowDialog(Some(Dialog::NewDesign)))}>{ "New design" }</button>
                 <button type="button" class="quiet square menu" aria-label="Menu" aria-expanded={menu.to_string()} onclick={toggle}>{ Icon::Menu.draw() }</button>
                 <span class="pages" onclick={close}>
-                    <button type="button" class="quiet" aria-haspopup="dialog" onclick={send(|| Action::Show(Some(Dialog::Designs)))}>{ "My designs" }</button>
+                    <button type="button" class="quiet" aria-haspopup="dialog" onclick={send(|| Action::ShowDialog(Some(Dialog::Designs)))}>{ "My designs" }</button>
                     { for PAGES.iter().map(|(name, path)| html! { <a href={format!("{base}{path}")}>{ *name }</a> }) }
                 </span>
             </nav>
@@ -80,18 +75,18 @@ pub(crate) fn Header(props: &HeaderProps) -> Html {
             <button type="button" class="quiet optional" disabled={!props.changed} onclick={send(|| Action::Reset)}>{ "Reset" }</button>
             <span class="seed optional">{ "seed " }<b>{ props.seed }</b></span>
             { icon_button(Icon::Dice, "New seed", false, send(|| Action::Seed(browser::new_seed()))) }
-            <button type="button" class="primary" aria-haspopup="dialog" onclick={send(|| Action::Show(Some(Dialog::Share)))}>
+            <button type="button" class="primary" aria-haspopup="dialog" onclick={send(|| Action::ShowDialog(Some(Dialog::Share)))}>
                 { Icon::Share.draw() }<span>{ "Share" }</span>
             </button>
             <span class="extras">
                 { icon_button(Icon::Theme, "Theme", false, theme) }
-                { icon_button(Icon::Help, "Help", false, send(|| Action::Show(Some(Dialog::Help)))) }
+                { icon_button(Icon::Help, "Help", false, send(|| Action::ShowDialog(Some(Dialog::Help)))) }
             </span>
         </header>
     }
 }
 
-/// Three nodes and the cut between them.
+/// The logo: three nodes and a network partition.
 pub(crate) fn logo() -> Html {
     html! {
         <svg class="mark" viewBox="0 0 22 22" width="22" height="22" aria-hidden="true">

@@ -1,4 +1,4 @@
-//! Help: what the page is, and its keys.
+//! The help dialog.
 
 use netsplit_picture::diagram;
 use yew::prelude::*;
@@ -9,21 +9,18 @@ use crate::store::{Action, Dispatch, Topic};
 use crate::ui::modal::Modal;
 use crate::ui::scene;
 
-/// Properties of the help.
 #[derive(Properties, PartialEq)]
 pub(crate) struct HelpProps {
-    /// Receiver of actions.
     pub dispatch: Dispatch,
 }
 
-/// The help.
 #[component]
 pub(crate) fn Help(props: &HelpProps) -> Html {
     let dispatch = props.dispatch.clone();
-    let close = Callback::from(move |()| dispatch.dispatch(Action::Show(None)));
+    let close = Callback::from(move |()| dispatch.dispatch(Action::ShowDialog(None)));
     let dispatch = props.dispatch.clone();
     let find_cheapest = move |_: MouseEvent| {
-        dispatch.dispatch(Action::Show(None));
+        dispatch.dispatch(Action::ShowDialog(None));
         dispatch.dispatch(Action::Study(Some(Topic::Cheapest(None))));
     };
     html! {
@@ -52,7 +49,7 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
                 <thead class="unseen"><tr><th scope="col">{ "Keys" }</th><th scope="col">{ "Action" }</th></tr></thead>
                 <tbody>
                     { for BINDINGS.iter().map(|binding| html! {
-                        <tr key={binding.keys}><td><kbd>{ binding.keys }</kbd></td><td>{ binding.says }</td></tr>
+                        <tr key={binding.keys}><td><kbd>{ binding.keys }</kbd></td><td>{ binding.description }</td></tr>
                     }) }
                 </tbody>
             </table>

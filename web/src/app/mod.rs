@@ -1,4 +1,4 @@
-//! The page as a whole.
+//! The root component.
 
 mod effects;
 mod header;
@@ -26,7 +26,7 @@ use crate::evidence::tiles::Tiles;
 use crate::evidence::verdicts::Verdicts;
 use crate::lesson::banner::Banner;
 use crate::lesson::gallery::Gallery;
-use crate::lesson::loading::Opening;
+use crate::lesson::loading::InitialLink;
 use crate::lesson::reveal::use_reveal;
 use crate::lesson::story::{Story, use_glossary};
 use crate::playback::comparison::Differences;
@@ -37,8 +37,8 @@ use crate::share::dialog::Share;
 use crate::share::drop::use_drop;
 use crate::store::{Dialog, Handle};
 use crate::studies::StudyCard;
-use crate::ui::coarse;
-use crate::ui::first_paint::{Step, use_steps};
+use crate::ui::first_paint::{PaintStage, use_paint_stage};
+use crate::ui::quantize_cursor;
 use crate::ui::size::use_size;
 use crate::workspace::guidance::Guidance;
 use crate::workspace::import::System;
@@ -46,56 +46,59 @@ use crate::workspace::{self, designs};
 use header::Header;
 use help::Help;
 
-/// Properties of the page.
 #[derive(Properties, PartialEq)]
 pub(crate) struct AppProps {
-    /// The link that it opens.
-    pub opening: Opening,
+    /// The link to open.
+    pub opening: InitialLink,
 }
 
-/// The page.
 #[component]
 pub(crate) fn App(props: &AppProps) -> Html {
     let embed = use_memo((), |()| Embed::read(&props.opening.link));
     let state = use_reducer(|| effects::opened(props.opening.clone(), &embed));
-    let engine = props.opening.engine.clone();
-    effects::use_engine(&state, &engine);
-    let step = use_steps(state.summary.is_some());
+    let client = props.opening.client.clone();
+    effects::use_session(&state, &client);
+    let paint_stage = use_paint_stage(state.summary.is_some());
     use_address(&state, &embed);
     designs::use_resume(&state, !embed.on);
-    effects::use_keys(&state, &engine);
-    effects::use_root(&state, step == Step::Shown);
+    effects::use_keys(&state, &client);
+    effects::use_root(&state, paint_stage == PaintStage::Complete);
     use_drop(&state, !embed.on);
-    let glossary = use_glossary(step == Step::Shown && !embed.on);
-    let (place, (_, height)) = use_size();
+    let glossary = use_glossary(paint_stage == PaintStage::Complete && !embed.on);
+    let (node_ref, (_, height)) = use_size();
     use_embed(&state, &embed, height);
-    prefetch::use_hint(&state, &engine, &place, step == Step::Shown);
+    prefetch::use_hint(
+        &state,
+        &client,
+        &node_ref,
+        paint_stage == PaintStage::Complete,
+    );
     let is_outdated = pending::use_outdated(&state);
     let (outdated, label) = (
         (is_outdated || state.is_stale()).then_some("outdated"),
         pending::label(is_outdated),
     );
     let on_write = {
-        let (state, engine) = (state.clone(), engine.clone());
-        Callback::from(move |format| effects::write(&state, &engine, format))
+        let (state, client) = (state.clone(), client.clone());
+        Callback::from(move |format| effects::write(&state, &client, format))
     };
     let on_step = {
         let state = state.clone();
         // A new callback would draw the timeline again.
         use_callback((state.shown, state.cursor), move |forward, _| {
-            requests::step(&state, &engine, forward);
+            requests::step(&state, &client, forward);
         })
     };
     let sheet = sheets::use_sheet(&state);
-    use_reveal(&state, step == Step::Shown && !embed.on);
+    use_reveal(&state, paint_stage == PaintStage::Complete && !embed.on);
     if embed.on {
-        return html! { <div class={classes!("app", "embed", outdated)} ref={place}>{ label }{ crate::embed::draw(&state, &embed, step, on_step) }</div> };
+        return html! { <div class={classes!("app", "embed", outdated)} ref={node_ref}>{ label }{ crate::embed::draw(&state, &embed, paint_stage, on_step) }</div> };
     }
     let is_selected = state.selection.is_some();
     let is_editing = state.editing.is_some();
     let is_covered = !is_editing && (sheet.is_some() || is_selected);
     html! {
-        <div class={classes!("app", "page", outdated, is_editing.then_some("editing"), is_covered.then_some("covered"), is_selected.then_some("inspecting"), sheets::class(&sheet))} ref={place}>
+        <div class={classes!("app", "page", outdated, is_editing.then_some("editing"), is_covered.then_some("covered"), is_selected.then_some("inspecting"), sheets::class(&sheet))} ref={node_ref}>
             { head(&state) }
             { label }
             <Banner problems={state.problems.clone()} missing={state.missing.clone()} broken={state.broken} dispatch={state.dispatcher()} />
@@ -103,9 +106,9 @@ pub(crate) fn App(props: &AppProps) -> Html {
                 <Story lab={state.lab.clone()} outline={state.outline.clone()} {glossary} changed={state.lab.is_some() && state.is_changed()}
                     done={state.done()} dispatch={state.dispatcher()} />
             }
-            { middle(&state, step) }
-            { panel::draw(&state, step) }
-            if let Some(summary) = state.summary.as_ref().filter(|_| step >= Step::Time) {
+            { middle(&state, paint_stage) }
+            { panel::draw(&state, paint_stage) }
+            if let Some(summary) = state.summary.as_ref().filter(|_| paint_stage >= PaintStage::Timeline) {
                 <Timeline summary={summary.clone()} outline={state.outline.clone()} cursor={state.cursor} event={state.event.clone()}
                     changed={state.lab.is_some() && state.is_changed()}
                     playing={state.playing} speed={state.speed()} {on_step} dispatch={state.dispatcher()} />
@@ -123,7 +126,7 @@ fn head(state: &Handle) -> Html {
     }
 }
 
-fn middle(state: &Handle, step: Step) -> Html {
+fn middle(state: &Handle, paint_stage: PaintStage) -> Html {
     let Some(summary) = state.summary.clone() else {
         return html! {
             <main class="main">
@@ -131,11 +134,11 @@ fn middle(state: &Handle, step: Step) -> Html {
             </main>
         };
     };
-    let cursor = coarse(state.cursor, summary.duration);
+    let cursor = quantize_cursor(state.cursor, summary.duration);
     let dispatch = state.dispatcher();
     let why = state.why.clone().filter(|(run, _)| *run == state.shown);
     let why = why.map(|(_, why)| why);
-    let has_panel = step >= Step::Panel;
+    let has_panel = paint_stage >= PaintStage::Panel;
     let results = html! {
         <>
             { preview_notice(state) }
@@ -143,20 +146,20 @@ fn middle(state: &Handle, step: Step) -> Html {
                 <Differences baseline={baseline.clone()} design={state.design().clone()} seed={state.seed()}
                     names={state.names.clone()} dispatch={dispatch.clone()} />
             }
-            <Verdicts is_stale={state.is_stale()} summary={summary.clone()} baseline={state.baseline.clone()} proof={state.look.proof.clone()}
-                entries={state.look.proof.as_ref().map(|_| state.entries.clone())} dispatch={dispatch.clone()} />
-            <Tiles featured={state.outline.tiles.clone()} summary={summary.clone()} baseline={state.baseline.clone()} pointed={state.pointed.clone()}
+            <Verdicts is_stale={state.is_stale()} summary={summary.clone()} baseline={state.baseline.clone()} proof={state.evidence_view.proof.clone()}
+                entries={state.evidence_view.proof.as_ref().map(|_| state.entries.clone())} dispatch={dispatch.clone()} />
+            <Tiles featured={state.outline.tiles.clone()} summary={summary.clone()} baseline={state.baseline.clone()} highlighted={state.highlighted.clone()}
                 before={state.before_try.clone().filter(|_| state.is_current())} {cursor} dispatch={has_panel.then(|| dispatch.clone())} />
         </>
     };
     html! {
-        <main class={classes!("main", state.look.proof.is_some().then_some("with-evidence"))} aria-busy={state.is_pending().then_some("true")}>
+        <main class={classes!("main", state.evidence_view.proof.is_some().then_some("with-evidence"))} aria-busy={state.is_pending().then_some("true")}>
             if state.editing.is_some() {
                 { workspace::draw(state, results) }
             } else {
                 { refused(state, STALE) }
                 { results }
-                if step >= Step::Diagram { { stage::draw(state) } }
+                if paint_stage >= PaintStage::Diagram { { stage::draw(state) } }
             }
             { notices(state) }
             if let Some(study) = &state.study {
@@ -164,7 +167,7 @@ fn middle(state: &Handle, step: Step) -> Html {
             }
             if has_panel {
                 <Panel {summary} baseline={state.baseline.clone()} cursor={state.cursor} tab={state.tab} log={state.log.clone()} sought={state.sought.clone()}
-                    chart={state.chart.clone().filter(|_| step == Step::Shown)} look={state.look.clone()} stretch={state.stretch()} {why} requests={state.requests}
+                    chart={state.chart.clone().filter(|_| paint_stage == PaintStage::Complete)} evidence_view={state.evidence_view.clone()} stretch={state.time_range()} {why} requests={state.requests}
                     is_sliding={state.is_dragging() && state.slider.is_some()} {dispatch} />
             }
         </main>
@@ -184,7 +187,7 @@ fn dialog(state: &Handle, on_write: Callback<Format>) -> Html {
         Some(Dialog::Advice) => {
             html! { <Guidance design={state.design().clone()} {dispatch} /> }
         }
-        Some(Dialog::Beginning) => html! { <Guidance {dispatch} /> },
+        Some(Dialog::NewDesign) => html! { <Guidance {dispatch} /> },
         Some(Dialog::Import) => html! { <System key="import" {dispatch} /> },
         Some(Dialog::Stress) => {
             html! { <System key="stress" design={state.design().clone()} {dispatch} /> }

@@ -1,94 +1,96 @@
-//! Steps that change the settings. The worker carries out intentions, one at a time; later steps wait, so that they keep their order.
+//! The queue of changes to the settings. The worker applies one change at a time, in order.
 
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::session::{Amended, Intention, Source};
 
-use crate::store::{Entry, Manner, Missing, State, Step};
+use crate::store::{FieldInput, HistoryMode, LoadError, PendingChange, State};
 use crate::ui::shared::Shared;
 
 impl State {
-    pub(crate) fn intend(&mut self, intention: Intention) {
-        self.step(Step::Ask(intention, Manner::Own));
+    pub(crate) fn request_change(&mut self, intention: Intention) {
+        self.enqueue(PendingChange::Amend(intention, HistoryMode::Push));
     }
 
-    /// Takes a step, now or in its turn. Of the moves of one gesture that wait, only the last counts.
-    pub(crate) fn step(&mut self, step: Step) {
-        if let [_, .., last] = self.steps.as_slice()
-            && step.gesture().is_some()
-            && last.gesture() == step.gesture()
+    /// Queues a change. Consecutive waiting changes of the same gesture are coalesced.
+    pub(crate) fn enqueue(&mut self, change: PendingChange) {
+        if let [_, .., last] = self.queue.as_slice()
+            && change.gesture().is_some()
+            && last.gesture() == change.gesture()
         {
-            self.steps.pop();
+            self.queue.pop();
         }
-        self.steps.push(Shared::new(step));
-        if self.steps.len() == 1 {
-            self.go_on();
+        self.queue.push(Shared::new(change));
+        if self.queue.len() == 1 {
+            self.process_queue();
         }
-        self.list_entries();
+        self.sync_inputs();
     }
 
-    /// Takes steps up to the next one that needs the worker.
-    fn go_on(&mut self) {
-        while let Some(step) = self.steps.first().cloned() {
-            match &*step {
-                Step::Ask(..) | Step::Reset | Step::Swap
-                    if self.invalid_draft().is_some() && !step.opens() =>
+    /// Applies queued changes until one needs the worker.
+    fn process_queue(&mut self) {
+        while let Some(change) = self.queue.first().cloned() {
+            match &*change {
+                PendingChange::Amend(..) | PendingChange::Reset | PendingChange::Swap
+                    if self.invalid_draft().is_some() && !change.opens() =>
                 {
                     self.protect_draft();
                 }
-                Step::Ask(..) | Step::Write(_, Ok(_)) => return self.asked += 1,
-                Step::Write(text, Err(error)) => {
+                PendingChange::Amend(..) | PendingChange::Write(_, Ok(_)) => {
+                    return self.amend_count += 1;
+                }
+                PendingChange::Write(text, Err(error)) => {
                     self.record_text(text, Amended::Refused(Issue::whole(error).into()));
                 }
-                Step::Own(ownership) => self.own(ownership),
-                Step::Settle => self.settle(),
-                Step::Seed(seed) => self.edit(self.design().clone(), *seed, None),
-                Step::Reset => self.edit_to(self.original.clone()),
-                Step::Undo => self.travel(|state| state.history.undo()),
-                Step::Redo => self.travel(|state| state.history.redo()),
-                Step::Swap => self.swap(),
-                Step::Study(topic) => self.study(topic.clone()),
+                PendingChange::SetOwnership(ownership) => self.own(ownership),
+                PendingChange::EndGesture => self.end_gesture(),
+                PendingChange::Seed(seed) => self.edit(self.design().clone(), *seed, None),
+                PendingChange::Reset => self.edit_to(self.original.clone()),
+                PendingChange::Undo => self.navigate_history(|state| state.history.undo()),
+                PendingChange::Redo => self.navigate_history(|state| state.history.redo()),
+                PendingChange::Swap => self.swap(),
+                PendingChange::Study(topic) => self.study(topic.clone()),
             }
-            self.steps.remove(0);
+            self.queue.remove(0);
         }
     }
 
-    /// The worker has carried out the first step.
+    /// Handles the worker's response to the change at the head of the queue.
     pub(crate) fn amended(&mut self, amended: Amended) {
-        let Some(step) = self.is_changing().then(|| self.steps.remove(0)) else {
+        let Some(change) = self.is_changing().then(|| self.queue.remove(0)) else {
             return;
         };
         let is_refused = matches!(amended, Amended::Refused(_));
-        match &*step {
-            Step::Ask(intention, manner) => {
+        match &*change {
+            PendingChange::Amend(intention, mode) => {
                 self.workspace.has_own_edits |=
                     !is_refused && (self.editing.is_some() || self.lab.is_none());
-                self.apply(amended, intention, *manner, step.gesture());
+                self.apply(amended, intention, *mode, change.gesture());
             }
-            Step::Write(text, _) => self.record_text(text, amended),
+            PendingChange::Write(text, _) => self.record_text(text, amended),
             _ => {}
         }
         if is_refused
             && self
-                .steps
+                .queue
                 .first()
-                .is_some_and(|next| matches!(**next, Step::Own(_)))
+                .is_some_and(|next| matches!(**next, PendingChange::SetOwnership(_)))
         {
-            self.steps.remove(0);
+            self.queue.remove(0);
         }
-        self.go_on();
-        self.list_entries();
+        self.process_queue();
+        self.sync_inputs();
     }
 
     fn apply(
         &mut self,
         amended: Amended,
         intention: &Intention,
-        manner: Manner,
+        mode: HistoryMode,
         gesture: Option<&str>,
     ) {
         match (amended, intention) {
             (Amended::Refused(issues), _) => self.refuse(intention, &issues),
-            (Amended::Opened(opened), _) => self.replace(&opened, manner),
+            (Amended::Opened(opened), _) => self.replace(&opened, mode),
             (Amended::Compared(a, b), _) => self.compare(a.into(), b.into()),
             (
                 Amended::Edited {
@@ -99,25 +101,25 @@ impl State {
                 _,
             ) => {
                 self.edit_to(design.into());
-                self.redesigned(intention, new, &dropped);
+                self.finish_edit(intention, new, &dropped);
             }
-            (Amended::Changed(design), Intention::Try(place)) => self.tried(*place, design.into()),
+            (Amended::Changed(design), Intention::Try(index)) => self.tried(*index, design.into()),
             (Amended::Changed(design), _) => self.edit(design.into(), self.seed(), gesture),
         }
     }
 
-    fn settle(&mut self) {
-        self.history.settle();
+    fn end_gesture(&mut self) {
+        self.history.end_gesture();
         if self.is_preview() {
-            self.ask_again();
+            self.rerun();
         }
     }
 
-    /// Says why nothing has changed, at the place where it was asked for.
+    /// Reports a rejected change in the view that requested it.
     fn refuse(&mut self, intention: &Intention, issues: &Issues) {
         let mut problems = issues.0.iter().map(|issue| issue.problem.clone());
         match intention {
-            Intention::Set(name, text) => self.enter(name, text, problems.next()),
+            Intention::Set(name, text) => self.record_input(name, text, problems.next()),
             Intention::Edit(_) => self.editing = Some(Shared::new(problems.collect())),
             Intention::Open(
                 Source::Link {
@@ -126,36 +128,36 @@ impl State {
                 | Source::LinkWithRevisions {
                     query, fragment, ..
                 },
-            ) => self.miss(Missing::unreadable(query, fragment, issues)),
+            ) => self.load_failed(LoadError::unreadable(query, fragment, issues)),
             Intention::Open(Source::File { name, .. }) => {
                 self.dialog = None;
-                self.complain(&format!("{name}: "), issues);
+                self.report_issues(&format!("{name}: "), issues);
             }
-            _ => self.complain("", issues),
+            _ => self.report_issues("", issues),
         }
     }
 
-    fn complain(&mut self, before: &str, issues: &Issues) {
-        let said = issues.0.iter().map(|issue| format!("{before}{issue}"));
-        self.problems.change().extend(said);
+    fn report_issues(&mut self, before: &str, issues: &Issues) {
+        let messages = issues.0.iter().map(|issue| format!("{before}{issue}"));
+        self.problems.change().extend(messages);
     }
 
-    /// Values that wait stand in their fields already: a slider must not jump back meanwhile.
-    fn list_entries(&mut self) {
+    /// Shows queued values in their fields, so that a slider does not jump back while it waits for the worker.
+    fn sync_inputs(&mut self) {
         self.entries
             .change()
             .retain(|entry| entry.problem.is_some());
-        for step in self.steps.clone() {
-            if let Step::Ask(Intention::Set(name, text), _) = &*step {
-                self.enter(name, text, None);
+        for change in self.queue.clone() {
+            if let PendingChange::Amend(Intention::Set(name, text), _) = &*change {
+                self.record_input(name, text, None);
             }
         }
     }
 
-    fn enter(&mut self, name: &str, text: &str, problem: Option<String>) {
+    fn record_input(&mut self, name: &str, text: &str, problem: Option<String>) {
         let entries = self.entries.change();
         entries.retain(|entry| entry.name != name);
-        entries.push(Entry {
+        entries.push(FieldInput {
             name: name.to_owned(),
             text: text.to_owned(),
             problem,

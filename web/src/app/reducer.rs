@@ -5,7 +5,9 @@ use std::rc::Rc;
 use netsplit_core::session::{Intention, Opened, Response};
 use yew::Reducible;
 
-use crate::store::{Action, FASTEST, Manner, Missing, SLOWEST, State, Step, Tab};
+use crate::store::{
+    Action, HistoryMode, LoadError, MAX_SPEED, MIN_SPEED, PendingChange, State, Tab,
+};
 use crate::ui::shared::Shared;
 
 impl Reducible for State {
@@ -14,56 +16,62 @@ impl Reducible for State {
     fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
         let mut state = (*self).clone();
         match action {
-            Action::Open(source, manner) => state.step(Step::Ask(Intention::Open(source), manner)),
-            Action::Missing(missing) => state.miss(missing),
+            Action::Open(source, mode) => {
+                state.enqueue(PendingChange::Amend(Intention::Open(source), mode))
+            }
+            Action::LoadFailed(missing) => state.load_failed(missing),
             Action::Set {
                 name,
                 text,
                 dragging,
             } => state.set(name, text, dragging),
-            Action::Change(settings) => state.intend(Intention::Change(settings)),
-            Action::Settle => state.step(Step::Settle),
+            Action::Change(settings) => state.request_change(Intention::Change(settings)),
+            Action::EndGesture => state.enqueue(PendingChange::EndGesture),
             Action::EnterSlider(slider) => state.slider = Some(Shared::new(slider)),
             Action::LeaveSlider(name) => drop(state.slider.take_if(|slider| slider.name == name)),
             Action::Editor(open) => state.edit_design(open),
             Action::ShowText(is_shown) => state.workspace.shows_text = is_shown,
-            Action::Edit(edit) => state.intend(Intention::Edit(edit)),
-            Action::Write(text, json) => state.step(Step::Write(text, json)),
-            Action::Own(ownership) => state.step(Step::Own(ownership)),
-            Action::Try(place) => state.intend(Intention::Try(place)),
-            Action::Intervene(fault) => state.intend(Intention::Intervene(fault, self.cursor)),
-            Action::Remove(place) => state.intend(Intention::Remove(place)),
-            Action::Seed(seed) => state.step(Step::Seed(seed)),
-            Action::Reset => state.step(Step::Reset),
-            Action::Undo => state.step(Step::Undo),
-            Action::Redo => state.step(Step::Redo),
-            Action::Answered(answer) => state.answered(*answer),
-            Action::Broke(why) => state.broke(why),
-            Action::Again => state.ask_again(),
+            Action::Edit(edit) => state.request_change(Intention::Edit(edit)),
+            Action::Write(text, json) => state.enqueue(PendingChange::Write(text, json)),
+            Action::SetOwnership(ownership) => {
+                state.enqueue(PendingChange::SetOwnership(ownership))
+            }
+            Action::Try(index) => state.request_change(Intention::Try(index)),
+            Action::InjectFault(fault) => {
+                state.request_change(Intention::Intervene(fault, self.cursor))
+            }
+            Action::RemoveFault(index) => state.request_change(Intention::Remove(index)),
+            Action::Seed(seed) => state.enqueue(PendingChange::Seed(seed)),
+            Action::Reset => state.enqueue(PendingChange::Reset),
+            Action::Undo => state.enqueue(PendingChange::Undo),
+            Action::Redo => state.enqueue(PendingChange::Redo),
+            Action::Received(answer) => state.receive(*answer),
+            Action::WorkerFailed(why) => state.worker_failed(why),
+            Action::Rerun => state.rerun(),
             Action::Seek(at) => state.seek(at),
             Action::Tick(frame) => state.tick(frame),
             Action::Play(playing) => state.play(playing),
-            Action::Speed(speed) => state.chosen_speed = Some(speed.clamp(SLOWEST, FASTEST)),
+            Action::Speed(speed) => state.chosen_speed = Some(speed.clamp(MIN_SPEED, MAX_SPEED)),
             Action::Select(selection) => state.selection = selection,
             Action::Figure(id) => state.choose_figure(id),
             Action::Tab(tab) => state.open_tab(tab),
-            Action::Sift(sought) => state.sought = sought,
-            Action::Follow(requests) => {
+            Action::FilterLog(sought) => state.sought = sought,
+            Action::TraceRequests(requests) => {
                 state.requests = requests;
                 state.tab = Tab::Latencies;
             }
-            Action::Look(looking) => state.look(looking),
+            Action::Evidence(view_action) => state.update_evidence(view_action),
             Action::Deselect => state.deselect(),
-            Action::Show(dialog) => state.dialog = dialog,
+            Action::ShowDialog(dialog) => state.dialog = dialog,
             Action::Pin => {
                 state.chosen_figure = None;
                 state.pin();
             }
             Action::Unpin => state.unpin(),
             Action::Name(run, name) => state.name(run, &name),
-            Action::Swap => state.step(Step::Swap),
-            Action::Compare(a, b) => state.intend(Intention::Compare(a, b)),
-            Action::Study(topic) => state.step(Step::Study(topic)),
+            Action::Swap => state.enqueue(PendingChange::Swap),
+            Action::Compare(a, b) => state.request_change(Intention::Compare(a, b)),
+            Action::Study(topic) => state.enqueue(PendingChange::Study(topic)),
             Action::Problem(sentence) => state.problems.change().push(sentence),
             Action::Dismiss => state.dismiss(),
             Action::Theme(theme) => state.theme = theme,
@@ -73,16 +81,16 @@ impl Reducible for State {
 }
 
 impl State {
-    /// Another lab: what belongs to the person stays, what belongs to the lab goes.
-    pub(crate) fn replace(&mut self, link: &Opened, manner: Manner) {
+    /// Opens another scenario, keeping the user's preferences.
+    pub(crate) fn replace(&mut self, link: &Opened, mode: HistoryMode) {
         let (before, opened) = (self.clone(), Self::open(link));
         *self = Self {
             run: before.run + 1,
             first_run: before.run + 1,
             reveal: (before.reveal.0 + 1, opened.reveal.1),
-            steps: before.steps,
-            asked: before.asked,
-            visited: (manner == Manner::Own).then(|| Shared::new(link.address.clone())),
+            queue: before.queue,
+            amend_count: before.amend_count,
+            visited: (mode == HistoryMode::Push).then(|| Shared::new(link.address.clone())),
             chosen_speed: before.chosen_speed,
             theme: before.theme,
             range: before.range,
@@ -94,15 +102,15 @@ impl State {
         };
         self.workspace.shows_text = before.workspace.shows_text;
         self.history.now_mut().origin.change().number = self.run;
-        if manner == Manner::Undoable {
+        if mode == HistoryMode::Undoable {
             let mut history = before.history;
             history.edit(self.history.now().clone(), None);
             self.history = history;
         }
     }
 
-    /// The lab that is open stays, and the one that is missing can be asked for again.
-    pub(crate) fn miss(&mut self, missing: Missing) {
+    /// Records a failed download so that it can be retried. The current lab stays open.
+    pub(crate) fn load_failed(&mut self, missing: LoadError) {
         self.missing = Some(missing);
         self.dialog = None;
     }
@@ -113,15 +121,15 @@ impl State {
     }
 
     fn set(&mut self, name: String, text: String, dragging: bool) {
-        let manner = if dragging {
-            Manner::Continued
+        let mode = if dragging {
+            HistoryMode::Replace
         } else {
-            Manner::Own
+            HistoryMode::Push
         };
-        self.step(Step::Ask(Intention::Set(name, text), manner));
+        self.enqueue(PendingChange::Amend(Intention::Set(name, text), mode));
     }
 
-    fn answered(&mut self, answer: Response) {
+    fn receive(&mut self, answer: Response) {
         self.note_details(&answer);
         match answer {
             Response::EarlyFrame(early) => self.receive_early_frame(*early),
@@ -133,21 +141,21 @@ impl State {
                 self.shown = run;
                 self.note_cost(run, summary.events);
                 self.cursor = self.cursor.min(summary.duration);
-                self.look_anew(&summary);
+                self.refresh_evidence(&summary);
                 self.summary = Some(Shared::new(*summary));
                 self.frame = Some(Shared::new(frame));
                 self.issues = Shared::default();
-                self.open_awaited();
+                self.open_pending_verdict();
                 self.find_chart();
-                self.follow_up();
+                self.continue_comparison();
             }
-            // The run before is still the one that is shown, and that the worker can be asked about.
+            // The previous run stays on screen, and the worker can still be queried about it.
             Response::Refused { issues, .. } => {
                 self.playing = false;
                 self.issues = Shared::new(issues);
             }
             Response::Frames { run, mut frames } => {
-                // While playing, the player puts the frames in their places.
+                // During playback, the player schedules the frames.
                 if let Some(frame) = frames.pop().filter(|_| run == self.shown && !self.playing) {
                     self.frame = Some(Shared::new(frame));
                 }
@@ -167,10 +175,10 @@ impl State {
                 ..
             } if run == self.shown => self.state_tables = Some((node, Shared::new(state_tables))),
             Response::Operations { run, operations } if run == self.shown => {
-                self.has_operations(operations);
+                self.receive_operations(operations);
             }
             Response::SpaceTime { run, diagram } if run == self.shown => {
-                self.has_space_time(diagram);
+                self.receive_space_time(diagram);
             }
             Response::Explained { run, explanation } => {
                 self.why = Some((run, Shared::new(*explanation)));
@@ -192,7 +200,7 @@ impl State {
         }
     }
 
-    fn broke(&mut self, why: String) {
+    fn worker_failed(&mut self, why: String) {
         self.broken = true;
         self.playing = false;
         if !self.problems.contains(&why) {

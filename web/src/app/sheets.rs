@@ -1,4 +1,4 @@
-//! On a phone, story, controls and charts are sheets over the lower part of the page: the diagram stays above them.
+//! Bottom sheets, which hold the story, controls and charts on a phone.
 
 use yew::prelude::*;
 
@@ -6,18 +6,16 @@ use crate::browser;
 use crate::store::{Handle, Reveal, Tab};
 use crate::ui::is_phone;
 
-/// Content of a sheet.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Sheet {
     /// Things to try and to watch.
     Story,
-    /// Controls, comparisons and faults.
     Controls,
     /// The run over time.
     Charts,
 }
 
-/// The sheets in their order, each with its name and the class of a page that shows it.
+/// Each sheet with its label and the CSS class that the page has while it is open.
 const SHEETS: [(Sheet, &str, &str); 3] = [
     (Sheet::Story, "Try", "sheet-story"),
     (Sheet::Controls, "Controls", "sheet-controls"),
@@ -27,13 +25,13 @@ const SHEETS: [(Sheet, &str, &str); 3] = [
 /// The sheet that is open.
 pub(crate) type Open = UseStateHandle<Option<Sheet>>;
 
-/// The sheet that is open. Whatever leads to a tab or to evidence opens that of the charts.
+/// Tracks the open sheet. Navigating to a tab or to evidence opens the charts sheet.
 #[hook]
 pub(crate) fn use_sheet(state: &Handle) -> Open {
     let sheet = use_state_eq(|| None);
     let (open, selected) = (sheet.setter(), state.selection.clone());
     use_effect_with(selected, move |selected| {
-        // The part has a sheet of its own, which would stand behind this one.
+        // The open sheet would cover the inspector.
         if selected.is_some() {
             open.set(None);
         }
@@ -41,14 +39,14 @@ pub(crate) fn use_sheet(state: &Handle) -> Open {
     let open = sheet.setter();
     let study = state.study.as_ref().map(|study| study.number);
     use_effect_with(study, move |study| {
-        // The card of a study would stand behind a sheet.
+        // The open sheet would cover the study card.
         if study.is_some() {
             open.set(None);
         }
     });
     let open = sheet.setter();
     let evidence = state
-        .look
+        .evidence_view
         .proof
         .as_ref()
         .filter(|proof| proof.evidence.is_some());
@@ -76,7 +74,7 @@ pub(crate) fn use_sheet(state: &Handle) -> Open {
     sheet
 }
 
-/// Scrolls to the view that a sheet acts on, so that it stays in sight above the sheet.
+/// Scrolls to the view that a sheet acts on, so that it stays in view above the sheet.
 fn show_above(sheet: Sheet) {
     let preferred = match sheet {
         Sheet::Controls => ".main > .diagram",
@@ -88,7 +86,7 @@ fn show_above(sheet: Sheet) {
     }
 }
 
-/// Class of a page with a sheet.
+/// The page's CSS class for the open sheet.
 pub(crate) fn class(open: &Open) -> Option<&'static str> {
     let shown = SHEETS.iter().find(|(sheet, ..)| Some(*sheet) == **open);
     shown.map(|(.., class)| *class)
@@ -98,8 +96,8 @@ pub(crate) fn class(open: &Open) -> Option<&'static str> {
 pub(crate) fn buttons(open: &Open) -> Html {
     let button = |(sheet, name, class): (Sheet, &'static str, &'static str)| {
         let (is_open, open) = (**open == Some(sheet), open.clone());
-        let flip = move |_: MouseEvent| open.set((!is_open).then_some(sheet));
-        html! { <button key={class} type="button" data-sheet={class} aria-expanded={is_open.to_string()} onclick={flip}>{ name }</button> }
+        let toggle = move |_: MouseEvent| open.set((!is_open).then_some(sheet));
+        html! { <button key={class} type="button" data-sheet={class} aria-expanded={is_open.to_string()} onclick={toggle}>{ name }</button> }
     };
     html! { <nav class="sheets" aria-label="More">{ for SHEETS.into_iter().map(button) }</nav> }
 }

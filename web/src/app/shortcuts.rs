@@ -1,73 +1,62 @@
-//! Keys: one list that both dispatches them and is printed in the help.
+//! Keyboard shortcuts. One table drives both dispatch and the help dialog.
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 
-/// Command of a key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Command {
-    /// Play or pause.
     Play,
     /// To the next or the previous event.
     Event {
-        /// True for forward, false for back.
         forward: bool,
     },
     /// To the next or the previous cue or fault.
     Cue {
-        /// True for forward, false for back.
         forward: bool,
     },
     /// To the start of the run.
     Start,
     /// To the end of the run.
     End,
-    /// To the control of that number, from 0.
+    /// Focus the control with this zero-based index.
     Control(u32),
-    /// Pin the run, or let go of it.
+    /// Pin or unpin the run.
     Pin,
-    /// Open the share dialog.
     Share,
     /// Open the gallery.
     Labs,
-    /// Open this help.
     Help,
-    /// Nothing selected any more.
+    /// Clear the selection.
     Deselect,
-    /// The selected part is taken out of the design.
+    /// Remove the selected node or call.
     Remove,
-    /// A shorter or a longer stretch of the run.
+    /// Zoom the time range.
     Zoom {
-        /// True for shorter, false for longer.
-        closer: bool,
+        zoom_in: bool,
     },
-    /// A later or an earlier stretch of the run.
+    /// Pan the time range.
     Pan {
-        /// True for later, false for earlier.
         forward: bool,
     },
-    /// The whole run as one stretch.
+    /// Show the whole run.
     Whole,
-    /// One step back.
     Undo,
-    /// One step forward again.
     Redo,
 }
 
-/// A line of the help: keys as they are printed, and what they do.
+/// A shortcut and its row in the help dialog.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Binding {
     /// The keys, as they are printed.
     pub keys: &'static str,
-    /// Command of these keys.
-    pub says: &'static str,
-    finds: fn(&Press) -> Option<Command>,
+    pub description: &'static str,
+    matcher: fn(&KeyPress) -> Option<Command>,
 }
 
 /// A key that was pressed.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Press {
-    /// Its name, as browsers give it.
+pub(crate) struct KeyPress {
+    /// The value of `KeyboardEvent.key`.
     pub key: String,
     /// True if Shift was held.
     pub shift: bool,
@@ -75,97 +64,97 @@ pub(crate) struct Press {
     pub control: bool,
 }
 
-/// Every key of the page.
+/// All global shortcuts.
 pub(crate) const BINDINGS: &[Binding] = &[
     Binding {
         keys: "Space",
-        says: "Play or pause",
-        finds: |press| press.plain(" ", Command::Play),
+        description: "Play or pause",
+        matcher: |press| press.plain(" ", Command::Play),
     },
     Binding {
         keys: "Left, Right",
-        says: "Go to the previous or next event",
-        finds: |press| press.arrow(false).map(|forward| Command::Event { forward }),
+        description: "Go to the previous or next event",
+        matcher: |press| press.arrow(false).map(|forward| Command::Event { forward }),
     },
     Binding {
         keys: "Shift + Left, Right",
-        says: "Go to the previous or next fault or cue (a notable moment, marked by a diamond on the timeline)",
-        finds: |press| press.arrow(true).map(|forward| Command::Cue { forward }),
+        description: "Go to the previous or next fault or cue (a notable moment, marked by a diamond on the timeline)",
+        matcher: |press| press.arrow(true).map(|forward| Command::Cue { forward }),
     },
     Binding {
         keys: "Home",
-        says: "Go to the start of the run",
-        finds: |press| press.plain("Home", Command::Start),
+        description: "Go to the start of the run",
+        matcher: |press| press.plain("Home", Command::Start),
     },
     Binding {
         keys: "End",
-        says: "Go to the end of the run",
-        finds: |press| press.plain("End", Command::End),
+        description: "Go to the end of the run",
+        matcher: |press| press.plain("End", Command::End),
     },
     Binding {
         keys: "1 to 9",
-        says: "Focus the lab's first to ninth control, according to the digit pressed",
-        finds: |press| press.number().map(Command::Control),
+        description: "Focus the lab's first to ninth control, according to the digit pressed",
+        matcher: |press| press.number().map(Command::Control),
     },
     Binding {
         keys: "C",
-        says: "Pin this run for comparison, or unpin it",
-        finds: |press| press.plain("c", Command::Pin),
+        description: "Pin this run for comparison, or unpin it",
+        matcher: |press| press.plain("c", Command::Pin),
     },
     Binding {
         keys: "S",
-        says: "Open the Share dialog",
-        finds: |press| press.plain("s", Command::Share),
+        description: "Open the Share dialog",
+        matcher: |press| press.plain("s", Command::Share),
     },
     Binding {
         keys: "G",
-        says: "Open the list of labs",
-        finds: |press| press.plain("g", Command::Labs),
+        description: "Open the list of labs",
+        matcher: |press| press.plain("g", Command::Labs),
     },
     Binding {
         keys: "?",
-        says: "Open this help",
-        finds: |press| (press.key == "?" && !press.control).then_some(Command::Help),
+        description: "Open this help",
+        matcher: |press| (press.key == "?" && !press.control).then_some(Command::Help),
     },
     Binding {
         keys: "Esc",
-        says: "Close the dialog or clear the selection",
-        finds: |press| press.plain("Escape", Command::Deselect),
+        description: "Close the dialog or clear the selection",
+        matcher: |press| press.plain("Escape", Command::Deselect),
     },
     Binding {
         keys: "Delete",
-        says: "In the workspace: remove the selected node or call",
-        finds: |press| press.plain("Delete", Command::Remove),
+        description: "In the workspace: remove the selected node or call",
+        matcher: |press| press.plain("Delete", Command::Remove),
     },
     Binding {
         keys: "+, \u{2212}",
-        says: "Operations and Space-time tabs: zoom in or out",
-        finds: |press| press.zoom().map(|closer| Command::Zoom { closer }),
+        description: "Operations and Space-time tabs: zoom in or out",
+        matcher: |press| press.zoom().map(|zoom_in| Command::Zoom { zoom_in }),
     },
     Binding {
         keys: "Comma, period",
-        says: "Operations and Space-time tabs: pan earlier or later",
-        finds: |press| press.pan().map(|forward| Command::Pan { forward }),
+        description: "Operations and Space-time tabs: pan earlier or later",
+        matcher: |press| press.pan().map(|forward| Command::Pan { forward }),
     },
     Binding {
         keys: "0",
-        says: "Operations and Space-time tabs: show the whole run",
-        finds: |press| press.plain("0", Command::Whole),
+        description: "Operations and Space-time tabs: show the whole run",
+        matcher: |press| press.plain("0", Command::Whole),
     },
     Binding {
         keys: "Ctrl + Z",
-        says: "Undo",
-        finds: |press| press.undo(false).then_some(Command::Undo),
+        description: "Undo",
+        matcher: |press| press.undo(false).then_some(Command::Undo),
     },
     Binding {
         keys: "Ctrl + Shift + Z",
-        says: "Redo",
-        finds: |press| press.undo(true).then_some(Command::Redo),
+        description: "Redo",
+        matcher: |press| press.undo(true).then_some(Command::Redo),
     },
 ];
 
-impl Press {
-    /// The press of an event, unless its key belongs to the element that has the focus or to the browser.
+impl KeyPress {
+    /// Returns `None` if the focused element or the browser handles the key.
     pub(crate) fn read(event: &KeyboardEvent) -> Option<Self> {
         let target = event
             .target()
@@ -186,9 +175,8 @@ impl Press {
         })
     }
 
-    /// Its command, if it has one.
     pub(crate) fn command(&self) -> Option<Command> {
-        BINDINGS.iter().find_map(|binding| (binding.finds)(self))
+        BINDINGS.iter().find_map(|binding| (binding.matcher)(self))
     }
 
     fn plain(&self, key: &str, command: Command) -> Option<Command> {
@@ -209,14 +197,14 @@ impl Press {
         (1..=9).contains(&digit).then(|| digit - 1)
     }
 
-    /// Shift is needed for a plus on some keyboards, and says nothing.
+    /// Ignores Shift, which some keyboard layouts need for `+`.
     fn zoom(&self) -> Option<bool> {
-        let closer = match self.key.as_str() {
+        let zoom_in = match self.key.as_str() {
             "+" | "=" => true,
             "-" => false,
             _ => return None,
         };
-        (!self.control).then_some(closer)
+        (!self.control).then_some(zoom_in)
     }
 
     fn pan(&self) -> Option<bool> {
@@ -239,7 +227,7 @@ mod tests {
 
     fn press(key: &str, shift: bool, control: bool) -> Option<Command> {
         let key = key.to_owned();
-        Press {
+        KeyPress {
             key,
             shift,
             control,
@@ -264,7 +252,7 @@ mod tests {
         assert_eq!(press("?", true, false), Some(Command::Help));
         assert_eq!(
             press("+", true, false),
-            Some(Command::Zoom { closer: true })
+            Some(Command::Zoom { zoom_in: true })
         );
         assert_eq!(
             press(",", false, false),

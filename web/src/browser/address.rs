@@ -1,4 +1,4 @@
-//! The address of the page: the link in it, and how it follows what is seen.
+//! The page's URL and the browser history.
 
 use netsplit_core::link::Link;
 use wasm_bindgen::JsValue;
@@ -7,13 +7,13 @@ use web_sys::Location;
 use super::window;
 use crate::browser;
 
-/// Length in characters from which some programs cut off a link.
+/// URL length, in characters, above which some applications truncate links.
 pub const LONG: usize = 2_000;
 
-/// Length in characters from which a file is the better way.
+/// URL length, in characters, above which the page recommends a file instead.
 pub const TOO_LONG: usize = 8_000;
 
-/// The parts of the address behind `?` and `#`. The page of a lab says which one it is where the address does not.
+/// Returns the query and the fragment. If they name no scenario, the lab comes from `data-lab`.
 pub fn parts() -> (String, String) {
     let location = window().location();
     let query = part(&location, Location::search);
@@ -33,7 +33,7 @@ fn part(location: &Location, read: impl Fn(&Location) -> Result<String, JsValue>
     read(location).unwrap_or_default()
 }
 
-/// The address of the site, to which its files are relative; known in a sandboxed frame too.
+/// The site's base URL, which is available even in a sandboxed frame.
 pub fn base() -> String {
     let base = browser::document().base_uri().ok().flatten();
     let base = base.unwrap_or_default();
@@ -42,14 +42,14 @@ pub fn base() -> String {
         .map_or_else(String::new, |(folder, _)| format!("{folder}/"))
 }
 
-/// The address as it stands: it has followed what is seen.
-pub fn here() -> String {
+/// The current URL.
+pub fn current() -> String {
     window().location().href().unwrap_or_default()
 }
 
-/// The address as it stands, with another setting of the view.
-pub fn here_with(name: &str, value: &str) -> String {
-    let here = here();
+/// The current URL with one query parameter set.
+pub fn current_with(name: &str, value: &str) -> String {
+    let here = current();
     let (before, fragment) = here.split_once('#').unwrap_or((&here, ""));
     let (path, query) = before.split_once('?').unwrap_or((before, ""));
     let own = format!("{name}=");
@@ -65,14 +65,14 @@ pub fn here_with(name: &str, value: &str) -> String {
     )
 }
 
-/// Puts a lab into the history of the browser, so that Back leads to where one was.
+/// Adds a browser history entry.
 pub fn push(address: &str) {
     let history = window().history();
     let _ =
         history.and_then(|history| history.push_state_with_url(&JsValue::NULL, "", Some(address)));
 }
 
-/// Lets the address bar follow without a new entry; in a frame that forbids it, the link stays as it was.
+/// Replaces the URL of the current history entry. Does nothing in a frame that forbids it.
 pub fn replace(address: &str) {
     let history = window().history();
     let _ = history

@@ -1,4 +1,4 @@
-//! The browser, as far as the page needs it.
+//! Wrappers for browser APIs.
 
 pub mod address;
 pub mod scripts;
@@ -38,14 +38,14 @@ pub fn root() -> Element {
         .expect("a document has a root element")
 }
 
-/// Removes what was painted before the program was loaded: from now on the page itself is seen.
-pub fn uncover() {
+/// Removes the static placeholder that covers the page while it loads.
+pub fn remove_shell() {
     if let Some(shell) = document().get_element_by_id("shell") {
         shell.remove();
     }
 }
 
-/// Storage between visits, where that is allowed.
+/// Local storage, if the browser allows it.
 pub fn storage() -> Option<Storage> {
     window().local_storage().ok().flatten()
 }
@@ -55,8 +55,8 @@ pub fn now() -> f64 {
     window().performance().map_or(0.0, |clock| clock.now())
 }
 
-/// True if a media query holds.
-pub fn prefers(query: &str) -> bool {
+/// True if a media query matches.
+pub fn matches_media(query: &str) -> bool {
     let list = window().match_media(query).ok().flatten();
     list.is_some_and(|list| list.matches())
 }
@@ -66,51 +66,51 @@ pub fn find(selector: &str) -> Option<Element> {
     document().query_selector(selector).ok()?
 }
 
-/// Scrolls as little as it takes to see an element.
-pub fn bring_into_sight(element: &Element) {
+/// Scrolls an element into view by the shortest distance.
+pub fn scroll_into_view(element: &Element) {
     let options = ScrollIntoViewOptions::new();
     options.set_block(ScrollLogicalPosition::Nearest);
     element.scroll_into_view_with_scroll_into_view_options(&options);
 }
 
-/// A seed that nobody has chosen.
+/// Returns a random seed.
 pub fn new_seed() -> u32 {
-    // Small enough to be read aloud; without a source of chance the clock will do.
+    // Six digits are easy to read aloud. The clock is the fallback source of randomness.
     let drawn = getrandom::u32().unwrap_or_else(|_| now() as u32);
     drawn % 1_000_000
 }
 
-/// Puts text on the clipboard, and says afterwards whether that worked.
+/// Copies text to the clipboard, then calls `done` with true on success.
 pub fn copy(text: &str, done: impl FnOnce(bool) + 'static) {
     let navigator = window().navigator();
     let there = Reflect::get(&navigator, &"clipboard".into());
     if there.is_ok_and(|clipboard| clipboard.is_undefined()) {
-        // A page that did not come over a secure connection has no clipboard.
+        // The Clipboard API requires a secure context.
         return done(false);
     }
     let written = navigator.clipboard().write_text(text);
     spawn_local(async move { done(written.await.is_ok()) });
 }
 
-/// Lets the browser do what waits.
-pub async fn pause() {
+/// Yields to the browser's event loop.
+pub async fn yield_now() {
     let wait = |done: js_sys::Function, _| {
-        // A window takes every function.
+        // Cannot fail with a function as the callback.
         let _ = window().set_timeout_with_callback(&done);
     };
     let _ = js_sys::Promise::new(&mut { wait }).await;
 }
 
-/// Offers text as a file.
+/// Downloads text as a file.
 pub fn save(name: &str, kind: &str, text: &str) {
     if let Some(blob) = blob(text, kind) {
-        offer(name, &blob);
+        download(name, &blob);
     }
 }
 
-/// Offers data as a file.
-pub fn offer(name: &str, data: &Blob) {
-    addressed(data, |address| {
+/// Downloads a blob as a file.
+pub fn download(name: &str, data: &Blob) {
+    with_blob_url(data, |address| {
         let anchor: HtmlAnchorElement = document().create_element("a").ok()?.unchecked_into();
         anchor.set_href(address);
         anchor.set_download(name);
@@ -119,9 +119,13 @@ pub fn offer(name: &str, data: &Blob) {
     });
 }
 
-/// Gives text an address for as long as `work` uses it.
-pub fn for_a_while<T>(text: &str, kind: &str, work: impl FnOnce(&str) -> Option<T>) -> Option<T> {
-    addressed(&blob(text, kind)?, work)
+/// Calls `work` with an object URL for `text`, then revokes the URL.
+pub fn with_object_url<T>(
+    text: &str,
+    kind: &str,
+    work: impl FnOnce(&str) -> Option<T>,
+) -> Option<T> {
+    with_blob_url(&blob(text, kind)?, work)
 }
 
 fn blob(text: &str, kind: &str) -> Option<Blob> {
@@ -131,7 +135,7 @@ fn blob(text: &str, kind: &str) -> Option<Blob> {
     Blob::new_with_str_sequence_and_options(&parts, &options).ok()
 }
 
-fn addressed<T>(data: &Blob, work: impl FnOnce(&str) -> Option<T>) -> Option<T> {
+fn with_blob_url<T>(data: &Blob, work: impl FnOnce(&str) -> Option<T>) -> Option<T> {
     let address = Url::create_object_url_with_blob(data).ok()?;
     let done = work(&address);
     let _ = Url::revoke_object_url(&address);

@@ -1,4 +1,4 @@
-//! Scripts beside the page, which define elements that few visitors need. Each is loaded when it is asked for first.
+//! Loads scripts for optional features on first use.
 
 use std::cell::RefCell;
 
@@ -10,8 +10,8 @@ thread_local! {
     static IMPORT: RefCell<Option<Function>> = const { RefCell::new(None) };
 }
 
-/// Says how scripts are loaded.
-pub fn load_by(import: Option<Function>) {
+/// Sets the function that imports scripts.
+pub fn set_loader(import: Option<Function>) {
     IMPORT.set(import);
 }
 
@@ -30,7 +30,7 @@ pub(crate) async fn call_tools(name: &str, argument: &JsValue) -> Result<String,
     call("products", name, argument).await
 }
 
-/// The same for a function of any script.
+/// Like [`call_tools`], for a function of any script.
 pub(crate) async fn call(script: &str, name: &str, argument: &JsValue) -> Result<String, String> {
     let module = import(script).await.unwrap_or_default();
     let promise = Reflect::get(&module, &name.into())
@@ -57,7 +57,7 @@ pub(crate) fn settings_of(event: &web_sys::Event) -> Vec<(String, String)> {
         .collect()
 }
 
-/// The texts in a property of the element that an event comes from.
+/// Reads an array of strings from a property of the event's target.
 pub fn texts_of(event: &web_sys::Event, property: &str) -> Vec<String> {
     let found = event
         .target()

@@ -1,11 +1,11 @@
-//! Light, dark, or as the system says; remembered where the browser allows it.
+//! The colour theme and its persistence in local storage.
 
 use crate::browser;
 
-/// Set of colours of the page.
+/// The colour theme.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Theme {
-    /// As the system says.
+    /// Follows the system preference.
     #[default]
     Auto,
     /// Dark on light.
@@ -14,7 +14,7 @@ pub enum Theme {
     Dark,
 }
 
-/// Key under which it is remembered.
+/// The local storage key.
 const KEY: &str = "netsplit.theme";
 
 impl Theme {
@@ -34,7 +34,7 @@ impl Theme {
             .find(|theme| theme.name() == name)
     }
 
-    /// The one that follows when the button is pressed.
+    /// The next theme in the theme button's cycle.
     #[must_use]
     pub fn next(self) -> Self {
         match self {
@@ -44,20 +44,20 @@ impl Theme {
         }
     }
 
-    /// The one that was chosen last time.
-    pub fn remembered() -> Self {
+    /// The stored theme, or the default.
+    pub fn stored() -> Self {
         let name = browser::storage().and_then(|storage| storage.get_item(KEY).ok()?);
         name.and_then(|name| Self::named(&name)).unwrap_or_default()
     }
 
-    /// Remembers it for next time; without storage it lasts as long as the page.
-    pub fn remember(self) {
+    /// Stores the theme, if local storage is available.
+    pub fn store(self) {
         if let Some(storage) = browser::storage() {
             let _ = storage.set_item(KEY, self.name());
         }
     }
 
-    /// Gives the page these colours.
+    /// Applies the theme to the page.
     pub fn show(self) {
         let root = browser::root();
         let _ = match self {

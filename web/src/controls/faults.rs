@@ -1,30 +1,25 @@
-//! Faults and their times: each can be edited, moved and taken away.
+//! The editable list of faults.
 
 use netsplit_core::session::Design;
 use netsplit_core::summary::Summary;
 use yew::prelude::*;
 
 use super::parameters::Parameters;
-use crate::store::{Action, Dispatch, Entry, FaultList};
+use crate::store::{Action, Dispatch, FaultList, FieldInput};
 use crate::ui::icon::Icon;
 use crate::ui::shared::Shared;
 
-/// Properties of the list.
 #[derive(Clone, Properties, PartialEq)]
 pub(crate) struct FaultsProps {
-    /// Results of the run.
     pub summary: Shared<Summary>,
-    /// The scenario.
     pub design: Shared<Design>,
     /// The scenario that changes are compared with.
     pub original: Shared<Design>,
-    /// Values that were refused, or are not accepted yet.
-    pub entries: Shared<Vec<Entry>>,
-    /// Receiver of actions.
+    /// Field values that are pending or were rejected.
+    pub entries: Shared<Vec<FieldInput>>,
     pub dispatch: Dispatch,
 }
 
-/// The list.
 #[component]
 pub(crate) fn Faults(props: &FaultsProps) -> Html {
     let count = props.design.faults;
@@ -36,7 +31,7 @@ pub(crate) fn Faults(props: &FaultsProps) -> Html {
         let is_from_slider = list.ends_with_slider();
         use_effect_with(count, move |count| {
             let before = before.replace(*count);
-            // What was just added is edited next; after a removal the others have other places.
+            // Expand a new fault. Collapse after a removal, which shifts the indices.
             if *count != before {
                 open.set((*count > before && !is_from_slider).then(|| count - 1));
             }
@@ -53,7 +48,7 @@ pub(crate) fn Faults(props: &FaultsProps) -> Html {
     }
 }
 
-/// A fault; one that brings about others stands before them, and is edited with them.
+/// The row of one declared fault, which also represents any faults derived from it.
 fn entry(
     props: &FaultsProps,
     list: &FaultList,
@@ -62,7 +57,7 @@ fn entry(
 ) -> Html {
     let position = index as usize;
     let path = format!("{}.enabled", list.path(position));
-    let problem = Entry::find(&props.entries, &path).and_then(|entry| entry.problem);
+    let problem = FieldInput::find(&props.entries, &path).and_then(|entry| entry.problem);
     let is_enabled = list.is_enabled(position);
     let mut spans = props.summary.faults.iter();
     let Some(span) = spans.find(|fault| fault.origin == index) else {
@@ -99,7 +94,7 @@ fn entry(
                 </button>
                 <span class="gap" />
                 <button type="button" class="remove" aria-label={format!("Remove {label}")}
-                    onclick={send(Box::new(move || Action::Remove(index)))}>{ Icon::Close.draw() }</button>
+                    onclick={send(Box::new(move || Action::RemoveFault(index)))}>{ Icon::Close.draw() }</button>
             </div>
             if let Some(problem) = problem {
                 <p class="refusal" role="status">{ problem }</p>

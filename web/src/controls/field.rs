@@ -6,26 +6,23 @@ use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
 use crate::store::scale::Scale;
-use crate::store::{Action, ActiveSlider, Dispatch, Entry};
+use crate::store::{Action, ActiveSlider, Dispatch, FieldInput};
 use crate::ui::typed;
 
-/// Most options that are shown as buttons rather than as a list.
-const BUTTONS: usize = 4;
+/// Maximum number of options shown as buttons instead of a drop-down list.
+const MAX_BUTTONS: usize = 4;
 
-/// Most letters, in all options together, that fit side by side.
-const BUTTON_LETTERS: usize = 26;
+/// Maximum total length of the buttons' labels.
+const MAX_BUTTON_CHARS: usize = 26;
 
-/// Steps that Page Up and Page Down go.
+/// Slider steps per Page Up or Page Down.
 const PAGE: i64 = 10;
 
-/// Properties of an editor.
 #[derive(Clone, Properties, PartialEq)]
 pub(crate) struct ControlProps {
-    /// Control that is edited.
     pub control: ControlState,
-    /// A value that was refused, or is not accepted yet.
-    pub entry: Option<Entry>,
-    /// Receiver of new values.
+    /// The pending or rejected value, if any.
+    pub entry: Option<FieldInput>,
     pub dispatch: Dispatch,
 }
 
@@ -34,13 +31,13 @@ impl ControlProps {
         self.entry.as_ref()?.problem.as_deref()
     }
 
-    /// The value, or the one that is about to be.
+    /// The pending value, or else the current one.
     fn text(&self) -> &str {
         let waiting = self.entry.as_ref().filter(|entry| entry.problem.is_none());
         waiting.map_or(&self.control.text, |entry| &entry.text)
     }
 
-    /// The value that a typed label stands for; any other text is a value already.
+    /// Converts a typed label to its value. Other text is treated as a value.
     fn value_of(&self, typed: String) -> String {
         let found = self
             .control
@@ -73,7 +70,7 @@ impl ControlProps {
         })
     }
 
-    /// An id for elements that name each other; names may hold anything, ids only some signs.
+    /// An element id for ARIA references, with unsafe characters replaced.
     fn id(&self, part: &str) -> String {
         let safe = |c: char| if c.is_ascii_alphanumeric() { c } else { '-' };
         let name: String = self.control.name.chars().map(safe).collect();
@@ -120,7 +117,7 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
             html! { <Slider scale={scale} kind={*kind} magnitude={*magnitude} control={props.clone()} /> }
         }
         Editor::Choice { options } => choice(props, options),
-        Editor::Several { options } => several(props, options),
+        Editor::Several { options } => multi_select(props, options),
         Editor::Flag | Editor::Text | Editor::Part => Html::default(),
     };
     html! {
@@ -143,7 +140,7 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
     }
 }
 
-/// A value that can be typed. What is refused stays as it was typed, with the reason below.
+/// A text field. Rejected input stays in the field.
 #[component]
 fn Number(props: &ControlProps) -> Html {
     let draft = use_state(|| None::<String>);
@@ -184,14 +181,13 @@ fn Number(props: &ControlProps) -> Html {
     }
 }
 
-/// Properties of a slider.
 #[derive(Properties, PartialEq)]
 struct SliderProps {
     /// Positions that it can take.
     scale: Scale,
     /// Kind of its values.
     kind: Kind,
-    /// Its value, if it is not left out.
+    /// The current value; `None` if unset.
     magnitude: Option<f64>,
     /// The control it belongs to.
     control: ControlProps,
@@ -206,9 +202,9 @@ fn Slider(props: &SliderProps) -> Html {
         control,
     } = props;
     let last = scale.last();
-    // What is left out is without limit: the slider stands at its end, and says "none".
+    // An unset value means no limit, so the thumb goes to the end.
     let position = magnitude.map_or(last, |magnitude| scale.position(magnitude));
-    // It stays where the hand has put it until the worker has answered.
+    // Keep the thumb at the dragged position until the worker responds.
     let put = use_mut_ref(|| None::<u32>);
     let waits =
         |put: &u32| control.entry.is_some() && kind.print(scale.value(*put)) == control.text();
@@ -246,16 +242,16 @@ fn Slider(props: &SliderProps) -> Html {
             slide(next as u32, false);
         }
     });
-    let settle = {
+    let end_gesture = {
         let dispatch = control.dispatch.clone();
-        Callback::from(move |_: Event| dispatch.dispatch(Action::Settle))
+        Callback::from(move |_: Event| dispatch.dispatch(Action::EndGesture))
     };
     html! {
         <div class="slide">
             <input type="range" min="0" max={last.to_string()} step="1" value={position.to_string()}
                 onpointerenter={enter.reform(|_: PointerEvent| ())} onfocus={enter.reform(|_: FocusEvent| ())}
                 onpointerleave={leave.reform(|event: PointerEvent| target_matches(&event, ":focus"))} onblur={leave.reform(|event: FocusEvent| target_matches(&event, ":hover"))}
-                {oninput} {onkeydown} onchange={settle} ondblclick={control.setter(control.control.original.clone())}
+                {oninput} {onkeydown} onchange={end_gesture} ondblclick={control.setter(control.control.original.clone())}
                 aria-labelledby={control.id("label")} aria-valuetext={control.control.label_of(control.text()).to_owned()} />
             if control.control.optional {
                 { none_button(control, *kind, scale) }
@@ -298,7 +294,7 @@ fn step_of(key: &str) -> Option<i64> {
     }
 }
 
-/// A button that leaves a value out, or puts one in.
+/// A button that sets or clears an optional value.
 fn none_button(props: &ControlProps, kind: Kind, scale: &Scale) -> Html {
     let (none, label) = (props.text() == "none", props.control.label_of("none"));
     let other = if none {
@@ -327,7 +323,7 @@ fn choice(props: &ControlProps, options: &[String]) -> Html {
         .iter()
         .map(|option| props.control.label_of(option).len())
         .sum();
-    if options.len() > BUTTONS || letters > BUTTON_LETTERS {
+    if options.len() > MAX_BUTTONS || letters > MAX_BUTTON_CHARS {
         return select(props, options);
     }
     let button = |option: &String| {
@@ -343,8 +339,8 @@ fn choice(props: &ControlProps, options: &[String]) -> Html {
     }
 }
 
-/// Words that are switched on and off, each for itself.
-fn several(props: &ControlProps, options: &[String]) -> Html {
+/// One independent toggle button per option.
+fn multi_select(props: &ControlProps, options: &[String]) -> Html {
     let chosen: Vec<&str> = props.text().split(", ").collect();
     let button = |option: &String| {
         let is_on = chosen.contains(&option.as_str());
@@ -366,7 +362,7 @@ fn select(props: &ControlProps, options: &[String]) -> Html {
         Callback::from(move |event: Event| props.set(crate::ui::chosen(&event), false))
     };
     let text = &props.text().to_owned();
-    // A document that was edited past the control stands on none of its options.
+    // Editing the scenario directly can produce a value outside the options.
     let custom = (!options.contains(text)).then(|| text.clone());
     html! {
         <select aria-labelledby={props.id("label")} onchange={chosen}>
@@ -377,16 +373,16 @@ fn select(props: &ControlProps, options: &[String]) -> Html {
     }
 }
 
-/// Focuses the editor of the control of that number.
+/// Focuses the control with this zero-based index.
 pub(crate) fn focus(number: u32) {
     let fields = crate::browser::document().query_selector_all(".controls [data-control]");
     let field = fields.ok().and_then(|fields| fields.item(number));
     let field = field.and_then(|field| field.dyn_into::<web_sys::Element>().ok());
-    // A slider before the number beside it: its keys change the value at once.
+    // Prefer the slider to its text field, because arrow keys then change the value.
     let first = |selector| field.as_ref()?.query_selector(selector).ok()?;
     let input = first("[type=range]").or_else(|| first("input, button, select"));
     if let Some(input) = input.and_then(|input| input.dyn_into::<web_sys::HtmlElement>().ok()) {
-        // An element that is shown can take the focus.
+        // Cannot fail for a visible element.
         let _ = input.focus();
     }
 }

@@ -13,42 +13,37 @@ use yew::prelude::*;
 
 use super::field::Control;
 use super::parameters::Parameters;
-use super::product_defaults::{self, Usual};
+use super::product_defaults::{self, ProductDefault};
 use super::state_tables;
 use crate::browser::{self, scripts};
-use crate::store::{Action, Dispatch, Entry, FaultList, PART_SLIDERS, Selection};
+use crate::store::{Action, Dispatch, FaultList, FieldInput, PART_SLIDERS, Selection};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
-use crate::workers::reader::hook::{Answer, use_answer};
-use crate::workers::reader::queries::{self, Mishap};
+use crate::workers::reader::hook::{Answer, use_query};
+use crate::workers::reader::queries::{self, FaultOption};
 
-/// Properties of the inspector.
 #[derive(Properties, PartialEq)]
 pub(crate) struct InspectorProps {
-    /// Selected part.
     pub selection: Selection,
-    /// Results of the run.
     pub summary: Shared<Summary>,
     /// State of the system at the cursor.
     pub frame: Shared<Frame>,
     /// State tables of the node at the cursor.
     pub state_tables: Shared<Vec<StateTable>>,
-    /// The scenario.
     pub design: Shared<Design>,
     /// The scenario that changes are compared with.
     pub original: Shared<Design>,
-    /// The first drawing of the page is done.
+    /// True once the first paint is complete.
     pub drawn: bool,
-    /// The design is being changed.
+    /// True while the workspace is open.
     pub editing: bool,
-    /// Values that were refused, or are not accepted yet.
-    pub entries: Shared<Vec<Entry>>,
-    /// Receiver of actions.
+    /// Field values that are pending or were rejected.
+    pub entries: Shared<Vec<FieldInput>>,
     pub dispatch: Dispatch,
 }
 
-/// Durations of an intervention: the words, and the value that is written.
-const LASTING: [(&str, Option<&str>); 4] = [
+/// The label and scenario value of each duration for an injected fault.
+const FAULT_DURATIONS: [(&str, Option<&str>); 4] = [
     ("1 s", Some("1s")),
     ("5 s", Some("5s")),
     ("20 s", Some("20s")),
@@ -58,17 +53,16 @@ const LASTING: [(&str, Option<&str>); 4] = [
 /// A label and its value.
 type Row = (String, String);
 
-/// Selected part.
 #[component]
 pub(crate) fn Inspector(props: &InspectorProps) -> Html {
-    let lasting = use_state(|| 1usize);
-    let place = use_node_ref();
-    let possible = use_mishaps(props);
+    let duration = use_state(|| 1usize);
+    let node_ref = use_node_ref();
+    let possible = use_fault_options(props);
     let faults = use_memo(props.design.clone(), |design| FaultList::of(design));
-    let shown = (place.clone(), props.selection.clone());
-    use_effect_with(shown, |(place, ..)| bring_up(place));
-    use_in_sight(props);
-    let (usual, load_defaults) = use_usual(props);
+    let shown = (node_ref.clone(), props.selection.clone());
+    use_effect_with(shown, |(node_ref, ..)| scroll_to_top(node_ref));
+    use_scroll_into_view(props);
+    let (presets, load_defaults) = use_product_defaults(props);
     let sliders = sliders(props, &possible.value, &faults);
     let name = props.selection.name();
     let close = {
@@ -81,7 +75,7 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
         Selection::Call(_) => call_rows(props),
     };
     html! {
-        <section class="inspector" aria-labelledby="selected" ref={place}>
+        <section class="inspector" aria-labelledby="selected" ref={node_ref}>
             <div class="row">
                 <h2 id="selected">{ label.as_deref().unwrap_or(name) }</h2>
                 if label.as_deref().is_some_and(|label| label != name) {
@@ -93,8 +87,8 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
             // A lab is for breaking things, so there the failure sliders come first.
             if !props.editing { { sliders.clone() } }
             <Parameters key={name.to_owned()} paths={props.selection.paths()} design={props.design.clone()} original={props.original.clone()}
-                entries={props.entries.clone()} editing={props.editing} {usual} calls={calls_of(props)} dispatch={props.dispatch.clone()}>
-                { interventions(props, &possible, &lasting) }
+                entries={props.entries.clone()} editing={props.editing} {presets} calls={calls_of(props)} dispatch={props.dispatch.clone()}>
+                { interventions(props, &possible, &duration) }
                 if props.editing { { sliders } }
                 if rows.is_empty() {
                     <p class="nothing">{ "The selected node or call does not exist in the current scenario." }</p>
@@ -132,18 +126,20 @@ fn calls_of(props: &InspectorProps) -> Vec<(String, String)> {
 
 /// Faults that can hit the selected part. They depend on the nodes, not on their parameters.
 #[hook]
-fn use_mishaps(props: &InspectorProps) -> Answer<Vec<Mishap>> {
+fn use_fault_options(props: &InspectorProps) -> Answer<Vec<FaultOption>> {
     let part = (props.selection.clone(), props.original.clone());
-    let query = use_memo(part, |(part, _)| queries::Mishaps {
+    let query = use_memo(part, |(part, _)| queries::FaultOptions {
         part: part.name().to_owned(),
-        durations: LASTING.map(|(_, lasts)| lasts.map(str::to_owned)).into(),
+        durations: FAULT_DURATIONS
+            .map(|(_, lasts)| lasts.map(str::to_owned))
+            .into(),
         scenario: props.design.text().to_owned(),
     });
-    use_answer(Some((*query).clone()))
+    use_query(Some((*query).clone()))
 }
 
 /// The latency slider of the selected part, and its error rate or packet loss slider.
-fn sliders(props: &InspectorProps, possible: &[Mishap], faults: &FaultList) -> Html {
+fn sliders(props: &InspectorProps, possible: &[FaultOption], faults: &FaultList) -> Html {
     let is_possible = |kind: &str| {
         let tag = format!("\"fault\":\"{kind}\"");
         possible
@@ -158,7 +154,7 @@ fn sliders(props: &InspectorProps, possible: &[Mishap], faults: &FaultList) -> H
         let control = slider.control(props.selection.name(), faults);
         let (key, entry) = (
             control.name.clone(),
-            Entry::find(&props.entries, &control.name),
+            FieldInput::find(&props.entries, &control.name),
         );
         html! { <Control {key} {control} {entry} dispatch={props.dispatch.clone()} /> }
     });
@@ -166,8 +162,8 @@ fn sliders(props: &InspectorProps, possible: &[Mishap], faults: &FaultList) -> H
 }
 
 /// Scrolls the side panel to its top, where the inspector is.
-fn bring_up(place: &NodeRef) {
-    if let Some(column) = place
+fn scroll_to_top(node_ref: &NodeRef) {
+    if let Some(column) = node_ref
         .cast::<HtmlElement>()
         .and_then(|section| section.parent_element())
     {
@@ -175,9 +171,10 @@ fn bring_up(place: &NodeRef) {
     }
 }
 
-/// Keeps a part in sight when it is selected. A link selects it before there is a diagram, or a page that can be scrolled.
+/// Scrolls the selection into view, and again after the first paint, because a link selects it before the diagram
+/// exists.
 #[hook]
-fn use_in_sight(props: &InspectorProps) {
+fn use_scroll_into_view(props: &InspectorProps) {
     use_effect_with(props.selection.clone(), |_| show_selected());
     use_effect_with(props.drawn, |drawn| {
         let later = drawn.then(|| Timeout::new(0, show_selected));
@@ -190,7 +187,7 @@ fn show_selected() {
     let Some(part) = browser::find(".stage [data-diagram] [aria-pressed=true]") else {
         return;
     };
-    browser::bring_into_sight(&part);
+    browser::scroll_into_view(&part);
     // Firefox scrolls to the corner of the `svg` instead of to an element in it.
     let Ok(Some(stage)) = part.closest(".stage") else {
         return;
@@ -203,7 +200,7 @@ fn show_selected() {
     let sheet = browser::find(".inspector").filter(|_| crate::ui::is_phone());
     let bottom = part.get_bounding_client_rect().bottom();
     if sheet.is_some_and(|sheet| bottom > sheet.get_bounding_client_rect().top() + 1.0) {
-        browser::bring_into_sight(&stage);
+        browser::scroll_into_view(&stage);
     }
 }
 
@@ -301,22 +298,22 @@ fn call_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
     (label, rows)
 }
 
-/// Faults of the selected part that begin at the cursor.
+/// The buttons that inject a fault into the selected part at the cursor.
 fn interventions(
     props: &InspectorProps,
-    possible: &Answer<Vec<Mishap>>,
-    lasting: &UseStateHandle<usize>,
+    possible: &Answer<Vec<FaultOption>>,
+    duration: &UseStateHandle<usize>,
 ) -> Html {
-    let button = |Mishap { name, faults }: &Mishap| {
-        let (fault, dispatch) = (faults[**lasting].clone(), props.dispatch.clone());
-        let act = move |_: MouseEvent| dispatch.dispatch(Action::Intervene(fault.clone()));
+    let button = |FaultOption { name, faults }: &FaultOption| {
+        let (fault, dispatch) = (faults[**duration].clone(), props.dispatch.clone());
+        let act = move |_: MouseEvent| dispatch.dispatch(Action::InjectFault(fault.clone()));
         html! { <button key={name.clone()} type="button" disabled={!possible.is_current} onclick={act}>{ name }</button> }
     };
-    let last = |index: usize, said: &'static str| {
-        let lasting = lasting.clone();
-        let on = *lasting == index;
+    let last = |index: usize, label: &'static str| {
+        let duration = duration.clone();
+        let on = *duration == index;
         html! {
-            <button key={index} type="button" aria-pressed={on.to_string()} onclick={move |_| lasting.set(index)}>{ said }</button>
+            <button key={index} type="button" aria-pressed={on.to_string()} onclick={move |_| duration.set(index)}>{ label }</button>
         }
     };
     html! {
@@ -324,7 +321,7 @@ fn interventions(
             <summary id="break">{ "Inject a fault at the current time" }</summary>
             <div class="buttons" role="group" aria-labelledby="break">{ for possible.value.iter().map(button) }</div>
             <div class="seg small" role="group" aria-label="Fault duration">
-                { for LASTING.iter().enumerate().map(|(index, (said, _))| last(index, said)) }
+                { for FAULT_DURATIONS.iter().enumerate().map(|(index, (label, _))| last(index, label)) }
             </div>
         </details>
     }
@@ -334,9 +331,9 @@ fn interventions(
 ///
 /// They need the tools binary. A call loads it at once, because that also defines the configuration element.
 #[hook]
-fn use_usual(props: &InspectorProps) -> (Shared<Vec<Usual>>, Html) {
-    let defaults = use_state(|| None::<Shared<Vec<Usual>>>);
-    let empty = use_memo((), |()| Shared::<Vec<Usual>>::default());
+fn use_product_defaults(props: &InspectorProps) -> (Shared<Vec<ProductDefault>>, Html) {
+    let defaults = use_state(|| None::<Shared<Vec<ProductDefault>>>);
+    let empty = use_memo((), |()| Shared::<Vec<ProductDefault>>::default());
     let requests = use_state(|| 0_u32);
     let is_call = matches!(props.selection, Selection::Call(_));
     let (setter, dispatch) = (defaults.setter(), props.dispatch.clone());
@@ -363,16 +360,16 @@ fn use_usual(props: &InspectorProps) -> (Shared<Vec<Usual>>, Html) {
         },
     );
     let is_loaded = *requests > 0 && defaults.is_some();
-    let usual = defaults.as_ref().unwrap_or(&empty).clone();
+    let presets = defaults.as_ref().unwrap_or(&empty).clone();
     let onclick = move |_: MouseEvent| requests.set(*requests + 1);
     let offer = html! {
         if !is_call && !is_loaded {
             <button type="button" class="tiny" {onclick}>{ "Show product defaults" }</button>
-        } else if !is_call && usual.is_empty() {
+        } else if !is_call && presets.is_empty() {
             <p class="hint" role="status">{ "No presets based on real products are available for this kind of node." }</p>
         }
     };
-    (usual, html! { <div>{ offer }</div> })
+    (presets, html! { <div>{ offer }</div> })
 }
 
 #[derive(Properties, PartialEq)]
@@ -385,7 +382,7 @@ struct ConfigurationProps {
 /// The policies of a call as configuration of products: an element of `static/products.js`.
 #[component]
 fn Configuration(props: &ConfigurationProps) -> Html {
-    let policies = use_answer(Some(queries::Policies {
+    let policies = use_query(Some(queries::Policies {
         call: props.call.clone(),
         scenario: props.design.text().to_owned(),
     }));

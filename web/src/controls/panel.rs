@@ -7,11 +7,11 @@ use super::faults::Faults;
 use super::field::Control;
 use super::inspector::Inspector;
 use super::parameters::Parameters;
-use crate::store::{Action, Dialog, Dispatch, Entry, Handle, Range, Topic};
-use crate::ui::first_paint::Step;
+use crate::store::{Action, Dialog, Dispatch, FieldInput, Handle, Range, Topic};
+use crate::ui::first_paint::PaintStage;
 use crate::ui::icon::Icon;
 
-pub(crate) fn draw(state: &Handle, step: Step) -> Html {
+pub(crate) fn draw(state: &Handle, paint_stage: PaintStage) -> Html {
     let design = state.design();
     let is_standard =
         |control: &ControlState| design.standard.iter().any(|one| one.name == control.name);
@@ -24,7 +24,7 @@ pub(crate) fn draw(state: &Handle, step: Step) -> Html {
     html! {
         <aside class="side" aria-label="Controls">
             { group(state, "standard", "Latency, failures and load", &standard) }
-            { inspector(state, step) }
+            { inspector(state, paint_stage) }
             { group(state, "controls", "Controls", &own) }
             if state.selection.is_none() {
                 <p class="hint">{ "Select a node or call in the architecture diagram to inspect it or inject a fault." }</p>
@@ -59,7 +59,7 @@ fn group(
             </div>
             { for controls.iter().map(|control| html! {
                 <div key={control.name.clone()}>
-                    <Control control={(*control).clone()} entry={Entry::find(&state.entries, &control.name)} dispatch={state.dispatcher()} />
+                    <Control control={(*control).clone()} entry={FieldInput::find(&state.entries, &control.name)} dispatch={state.dispatcher()} />
                     if state.editing.is_some() { { definition(state, &control.name) } }
                 </div>
             }) }
@@ -90,7 +90,7 @@ struct CompareProps {
     dispatch: Dispatch,
 }
 
-/// The baseline: pinned, let go of, exchanged; and questions that one run cannot answer.
+/// The buttons that manage the baseline and start studies.
 #[component]
 fn Compare(props: &CompareProps) -> Html {
     let dispatch = props.dispatch.clone();
@@ -108,8 +108,8 @@ fn Compare(props: &CompareProps) -> Html {
                 } else {
                     <button type="button" onclick={send(|| Action::Pin)}>{ Icon::Pin.draw() }{ "Pin this run as baseline A" }</button>
                 }
-                <button type="button" aria-haspopup="dialog" onclick={send(|| Action::Show(Some(Dialog::Advice)))}>{ "Advice" }</button>
-                <button type="button" aria-haspopup="dialog" onclick={send(|| Action::Show(Some(Dialog::Stress)))}>{ "What breaks it?" }</button>
+                <button type="button" aria-haspopup="dialog" onclick={send(|| Action::ShowDialog(Some(Dialog::Advice)))}>{ "Advice" }</button>
+                <button type="button" aria-haspopup="dialog" onclick={send(|| Action::ShowDialog(Some(Dialog::Stress)))}>{ "What breaks it?" }</button>
                 <button type="button" data-study="" onclick={send(|| Action::Study(Some(Topic::Cheapest(None))))}>{ "Find the cheapest" }</button>
                 <button type="button" data-study="" onclick={send(|| Action::Study(Some(Topic::Check)))}>{ "Check 30 seeds" }</button>
                 <button type="button" data-study="" onclick={send(|| Action::Study(Some(Topic::Sweep(Range::default()))))}>{ "Sweep a control" }</button>
@@ -135,7 +135,7 @@ fn faults(state: &Handle) -> Html {
     }
 }
 
-fn inspector(state: &Handle, step: Step) -> Html {
+fn inspector(state: &Handle, paint_stage: PaintStage) -> Html {
     let Some(((summary, frame), selection)) = state
         .summary
         .clone()
@@ -153,6 +153,6 @@ fn inspector(state: &Handle, step: Step) -> Html {
         .unwrap_or_default();
     html! {
         <Inspector {selection} {summary} {frame} {state_tables} editing={state.editing.is_some()} design={state.design().clone()} original={state.original.clone()}
-            entries={state.entries.clone()} drawn={step == Step::Shown} dispatch={state.dispatcher()} />
+            entries={state.entries.clone()} drawn={paint_stage == PaintStage::Complete} dispatch={state.dispatcher()} />
     }
 }

@@ -1,4 +1,4 @@
-//! All parameters at a path, in their groups. Groups that may be left out can be added and taken away.
+//! The form for all parameters under a path. Optional groups can be added and removed.
 
 use js_sys::futures::spawn_local;
 use netsplit_core::editor::Edit;
@@ -9,26 +9,24 @@ use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
 use super::field::Control;
-use super::product_defaults::Usual;
+use super::product_defaults::ProductDefault;
 use crate::browser::scripts;
-use crate::store::{Action, Dispatch, Entry};
+use crate::store::{Action, Dispatch, FieldInput};
 use crate::ui::icon::Icon;
 use crate::ui::shared::Shared;
-use crate::workers::reader::hook::use_answer;
+use crate::workers::reader::hook::use_query;
 use crate::workers::reader::queries;
 
-/// Properties of a list of parameters.
 #[derive(Clone, Properties, PartialEq)]
 pub(crate) struct ParametersProps {
-    /// Paths of the parts whose parameters they are.
+    /// Scenario paths whose parameters are listed.
     pub paths: Vec<String>,
-    /// The scenario.
     pub design: Shared<Design>,
     /// The scenario that changes are compared with.
     pub original: Shared<Design>,
-    /// Values that were refused, or are not accepted yet.
-    pub entries: Shared<Vec<Entry>>,
-    /// Each parameter can be made a control.
+    /// Field values that are pending or were rejected.
+    pub entries: Shared<Vec<FieldInput>>,
+    /// True to offer pinning each parameter as a control.
     #[prop_or_default]
     pub editing: bool,
     /// The name and label of each call whose timeout is shown too.
@@ -36,19 +34,18 @@ pub(crate) struct ParametersProps {
     pub calls: Vec<(String, String)>,
     /// Defaults of products.
     #[prop_or_default]
-    pub usual: Shared<Vec<Usual>>,
+    pub presets: Shared<Vec<ProductDefault>>,
     /// The content between the primary parameters and the others.
     #[prop_or_default]
     pub children: Html,
-    /// Receiver of actions.
     pub dispatch: Dispatch,
 }
 
-/// The parameters, with a button that explains them all.
+/// The parameter form, with a toggle for help text.
 #[component]
 pub(crate) fn Parameters(props: &ParametersProps) -> Html {
     let explained = use_state(|| false);
-    let listing = use_answer(Some(queries::Parameters {
+    let listing = use_query(Some(queries::Parameters {
         paths: props.paths.clone(),
         calls: props.calls.clone(),
         scenario: props.design.text().to_owned(),
@@ -78,42 +75,42 @@ pub(crate) fn Parameters(props: &ParametersProps) -> Html {
                 <span class="gap" />
                 <button type="button" class="tiny" aria-pressed={explained.to_string()} onclick={toggle}>{ "Show help" }</button>
             </div>
-            { for listed.iter().enumerate().map(|(place, one)| place_of(&form, place, one)) }
+            { for listed.iter().enumerate().map(|(index, one)| path_section(&form, index, one)) }
         </div>
         }
         </>
     }
 }
 
-/// All that the fields are drawn from.
+/// Data shared by all fields.
 struct Form<'a> {
     props: &'a ParametersProps,
-    entries: Vec<Entry>,
+    entries: Vec<FieldInput>,
     /// Paths of the parameters that are controls.
     controls: &'a [String],
     provenance: &'a [(String, String)],
 }
 
-/// Entries, with those that were accepted since the parameters were listed: a slider must not jump back meanwhile.
+/// Retains accepted inputs until the listing is refreshed, so that a slider does not jump back.
 #[hook]
-fn use_entries(entries: &[Entry], is_listed: bool) -> Vec<Entry> {
-    let shown = use_mut_ref(Vec::<Entry>::new);
+fn use_entries(entries: &[FieldInput], is_listed: bool) -> Vec<FieldInput> {
+    let shown = use_mut_ref(Vec::<FieldInput>::new);
     let mut shown = shown.borrow_mut();
     shown.retain(|old| {
-        !is_listed && old.problem.is_none() && Entry::find(entries, &old.name).is_none()
+        !is_listed && old.problem.is_none() && FieldInput::find(entries, &old.name).is_none()
     });
     shown.extend_from_slice(entries);
     shown.clone()
 }
 
-/// The parameters at one path; those of a second one stand below its first word.
-fn place_of(form: &Form<'_>, place: usize, states: &[ControlState]) -> Html {
+/// The parameters under one path. Later sections use the path's first segment as a heading.
+fn path_section(form: &Form<'_>, index: usize, states: &[ControlState]) -> Html {
     let first = states
         .first()
         .and_then(|state| state.name.split('.').next());
     html! {
-        <div key={place}>
-            if place > 0 {
+        <div key={index}>
+            if index > 0 {
                 <h4>{ first.unwrap_or_default() }</h4>
             }
             { group(form, states) }
@@ -121,7 +118,7 @@ fn place_of(form: &Form<'_>, place: usize, states: &[ControlState]) -> Html {
     }
 }
 
-/// Parameters in their order, then the groups that may be left out: those that are there, and those that can be added.
+/// Renders parameters in order, followed by the optional groups.
 fn group(form: &Form<'_>, mut states: &[ControlState]) -> Html {
     let (mut shown, mut optional) = (Vec::new(), Vec::new());
     while let Some((first, rest)) = states.split_first() {
@@ -143,12 +140,12 @@ fn group(form: &Form<'_>, mut states: &[ControlState]) -> Html {
 }
 
 fn parameter(form: &Form<'_>, state: &ControlState) -> Html {
-    let entry = Entry::find(&form.entries, &state.name);
+    let entry = FieldInput::find(&form.entries, &state.name);
     html! {
         <div key={state.name.clone()} class={classes!(form.props.editing.then_some("offered"))}>
-            if form.props.editing { { in_front(form, state) } }
+            if form.props.editing { { pin_button(form, state) } }
             <Control control={state.clone()} {entry} dispatch={form.props.dispatch.clone()} />
-            <div class="usual">{ provenance(form, state) }{ usual(form, state) }{ about(form, state) }</div>
+            <div class="usual">{ provenance(form, state) }{ presets(form, state) }{ about(form, state) }</div>
             { latency_import(form, state) }
         </div>
     }
@@ -187,8 +184,8 @@ fn latency_import(form: &Form<'_>, state: &ControlState) -> Html {
     }
 }
 
-/// Makes a control of a parameter, or takes it away from the controls.
-fn in_front(form: &Form<'_>, state: &ControlState) -> Html {
+/// A button that adds a parameter to the controls or removes it.
+fn pin_button(form: &Form<'_>, state: &ControlState) -> Html {
     let is_there = form.controls.contains(&state.name);
     let (path, dispatch) = (state.name.clone(), form.props.dispatch.clone());
     let toggle = move |_: MouseEvent| dispatch.dispatch(Action::Edit(Edit::Control(path.clone())));
@@ -198,24 +195,24 @@ fn in_front(form: &Form<'_>, state: &ControlState) -> Html {
     }
 }
 
-/// Policies of products for a parameter or a group.
-fn rows(form: &Form<'_>, state: &ControlState) -> Vec<Usual> {
-    let own = |one: &&Usual| one.path == state.name;
-    let applied = |one: &Usual| Usual {
+/// The product defaults for a parameter or group.
+fn rows(form: &Form<'_>, state: &ControlState) -> Vec<ProductDefault> {
+    let own = |one: &&ProductDefault| one.path == state.name;
+    let applied = |one: &ProductDefault| ProductDefault {
         text: one.applied_to(&state.text),
         ..one.clone()
     };
-    form.props.usual.iter().filter(own).map(applied).collect()
+    form.props.presets.iter().filter(own).map(applied).collect()
 }
 
-/// A choice among what products do, if they do anything.
-fn usual(form: &Form<'_>, state: &ControlState) -> Html {
+/// A drop-down list of product defaults, if there are any.
+fn presets(form: &Form<'_>, state: &ControlState) -> Html {
     let rows = rows(form, state);
     if rows.is_empty() {
         return Html::default();
     }
     let chosen = rows.iter().find(|one| one.text == state.text);
-    let option = |one: &Usual| {
+    let option = |one: &ProductDefault| {
         let is_chosen = chosen == Some(one);
         html! { <option key={one.product.clone()} value={one.text.clone()} selected={is_chosen}>{ &one.product }</option> }
     };
@@ -235,7 +232,7 @@ fn usual(form: &Form<'_>, state: &ControlState) -> Html {
     }
 }
 
-/// The products that a parameter or a group is as in.
+/// Describes the product defaults that match the current value.
 fn about(form: &Form<'_>, state: &ControlState) -> Html {
     let rows = rows(form, state).into_iter();
     let chosen = rows.filter(|one| one.text == state.text);
@@ -256,13 +253,13 @@ fn setter(form: &Form<'_>, state: &ControlState, text: &'static str) -> Callback
     })
 }
 
-/// A group that is there; one that always is begins closed.
+/// An existing group. Required groups start collapsed.
 fn part(form: &Form<'_>, state: &ControlState, inside: &[ControlState]) -> Html {
     html! {
         <details key={state.name.clone()} class="part" data-part={state.name.clone()} open={state.optional}>
             <summary>{ &state.label }</summary>
             <div class="row usual">
-                { usual(form, state) }
+                { presets(form, state) }
                 <span class="gap" />
                 if state.optional {
                     <button type="button" class="tiny" aria-label={format!("Remove {}", state.label)}
@@ -277,16 +274,16 @@ fn part(form: &Form<'_>, state: &ControlState, inside: &[ControlState]) -> Html 
     }
 }
 
-/// A group that may be added.
+/// A button that adds an optional group.
 fn offer(form: &Form<'_>, state: &ControlState) -> Html {
     html! {
         <div key={state.name.clone()} class="offer">
             <div class="row usual">
                 <button type="button" data-add={state.name.clone()} onclick={setter(form, state, "default")}>
-                    { Icon::Closer.draw() }{ &state.label }
+                    { Icon::ZoomIn.draw() }{ &state.label }
                 </button>
                 <span class="gap" />
-                { usual(form, state) }
+                { presets(form, state) }
             </div>
             <p>{ &state.help }</p>
             { refusal(form, state) }
@@ -295,7 +292,8 @@ fn offer(form: &Form<'_>, state: &ControlState) -> Html {
 }
 
 fn refusal(form: &Form<'_>, state: &ControlState) -> Html {
-    let Some(problem) = Entry::find(&form.entries, &state.name).and_then(|entry| entry.problem)
+    let Some(problem) =
+        FieldInput::find(&form.entries, &state.name).and_then(|entry| entry.problem)
     else {
         return Html::default();
     };

@@ -8,21 +8,20 @@ use crate::browser::scripts;
 
 /// A policy that a product has by default.
 #[derive(Clone, PartialEq, Debug, Deserialize)]
-pub(crate) struct Usual {
-    /// The product.
+pub(crate) struct ProductDefault {
     pub product: String,
     /// Path of the policy.
     pub path: String,
-    /// The policy, as it is set.
+    /// The value to set.
     pub text: String,
-    /// Version, what the policy is called there, and what is not modelled.
+    /// The product's version, its name for the policy, and the behaviour that is not modelled.
     pub about: String,
     /// The text sets only some fields of a group.
     #[serde(default)]
     pub partial: bool,
 }
 
-impl Usual {
+impl ProductDefault {
     /// The value of a parameter after choosing this default. A partial default keeps the other fields of a group in the same mode.
     pub(crate) fn applied_to(&self, current: &str) -> String {
         let fields = |text: &str| serde_json::from_str::<Map<String, Value>>(text).ok();
@@ -43,7 +42,7 @@ impl Usual {
 }
 
 /// Loads the products' default policies for a call; `None` if the download fails.
-pub(crate) async fn load_defaults(call: &str) -> Option<Vec<Usual>> {
+pub(crate) async fn load_defaults(call: &str) -> Option<Vec<ProductDefault>> {
     let json = scripts::call_tools("loadDefaults", &call.into())
         .await
         .ok()?;
@@ -51,7 +50,7 @@ pub(crate) async fn load_defaults(call: &str) -> Option<Vec<Usual>> {
 }
 
 /// Loads the products' defaults for a node of a scenario; `None` if the download fails.
-pub(crate) async fn load_node_defaults(node: &str, scenario: &str) -> Option<Vec<Usual>> {
+pub(crate) async fn load_node_defaults(node: &str, scenario: &str) -> Option<Vec<ProductDefault>> {
     let selection = Array::of2(&node.into(), &scenario.into());
     let json = scripts::call_tools("loadNodeDefaults", &selection)
         .await
@@ -65,7 +64,7 @@ mod tests {
 
     #[test]
     fn a_partial_default_keeps_the_other_fields_of_its_mode() {
-        let default = Usual {
+        let default = ProductDefault {
             product: String::new(),
             path: String::new(),
             text: r#"{"a":1,"mode":"x"}"#.to_owned(),

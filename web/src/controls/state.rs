@@ -3,7 +3,7 @@
 use netsplit_core::scenario::{ControlState, Editor};
 use netsplit_core::session::{Hint, Intention};
 
-use crate::store::preview::HEAVY;
+use crate::store::preview::HEAVY_RUN_EVENTS;
 use crate::store::scale::Scale;
 use crate::store::{ActiveSlider, State};
 
@@ -63,12 +63,12 @@ fn neighbours(position: u32, last: u32, last_move: i64) -> impl Iterator<Item = 
 }
 
 impl State {
-    /// The hint for the worker, with at most `limit` positions. Nothing is prefetched for a page that is out of sight, plays, or has a heavy scenario.
+    /// The hint for the worker, with at most `limit` positions. Nothing is prefetched for a page that is off screen, plays, or has a heavy scenario.
     pub(crate) fn hint(&self, is_visible: bool, limit: usize) -> Hint {
         let mut hint = Hint::default();
         hint.at = self.cursor;
         hint.wants_early_frame = is_visible && self.summary.is_some() && !self.playing;
-        if hint.wants_early_frame && self.full_events <= HEAVY {
+        if hint.wants_early_frame && self.full_events <= HEAVY_RUN_EVENTS {
             let changes = self.likely_changes(limit).into_iter();
             let resolved = changes.map(|change| self.resolve(&change).unwrap_or(change));
             hint.changes = resolved.collect();

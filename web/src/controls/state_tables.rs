@@ -3,10 +3,10 @@
 use netsplit_core::panel::{Cell, StateTable, StateTableRow, Tone};
 use yew::prelude::*;
 
-/// Number of groups that look different; further ones repeat these looks.
+/// Number of distinct group styles. Further groups reuse them.
 const GROUPS: u32 = 6;
 
-/// Every state table as a table: a row is a process, a column what belongs together.
+/// Renders each state table with one row per process.
 pub(crate) fn draw(state_tables: &[StateTable]) -> Html {
     state_tables.iter().map(state_table).collect()
 }

@@ -11,12 +11,17 @@ use crate::evidence::notices::STALE;
 use crate::lesson::banner::Banner;
 use crate::playback::comparison::Differences;
 use crate::playback::timeline::CompactTimeline;
-use crate::store::{Action, Entry, Handle, State};
-use crate::ui::first_paint::Step;
+use crate::store::{Action, FieldInput, Handle, State};
+use crate::ui::first_paint::PaintStage;
 use options::Embed;
 
 /// The content of an embed.
-pub(crate) fn draw(state: &Handle, embed: &Embed, step: Step, on_step: Callback<bool>) -> Html {
+pub(crate) fn draw(
+    state: &Handle,
+    embed: &Embed,
+    paint_stage: PaintStage,
+    on_step: Callback<bool>,
+) -> Html {
     let dispatch = state.dispatcher();
     html! {
         <main class="e-frame" aria-busy={state.is_pending().then_some("true")}>
@@ -26,7 +31,7 @@ pub(crate) fn draw(state: &Handle, embed: &Embed, step: Step, on_step: Callback<
             </header>
             <Banner problems={state.problems.clone()} missing={state.missing.clone()} broken={state.broken} dispatch={dispatch.clone()} />
             { errors(state, embed) }
-            { stage::draw(state, embed, step) }
+            { stage::draw(state, embed, paint_stage) }
             if let Some(summary) = &state.summary {
                 <CompactTimeline summary={summary.clone()} outline={state.outline.clone()} cursor={state.cursor} event={state.event.clone()}
                     changed={state.lab.is_some() && state.is_changed()}
@@ -72,19 +77,19 @@ fn controls(state: &Handle, embed: &Embed) -> Html {
     html! {
         if !shown.is_empty() {
             <section class="controls e-controls" aria-label="Controls">{ for shown.into_iter().map(|control| html! {
-                <Control key={control.name.clone()} control={control.clone()} entry={Entry::find(&state.entries, &control.name)} dispatch={state.dispatcher()} />
+                <Control key={control.name.clone()} control={control.clone()} entry={FieldInput::find(&state.entries, &control.name)} dispatch={state.dispatcher()} />
             }) }</section>
         }
     }
 }
 
-/// In a frame: tell the page around it how high this one would like to be; play if the link says so.
+/// Reports the preferred height to the parent page, and starts autoplay.
 #[hook]
 pub(crate) fn use_embed(state: &Handle, embed: &Embed, height: f64) {
     let on = embed.on && height > 0.0;
     use_effect_with((on, height.to_bits()), move |(on, _)| {
         if *on {
-            options::tell_height(height.max(options::DEFAULT_HEIGHT));
+            options::post_height(height.max(options::DEFAULT_HEIGHT));
         }
     });
     let (dispatch, play) = (state.dispatcher(), embed.autoplay && state.shown > 0);

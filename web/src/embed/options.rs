@@ -1,4 +1,4 @@
-//! The page inside another page: the parts of it that are shown, and the report of its height.
+//! Embed options, and resize messages to the parent page.
 
 use js_sys::{Object, Reflect};
 use netsplit_core::scenario::{ControlState, Editor};
@@ -15,22 +15,22 @@ pub(crate) const DEFAULT_HEIGHT: f64 = 560.0;
 /// The number of controls, and of metrics, that an embed shows unless its link lists them.
 const DEFAULT_COUNT: usize = 3;
 
-/// Parts of the page that are shown.
+/// The embed options of a link.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Embed {
-    /// True if the page stands in a frame of another page; it has less around it then.
+    /// True to use the compact embed layout.
     pub on: bool,
     /// Pictures that are shown.
     pub pictures: Pictures,
-    /// Metrics to show as tiles, by their ids; the usual ones if the link says nothing.
+    /// Ids of the metrics to show; `None` for the defaults.
     pub tiles: Option<Vec<String>>,
-    /// The try of the story that is done at once, by its place.
+    /// Index of the try to apply on load.
     pub tried: Option<u32>,
-    /// Names of the controls to show; a few of the lab's if the link says nothing.
+    /// Names of the controls to show; `None` for the defaults.
     pub controls: Option<Vec<String>>,
-    /// The theme that the link wants.
+    /// Overrides the stored theme.
     pub theme: Option<Theme>,
-    /// True if it plays as soon as it can.
+    /// True to start playback after the first run.
     pub autoplay: bool,
     /// The part of the run that is played, in seconds.
     pub window: Option<(f64, f64)>,
@@ -40,7 +40,6 @@ pub(crate) struct Embed {
     names_figure: bool,
 }
 
-/// Pictures that are shown.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) enum Pictures {
     /// The figure, or the diagram where the scenario has none.
@@ -48,14 +47,12 @@ pub(crate) enum Pictures {
     Figure,
     /// The figure and a chart.
     Both,
-    /// The diagram.
     Diagram,
-    /// The charts.
     Charts,
 }
 
 impl Embed {
-    /// The view that a link asks for.
+    /// Reads the options from a link's view parameters.
     pub(crate) fn read(link: &Opened) -> Self {
         let value = |name: &str| {
             let found = link.view.iter().find(|(key, _)| key == name);
@@ -133,12 +130,12 @@ impl Embed {
         &self,
         outline: &Outline,
         summary: &'a Summary,
-        pointed: &[String],
+        highlighted: &[String],
     ) -> Vec<&'a Metric> {
         if let Some(ids) = &self.tiles {
             return ids.iter().filter_map(|id| summary.metric(id)).collect();
         }
-        let named = pointed.iter().chain(&outline.tiles);
+        let named = highlighted.iter().chain(&outline.tiles);
         let measured = summary.metrics.iter().filter(|one| one.value.is_some());
         let mut shown: Vec<&Metric> = Vec::new();
         for metric in named.filter_map(|id| summary.metric(id)).chain(measured) {
@@ -185,13 +182,13 @@ fn is_slider(control: &ControlState) -> bool {
     matches!(control.editor, Editor::Slider { .. })
 }
 
-/// Tells the page around this one how high it would like to be: in our own words and in Embedly's.
-pub(crate) fn tell_height(height: f64) {
+/// Posts the preferred height to the parent page, in Netsplit's and Embedly's formats.
+pub(crate) fn post_height(height: f64) {
     let Ok(Some(parent)) = window().parent() else {
         return;
     };
     let own = Object::new();
-    // A plain object that was just made takes every property.
+    // Cannot fail on a new plain object.
     let _ = Reflect::set(&own, &"netsplit".into(), &"resize".into());
     let _ = Reflect::set(&own, &"height".into(), &height.into());
     let embedly = Object::new();
@@ -235,7 +232,7 @@ mod tests {
     }
 
     #[test]
-    fn a_link_says_what_is_shown() {
+    fn embed_options_are_read_from_the_link() {
         let link = Link::open(
             "lab=start&embed=1&view=charts&controls=rate,latency&theme=dark&from=10s&tiles=p99&step=2",
             "",

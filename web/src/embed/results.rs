@@ -19,9 +19,10 @@ pub(crate) fn draw(state: &State, embed: &Embed) -> Html {
         return Html::default();
     };
     let baseline = state.baseline.as_ref().map(|baseline| &*baseline.summary);
-    let metrics = embed.shown_metrics(&state.outline, summary, &state.pointed);
+    let metrics = embed.shown_metrics(&state.outline, summary, &state.highlighted);
     // A verdict whose evidence has no tab of its own is explained in the list.
-    let is_open = state.look.proof.is_some() && state.tab == Tab::Charts && embed.tried.is_none();
+    let is_open =
+        state.evidence_view.proof.is_some() && state.tab == Tab::Charts && embed.tried.is_none();
     html! {
         <section class="e-results" aria-label="Results">
             { for metrics.into_iter().map(|metric| number(metric, baseline)) }

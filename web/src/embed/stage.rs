@@ -13,15 +13,15 @@ use crate::evidence::panel::Panel;
 use crate::playback::diagram::{Positions, layout, mark};
 use crate::playback::figure::FigureView;
 use crate::store::{Baseline, Handle, Selection, State, Tab};
-use crate::ui::first_paint::Step;
+use crate::ui::first_paint::PaintStage;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
-use crate::ui::{choice, coarse, scene};
+use crate::ui::{choice, quantize_cursor, scene};
 
 /// The largest scale of the architecture diagram.
 const MAX_SCALE: f64 = 1.15;
 
-pub(crate) fn draw(state: &Handle, embed: &Embed, step: Step) -> Html {
+pub(crate) fn draw(state: &Handle, embed: &Embed, paint_stage: PaintStage) -> Html {
     let Some((summary, (topology, frame))) = state.summary.clone().zip(state.drawn_frame()) else {
         return html! { <div class="e-stage" /> };
     };
@@ -36,7 +36,7 @@ pub(crate) fn draw(state: &Handle, embed: &Embed, step: Step) -> Html {
             if embed.pictures != Pictures::Charts {
                 <div class="e-pane">{ picture(state, embed, topology, frame) }</div>
             }
-            if has_detail && step >= Step::Panel {
+            if has_detail && paint_stage >= PaintStage::Panel {
                 <div class="e-pane e-detail">{ detail(state, summary) }</div>
             }
         </div>
@@ -56,14 +56,14 @@ fn picture(state: &State, embed: &Embed, topology: Topology, frame: Shared<Frame
 fn detail(state: &Handle, summary: Shared<Summary>) -> Html {
     let baseline = state.baseline.clone();
     if state.tab == Tab::Charts {
-        let cursor = coarse(state.cursor, summary.duration);
+        let cursor = quantize_cursor(state.cursor, summary.duration);
         return html! { <FittedChart {summary} {baseline} {cursor} wanted={state.chart.clone()} /> };
     }
     let why = state.why.clone().filter(|(run, _)| *run == state.shown);
     html! {
         <div class="e-scroll" tabindex="0">
             <Panel {summary} {baseline} cursor={state.cursor} tab={state.tab} log={state.log.clone()} sought={state.sought.clone()}
-                chart={None::<String>} look={state.look.clone()} stretch={state.stretch()} why={why.map(|(_, why)| why)}
+                chart={None::<String>} evidence_view={state.evidence_view.clone()} stretch={state.time_range()} why={why.map(|(_, why)| why)}
                 requests={state.requests} dispatch={state.dispatcher()} />
         </div>
     }
@@ -80,7 +80,7 @@ struct FittedDiagramProps {
 /// The architecture diagram, in the direction that needs less shrinking.
 #[component]
 fn FittedDiagram(props: &FittedDiagramProps) -> Html {
-    let (place, (width, height)) = use_size();
+    let (node_ref, (width, height)) = use_size();
     let scale = move |layout: &Layout| (width / layout.width).min(height / layout.height);
     let topology = &props.topology;
     let layout = use_memo(
@@ -117,7 +117,7 @@ fn FittedDiagram(props: &FittedDiagramProps) -> Html {
         ("height", pixels(drawn.height)),
     ];
     html! {
-        <div class="e-diagram" ref={place}>{ scene::draw(&drawn, attributes) }</div>
+        <div class="e-diagram" ref={node_ref}>{ scene::draw(&drawn, attributes) }</div>
     }
 }
 
@@ -133,7 +133,7 @@ struct FittedChartProps {
 /// One chart with its legend, and a list of the others.
 #[component]
 fn FittedChart(props: &FittedChartProps) -> Html {
-    let (place, (width, height)) = use_size();
+    let (node_ref, (width, height)) = use_size();
     let wanted = use_state(|| props.wanted.clone());
     let summary = &props.summary;
     let has_values = |chart: &&Chart| {
@@ -143,7 +143,7 @@ fn FittedChart(props: &FittedChartProps) -> Html {
     let charts: Vec<_> = summary.charts.iter().filter(has_values).collect();
     let chosen = charts.iter().find(|one| Some(&one.id) == wanted.as_ref());
     let Some(&shown) = chosen.or(charts.first()) else {
-        return html! { <p class="e-chart" ref={place}>{ "This run has no charts." }</p> };
+        return html! { <p class="e-chart" ref={node_ref}>{ "This run has no charts." }</p> };
     };
     let mut others = props.baseline.iter().flat_map(|one| &one.summary.charts);
     let options = ChartOptions {
@@ -165,7 +165,7 @@ fn FittedChart(props: &FittedChartProps) -> Html {
                     <span><i class={format!("swatch s{}", index % 6 + 1)} />{ &line.name }</span>
                 }) }
             </div>
-            <div class="e-plot" ref={place}>
+            <div class="e-plot" ref={node_ref}>
                 if width > 0.0 { { scene::draw(&chart::draw(shown, &options), Vec::new()) } }
             </div>
         </div>

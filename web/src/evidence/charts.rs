@@ -1,4 +1,4 @@
-//! Lines over time, and the distribution of latencies.
+//! Time series charts and the latency distribution.
 
 use gloo_timers::callback::Timeout;
 use netsplit_core::summary::{Chart, Histogram, Metric, Summary};
@@ -12,34 +12,31 @@ use super::state_timelines::StateTimelines;
 use crate::browser::{self, address};
 use crate::store::{Action, Baseline, Dispatch};
 use crate::ui::copy::Copy;
-use crate::ui::focus::walk;
+use crate::ui::focus::move_focus;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
-use crate::ui::visibility::use_turn;
-use crate::ui::{by_hand, pointer, scene};
+use crate::ui::visibility::use_deferred;
+use crate::ui::{pointer, round_time, scene};
 
-/// Properties of the charts.
 #[derive(Properties, PartialEq)]
 pub(crate) struct ChartsProps {
-    /// Results of the run.
     pub summary: Shared<Summary>,
     /// The run to compare with.
     pub baseline: Option<Shared<Baseline>>,
     /// The cursor, in seconds.
     pub cursor: f64,
-    /// The chart that a link leads to, by its id.
+    /// Id of the chart that the link points to.
     pub wanted: Option<String>,
-    /// Receiver of actions.
     pub dispatch: Dispatch,
 }
 
 /// Height of a chart in pixels.
 const HEIGHT: f64 = 168.0;
 
-/// More rows than these are drawn together in the table: nobody reads a thousand.
-const ROWS: usize = 120;
+/// Further rows are available only in the CSV export.
+const MAX_TABLE_ROWS: usize = 120;
 
-/// Every chart of the run in which anything was measured, below its state timelines.
+/// The state timelines, followed by every chart that has data.
 #[component]
 pub(crate) fn Charts(props: &ChartsProps) -> Html {
     let summary = &props.summary;
@@ -51,7 +48,7 @@ pub(crate) fn Charts(props: &ChartsProps) -> Html {
     let curves = curves.filter(|index| !summary.curves[*index].points.is_empty());
     let chart = |(index, chart): (usize, &Chart)| {
         html! {
-            <OverTime key={chart.id.clone()} {index} summary={props.summary.clone()} baseline={props.baseline.clone()}
+            <TimeSeries key={chart.id.clone()} {index} summary={props.summary.clone()} baseline={props.baseline.clone()}
                 cursor={props.cursor} wanted={props.wanted.as_ref() == Some(&chart.id)} dispatch={props.dispatch.clone()} />
         }
     };
@@ -62,22 +59,22 @@ pub(crate) fn Charts(props: &ChartsProps) -> Html {
             }
             <div class="charts">
                 { for summary.charts.iter().enumerate().filter(is_measured).map(chart) }
-                { for curves.map(|index| html! { <OverNumber {index} summary={summary.clone()} /> }) }
+                { for curves.map(|index| html! { <CurveChart {index} summary={summary.clone()} /> }) }
             </div>
         </>
     }
 }
 
 #[derive(Properties, PartialEq)]
-struct OverNumberProps {
+struct CurveChartProps {
     index: usize,
     summary: Shared<Summary>,
 }
 
-/// One curve, with what it is.
+/// A chart whose x axis is not time.
 #[component]
-fn OverNumber(props: &OverNumberProps) -> Html {
-    let (place, (width, _)) = use_size();
+fn CurveChart(props: &CurveChartProps) -> Html {
+    let (node_ref, (width, _)) = use_size();
     let Some(curve) = props.summary.curves.get(props.index) else {
         return Html::default();
     };
@@ -87,7 +84,7 @@ fn OverNumber(props: &OverNumberProps) -> Html {
             if let Some(model) = &curve.expected {
                 <div class="legend"><span class="entry" title={model.says.clone()}>{ &model.name }</span></div>
             }
-            <div class="plot" ref={place}>
+            <div class="plot" ref={node_ref}>
                 if width > 0.0 {
                     { scene::draw(&chart::curve(curve, width, HEIGHT), Vec::new()) }
                 }
@@ -97,7 +94,7 @@ fn OverNumber(props: &OverNumberProps) -> Html {
 }
 
 #[derive(Clone, Properties, PartialEq)]
-struct OverTimeProps {
+struct TimeSeriesProps {
     index: usize,
     summary: Shared<Summary>,
     baseline: Option<Shared<Baseline>>,
@@ -106,34 +103,33 @@ struct OverTimeProps {
     dispatch: Dispatch,
 }
 
-/// Options for looking at a chart.
 #[derive(Clone, PartialEq, Default)]
-struct Manner {
+struct ChartSettings {
     log: bool,
     table: bool,
 }
 
 /// One chart with its legend.
 #[component]
-fn OverTime(props: &OverTimeProps) -> Html {
-    let place = use_node_ref();
-    let manner = use_state(Manner::default);
-    let turn = use_turn(&place, props.clone());
-    use_effect_with((place.clone(), props.wanted), |(place, wanted)| {
-        let chart = place.cast::<Element>().filter(|_| *wanted);
-        // The page can be scrolled only once its first painting is gone.
-        let later = chart.map(|chart| Timeout::new(0, move || browser::bring_into_sight(&chart)));
+fn TimeSeries(props: &TimeSeriesProps) -> Html {
+    let node_ref = use_node_ref();
+    let settings = use_state(ChartSettings::default);
+    let deferred = use_deferred(&node_ref, props.clone());
+    use_effect_with((node_ref.clone(), props.wanted), |(node_ref, wanted)| {
+        let chart = node_ref.cast::<Element>().filter(|_| *wanted);
+        // The page can scroll only after the shell is removed.
+        let later = chart.map(|chart| Timeout::new(0, move || browser::scroll_into_view(&chart)));
         move || drop(later)
     });
     let Some(chart) = props.summary.charts.get(props.index) else {
         return Html::default();
     };
-    let flip = |flip: fn(&mut Manner)| {
-        let manner = manner.clone();
+    let toggle = |toggle: fn(&mut ChartSettings)| {
+        let settings = settings.clone();
         Callback::from(move |_: MouseEvent| {
-            let mut next = (*manner).clone();
-            flip(&mut next);
-            manner.set(next);
+            let mut next = (*settings).clone();
+            toggle(&mut next);
+            settings.set(next);
         })
     };
     let csv = {
@@ -147,17 +143,17 @@ fn OverTime(props: &OverTimeProps) -> Html {
     let why = {
         let (dispatch, at) = (props.dispatch.clone(), props.cursor);
         Callback::from(move |_: MouseEvent| {
-            dispatch.dispatch(Action::Follow(WantedRequests::At(at)));
+            dispatch.dispatch(Action::TraceRequests(WantedRequests::At(at)));
         })
     };
     let link = {
         let id = chart.id.clone();
-        Callback::from(move |()| address::here_with("chart", &id))
+        Callback::from(move |()| address::current_with("chart", &id))
     };
-    let drawn = turn.is_some();
-    let what = turn.unwrap_or_else(|| props.clone());
+    let drawn = deferred.is_some();
+    let series = deferred.unwrap_or_else(|| props.clone());
     html! {
-        <figure class="chart" data-chart={chart.id.clone()} ref={place}>
+        <figure class="chart" data-chart={chart.id.clone()} ref={node_ref}>
             <figcaption>
                 <h3>{ &chart.title }</h3>
                 <span class="gap" />
@@ -165,38 +161,38 @@ fn OverTime(props: &OverTimeProps) -> Html {
                     if chart.id == "latency" {
                         <button type="button" class="tiny" aria-label={format!("{}: why were requests slow at the selected time?", chart.title)} onclick={why}>{ "why?" }</button>
                     }
-                    <button type="button" class="tiny" aria-pressed={manner.log.to_string()} aria-label={format!("{}: log axis", chart.title)}
-                        onclick={flip(|manner| manner.log = !manner.log)}>{ "log" }</button>
-                    <button type="button" class="tiny" aria-pressed={manner.table.to_string()} aria-label={format!("{}: as a table", chart.title)}
-                        onclick={flip(|manner| manner.table = !manner.table)}>{ "table" }</button>
+                    <button type="button" class="tiny" aria-pressed={settings.log.to_string()} aria-label={format!("{}: log axis", chart.title)}
+                        onclick={toggle(|settings| settings.log = !settings.log)}>{ "log" }</button>
+                    <button type="button" class="tiny" aria-pressed={settings.table.to_string()} aria-label={format!("{}: as a table", chart.title)}
+                        onclick={toggle(|settings| settings.table = !settings.table)}>{ "table" }</button>
                     <button type="button" class="tiny" aria-label={format!("{}: download CSV", chart.title)} onclick={csv}>{ "csv" }</button>
-                    <Copy says="link" name={format!("{}: copy link", chart.title)} text={link} class="tiny" />
+                    <Copy label="link" name={format!("{}: copy link", chart.title)} text={link} class="tiny" />
                 </span>
             </figcaption>
-            <Lines {what} manner={(*manner).clone()} {drawn} />
+            <Lines {series} settings={(*settings).clone()} {drawn} />
         </figure>
     }
 }
 
 #[derive(Properties, PartialEq)]
 struct LinesProps {
-    what: OverTimeProps,
-    manner: Manner,
-    /// True once its plot is drawn; until then only its place is there.
+    series: TimeSeriesProps,
+    settings: ChartSettings,
+    /// False while rendering is deferred and the plot is an empty placeholder.
     drawn: bool,
 }
 
 /// The legend and the plot of a chart.
 #[component]
 fn Lines(props: &LinesProps) -> Html {
-    let (place, (width, _)) = use_size();
+    let (node_ref, (width, _)) = use_size();
     let hidden = use_state(Vec::<usize>::new);
-    let what = &props.what;
-    let Some(chart) = what.summary.charts.get(what.index) else {
+    let series = &props.series;
+    let Some(chart) = series.summary.charts.get(series.index) else {
         return Html::default();
     };
     let seek = {
-        let (dispatch, duration) = (what.dispatch.clone(), what.summary.duration);
+        let (dispatch, duration) = (series.dispatch.clone(), series.summary.duration);
         Callback::from(move |event: PointerEvent| {
             if event.buttons() == 1 {
                 seek_to(&event, duration, &dispatch);
@@ -205,12 +201,12 @@ fn Lines(props: &LinesProps) -> Html {
     };
     html! {
         <>
-            { legend(chart, what.cursor, &hidden) }
-            <div class="plot" ref={place} onpointerdown={seek.clone()} onpointermove={seek}>
-                if props.manner.table {
+            { legend(chart, series.cursor, &hidden) }
+            <div class="plot" ref={node_ref} onpointerdown={seek.clone()} onpointermove={seek}>
+                if props.settings.table {
                     { as_table(chart) }
                 } else if props.drawn && width > 0.0 {
-                    { plot(what, chart, width, &hidden, props.manner.log) }
+                    { plot(series, chart, width, &hidden, props.settings.log) }
                 }
             </div>
         </>
@@ -221,7 +217,7 @@ fn Lines(props: &LinesProps) -> Html {
 fn seek_to(event: &PointerEvent, duration: f64, dispatch: &Dispatch) {
     if let Some((x, width)) = pointer::across(event, ".plot") {
         let at = TimeAxis::new(width, duration).seconds(x);
-        dispatch.dispatch(Action::Seek(by_hand(at, duration)));
+        dispatch.dispatch(Action::Seek(round_time(at, duration)));
     }
 }
 
@@ -233,7 +229,7 @@ fn legend(chart: &Chart, cursor: f64, hidden: &UseStateHandle<Vec<usize>>) -> Ht
         let value = value.map_or_else(|| "\u{2013}".to_owned(), |value| chart.unit.print(value));
         let shown = !hidden.contains(&index);
         let hidden = hidden.clone();
-        let flip = move |_: MouseEvent| {
+        let toggle = move |_: MouseEvent| {
             let mut next = (*hidden).clone();
             if shown {
                 next.push(index);
@@ -243,7 +239,7 @@ fn legend(chart: &Chart, cursor: f64, hidden: &UseStateHandle<Vec<usize>>) -> Ht
             hidden.set(next);
         };
         html! {
-            <button key={index} type="button" class="entry" aria-pressed={shown.to_string()} onclick={flip}>
+            <button key={index} type="button" class="entry" aria-pressed={shown.to_string()} onclick={toggle}>
                 <i class={format!("swatch s{}", chart::color(chart, index))} />{ &chart.lines[index].name }{ " " }<b>{ value }</b>
             </button>
         }
@@ -251,7 +247,7 @@ fn legend(chart: &Chart, cursor: f64, hidden: &UseStateHandle<Vec<usize>>) -> Ht
     html! { <div class="legend">{ for (0..chart.lines.len()).map(entry) }</div> }
 }
 
-fn plot(props: &OverTimeProps, chart: &Chart, width: f64, hidden: &[usize], log: bool) -> Html {
+fn plot(props: &TimeSeriesProps, chart: &Chart, width: f64, hidden: &[usize], log: bool) -> Html {
     let summary = &props.summary;
     let other = props.baseline.as_ref();
     let other = other.and_then(|other| other.summary.charts.iter().find(|one| one.id == chart.id));
@@ -275,12 +271,12 @@ fn as_table(chart: &Chart) -> Html {
     let Some((head, rows)) = rows.split_first() else {
         return Html::default();
     };
-    let left = rows.len().saturating_sub(ROWS);
+    let left = rows.len().saturating_sub(MAX_TABLE_ROWS);
     html! {
         <div class="numbers" tabindex="0" role="region" aria-label={format!("{} as a table", chart.title)}>
             <table>
                 <thead><tr>{ for head.iter().map(|name| html! { <th scope="col">{ name }</th> }) }</tr></thead>
-                <tbody>{ for rows.iter().take(ROWS).map(|row| html! {
+                <tbody>{ for rows.iter().take(MAX_TABLE_ROWS).map(|row| html! {
                     <tr>{ for row.iter().map(|value| html! { <td>{ value }</td> }) }</tr>
                 }) }</tbody>
             </table>
@@ -291,21 +287,18 @@ fn as_table(chart: &Chart) -> Html {
     }
 }
 
-/// Properties of the latencies.
 #[derive(Properties, PartialEq)]
 pub(crate) struct LatenciesProps {
-    /// Results of the run.
     pub summary: Shared<Summary>,
     /// The run to compare with.
     pub baseline: Option<Shared<Baseline>>,
-    /// Receiver of actions.
     pub dispatch: Dispatch,
 }
 
 /// The histogram of latencies, and their cumulative distribution.
 #[component]
 pub(crate) fn Latencies(props: &LatenciesProps) -> Html {
-    let (place, (width, _)) = use_size();
+    let (node_ref, (width, _)) = use_size();
     let summary = &props.summary;
     let is_latency = |metric: &&Metric| {
         let line = metric.line.as_ref();
@@ -322,7 +315,7 @@ pub(crate) fn Latencies(props: &LatenciesProps) -> Html {
         let (summary, dispatch) = (summary.clone(), props.dispatch.clone());
         move |event: &Event| {
             if let Some(requests) = column(event, &summary.latencies) {
-                dispatch.dispatch(Action::Follow(requests));
+                dispatch.dispatch(Action::TraceRequests(requests));
             }
         }
     };
@@ -335,10 +328,10 @@ pub(crate) fn Latencies(props: &LatenciesProps) -> Html {
             event.prevent_default();
             follow(&event);
         }
-        _ => walk(&event, "[data-column]"),
+        _ => move_focus(&event, "[data-column]"),
     });
     html! {
-        <div class="latencies" ref={place}>
+        <div class="latencies" ref={node_ref}>
             if width > 0.0 && summary.latencies.counts.iter().any(|count| *count > 0) {
                 <figure class="chart" {onclick} {onkeydown}>
                     <figcaption><h3>{ "Latency histogram" }</h3></figcaption>
@@ -355,7 +348,7 @@ pub(crate) fn Latencies(props: &LatenciesProps) -> Html {
     }
 }
 
-/// The requests of the column that an event happened on.
+/// The requests of the column that an event targets.
 fn column(event: &Event, latencies: &Histogram) -> Option<WantedRequests> {
     let column = pointer::part(event, "[data-column]")?;
     let index: usize = column.get_attribute("data-column")?.parse().ok()?;

@@ -1,5 +1,4 @@
-//! Latency breakdown of slow requests: their time beside that of usual ones, and each of the slowest as a waterfall. Below that, why
-//! requests failed and events were late.
+//! The latency breakdown: slow and typical requests compared, request waterfalls, failure causes and event delays.
 
 use netsplit_core::experiment::RequestGoal;
 use netsplit_core::time::Span;
@@ -15,20 +14,17 @@ use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use crate::ui::{moment, scene};
 
-/// Properties of the view.
 #[derive(Properties, PartialEq)]
-pub(crate) struct WhyProps {
-    /// The answer, once it is there.
+pub(crate) struct LatencyBreakdownProps {
+    /// The latency breakdown; `None` until the worker responds.
     pub why: Option<Shared<views::Explanation>>,
-    /// The requests that are shown one by one.
+    /// Selects the requests that are shown as waterfalls.
     pub wanted: WantedRequests,
-    /// Receiver of actions.
     pub dispatch: Dispatch,
 }
 
-/// The view.
 #[component]
-pub(crate) fn Why(props: &WhyProps) -> Html {
+pub(crate) fn LatencyBreakdown(props: &LatencyBreakdownProps) -> Html {
     let (place, (width, _)) = use_size();
     let chosen = use_state(|| 0);
     {
@@ -36,12 +32,12 @@ pub(crate) fn Why(props: &WhyProps) -> Html {
         let place = place.clone();
         use_effect_with(props.wanted, move |wanted| {
             chosen.set(0);
-            // What was asked for below, or in another tab, is up here.
+            // The selection may come from further down the page or from another tab.
             if let Some(view) = place
                 .cast::<Element>()
                 .filter(|_| *wanted != WantedRequests::Slowest)
             {
-                browser::bring_into_sight(&view);
+                browser::scroll_into_view(&view);
             }
         });
     }
@@ -58,7 +54,7 @@ pub(crate) fn Why(props: &WhyProps) -> Html {
                 { scene::draw(&why::bars(why, width), Vec::new()) }
                 { requests(why, &chosen, props.wanted, &props.dispatch) }
                 if let Some(request) = why.shown.get(*chosen).or(why.shown.first()) {
-                    <p class="hint">{ &request.says }{ " " }{ inquest(why, request, &props.dispatch) }</p>
+                    <p class="hint">{ &request.says }{ " " }{ inevitability_button(why, request, &props.dispatch) }</p>
                     { scene::draw(&why::waterfall(request, width), Vec::new()) }
                     if request.more > 0 {
                         <p class="hint">{ format!("Rows not shown: {}.", request.more) }</p>
@@ -77,12 +73,13 @@ pub(crate) fn Why(props: &WhyProps) -> Html {
     }
 }
 
-/// The causes of failed requests, each with the way to an example; nothing if none failed.
+/// Failure causes, each with a link to an example. Empty if no request failed.
 fn failures(failures: &views::Failures, dispatch: &Dispatch) -> Html {
     let row = |cause: &views::FailureCause| {
         let (dispatch, example) = (dispatch.clone(), cause.example);
-        let onclick =
-            move |_: MouseEvent| dispatch.dispatch(Action::Follow(WantedRequests::One(example)));
+        let onclick = move |_: MouseEvent| {
+            dispatch.dispatch(Action::TraceRequests(WantedRequests::One(example)))
+        };
         html! {
             <tr>
                 <th scope="row">{ &cause.says }</th>
@@ -130,7 +127,7 @@ fn section(heading: &str, says: &str, columns: [&str; 3], rows: Vec<Html>) -> Ht
     }
 }
 
-/// The requests that can be shown, with the way back to the slowest. The one that is chosen is shown, and the cursor goes to its beginning.
+/// The request selector. Selecting a request shows its waterfall and seeks to its start.
 fn requests(
     why: &views::Why,
     chosen: &UseStateHandle<usize>,
@@ -152,7 +149,7 @@ fn requests(
         }
     };
     let back = dispatch.clone();
-    let back = move |_: MouseEvent| back.dispatch(Action::Follow(WantedRequests::Slowest));
+    let back = move |_: MouseEvent| back.dispatch(Action::TraceRequests(WantedRequests::Slowest));
     html! {
         <>
         <div class="row">
@@ -168,8 +165,9 @@ fn requests(
     }
 }
 
-/// The way to the moment that made a request fail, or slow: nearer to the time that it took than to the usual one.
-fn inquest(why: &views::Why, own: &Waterfall, dispatch: &Dispatch) -> Html {
+/// A button that finds when a request's failure or slowness became inevitable. The latency threshold is midway between
+/// its latency and the typical mean.
+fn inevitability_button(why: &views::Why, own: &Waterfall, dispatch: &Dispatch) -> Html {
     let took = own.to - own.from;
     if !own.failed && took < 2.0 * why.usual.mean {
         return Html::default();

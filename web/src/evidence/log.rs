@@ -13,30 +13,26 @@ use crate::store::{Action, Dispatch};
 use crate::ui::shared::Shared;
 use crate::ui::{chosen, moment, typed};
 
-/// Properties of the log.
 #[derive(Properties, PartialEq)]
 pub(crate) struct LogProps {
-    /// Results of the run.
     pub summary: Shared<Summary>,
     /// Its lines, oldest first.
     pub lines: Shared<Vec<LogLine>>,
     /// The cursor, in seconds.
     pub cursor: f64,
-    /// Lines that are sought.
+    /// The log filter.
     pub sought: Sought,
-    /// Receiver of actions.
     pub dispatch: Dispatch,
 }
 
-/// The log.
 #[component]
 pub(crate) fn Log(props: &LogProps) -> Html {
     let place = use_node_ref();
     use_effect_with(
         (place.clone(), props.lines.clone(), props.cursor),
-        |(place, ..)| show_here(place),
+        |(place, ..)| scroll_to_current(place),
     );
-    // The last line that is not later than the cursor is where we are.
+    // The current line is the last one at or before the cursor.
     let here = props
         .lines
         .iter()
@@ -48,7 +44,7 @@ pub(crate) fn Log(props: &LogProps) -> Html {
     };
     html! {
         <>
-        { in_short(props) }
+        { run_summary(props) }
         { search(props) }
         if props.lines.is_empty() {
             <p class="nothing" role="status">{ says }</p>
@@ -65,8 +61,8 @@ pub(crate) fn Log(props: &LogProps) -> Html {
     }
 }
 
-/// The run in sentences, each with the way to its moment.
-fn in_short(props: &LogProps) -> Html {
+/// A summary of the run, with a seek button on each line.
+fn run_summary(props: &LogProps) -> Html {
     let line = |(index, (at, says)): (usize, (f64, String))| {
         let dispatch = props.dispatch.clone();
         let seek = move |_: MouseEvent| dispatch.dispatch(Action::Seek(at));
@@ -81,19 +77,19 @@ fn in_short(props: &LogProps) -> Html {
     }
 }
 
-/// The lines that are sought: by words, by node, and by the kind of event.
+/// The filter controls: text, node and event kind.
 fn search(props: &LogProps) -> Html {
-    let sift = |change: fn(&mut Sought, &str)| {
+    let update_filter = |change: fn(&mut Sought, &str)| {
         let (dispatch, sought) = (props.dispatch.clone(), props.sought.clone());
         move |text: String| {
             let mut sought = sought.clone();
             change(&mut sought, &text);
-            dispatch.dispatch(Action::Sift(sought));
+            dispatch.dispatch(Action::FilterLog(sought));
         }
     };
-    let find = sift(|sought, text| text.clone_into(&mut sought.text));
-    let at = sift(|sought, index| sought.node = index.parse().ok());
-    let of = sift(|sought, index| {
+    let find = update_filter(|sought, text| text.clone_into(&mut sought.text));
+    let at = update_filter(|sought, index| sought.node = index.parse().ok());
+    let of = update_filter(|sought, index| {
         let kind = index
             .parse()
             .ok()
@@ -122,7 +118,7 @@ fn search(props: &LogProps) -> Html {
 }
 
 /// Keeps the line at the cursor in the middle.
-fn show_here(place: &NodeRef) {
+fn scroll_to_current(place: &NodeRef) {
     if let Some(log) = place.cast::<HtmlElement>()
         && let Ok(Some(row)) = log.query_selector(".here")
         && let Ok(row) = row.dyn_into::<HtmlElement>()
@@ -136,7 +132,7 @@ fn draw(line: &LogLine, here: bool, index: usize, props: &LogProps) -> Html {
     let seek = move |_: MouseEvent| dispatch.dispatch(Action::Seek(at));
     let follow = |request: u32| {
         let dispatch = props.dispatch.clone();
-        move |_: MouseEvent| dispatch.dispatch(Action::Follow(WantedRequests::One(request)))
+        move |_: MouseEvent| dispatch.dispatch(Action::TraceRequests(WantedRequests::One(request)))
     };
     html! {
         <tr key={index} class={classes!(line.bad.then_some("bad"), here.then_some("here"))} aria-current={here.then_some("time")}>

@@ -6,32 +6,32 @@ use crate::store::State;
 
 pub(crate) const STALE: &str = "The current settings are invalid. The results shown are from the last run with valid settings.";
 
-/// Notices that are seen at once.
-const NOTICES: usize = 3;
+/// Further notices are collapsed.
+const VISIBLE_NOTICES: usize = 3;
 
-/// Content of the middle before the first picture, or where none will come.
+/// The placeholder or error shown until a run has completed.
 pub(crate) fn before_a_run(state: &State) -> Html {
     if state.issues.0.is_empty() {
-        let says = if state.broken {
+        let message = if state.broken {
             "The simulation could not run in this browser."
         } else {
             "Starting the simulation\u{2026}"
         };
-        return html! { <p class="nothing" role="status">{ says }</p> };
+        return html! { <p class="nothing" role="status">{ message }</p> };
     }
     refused(state, "This scenario is invalid.")
 }
 
-/// Reasons why the present settings cannot be run; nothing if they can.
+/// Lists the validation errors, if any.
 pub(crate) fn refused(state: &State, what: &str) -> Html {
     if !state.is_stale() {
         return Html::default();
     }
-    let said = state.errors().0.iter().map(ToString::to_string);
+    let text = state.errors().0.iter().map(ToString::to_string);
     html! {
         <div class="refused" role="alert">
             <b>{ what }</b>
-            <ul>{ for said.map(|said| html! { <li key={said.clone()}>{ said }</li> }) }</ul>
+            <ul>{ for text.map(|text| html! { <li key={text.clone()}>{ text }</li> }) }</ul>
         </div>
     }
 }
@@ -45,18 +45,18 @@ pub(crate) fn preview_notice(state: &State) -> Html {
     }
 }
 
-/// Notices of the run; all but the first stand behind their number.
+/// The run's notices. All but the first few are collapsed.
 pub(crate) fn notices(state: &State) -> Html {
     let Some(summary) = &state.summary else {
         return Html::default();
     };
-    let said: Vec<_> = summary.truncated.iter().chain(&summary.notices).collect();
-    if said.is_empty() {
+    let text: Vec<_> = summary.truncated.iter().chain(&summary.notices).collect();
+    if text.is_empty() {
         return Html::default();
     }
-    let (first, more) = said.split_at(said.len().min(NOTICES));
-    let list = |said: &[&String]| {
-        html! { <ul>{ for said.iter().map(|said| html! { <li key={(*said).clone()}>{ crate::ui::notice(said) }</li> }) }</ul> }
+    let (first, more) = text.split_at(text.len().min(VISIBLE_NOTICES));
+    let list = |text: &[&String]| {
+        html! { <ul>{ for text.iter().map(|text| html! { <li key={(*text).clone()}>{ crate::ui::notice(text) }</li> }) }</ul> }
     };
     html! {
         <div class="notices" role="status">

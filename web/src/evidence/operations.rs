@@ -1,149 +1,153 @@
-//! Operations as callers saw them: bars from invocation to completion, and what proves a verdict among them.
+//! The Operations tab: one bar per operation, from invocation to completion, with evidence highlighted.
 
 use netsplit_core::views::{Bar, Operations as Seen, Source};
 use netsplit_picture::operations::{self, Highlight};
 use netsplit_picture::stretch::StretchOptions;
 use yew::prelude::*;
 
-use super::time_range::{Stretch, ViewProps, tools};
+use super::time_range::{TimeRangeView, ViewProps, tools};
 use crate::browser::address;
-use crate::store::{Action, Dispatch, Look, Looking};
+use crate::store::{Action, Dispatch, EvidenceAction, EvidenceView};
 use crate::ui::copy::Copy;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 
-/// The view.
 #[component]
 pub(crate) fn Operations(props: &ViewProps) -> Html {
-    let (place, (width, _)) = use_size();
+    let (node_ref, (width, _)) = use_size();
     let picture = {
         let summary = props.summary.clone();
-        let look = &props.look;
-        let what = (
-            look.operations.clone(),
-            look.proof.clone(),
-            look.request,
+        let evidence_view = &props.evidence_view;
+        let inputs = (
+            evidence_view.operations.clone(),
+            evidence_view.proof.clone(),
+            evidence_view.request,
             props.stretch,
         );
-        use_memo((what, width as u32, summary), move |(what, _, summary)| {
-            let (seen, proof, request, stretch) = what;
-            let (seen, (from, to)) = (seen.as_ref()?, (*stretch)?);
-            let evidence = proof.as_ref().and_then(|proof| proof.evidence.as_ref());
-            let highlight = Highlight {
-                evidence: evidence.map_or(&[], |evidence| evidence.requests.as_slice()),
-                chosen: *request,
-            };
-            let options = StretchOptions {
-                width,
-                from,
-                to,
-                cursor: None,
-                faults: &summary.faults,
-                interactive: true,
-            };
-            Some(Shared::new(operations::draw(seen, highlight, &options)))
-        })
+        use_memo(
+            (inputs, width as u32, summary),
+            move |(inputs, _, summary)| {
+                let (data, proof, request, stretch) = inputs;
+                let (data, (from, to)) = (data.as_ref()?, (*stretch)?);
+                let evidence = proof.as_ref().and_then(|proof| proof.evidence.as_ref());
+                let highlight = Highlight {
+                    evidence: evidence.map_or(&[], |evidence| evidence.requests.as_slice()),
+                    chosen: *request,
+                };
+                let options = StretchOptions {
+                    width,
+                    from,
+                    to,
+                    cursor: None,
+                    faults: &summary.faults,
+                    interactive: true,
+                };
+                Some(Shared::new(operations::draw(data, highlight, &options)))
+            },
+        )
     };
     let choose = {
-        let (dispatch, chosen) = (props.dispatch.clone(), props.look.request);
+        let (dispatch, chosen) = (props.dispatch.clone(), props.evidence_view.request);
         Callback::from(move |request: u32| {
             let next = (chosen != Some(request)).then_some(request);
-            dispatch.dispatch(Action::Look(Looking::Request(next)));
+            dispatch.dispatch(Action::Evidence(EvidenceAction::Request(next)));
         })
     };
     html! {
-        <div class="view" ref={place}>
+        <div class="view" ref={node_ref}>
             <div class="tools">
                 { sources(props) }
                 { key_button(props) }
                 { tools(props.stretch, &props.dispatch) }
             </div>
-            { proof(&props.look, &props.dispatch) }
+            { proof(&props.evidence_view, &props.dispatch) }
             if let Some((picture, stretch)) = (*picture).clone().zip(props.stretch).filter(|_| width > 0.0) {
-                <Stretch summary={props.summary.clone()} {picture} {stretch} cursor={props.cursor} {choose} dispatch={props.dispatch.clone()} />
+                <TimeRangeView summary={props.summary.clone()} {picture} {stretch} cursor={props.cursor} {choose} dispatch={props.dispatch.clone()} />
             }
             { details(props) }
         </div>
     }
 }
 
-/// The sentence that proves the verdict that was opened, and the way back to everything.
-pub(crate) fn proof(look: &Look, dispatch: &Dispatch) -> Html {
-    let Some(evidence) = look.evidence() else {
+/// The evidence of the open verdict, with buttons to close it and to copy its link.
+pub(crate) fn proof(evidence_view: &EvidenceView, dispatch: &Dispatch) -> Html {
+    let Some(evidence) = evidence_view.evidence() else {
         return Html::default();
     };
     let dispatch = dispatch.clone();
-    let clear = move |_: MouseEvent| dispatch.dispatch(Action::Look(Looking::Proof(None)));
+    let clear =
+        move |_: MouseEvent| dispatch.dispatch(Action::Evidence(EvidenceAction::Verdict(None)));
     html! {
         <p class="proof">
             <span aria-hidden="true">{ "\u{25b2} " }</span>{ &evidence.says }{ " " }
             <button type="button" class="link" onclick={clear}>{ "Show all operations" }</button>{ " " }
-            <Copy says="Copy link" name="Copy link to this evidence" text={Callback::from(|()| address::here())} class="link" />
+            <Copy label="Copy link" name="Copy link to this evidence" text={Callback::from(|()| address::current())} class="link" />
         </p>
     }
 }
 
-/// The requests of clients, or the calls to a store.
+/// Switches between client requests and the calls to a store.
 fn sources(props: &ViewProps) -> Html {
-    let Some(seen) = props
-        .look
+    let Some(data) = props
+        .evidence_view
         .operations
         .as_ref()
-        .filter(|seen| seen.sources.len() > 1)
+        .filter(|data| data.sources.len() > 1)
     else {
         return Html::default();
     };
     let button = |source: &Source| {
         let (store, dispatch) = (source.store, props.dispatch.clone());
-        let on = seen.store == store;
+        let on = data.store == store;
         html! {
             <button key={source.label.clone()} type="button" aria-pressed={on.to_string()}
-                onclick={move |_: MouseEvent| dispatch.dispatch(Action::Look(Looking::Store(store)))}>{ &source.label }</button>
+                onclick={move |_: MouseEvent| dispatch.dispatch(Action::Evidence(EvidenceAction::Store(store)))}>{ &source.label }</button>
         }
     };
     html! {
-        <div class="seg small" role="group" aria-label="Source of the operations">{ for seen.sources.iter().map(button) }</div>
+        <div class="seg small" role="group" aria-label="Source of the operations">{ for data.sources.iter().map(button) }</div>
     }
 }
 
-/// The bar of the request that is chosen, else of the first one that proves the verdict.
-fn marked<'a>(seen: &'a Seen, look: &Look) -> Option<&'a Bar> {
-    let first = look
+/// The bar of the selected request, or else of the first request in the evidence.
+fn marked<'a>(data: &'a Seen, evidence_view: &EvidenceView) -> Option<&'a Bar> {
+    let first = evidence_view
         .evidence()
         .and_then(|evidence| evidence.requests.first().copied());
-    let wanted = look.request.or(first)?;
-    let mut bars = seen.lanes.iter().flat_map(|lane| &lane.bars);
+    let wanted = evidence_view.request.or(first)?;
+    let mut bars = data.lanes.iter().flat_map(|lane| &lane.bars);
     bars.find(|bar| bar.request == wanted)
 }
 
-/// Only the key of what is chosen, or all.
+/// Toggles filtering by the selected operation's key.
 fn key_button(props: &ViewProps) -> Html {
-    let Some(seen) = &props.look.operations else {
+    let Some(data) = &props.evidence_view.operations else {
         return Html::default();
     };
-    let marked = marked(seen, &props.look).map(|bar| bar.key);
-    let Some(key) = seen.key.or(marked) else {
+    let marked = marked(data, &props.evidence_view).map(|bar| bar.key);
+    let Some(key) = data.key.or(marked) else {
         return Html::default();
     };
-    let on = seen.key.is_some();
+    let on = data.key.is_some();
     let dispatch = props.dispatch.clone();
-    let flip =
-        move |_: MouseEvent| dispatch.dispatch(Action::Look(Looking::Key((!on).then_some(key))));
+    let toggle = move |_: MouseEvent| {
+        dispatch.dispatch(Action::Evidence(EvidenceAction::Key((!on).then_some(key))))
+    };
     html! {
-        <button type="button" class="none" aria-pressed={on.to_string()} onclick={flip}>{ format!("Only key {key}") }</button>
+        <button type="button" class="none" aria-pressed={on.to_string()} onclick={toggle}>{ format!("Only key {key}") }</button>
     }
 }
 
-/// The chosen part in words, and notes on what is not drawn.
+/// Describes the selection and any omitted data.
 fn details(props: &ViewProps) -> Html {
-    let seen = props.look.operations.as_ref();
+    let data = props.evidence_view.operations.as_ref();
     let chosen = props
-        .look
+        .evidence_view
         .request
-        .and(seen)
-        .and_then(|seen| marked(seen, &props.look));
-    let note = seen.and_then(|seen| seen.note.clone());
-    let empty = seen.is_some_and(|seen| seen.total == 0);
+        .and(data)
+        .and_then(|data| marked(data, &props.evidence_view));
+    let note = data.and_then(|data| data.note.clone());
+    let empty = data.is_some_and(|data| data.total == 0);
     html! {
         <div class="details" aria-live="polite">
             if let Some(bar) = chosen {

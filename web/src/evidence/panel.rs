@@ -1,4 +1,4 @@
-//! Below the diagram: the run over time, in several views, one behind the other.
+//! The tabbed panel below the diagram.
 
 use netsplit_core::panel::{LogLine, Sought};
 use netsplit_core::summary::Summary;
@@ -8,45 +8,42 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::charts::{Charts, Latencies};
-use super::latency_breakdown::Why;
+use super::latency_breakdown::LatencyBreakdown;
 use super::log::Log;
 use super::operations::Operations;
 use super::space_time::SpaceTime;
 use crate::browser;
-use crate::store::{Action, Baseline, Dispatch, Look, Tab};
-use crate::ui::coarse;
+use crate::store::{Action, Baseline, Dispatch, EvidenceView, Tab};
+use crate::ui::quantize_cursor;
 use crate::ui::shared::Shared;
-use crate::ui::visibility::use_sight;
+use crate::ui::visibility::use_visibility;
 
-/// Properties of the panel.
 #[derive(Properties, PartialEq)]
 pub(crate) struct PanelProps {
-    /// Results of the run.
     pub summary: Shared<Summary>,
     /// The run to compare with.
     pub baseline: Option<Shared<Baseline>>,
     /// The cursor, in seconds.
     pub cursor: f64,
-    /// Tab in front.
+    /// The active tab.
     pub tab: Tab,
     /// Log around the cursor.
     pub log: Shared<Vec<LogLine>>,
-    /// Lines of it that are sought.
+    /// The log filter.
     pub sought: Sought,
-    /// The chart that a link leads to, by its id.
+    /// Id of the chart that the link points to.
     pub chart: Option<String>,
-    /// View of a stretch of the run.
-    pub look: Look,
-    /// The stretch that is shown, in seconds.
+    /// View state of the Operations and Space-time tabs.
+    pub evidence_view: EvidenceView,
+    /// The time range that is shown, in seconds.
     pub stretch: Option<(f64, f64)>,
-    /// Where the time of slow requests went, once that is known.
+    /// The latency breakdown; `None` until the worker responds.
     pub why: Option<Shared<views::Explanation>>,
-    /// The requests that are shown one by one with it.
+    /// Selects the requests that are shown as waterfalls.
     pub requests: WantedRequests,
     /// True while a slider is dragged.
     #[prop_or_default]
     pub is_sliding: bool,
-    /// Receiver of actions.
     pub dispatch: Dispatch,
 }
 
@@ -59,19 +56,22 @@ const TABS: [(Tab, &str, &str); 5] = [
     (Tab::Log, "Log", "tab-log"),
 ];
 
-/// The panel.
 #[component]
 pub(crate) fn Panel(props: &PanelProps) -> Html {
-    let place = use_node_ref();
-    let proof = props.look.proof.as_ref().map(|proof| proof.badge.clone());
-    let drawn = props.look.evidence().is_some() && props.stretch.is_some();
-    use_evidence_in_sight(&place, proof, drawn);
+    let node_ref = use_node_ref();
+    let proof = props
+        .evidence_view
+        .proof
+        .as_ref()
+        .map(|proof| proof.badge.clone());
+    let drawn = props.evidence_view.evidence().is_some() && props.stretch.is_some();
+    use_scroll_to_evidence(&node_ref, proof, drawn);
     let body_ref = use_node_ref();
     let charted = use_charted(&body_ref, props);
     let chosen = TABS.iter().find(|(tab, ..)| *tab == props.tab);
     let id = chosen.map_or("", |(_, _, id)| *id);
     html! {
-        <section class="card panel" aria-label="Charts and log" ref={place}>
+        <section class="card panel" aria-label="Charts and log" ref={node_ref}>
             <h2 class="unseen">{ "Charts and log" }</h2>
             <div class="tabs" role="tablist" aria-label="Charts and log" onkeydown={arrows(props)}>
                 { for TABS.iter().map(|(tab, name, id)| tab_button(props, *tab, name, id)) }
@@ -84,9 +84,9 @@ pub(crate) fn Panel(props: &PanelProps) -> Html {
 /// The results that the charts show. Off screen, they keep their results until a drag ends.
 #[hook]
 fn use_charted(body: &NodeRef, props: &PanelProps) -> Shared<Summary> {
-    let is_in_sight = use_sight(body);
+    let is_in_viewport = use_visibility(body);
     let charted = use_mut_ref(|| props.summary.clone());
-    if is_in_sight || !props.is_sliding {
+    if is_in_viewport || !props.is_sliding {
         charted.replace(props.summary.clone());
     }
     charted.borrow().clone()
@@ -94,34 +94,37 @@ fn use_charted(body: &NodeRef, props: &PanelProps) -> Shared<Summary> {
 
 fn body(props: &PanelProps, charted: Shared<Summary>) -> Html {
     let (summary, dispatch) = (props.summary.clone(), props.dispatch.clone());
-    let (look, stretch, cursor) = (props.look.clone(), props.stretch, props.cursor);
+    let (evidence_view, stretch, cursor) =
+        (props.evidence_view.clone(), props.stretch, props.cursor);
     match props.tab {
         Tab::Charts => {
-            let cursor = coarse(cursor, charted.duration);
+            let cursor = quantize_cursor(cursor, charted.duration);
             html! { <Charts summary={charted} baseline={props.baseline.clone()} {cursor} wanted={props.chart.clone()} {dispatch} /> }
         }
         Tab::Latencies => {
             let why = props.why.clone();
-            html! { <><Why {why} wanted={props.requests} dispatch={dispatch.clone()} /><Latencies summary={charted} baseline={props.baseline.clone()} {dispatch} /></> }
+            html! { <><LatencyBreakdown {why} wanted={props.requests} dispatch={dispatch.clone()} /><Latencies summary={charted} baseline={props.baseline.clone()} {dispatch} /></> }
         }
         Tab::Operations => {
-            html! { <Operations {summary} {look} {stretch} {cursor} {dispatch} /> }
+            html! { <Operations {summary} {evidence_view} {stretch} {cursor} {dispatch} /> }
         }
-        Tab::SpaceTime => html! { <SpaceTime {summary} {look} {stretch} {cursor} {dispatch} /> },
+        Tab::SpaceTime => {
+            html! { <SpaceTime {summary} {evidence_view} {stretch} {cursor} {dispatch} /> }
+        }
         Tab::Log => {
             html! { <Log {summary} lines={props.log.clone()} sought={props.sought.clone()} {cursor} {dispatch} /> }
         }
     }
 }
 
-/// Evidence that was opened is scrolled into sight once it is drawn.
+/// Evidence that was opened is scrolled into view once it is drawn.
 #[hook]
-fn use_evidence_in_sight(place: &NodeRef, proof: Option<String>, drawn: bool) {
-    let place = place.clone();
+fn use_scroll_to_evidence(node_ref: &NodeRef, proof: Option<String>, drawn: bool) {
+    let node_ref = node_ref.clone();
     use_effect_with((proof, drawn), move |(proof, drawn)| {
-        let panel = place.cast::<Element>();
+        let panel = node_ref.cast::<Element>();
         if let (Some(panel), Some(_), true) = (panel, proof, drawn) {
-            browser::bring_into_sight(&panel);
+            browser::scroll_into_view(&panel);
         }
     });
 }
@@ -151,7 +154,7 @@ fn arrows(props: &PanelProps) -> Callback<KeyboardEvent> {
         if let Some(button) =
             button.and_then(|button| button.dyn_into::<web_sys::HtmlElement>().ok())
         {
-            // An element that is shown can take the focus.
+            // Cannot fail for a visible element.
             let _ = button.focus();
         }
     })

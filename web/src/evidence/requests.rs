@@ -4,20 +4,20 @@ use netsplit_core::session::Request;
 use yew::prelude::*;
 
 use crate::store::{Handle, Tab};
-use crate::workers::session::Engine;
+use crate::workers::session::SessionClient;
 
 /// Lines of the log, before and after the cursor.
 const LOG_LINES: u32 = 60;
 
-/// The log follows the cursor while it is seen.
+/// Requests the log around the cursor while its tab is open.
 #[hook]
-pub(crate) fn use_log(state: &Handle, engine: &Engine) {
-    let (state, engine) = (state.clone(), engine.clone());
-    let seen = state.tab == Tab::Log && state.shown > 0;
+pub(crate) fn use_log(state: &Handle, client: &SessionClient) {
+    let (state, client) = (state.clone(), client.clone());
+    let is_visible = state.tab == Tab::Log && state.shown > 0;
     let sought = state.sought.clone();
-    use_effect_with((seen, state.cursor, state.shown, sought), move |_| {
-        if seen {
-            engine.ask(Request::Log {
+    use_effect_with((is_visible, state.cursor, state.shown, sought), move |_| {
+        if is_visible {
+            client.request(Request::Log {
                 run: state.shown,
                 at: state.cursor,
                 lines: LOG_LINES,
@@ -27,37 +27,39 @@ pub(crate) fn use_log(state: &Handle, engine: &Engine) {
     });
 }
 
-/// Operations and messages of the stretch that is shown, while they are seen.
+/// Requests the operations or messages in the time range while their tab is open.
 #[hook]
-pub(crate) fn use_stretch(state: &Handle, engine: &Engine) {
+pub(crate) fn use_time_range(state: &Handle, client: &SessionClient) {
     let run = state.shown;
-    let seen = |tab| (state.tab == tab && run > 0).then_some(run);
+    let is_visible = |tab| (state.tab == tab && run > 0).then_some(run);
     {
-        let (state, engine) = (state.clone(), engine.clone());
-        let wanted = seen(Tab::Operations).map(|run| (run, state.look.wanted_operations()));
+        let (state, client) = (state.clone(), client.clone());
+        let wanted =
+            is_visible(Tab::Operations).map(|run| (run, state.evidence_view.wanted_operations()));
         use_effect_with(wanted, move |wanted| {
             if let Some((run, wanted)) = wanted.clone() {
-                engine.ask(Request::Operations { run, wanted });
+                client.request(Request::Operations { run, wanted });
             }
         });
     }
-    let (state, engine) = (state.clone(), engine.clone());
-    let wanted = seen(Tab::SpaceTime).map(|run| (run, state.look.wanted_space_time()));
+    let (state, client) = (state.clone(), client.clone());
+    let wanted =
+        is_visible(Tab::SpaceTime).map(|run| (run, state.evidence_view.wanted_space_time()));
     use_effect_with(wanted, move |wanted| {
         if let Some((run, wanted)) = wanted.clone() {
-            engine.ask(Request::SpaceTime { run, wanted });
+            client.request(Request::SpaceTime { run, wanted });
         }
     });
 }
 
-/// State tables of the selected node follow the cursor.
+/// Requests the selected node's state tables at the cursor.
 #[hook]
-pub(crate) fn use_inside(state: &Handle, engine: &Engine) {
-    let (state, engine) = (state.clone(), engine.clone());
+pub(crate) fn use_state_tables(state: &Handle, client: &SessionClient) {
+    let (state, client) = (state.clone(), client.clone());
     let node = state.selected_node().filter(|_| state.shown > 0);
     use_effect_with((node, state.cursor, state.shown), move |(node, at, run)| {
         if let Some(node) = *node {
-            engine.ask(Request::Inspect {
+            client.request(Request::Inspect {
                 run: *run,
                 at: *at,
                 node,
@@ -66,16 +68,16 @@ pub(crate) fn use_inside(state: &Handle, engine: &Engine) {
     });
 }
 
-/// Where the time of slow requests went, while that is seen. The run is made again for it, so a slider comes to rest first.
+/// Requests the latency breakdown while its tab is open. This repeats the run, so it waits for the end of a drag.
 #[hook]
-pub(crate) fn use_why(state: &Handle, engine: &Engine) {
-    let engine = engine.clone();
-    let seen = state.tab == Tab::Latencies && state.shown > 0 && !state.is_dragging();
-    let asked = (seen, state.shown, state.requests);
-    use_effect_with(asked, move |(seen, run, wanted)| {
-        if *seen {
+pub(crate) fn use_latency_breakdown(state: &Handle, client: &SessionClient) {
+    let client = client.clone();
+    let is_visible = state.tab == Tab::Latencies && state.shown > 0 && !state.is_dragging();
+    let asked = (is_visible, state.shown, state.requests);
+    use_effect_with(asked, move |(is_visible, run, wanted)| {
+        if *is_visible {
             let (run, wanted) = (*run, *wanted);
-            engine.ask(Request::Explain { run, wanted });
+            client.request(Request::Explain { run, wanted });
         }
     });
 }

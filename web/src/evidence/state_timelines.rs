@@ -1,4 +1,4 @@
-//! States over time above the charts: whatever the run says had states.
+//! State timelines, shown above the charts.
 
 use netsplit_core::summary::Summary;
 use netsplit_picture::state_timelines;
@@ -8,26 +8,23 @@ use crate::ui::scene;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 
-/// Properties of the state timelines.
 #[derive(Properties, PartialEq)]
 pub(crate) struct StateTimelinesProps {
-    /// Results of the run.
     pub summary: Shared<Summary>,
     /// The cursor, in seconds.
     pub cursor: f64,
 }
 
-/// The state timelines.
 #[component]
 pub(crate) fn StateTimelines(props: &StateTimelinesProps) -> Html {
-    let (place, (width, _)) = use_size();
+    let (node_ref, (width, _)) = use_size();
     let summary = &props.summary;
     let draw = |all: &netsplit_core::panel::StateTimeline| {
         let cursor = Some(props.cursor);
         state_timelines::draw(all, width, summary.duration, &summary.faults, cursor)
     };
     html! {
-        <div class="state-timelines" ref={place}>
+        <div class="state-timelines" ref={node_ref}>
             { for summary.state_timelines.iter().filter(|_| width > 0.0).map(|all| html! {
                 <figure key={all.id.clone()} data-timeline={all.id.clone()}>
                     <figcaption><h3>{ &all.title }</h3><p class="hint">{ &all.definition }</p></figcaption>

@@ -1,4 +1,4 @@
-//! Tiles: each metric with its course over the run and its difference to the baseline.
+//! Metric tiles, each with a sparkline and the difference from the baseline.
 
 use netsplit_core::summary::{Metric, Summary};
 use netsplit_core::unit::Unit;
@@ -11,18 +11,16 @@ use crate::ui::scene;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 
-/// Properties of the tiles.
 #[derive(Properties, PartialEq)]
 pub(crate) struct TilesProps {
-    /// Results of the run.
     pub summary: Shared<Summary>,
     /// The run to compare with.
     pub baseline: Option<Shared<Baseline>>,
-    /// Metrics that a try points at.
-    pub pointed: Shared<Vec<String>>,
+    /// Ids of the metrics that the last try highlights.
+    pub highlighted: Shared<Vec<String>>,
     /// The cursor, in seconds.
     pub cursor: f64,
-    /// Metrics that are shown, by their ids; the first ones and all others on request if nothing is said.
+    /// If set, only the metrics with these ids are shown.
     #[prop_or_default]
     pub only: Option<Vec<String>>,
     /// Ids of the metrics that the story shows first; empty for the default tiles.
@@ -31,17 +29,16 @@ pub(crate) struct TilesProps {
     /// Results of the run before a try.
     #[prop_or_default]
     pub before: Option<Shared<Summary>>,
-    /// Receiver of actions, where the panel is that they lead to.
+    /// `None` if there is no panel for the tiles to link to.
     pub dispatch: Option<Dispatch>,
 }
 
-/// Tiles that are seen at first; the others are drawn when they are asked for.
-pub(crate) const FEW: usize = 6;
+/// Maximum number of tiles before the list is expanded.
+pub(crate) const DEFAULT_TILES: usize = 6;
 
 /// Height of a sparkline in pixels.
-const COURSE: f64 = 22.0;
+const SPARKLINE_HEIGHT: f64 = 22.0;
 
-/// The tiles.
 #[component]
 pub(crate) fn Tiles(props: &TilesProps) -> Html {
     let all = use_state(|| false);
@@ -49,7 +46,7 @@ pub(crate) fn Tiles(props: &TilesProps) -> Html {
     if let Some(only) = &props.only {
         return chosen(only, props);
     }
-    let order = order(metrics, &props.featured, &props.pointed);
+    let order = order(metrics, &props.featured, &props.highlighted);
     let more = metrics.len() - order.len();
     let mut seen = order;
     if *all {
@@ -60,7 +57,7 @@ pub(crate) fn Tiles(props: &TilesProps) -> Html {
     }
     let columns = format!("--tiles:{}", seen.len().max(1));
     let seen = seen.into_iter().map(|index| &metrics[index]);
-    let flip = {
+    let toggle = {
         let all = all.clone();
         Callback::from(move |_: MouseEvent| all.set(!*all))
     };
@@ -68,7 +65,7 @@ pub(crate) fn Tiles(props: &TilesProps) -> Html {
         <section class={classes!("tiles", all.then_some("all"))} style={columns} aria-label="Metrics">
             { for seen.map(|metric| tile(metric, props)) }
             if more > 0 {
-                <button type="button" class="more" aria-expanded={all.to_string()} onclick={flip}
+                <button type="button" class="more" aria-expanded={all.to_string()} onclick={toggle}
                     aria-label={if *all { "fewer metrics" } else { "more metrics" }}>
                     { if *all { "fewer" } else { "more" } }
                 </button>
@@ -78,24 +75,24 @@ pub(crate) fn Tiles(props: &TilesProps) -> Html {
 }
 
 /// Indices of the tiles that are shown at first: the story's or the default ones, and those that a try points at.
-fn order(metrics: &[Metric], featured: &[String], pointed: &[String]) -> Vec<usize> {
+fn order(metrics: &[Metric], featured: &[String], highlighted: &[String]) -> Vec<usize> {
     let index_of = |id: &String| metrics.iter().position(|metric| metric.id == *id);
     let mut candidates: Vec<_> = featured.iter().filter_map(index_of).collect();
     if candidates.is_empty() {
-        candidates.extend(0..metrics.len().min(FEW));
+        candidates.extend(0..metrics.len().min(DEFAULT_TILES));
     }
-    candidates.extend(pointed.iter().filter_map(index_of));
+    candidates.extend(highlighted.iter().filter_map(index_of));
     let mut order = Vec::new();
     for index in candidates {
         if !order.contains(&index) {
             order.push(index);
         }
     }
-    while order.len() > FEW {
+    while order.len() > DEFAULT_TILES {
         let spare = order
             .iter()
-            .rposition(|index| !pointed.contains(&metrics[*index].id));
-        order.remove(spare.unwrap_or(FEW));
+            .rposition(|index| !highlighted.contains(&metrics[*index].id));
+        order.remove(spare.unwrap_or(DEFAULT_TILES));
     }
     order
 }
@@ -103,11 +100,11 @@ fn order(metrics: &[Metric], featured: &[String], pointed: &[String]) -> Vec<usi
 fn tile(metric: &Metric, props: &TilesProps) -> Html {
     html! {
         <Tile key={metric.id.clone()} metric={metric.clone()} summary={props.summary.clone()} baseline={props.baseline.clone()}
-            before={props.before.clone()} pointed={props.pointed.contains(&metric.id)} cursor={props.cursor} dispatch={props.dispatch.clone()} />
+            before={props.before.clone()} highlighted={props.highlighted.contains(&metric.id)} cursor={props.cursor} dispatch={props.dispatch.clone()} />
     }
 }
 
-/// The metrics that a link names, and a sentence on those that this run does not have.
+/// The tiles that a link names, and an error for unknown metrics.
 fn chosen(only: &[String], props: &TilesProps) -> Html {
     let known = |id: &String| props.summary.metric(id);
     let missing: Vec<_> = only
@@ -131,14 +128,14 @@ struct TileProps {
     summary: Shared<Summary>,
     baseline: Option<Shared<Baseline>>,
     before: Option<Shared<Summary>>,
-    pointed: bool,
+    highlighted: bool,
     cursor: f64,
     dispatch: Option<Dispatch>,
 }
 
 #[component]
 fn Tile(props: &TileProps) -> Html {
-    let (place, (width, _)) = use_size();
+    let (node_ref, (width, _)) = use_size();
     let metric = &props.metric;
     let (number, unit) = match metric.value {
         Some(value) => metric.unit.parts(value),
@@ -148,10 +145,10 @@ fn Tile(props: &TileProps) -> Html {
     let summary = &props.summary;
     let (from, to) = summary.window;
     html! {
-        <div class={classes!("tile", props.pointed.then_some("pointed"))} data-metric={metric.id.clone()}>
+        <div class={classes!("tile", props.highlighted.then_some("pointed"))} data-metric={metric.id.clone()}>
             <button type="button" class="name" aria-describedby={id.clone()}>{ &metric.name }</button>
             <p class="value"><span class="v">{ number }</span>{ " " }<small>{ unit }</small>{ why(props) }</p>
-            <div class="course" ref={place}>{ course(props, width) }</div>
+            <div class="course" ref={node_ref}>{ draw_sparkline(props, width) }</div>
             { before_try(props) }
             { difference(props) }
             <div class="tip" role="tooltip" {id}>
@@ -163,7 +160,7 @@ fn Tile(props: &TileProps) -> Html {
     }
 }
 
-/// The way from the latency of slow requests to where that time went.
+/// The link from the p99 tile to the latency breakdown.
 fn why(props: &TileProps) -> Html {
     let line = props.metric.line.as_ref();
     let is_slow = line.is_some_and(|(chart, line)| chart == "latency" && line == "p99");
@@ -183,7 +180,7 @@ fn why(props: &TileProps) -> Html {
 }
 
 /// The sparkline, where the metric has a line over time.
-fn course(props: &TileProps, width: f64) -> Html {
+fn draw_sparkline(props: &TileProps, width: f64) -> Html {
     let summary = &props.summary;
     let line = summary.line_of(&props.metric).map(|(_, line)| line);
     let Some(line) = line.filter(|line| width > 0.0 && !line.values.is_empty()) else {
@@ -199,7 +196,7 @@ fn course(props: &TileProps, width: f64) -> Html {
     let scene = sparkline::draw(
         &line.values,
         width,
-        COURSE,
+        SPARKLINE_HEIGHT,
         Some(share(props.cursor)),
         &faults,
     );
@@ -224,7 +221,7 @@ fn before_try(props: &TileProps) -> Html {
     html! { <p class="d before">{ text }</p> }
 }
 
-/// The difference from the baseline, and its value. One seed does not tell whether that is more than luck: it has no colour.
+/// The difference from the baseline. It is not coloured, because one seed cannot show significance.
 fn difference(props: &TileProps) -> Html {
     let metric = &props.metric;
     let other = props
@@ -244,7 +241,7 @@ fn difference(props: &TileProps) -> Html {
     html! { <p class="d">{ format!("{sign}{size} (A: {then})") }</p> }
 }
 
-/// The size of a difference; of shares in points, because a percentage of a percentage misleads.
+/// Formats a difference. Ratios use percentage points.
 pub(crate) fn magnitude(unit: Unit, size: f64) -> String {
     match unit {
         Unit::Share => format!("{:.2} pts", size * 100.0),
@@ -274,6 +271,9 @@ mod tests {
         assert_eq!(order(&metrics, &ids(&[7, 2]), &[]), [7, 2]);
         assert_eq!(order(&metrics, &ids(&[7, 2]), &ids(&[2, 0])), [7, 2, 0]);
         assert_eq!(order(&metrics, &[], &ids(&[7, 5])), [0, 1, 2, 3, 5, 7]);
-        assert_eq!(order(&metrics, &["unknown".to_owned()], &[]).len(), FEW);
+        assert_eq!(
+            order(&metrics, &["unknown".to_owned()], &[]).len(),
+            DEFAULT_TILES
+        );
     }
 }

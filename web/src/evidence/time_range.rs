@@ -1,4 +1,4 @@
-//! The frame of every view of a stretch of the run: zooming, panning, choosing, and the cursor on top.
+//! The container for time range views: zoom, pan, selection and the cursor overlay.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -11,141 +11,136 @@ use wasm_bindgen::prelude::Closure;
 use web_sys::{AddEventListenerOptions, Element, WheelEvent};
 use yew::prelude::*;
 
-use crate::store::{Action, Dispatch, Look, Looking};
-use crate::ui::focus::walk;
+use crate::store::{Action, Dispatch, EvidenceAction, EvidenceView};
+use crate::ui::focus::move_focus;
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
-use crate::ui::{by_hand, pointer, scene};
+use crate::ui::{pointer, round_time, scene};
 
-/// Factor by which one step of zooming shortens the stretch.
-const STEP: f64 = 0.6;
+/// Factor by which one step of zooming shortens the time range.
+const ZOOM_STEP: f64 = 0.6;
 
-/// Pixels that a pointer may tremble without dragging.
-const TREMBLE: f64 = 4.0;
+/// Pointer movement, in pixels, that starts a drag.
+const DRAG_THRESHOLD: f64 = 4.0;
 
-/// Pixels of a wheel for one step of zooming.
-const NOTCH: f64 = 160.0;
+/// Wheel movement per zoom step, in pixels.
+const WHEEL_STEP: f64 = 160.0;
 
-/// The frame of a view.
+/// Selector of the container.
 const VIEW: &str = "[data-stretch]";
 
-/// Attributes of the parts that a click chooses.
+/// Selector of the clickable elements.
 const PARTS: &str = "[data-request], [data-event]";
 
-/// Properties of a view of a stretch.
 #[derive(Properties, PartialEq)]
 pub(crate) struct ViewProps {
-    /// Results of the run.
     pub summary: Shared<Summary>,
-    /// Window, selection and proof that are looked at.
-    pub look: Look,
-    /// The stretch that is shown, in seconds.
+    /// View state of the Operations and Space-time tabs.
+    pub evidence_view: EvidenceView,
+    /// The time range that is shown, in seconds.
     pub stretch: Option<(f64, f64)>,
     /// The cursor, in seconds.
     pub cursor: f64,
-    /// Receiver of actions.
     pub dispatch: Dispatch,
 }
 
-/// Properties of the frame.
 #[derive(Properties, PartialEq)]
-pub(crate) struct StretchProps {
-    /// Results of the run.
+pub(crate) struct TimeRangeViewProps {
     pub summary: Shared<Summary>,
     /// The picture, without the cursor.
     pub picture: Shared<Scene>,
-    /// The stretch that it shows, in seconds.
+    /// The time range that it shows, in seconds.
     pub stretch: (f64, f64),
-    /// Height of what stands below the axis, in pixels.
+    /// Height of the legend below the axis, in pixels.
     #[prop_or_default]
     pub below: f64,
     /// The cursor, in seconds.
     pub cursor: f64,
-    /// Receives the number of the part that was chosen.
+    /// Receives the id of the selected request or event.
     pub choose: Callback<u32>,
-    /// Receiver of all other actions.
     pub dispatch: Dispatch,
 }
 
 /// Pointers that are down.
 #[derive(Default)]
-struct Grip {
-    /// Each pointer that is down: its id, the moment that it holds, and its position.
+struct Drag {
+    /// The id, anchor time and x position of each active pointer.
     pointers: Vec<(i32, f64, f64)>,
-    /// Position at which the first of them went down.
+    /// Initial x position of the first pointer.
     start: f64,
     dragged: bool,
 }
 
-/// Factor by which one step of zooming changes the length of the stretch.
+/// Factor by which one step of zooming changes the length of the time range.
 pub(crate) fn zoom_factor(closer: bool) -> f64 {
-    if closer { STEP } else { 1.0 / STEP }
+    if closer { ZOOM_STEP } else { 1.0 / ZOOM_STEP }
 }
 
-/// The buttons above a view, and what it shows in words.
+/// The toolbar: the current time range, and the zoom and pan buttons.
 pub(crate) fn tools(stretch: Option<(f64, f64)>, dispatch: &Dispatch) -> Html {
-    let send = |looking: Looking| {
+    let send = |view_action: EvidenceAction| {
         let dispatch = dispatch.clone();
-        Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Look(looking.clone())))
+        Callback::from(move |_: MouseEvent| {
+            dispatch.dispatch(Action::Evidence(view_action.clone()))
+        })
     };
-    let says = stretch.map(|(from, to)| {
+    let message = stretch.map(|(from, to)| {
         let length = netsplit_core::unit::Unit::Seconds.print(to - from);
         format!("{from:.3} s to {to:.3} s, {length}")
     });
     html! {
         <>
-            <span class="says">{ says }</span>
+            <span class="says">{ message }</span>
             <span class="gap" />
-            { icon_button(Icon::Earlier, "Pan earlier", false, send(Looking::Pan(-0.5))) }
-            { icon_button(Icon::Later, "Pan later", false, send(Looking::Pan(0.5))) }
-            { icon_button(Icon::Closer, "Zoom in", false, send(Looking::Zoom(zoom_factor(true), None))) }
-            { icon_button(Icon::Further, "Zoom out", false, send(Looking::Zoom(zoom_factor(false), None))) }
-            { icon_button(Icon::Here, "Centre on the current time", false, send(Looking::Here)) }
-            { icon_button(Icon::Whole, "Show the whole run", false, send(Looking::Whole)) }
+            { icon_button(Icon::Earlier, "Pan earlier", false, send(EvidenceAction::Pan(-0.5))) }
+            { icon_button(Icon::Later, "Pan later", false, send(EvidenceAction::Pan(0.5))) }
+            { icon_button(Icon::ZoomIn, "Zoom in", false, send(EvidenceAction::Zoom(zoom_factor(true), None))) }
+            { icon_button(Icon::ZoomOut, "Zoom out", false, send(EvidenceAction::Zoom(zoom_factor(false), None))) }
+            { icon_button(Icon::Here, "Centre on the current time", false, send(EvidenceAction::AtCursor)) }
+            { icon_button(Icon::Whole, "Show the whole run", false, send(EvidenceAction::FullRun)) }
         </>
     }
 }
 
-/// The frame with its picture.
 #[component]
-pub(crate) fn Stretch(props: &StretchProps) -> Html {
-    let place = use_node_ref();
-    let grip = use_mut_ref(Grip::default);
+pub(crate) fn TimeRangeView(props: &TimeRangeViewProps) -> Html {
+    let node_ref = use_node_ref();
+    let drag_state = use_mut_ref(Drag::default);
     let axis = {
         let (width, (from, to)) = (props.picture.width, props.stretch);
         Axis { width, from, to }
     };
-    use_wheel(&place, axis, &props.dispatch);
+    use_wheel(&node_ref, axis, &props.dispatch);
     let down = {
-        let grip = Rc::clone(&grip);
+        let drag_state = Rc::clone(&drag_state);
         Callback::from(move |event: PointerEvent| {
             if event.button() == 0 {
-                take(&grip, &event, axis);
+                take(&drag_state, &event, axis);
             }
         })
     };
     let moved = {
-        let (grip, dispatch) = (Rc::clone(&grip), props.dispatch.clone());
-        Callback::from(move |event: PointerEvent| drag(&grip, &event, axis, &dispatch))
+        let (drag_state, dispatch) = (Rc::clone(&drag_state), props.dispatch.clone());
+        Callback::from(move |event: PointerEvent| drag(&drag_state, &event, axis, &dispatch))
     };
     let up = {
-        let grip = Rc::clone(&grip);
+        let drag_state = Rc::clone(&drag_state);
         Callback::from(move |event: PointerEvent| {
             let id = event.pointer_id();
-            grip.borrow_mut().pointers.retain(|held| held.0 != id);
+            drag_state.borrow_mut().pointers.retain(|held| held.0 != id);
         })
     };
     let click = {
         let (dispatch, choose) = (props.dispatch.clone(), props.choose.clone());
         let duration = props.summary.duration;
         Callback::from(move |event: MouseEvent| {
-            let dragged = std::mem::take(&mut grip.borrow_mut().dragged);
+            let dragged = std::mem::take(&mut drag_state.borrow_mut().dragged);
             match part(event.target()) {
                 _ if dragged => {}
                 Some(number) => choose.emit(number),
                 None => {
                     let at = axis.moment(&event);
-                    dispatch.dispatch(Action::Seek(by_hand(at, duration)));
+                    dispatch.dispatch(Action::Seek(round_time(at, duration)));
                 }
             }
         })
@@ -159,11 +154,11 @@ pub(crate) fn Stretch(props: &StretchProps) -> Html {
                     choose.emit(number);
                 }
             }
-            _ => walk(&event, "[data-stretch] [role=button]"),
+            _ => move_focus(&event, "[data-stretch] [role=button]"),
         })
     };
     html! {
-        <div class="stretch" data-stretch="" data-from={format!("{:.6}", axis.from)} data-to={format!("{:.6}", axis.to)} ref={place}
+        <div class="stretch" data-stretch="" data-from={format!("{:.6}", axis.from)} data-to={format!("{:.6}", axis.to)} ref={node_ref}
             onpointerdown={down} onpointermove={moved} onpointerup={up.clone()} onpointercancel={up} onclick={click} onkeydown={press}>
             <Picture picture={props.picture.clone()} />
             { cursor(props) }
@@ -176,13 +171,13 @@ struct PictureProps {
     picture: Shared<Scene>,
 }
 
-/// The picture as a component of its own: it is not compared again while only the cursor moves.
+/// A separate component, so that moving the cursor does not diff the scene.
 #[component]
 fn Picture(props: &PictureProps) -> Html {
     scene::draw(&props.picture, Vec::new())
 }
 
-fn cursor(props: &StretchProps) -> Html {
+fn cursor(props: &TimeRangeViewProps) -> Html {
     let options = StretchOptions {
         width: props.picture.width,
         from: props.stretch.0,
@@ -195,7 +190,6 @@ fn cursor(props: &StretchProps) -> Html {
     scene::draw(&over, vec![("aria-hidden", "true".to_owned())])
 }
 
-/// Axis of the picture.
 #[derive(Clone, Copy, PartialEq)]
 struct Axis {
     width: f64,
@@ -215,18 +209,18 @@ impl Axis {
         }
     }
 
-    /// Seconds of one pixel.
+    /// Seconds per pixel.
     fn scale(self) -> f64 {
         let axis = self.options().axis();
         axis.duration / (axis.right - axis.left)
     }
 
-    /// The moment under a pointer.
+    /// The time under a pointer.
     fn moment(self, event: &MouseEvent) -> f64 {
         self.options().axis().seconds(x_of(event))
     }
 
-    /// The stretch that shows a moment at `x`, with `scale` seconds per pixel.
+    /// The time range that places `moment` at `x`, with `scale` seconds per pixel.
     fn holding(self, moment: f64, x: f64, scale: f64) -> (f64, f64) {
         let axis = self.options().axis();
         let from = moment - (x - axis.left) * scale;
@@ -239,7 +233,7 @@ fn x_of(event: &MouseEvent) -> f64 {
     pointer::across(event, VIEW).map_or(0.0, |(x, _)| x)
 }
 
-/// The number of the part that an event happened on.
+/// The request or event id of the target element.
 fn part(target: Option<web_sys::EventTarget>) -> Option<u32> {
     let part = target?.dyn_into::<Element>().ok()?.closest(PARTS).ok()??;
     let number = part.get_attribute("data-request");
@@ -247,38 +241,38 @@ fn part(target: Option<web_sys::EventTarget>) -> Option<u32> {
     number.parse().ok()
 }
 
-fn take(grip: &RefCell<Grip>, event: &PointerEvent, axis: Axis) {
-    let mut grip = grip.borrow_mut();
+fn take(drag_state: &RefCell<Drag>, event: &PointerEvent, axis: Axis) {
+    let mut drag_state = drag_state.borrow_mut();
     let (x, moment) = (x_of(event), axis.moment(event));
-    if grip.pointers.is_empty() {
-        grip.start = x;
-        grip.dragged = false;
+    if drag_state.pointers.is_empty() {
+        drag_state.start = x;
+        drag_state.dragged = false;
     }
-    grip.pointers.push((event.pointer_id(), moment, x));
+    drag_state.pointers.push((event.pointer_id(), moment, x));
 }
 
-/// One pointer moves the stretch, two stretch it: each keeps the moment that it went down on.
-fn drag(grip: &RefCell<Grip>, event: &PointerEvent, axis: Axis, dispatch: &Dispatch) {
-    let mut grip = grip.borrow_mut();
+/// Pans with one pointer and zooms with two. Each pointer stays over its anchor time.
+fn drag(drag_state: &RefCell<Drag>, event: &PointerEvent, axis: Axis, dispatch: &Dispatch) {
+    let mut drag_state = drag_state.borrow_mut();
     let (id, x) = (event.pointer_id(), x_of(event));
-    let start = grip.start;
-    let Some(own) = grip.pointers.iter_mut().find(|held| held.0 == id) else {
+    let start = drag_state.start;
+    let Some(own) = drag_state.pointers.iter_mut().find(|held| held.0 == id) else {
         return;
     };
     own.2 = x;
     if event.buttons() == 0 {
         // It was released outside of the view.
-        grip.pointers.retain(|held| held.0 != id);
+        drag_state.pointers.retain(|held| held.0 != id);
         return;
     }
-    if !grip.dragged && grip.pointers.len() < 2 && (x - start).abs() < TREMBLE {
+    if !drag_state.dragged && drag_state.pointers.len() < 2 && (x - start).abs() < DRAG_THRESHOLD {
         return;
     }
-    if !grip.dragged {
-        grip.dragged = true;
+    if !drag_state.dragged {
+        drag_state.dragged = true;
         pointer::capture(event, VIEW);
     }
-    let (from, to) = match grip.pointers.as_slice() {
+    let (from, to) = match drag_state.pointers.as_slice() {
         [one, other, ..] if (one.2 - other.2).abs() > 8.0 => {
             let scale = ((other.1 - one.1) / (other.2 - one.2)).abs();
             axis.holding(one.1, one.2, scale)
@@ -286,31 +280,31 @@ fn drag(grip: &RefCell<Grip>, event: &PointerEvent, axis: Axis, dispatch: &Dispa
         [one, ..] => axis.holding(one.1, one.2, axis.scale()),
         [] => return,
     };
-    dispatch.dispatch(Action::Look(Looking::Between(from, to)));
+    dispatch.dispatch(Action::Evidence(EvidenceAction::Between(from, to)));
 }
 
 /// The wheel zooms with Ctrl or Cmd, as pinching on a pad does, and pans with Shift or sideways; else it scrolls the page.
 #[hook]
-fn use_wheel(place: &NodeRef, axis: Axis, dispatch: &Dispatch) {
+fn use_wheel(node_ref: &NodeRef, axis: Axis, dispatch: &Dispatch) {
     let latest = use_mut_ref(|| axis);
     latest.replace(axis);
-    let (place, dispatch) = (place.clone(), dispatch.clone());
+    let (node_ref, dispatch) = (node_ref.clone(), dispatch.clone());
     use_effect_with((), move |()| {
         let turn = move |event: WheelEvent| {
             let axis = *latest.borrow();
-            if let Some(looking) = turned(&event, axis) {
+            if let Some(view_action) = wheel_action(&event, axis) {
                 event.prevent_default();
-                dispatch.dispatch(Action::Look(looking));
+                dispatch.dispatch(Action::Evidence(view_action));
             }
         };
-        let view = place.cast::<Element>();
+        let view = node_ref.cast::<Element>();
         let listen = Closure::<dyn FnMut(WheelEvent)>::new(turn);
         if let Some(view) = &view {
             let options = AddEventListenerOptions::new();
             // Only a listener that is not passive may keep the page from scrolling.
             options.set_passive(false);
             let listener = listen.as_ref().unchecked_ref();
-            // An element takes any listener.
+            // Adding a listener cannot fail.
             let _ = view.add_event_listener_with_callback_and_add_event_listener_options(
                 "wheel", listener, &options,
             );
@@ -324,11 +318,11 @@ fn use_wheel(place: &NodeRef, axis: Axis, dispatch: &Dispatch) {
     });
 }
 
-fn turned(event: &WheelEvent, axis: Axis) -> Option<Looking> {
+fn wheel_action(event: &WheelEvent, axis: Axis) -> Option<EvidenceAction> {
     let (along, across) = (event.delta_x(), event.delta_y());
     if event.ctrl_key() || event.meta_key() {
-        let factor = libm::pow(zoom_factor(false), (across / NOTCH).clamp(-3.0, 3.0));
-        return Some(Looking::Zoom(factor, Some(axis.moment(event))));
+        let factor = libm::pow(zoom_factor(false), (across / WHEEL_STEP).clamp(-3.0, 3.0));
+        return Some(EvidenceAction::Zoom(factor, Some(axis.moment(event))));
     }
     let sideways = if event.shift_key() && along == 0.0 {
         across
@@ -337,5 +331,5 @@ fn turned(event: &WheelEvent, axis: Axis) -> Option<Looking> {
     };
     let panned = sideways != 0.0
         && sideways.abs() > across.abs() * if event.shift_key() { 0.0 } else { 1.0 };
-    panned.then(|| Looking::Pan(sideways / axis.width.max(1.0)))
+    panned.then(|| EvidenceAction::Pan(sideways / axis.width.max(1.0)))
 }

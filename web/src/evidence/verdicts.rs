@@ -1,51 +1,50 @@
-//! Objectives and verdicts as badges that open their evidence.
+//! SLOs and verdicts as badges that open their evidence.
 
 use netsplit_core::scenario::Editor;
 use netsplit_core::summary::{Evidence, Holds, Summary};
 use yew::prelude::*;
 
 use crate::controls::field::Control;
-use crate::store::{Action, Baseline, Dispatch, Entry, Looking, Proof, WANTED, plain_control};
+use crate::store::{
+    Action, Baseline, Dispatch, EvidenceAction, FieldInput, OpenVerdict, WANTED, plain_control,
+};
 use crate::ui::icon::Icon;
 use crate::ui::moment;
 use crate::ui::shared::Shared;
 
-/// Properties of the verdicts.
 #[derive(Properties, PartialEq)]
 pub(crate) struct VerdictsProps {
-    /// Results of the run.
     pub summary: Shared<Summary>,
     /// The run to compare with.
     pub baseline: Option<Shared<Baseline>>,
     /// The verdict that was opened.
-    pub proof: Option<Shared<Proof>>,
+    pub proof: Option<Shared<OpenVerdict>>,
     /// Values that were refused or are pending. SLOs can be edited only if this is given.
     #[prop_or_default]
-    pub entries: Option<Shared<Vec<Entry>>>,
+    pub entries: Option<Shared<Vec<FieldInput>>>,
     /// True if the results belong to an earlier design.
     pub is_stale: bool,
-    /// Receiver of actions.
     pub dispatch: Dispatch,
 }
 
-/// A badge: an objective or a verdict.
+/// A badge: an SLO or a verdict.
 struct Badge<'a> {
     key: String,
     name: String,
     holds: Holds,
-    /// Outcome of the pinned run, where it is another.
+    /// The baseline's outcome, if it differs.
     before: Option<Holds>,
     says: &'a str,
     evidence: Option<&'a Evidence>,
 }
 
 impl Badge<'_> {
-    /// True if it is as it should be, and as it was.
+    /// True if the check passed and does not differ from the baseline.
     fn is_quiet(&self) -> bool {
         self.holds == Holds::Yes && self.before.is_none()
     }
 
-    /// Notes the outcome of the pinned run, if it is another.
+    /// Records the baseline's outcome, if it differs.
     fn compare(mut self, pinned: &[Badge<'_>]) -> Self {
         let before = pinned.iter().find(|badge| badge.key == self.key);
         let before = before.map(|badge| badge.holds);
@@ -54,19 +53,19 @@ impl Badge<'_> {
     }
 }
 
-/// Badges that have room in one line, beside the number of the others.
-const LINE: usize = 2;
+/// Number of badges that fit beside the count of collapsed ones.
+const BADGES_PER_LINE: usize = 2;
 
-/// Keys of the badges that stand behind a number: those that hold, but for the first objectives if there is room.
+/// Keys of the collapsed badges: passed checks, except the first SLOs if they fit.
 fn folded<'a>(badges: &'a [Badge<'_>]) -> Vec<&'a str> {
     let quiet = badges.iter().filter(|badge| badge.is_quiet());
     let mut keys: Vec<_> = quiet.map(|badge| badge.key.as_str()).collect();
-    let room = LINE.saturating_sub(badges.len() - keys.len());
+    let room = BADGES_PER_LINE.saturating_sub(badges.len() - keys.len());
     let wanted = keys.iter().take_while(|key| key.starts_with(WANTED));
     keys.split_off(wanted.count().min(room))
 }
 
-/// Objectives and verdicts in one line, so that nothing below moves when one of them changes.
+/// SLOs and verdicts in one line, so that nothing below moves when one of them changes.
 #[component]
 pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
     let all = use_state(|| false);
@@ -159,7 +158,7 @@ fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {
         .iter()
         .position(|one| one.want == want)?;
     let name = format!("objectives.{index}.want");
-    let entry = Entry::find(props.entries.as_ref()?, &name);
+    let entry = FieldInput::find(props.entries.as_ref()?, &name);
     let mut control = plain_control(name, "Edit SLO", Editor::Text, want.to_owned());
     "Enter a metric and a bound, such as p99 <= 250ms, or a verdict id."
         .clone_into(&mut control.help);
@@ -168,7 +167,7 @@ fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {
     )
 }
 
-/// Objectives first, then verdicts that are not among them already.
+/// SLOs first, then verdicts that are not among them already.
 fn badges(summary: &Summary) -> Vec<Badge<'_>> {
     let verdict = |id: &str| summary.verdicts.iter().find(|verdict| verdict.id == id);
     let objectives = summary.objectives.iter().map(|objective| {
@@ -176,7 +175,7 @@ fn badges(summary: &Summary) -> Vec<Badge<'_>> {
         Badge {
             key: format!("{WANTED}{}", objective.want),
             name: verdict.map_or_else(
-                || in_print(&objective.want, summary),
+                || slo_label(&objective.want, summary),
                 |verdict| verdict.name.clone(),
             ),
             holds: objective.holds,
@@ -206,8 +205,8 @@ fn badges(summary: &Summary) -> Vec<Badge<'_>> {
     objectives.chain(verdicts).collect()
 }
 
-/// An objective by the name of its metric, with the signs of print: `Latency p99 ≤ 250ms`.
-fn in_print(want: &str, summary: &Summary) -> String {
+/// Formats an SLO for display: `Latency p99 ≤ 250ms`.
+fn slo_label(want: &str, summary: &Summary) -> String {
     let sentence = want.replace(">=", "\u{2265}").replace("<=", "\u{2264}");
     let sign = sentence.find(['\u{2264}', '\u{2265}', '<', '>', '=']);
     let (id, bound) = sentence.split_at(sign.unwrap_or(sentence.len()));
@@ -227,12 +226,14 @@ fn draw(badge: &Badge<'_>, open: Option<&str>, props: &VerdictsProps) -> Html {
     let expanded = open == Some(badge.key.as_str());
     let act = {
         let dispatch = props.dispatch.clone();
-        let proof = Proof {
+        let proof = OpenVerdict {
             badge: badge.key.clone(),
             evidence: badge.evidence.cloned(),
         };
         let proof = (!expanded).then_some(proof);
-        move |_: MouseEvent| dispatch.dispatch(Action::Look(Looking::Proof(proof.clone())))
+        move |_: MouseEvent| {
+            dispatch.dispatch(Action::Evidence(EvidenceAction::Verdict(proof.clone())))
+        }
     };
     html! {
         <li key={badge.key.clone()}>

@@ -1,26 +1,24 @@
-//! Things that could not be done, told until they are dismissed.
+//! The dismissible error banner.
 
 use yew::prelude::*;
 
 use super::loading;
-use crate::store::{Action, Dispatch, Manner, Missing};
+use crate::store::{Action, Dispatch, HistoryMode, LoadError};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
 
-/// Properties of the banner.
 #[derive(Properties, PartialEq)]
 pub(crate) struct BannerProps {
-    /// A sentence for each thing that could not be done.
+    /// Error messages that have not been dismissed.
     pub problems: Shared<Vec<String>>,
     /// The lab that could not be fetched: offer to try again.
-    pub missing: Option<Missing>,
-    /// The simulation does not answer: offer to run again.
+    pub missing: Option<LoadError>,
+    /// True if the simulation worker has failed.
     pub broken: bool,
-    /// Receiver of clicks.
     pub dispatch: Dispatch,
 }
 
-/// The banner; nothing where there is nothing to say.
+/// Renders nothing if there are no errors.
 #[component]
 pub(crate) fn Banner(props: &BannerProps) -> Html {
     if props.problems.is_empty() && props.missing.is_none() && !props.broken {
@@ -36,26 +34,26 @@ pub(crate) fn Banner(props: &BannerProps) -> Html {
             <ul>
                 { for props.problems.iter().enumerate().map(|(index, problem)| html! { <li key={index}>{ problem }</li> }) }
                 if let Some(missing) = &props.missing {
-                    <li key="missing">{ &missing.says }</li>
+                    <li key="missing">{ &missing.message }</li>
                 }
             </ul>
             if let Some(missing) = props.missing.clone() {
                 <button type="button" onclick={again(missing, &props.dispatch)}>{ "Try again" }</button>
             }
             if props.broken {
-                <button type="button" onclick={send(|| Action::Again)}>{ "Run again" }</button>
+                <button type="button" onclick={send(|| Action::Rerun)}>{ "Run again" }</button>
             }
             { icon_button(Icon::Close, "Dismiss", false, send(|| Action::Dismiss)) }
         </div>
     }
 }
 
-fn again(missing: Missing, dispatch: &Dispatch) -> Callback<MouseEvent> {
+fn again(missing: LoadError, dispatch: &Dispatch) -> Callback<MouseEvent> {
     let dispatch = dispatch.clone();
     Callback::from(move |_| {
-        let Missing {
+        let LoadError {
             query, fragment, ..
         } = missing.clone();
-        loading::visit(query, fragment, Manner::Own, dispatch.clone());
+        loading::visit(query, fragment, HistoryMode::Push, dispatch.clone());
     })
 }

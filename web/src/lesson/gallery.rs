@@ -8,39 +8,36 @@ use yew::prelude::*;
 
 use super::loading;
 use crate::browser::address;
-use crate::store::{Action, Dialog, Dispatch, Manner};
+use crate::store::{Action, Dialog, Dispatch, HistoryMode};
 use crate::ui::modal::Modal;
 
-/// Properties of the gallery.
 #[derive(Properties, PartialEq)]
 pub(crate) struct GalleryProps {
     /// The lab that is open.
     pub lab: Option<String>,
-    /// Receiver of a choice.
     pub dispatch: Dispatch,
 }
 
-/// The list of labs, as far as it has come.
+/// Loading state of the lab index.
 #[derive(Clone, PartialEq)]
 enum List {
-    Coming,
+    Loading,
     Failed(String),
-    Here(loading::Index),
+    Loaded(loading::Index),
 }
 
-/// The gallery of labs.
 #[component]
 pub(crate) fn Gallery(props: &GalleryProps) -> Html {
     let wanted = use_state(String::new);
     let (list, again) = use_list();
     let close = {
         let dispatch = props.dispatch.clone();
-        Callback::from(move |()| dispatch.dispatch(Action::Show(None)))
+        Callback::from(move |()| dispatch.dispatch(Action::ShowDialog(None)))
     };
     let begin = {
         let dispatch = props.dispatch.clone();
         Callback::from(move |_: MouseEvent| {
-            dispatch.dispatch(Action::Show(Some(Dialog::Beginning)));
+            dispatch.dispatch(Action::ShowDialog(Some(Dialog::NewDesign)));
         })
     };
     let search = {
@@ -61,14 +58,14 @@ pub(crate) fn Gallery(props: &GalleryProps) -> Html {
                 { ": start from a template, a questionnaire or a blank diagram." }
             </p>
             { match &*list {
-                List::Coming => html! { <p class="nothing" role="status">{ "Loading the labs\u{2026}" }</p> },
+                List::Loading => html! { <p class="nothing" role="status">{ "Loading the labs\u{2026}" }</p> },
                 List::Failed(why) => html! {
                     <div class="refused" role="alert">
                         <p>{ format!("The list of labs could not be loaded: {why}.") }</p>
                         <button type="button" onclick={again}>{ "Try again" }</button>
                     </div>
                 },
-                List::Here(index) => families(index, &wanted, props),
+                List::Loaded(index) => families(index, &wanted, props),
             } }
             <p class="hint elsewhere">
                 <a href="./labs/">{ "Browse all labs" }</a>
@@ -81,32 +78,32 @@ pub(crate) fn Gallery(props: &GalleryProps) -> Html {
     }
 }
 
-/// The list, which is fetched when the gallery opens, and again when asked for.
+/// Fetches the lab index on mount. The callback retries.
 #[hook]
 fn use_list() -> (UseStateHandle<List>, Callback<MouseEvent>) {
-    let list = use_state(|| List::Coming);
+    let list = use_state(|| List::Loading);
     let attempt = use_state(|| 0_u32);
-    let told = list.setter();
+    let setter = list.setter();
     use_effect_with(*attempt, move |_| {
         spawn_local(async move {
             let found = loading::index(&address::base()).await;
-            told.set(found.map_or_else(List::Failed, List::Here));
+            setter.set(found.map_or_else(List::Failed, List::Loaded));
         });
     });
     let again = {
         let list = list.setter();
         Callback::from(move |_| {
-            list.set(List::Coming);
+            list.set(List::Loading);
             attempt.set(*attempt + 1);
         })
     };
     (list, again)
 }
 
-/// The labs that have the words that are wanted, the best first; all of them, by family, while none are.
+/// Ranked search results, or all labs by family if the query is empty.
 fn families(index: &loading::Index, wanted: &str, props: &GalleryProps) -> Html {
     if !wanted.trim().is_empty() {
-        return sought(index, wanted, props);
+        return search_results(index, wanted, props);
     }
     let all = index.labs.as_slice();
     let mut families: Vec<&str> = all.iter().map(|lab| lab.family.as_str()).collect();
@@ -153,7 +150,7 @@ fn learning_path(path: &LearningPath, all: &[Listed], props: &GalleryProps) -> H
     html! { <div><b>{ path.title }</b><ol>{ for path.labs.iter().filter_map(step) }</ol></div> }
 }
 
-fn sought(index: &loading::Index, wanted: &str, props: &GalleryProps) -> Html {
+fn search_results(index: &loading::Index, wanted: &str, props: &GalleryProps) -> Html {
     let (found, is_near) = search_with_keywords(&index.labs, &index.keywords, wanted);
     if found.is_empty() {
         return html! { <p class="nothing">{ "No lab matches your search." }</p> };
@@ -177,7 +174,7 @@ fn group(title: String, labs: Vec<&Listed>, props: &GalleryProps) -> Html {
     }
 }
 
-/// Opens a lab on this page, unless the browser is to open it elsewhere.
+/// Opens a lab in place. Clicks with a modifier key are left to the browser.
 fn opens(id: &str, props: &GalleryProps) -> Callback<MouseEvent> {
     let (id, dispatch) = (id.to_owned(), props.dispatch.clone());
     Callback::from(move |event: MouseEvent| {
@@ -186,7 +183,7 @@ fn opens(id: &str, props: &GalleryProps) -> Callback<MouseEvent> {
             loading::visit(
                 format!("lab={id}"),
                 String::new(),
-                Manner::Own,
+                HistoryMode::Push,
                 dispatch.clone(),
             );
         }

@@ -1,4 +1,4 @@
-//! Words of the field that explain themselves: at a pointer, at the focus, at a tap.
+//! Glossary tooltips, shown on hover, focus or tap.
 
 use js_sys::futures::spawn_local;
 use netsplit_core::sort;
@@ -12,7 +12,7 @@ use crate::browser::address;
 #[derive(Clone, PartialEq, Debug, Deserialize)]
 pub(crate) struct Term {
     word: String,
-    /// Other forms of it.
+    /// Alternative forms, such as plurals.
     #[serde(default)]
     also: Vec<String>,
     says: String,
@@ -27,7 +27,7 @@ pub(crate) fn fetch(take: impl FnOnce(Vec<Term>) + 'static) {
     });
 }
 
-/// A text in which the first use of each word explains itself. `place` tells apart the texts of a page.
+/// Adds a tooltip to the first occurrence of each term. `place` is a unique prefix for element ids.
 pub(crate) fn explained(text: &str, place: &str, glossary: &[Term]) -> Html {
     let mut parts = Vec::new();
     let mut end = 0;
@@ -46,7 +46,7 @@ pub(crate) fn explained(text: &str, place: &str, glossary: &[Term]) -> Html {
     parts.into_iter().collect()
 }
 
-/// The first use of each word: where it begins and ends, and its place in the glossary.
+/// The start, end and glossary index of each term's first occurrence.
 fn uses(text: &str, glossary: &[Term]) -> Vec<(usize, usize, usize)> {
     let lower = text.to_ascii_lowercase();
     let first = |(index, term): (usize, &Term)| {
@@ -57,7 +57,7 @@ fn uses(text: &str, glossary: &[Term]) -> Vec<(usize, usize, usize)> {
             let (from, _) = places.find(|(from, _)| is_whole(&lower, *from, from + form.len()))?;
             Some((from, from + form.len(), index))
         });
-        // Of two forms that begin alike, the longer one is meant.
+        // Prefer the longest match at the same position.
         found.min_by_key(|(from, to, _)| (*from, usize::MAX - to))
     };
     let mut found: Vec<_> = glossary.iter().enumerate().filter_map(first).collect();
@@ -73,7 +73,7 @@ fn uses(text: &str, glossary: &[Term]) -> Vec<(usize, usize, usize)> {
     found
 }
 
-/// True if no letter stands right before or behind.
+/// True if the range starts and ends at word boundaries.
 fn is_whole(text: &str, from: usize, to: usize) -> bool {
     let is_letter = |letter: Option<&u8>| letter.is_some_and(u8::is_ascii_alphanumeric);
     let bytes = text.as_bytes();

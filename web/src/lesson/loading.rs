@@ -1,4 +1,4 @@
-//! Labs: the program carries the first one, and fetches the others when they are opened.
+//! Loads labs. The default lab is built in; the others are fetched on demand.
 
 use std::cell::Cell;
 
@@ -13,59 +13,63 @@ use web_sys::{Response, Worker};
 use yew::Callback;
 
 use crate::browser::address;
-use crate::store::{Action, Dispatch, Manner, Missing};
+use crate::store::{Action, Dispatch, HistoryMode, LoadError};
 use crate::ui::shared::Shared;
-use crate::workers::session::{Engine, Report};
+use crate::workers::session::{Report, SessionClient};
 
-/// A link as the page opens it first, and the lab that it would have opened.
+/// The result of opening the page's initial URL.
 #[derive(Clone, PartialEq)]
-pub(crate) struct Opening {
-    /// The worker that has read it.
-    pub engine: Engine,
-    /// The link; of the first lab where another is missing.
+pub(crate) struct InitialLink {
+    /// The client of the worker that parsed the link.
+    pub client: SessionClient,
+    /// The parsed link, or the default lab if loading failed.
     pub link: Shared<Opened>,
     /// The lab that could not be fetched.
-    pub missing: Option<Missing>,
+    pub missing: Option<LoadError>,
 }
 
 thread_local! {
-    /// Number of the newest visit: an older one that ends later changes nothing.
+    /// Sequence number of the latest navigation, used to discard stale responses.
     static VISITS: Cell<u32> = const { Cell::new(0) };
 }
 
-/// Has the worker open the link in the address bar, or else the first lab; `show` gets what came of it.
-pub(crate) async fn open_first(worker: Option<Worker>, show: Callback<Opening>) {
+/// Opens the current URL, falling back to the default lab, and passes the result to `show`.
+pub(crate) async fn open_first(worker: Option<Worker>, show: Callback<InitialLink>) {
     let (query, fragment) = address::parts();
     let source = source(query, fragment).await;
-    begin(&Engine::start(worker, Callback::noop()), source, show);
+    begin(
+        &SessionClient::start(worker, Callback::noop()),
+        source,
+        show,
+    );
 }
 
-fn begin(engine: &Engine, source: Result<Source, Missing>, show: Callback<Opening>) {
+fn begin(client: &SessionClient, source: Result<Source, LoadError>, show: Callback<InitialLink>) {
     let missing = source.as_ref().err().cloned();
     let source = source.unwrap_or(Source::Link {
         query: String::new(),
         fragment: String::new(),
         lab: None,
     });
-    let again = engine.clone();
-    engine.report_to(Callback::from(move |report| match amended(report) {
-        Some(Amended::Opened(link)) => show.emit(Opening {
+    let own_client = client.clone();
+    client.set_listener(Callback::from(move |report| match amended(report) {
+        Some(Amended::Opened(link)) => show.emit(InitialLink {
             link: Shared::new(*link),
             missing: missing.clone(),
-            engine: again.clone(),
+            client: own_client.clone(),
         }),
         Some(Amended::Refused(issues)) => {
             let (query, fragment) = address::parts();
             begin(
-                &again,
-                Err(Missing::unreadable(&query, &fragment, &issues)),
+                &own_client,
+                Err(LoadError::unreadable(&query, &fragment, &issues)),
                 show.clone(),
             );
         }
-        // A worker that is gone is noticed again when the first run is asked for.
+        // A worker failure is detected again by the first run request.
         _ => {}
     }));
-    engine.ask(Request::Read(Reading::Amend {
+    client.request(Request::Read(Reading::Amend {
         intention: Intention::Open(source),
         scenario: String::new(),
         original: String::new(),
@@ -83,26 +87,26 @@ fn amended(report: Report) -> Option<Amended> {
     }
 }
 
-/// Opens a link while the page runs, when its lab has come. Only a lab that is there goes into the history of the browser.
-pub(crate) fn visit(query: String, fragment: String, manner: Manner, dispatch: Dispatch) {
+/// Fetches a link's lab and opens it. A failed download adds no browser history entry.
+pub(crate) fn visit(query: String, fragment: String, mode: HistoryMode, dispatch: Dispatch) {
     let visit = VISITS.get() + 1;
     VISITS.set(visit);
     spawn_local(async move {
         let source = source(query, fragment).await;
         if VISITS.get() == visit {
             dispatch.dispatch(
-                source.map_or_else(Action::Missing, |source| Action::Open(source, manner)),
+                source.map_or_else(Action::LoadFailed, |source| Action::Open(source, mode)),
             );
         }
     });
 }
 
 /// A link with its lab and revisions fetched.
-async fn source(query: String, fragment: String) -> Result<Source, Missing> {
+async fn source(query: String, fragment: String) -> Result<Source, LoadError> {
     let home = address::base();
     let id = Link::lab_of(&query, &fragment).filter(|id| id != DEFAULT_LAB);
-    let missing = |says| Missing {
-        says,
+    let missing = |message| LoadError {
+        message,
         query: query.clone(),
         fragment: fragment.clone(),
     };
@@ -155,7 +159,7 @@ pub(crate) async fn revisions(
     Ok(texts)
 }
 
-/// The text of a lab of a site; `None` if it has none of that name.
+/// Fetches a lab's JSON; `None` if the lab does not exist.
 async fn text(id: &str, home: &str) -> Result<Option<String>, String> {
     if !is_name(id) {
         return Ok(None);
@@ -190,14 +194,14 @@ pub(crate) async fn index(home: &str) -> Result<Index, String> {
     })
 }
 
-/// True for what a file of a lab may be called.
+/// True for a syntactically valid lab id.
 fn is_name(id: &str) -> bool {
     let allowed =
         |letter: u8| letter.is_ascii_lowercase() || letter.is_ascii_digit() || letter == b'-';
     !id.is_empty() && id.len() <= 80 && id.bytes().all(allowed)
 }
 
-/// The text at an address; `None` if there is nothing.
+/// Fetches a URL as text. Returns `None` on HTTP 404.
 ///
 /// # Errors
 /// The reason why it could not be fetched.
@@ -224,10 +228,10 @@ pub(crate) async fn read(address: &str) -> Result<Option<String>, String> {
     Ok(text.as_string())
 }
 
-/// The answer of a host; pages and workers each have a `fetch` of their own.
+/// Calls the global `fetch`, in a window or a worker.
 ///
 /// # Errors
-/// The browser's own, if there is no answer.
+/// The browser's error, if the request fails.
 pub(crate) async fn fetch(address: &str) -> Result<Response, JsValue> {
     let global = js_sys::global();
     let fetch: Function = Reflect::get(&global, &"fetch".into())?.dyn_into()?;
@@ -240,7 +244,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lab_is_asked_for_by_its_name_only() {
+    fn invalid_lab_ids_are_rejected() {
         assert!(is_name("leader-follower") && is_name("s3"));
         for id in [
             "",

@@ -1,4 +1,4 @@
-//! Scrolls the view that a link or a try opens into sight.
+//! Scrolls the view that a link or a try opens into view.
 
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
@@ -11,8 +11,8 @@ use crate::store::{Reveal, State, Tab};
 pub(crate) fn use_reveal(state: &State, is_shown: bool) {
     let (request, target) = state.reveal;
     let has_content = match (target, state.tab) {
-        (Reveal::Panel, Tab::Operations) => state.look.operations.is_some(),
-        (Reveal::Panel, Tab::SpaceTime) => state.look.space_time.is_some(),
+        (Reveal::Panel, Tab::Operations) => state.evidence_view.operations.is_some(),
+        (Reveal::Panel, Tab::SpaceTime) => state.evidence_view.space_time.is_some(),
         _ => true,
     };
     let is_ready = is_shown && has_content && state.is_current() && state.drawn_run() > 0;
@@ -26,7 +26,7 @@ pub(crate) fn use_reveal(state: &State, is_shown: bool) {
 }
 
 fn scroll_to(target: Reveal) {
-    // Each is brought into sight in turn, so the last one wins where both do not fit.
+    // Each is brought into view in turn, so the last one wins where both do not fit.
     let selectors: &[&str] = match target {
         Reveal::Results => &[".page .canvas", ".page .tiles"],
         Reveal::Verdict => &[".page .verdicts"],
@@ -34,7 +34,7 @@ fn scroll_to(target: Reveal) {
     };
     for selector in selectors {
         if let Some(element) = browser::find(selector) {
-            browser::bring_into_sight(&element);
+            browser::scroll_into_view(&element);
         }
     }
 }

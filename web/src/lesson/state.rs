@@ -1,12 +1,12 @@
-//! Things to try: a click on one sets what it sets, goes where it goes, and opens what it shows.
+//! State transitions for tries, which change settings, move the cursor and open views.
 
 use netsplit_core::figures::DIAGRAM;
 use netsplit_core::params::shorten;
 use netsplit_core::scenario::Shown;
 use netsplit_core::session::{Design, Offer};
 
-use crate::store::history::Edit;
-use crate::store::{Looking, Proof, Reveal, Selection, State, WANTED};
+use crate::store::history::Snapshot;
+use crate::store::{EvidenceAction, OpenVerdict, Reveal, Selection, State, WANTED};
 use crate::ui::shared::Shared;
 
 impl State {
@@ -17,34 +17,34 @@ impl State {
         tries.map(|index| done.contains(&index)).collect()
     }
 
-    /// A try was done, by its place; all that it has set is one step of undo.
-    pub(crate) fn tried(&mut self, place: u32, design: Shared<Design>) {
+    /// Applies the try with this index as one undo step.
+    pub(crate) fn tried(&mut self, index: u32, design: Shared<Design>) {
         let outline = self.outline.clone();
-        let mut edit = Edit {
+        let mut edit = Snapshot {
             design,
             ..self.history.now().clone()
         };
-        if !edit.done.contains(&place) {
-            edit.done.push(place);
+        if !edit.done.contains(&index) {
+            edit.done.push(index);
         }
         let (run, before) = (self.run, self.summary.clone());
         self.take(edit, None);
-        if let Some(one) = outline.tries.get(place as usize) {
+        if let Some(one) = outline.tries.get(index as usize) {
             self.show_all(one);
         }
         self.before_try = before.filter(|_| self.run != run);
     }
 
     fn show_all(&mut self, one: &Offer) {
-        self.point_at_nothing();
+        self.clear_highlights();
         self.reveal(Reveal::Results);
         if let Some(at) = one.at {
             self.seek(at);
         }
         for shown in &one.shows {
             match shown {
-                Shown::Metric(id) => self.pointed.change().push(id.clone()),
-                Shown::Verdict(id) => self.awaited = Some(id.clone()),
+                Shown::Metric(id) => self.highlighted.change().push(id.clone()),
+                Shown::Verdict(id) => self.pending_verdict = Some(id.clone()),
                 Shown::Tab(tab) => {
                     self.open_tab(*tab);
                     self.reveal(Reveal::Panel);
@@ -58,32 +58,32 @@ impl State {
         if let Some(id) = &one.figure {
             self.choose_figure(id.clone());
         }
-        self.open_awaited();
+        self.open_pending_verdict();
     }
 
-    /// Says so if the chart that a link leads to is not there.
+    /// Reports an error if the link names an unknown chart.
     pub(crate) fn find_chart(&mut self) {
         let Some((id, summary)) = self.chart.as_ref().zip(self.summary.as_ref()) else {
             return;
         };
         let mut known = summary.charts.iter().map(|chart| &chart.id);
         if !known.any(|known| known == id) {
-            let says = format!(
+            let message = format!(
                 "The link refers to the chart \"{}\", but this run has no such chart.",
                 shorten(id)
             );
-            self.problems.change().push(says);
+            self.problems.change().push(message);
             self.chart = None;
         }
     }
 
     /// Opens the verdict that a try shows, once the run that it is about is shown.
-    pub(crate) fn open_awaited(&mut self) {
-        let is_shown = self.is_current() && self.following.is_none();
+    pub(crate) fn open_pending_verdict(&mut self) {
+        let is_shown = self.is_current() && self.pending_comparison.is_none();
         let Some(summary) = self.summary.clone().filter(|_| is_shown) else {
             return;
         };
-        let Some(id) = self.awaited.take() else {
+        let Some(id) = self.pending_verdict.take() else {
             return;
         };
         let verdict = summary.verdict(&id);
@@ -109,6 +109,9 @@ impl State {
         } else {
             Reveal::Verdict
         });
-        self.look(Looking::Proof(Some(Proof { badge, evidence })));
+        self.update_evidence(EvidenceAction::Verdict(Some(OpenVerdict {
+            badge,
+            evidence,
+        })));
     }
 }

@@ -8,28 +8,23 @@ use yew::prelude::*;
 use super::glossary::{self, Term};
 use super::loading;
 use crate::browser::address;
-use crate::store::{Action, Dispatch, Manner};
+use crate::store::{Action, Dispatch, HistoryMode};
 use crate::ui::shared::Shared;
 
-/// Properties of the story.
 #[derive(Properties, PartialEq)]
 pub(crate) struct StoryProps {
     /// Id of the lab, if the scenario is one.
     #[prop_or_default]
     pub lab: Option<String>,
-    /// Its words.
     pub outline: Shared<Outline>,
-    /// Words that explain themselves.
     pub glossary: Shared<Vec<Term>>,
-    /// True if the design is no longer the one that it describes.
+    /// True if the design differs from the one that the story describes.
     pub changed: bool,
     /// For each try, true if it was done.
     pub done: Vec<bool>,
-    /// Receiver of actions.
     pub dispatch: Dispatch,
 }
 
-/// The story of the lab.
 #[component]
 pub(crate) fn Story(props: &StoryProps) -> Html {
     let story = &props.outline;
@@ -38,14 +33,14 @@ pub(crate) fn Story(props: &StoryProps) -> Html {
             <div class="intro">
                 { learning_path(props).unwrap_or_else(|| html! { <p class="kicker">{ &story.family }</p> }) }
                 <h1>{ &story.title }</h1>
-                <p class="claim">{ told(props, &story.claim, "claim") }</p>
+                <p class="claim">{ with_glossary(props, &story.claim, "claim") }</p>
                 if props.changed {
                     <p class="hint">{ "The description above applies to the lab's default settings, which you have changed." }</p>
                 }
             </div>
             <div class="notes">
-                // Where there is little room the claim above is cut short: here it is whole.
-                <p class="whole">{ told(props, &story.claim, "whole") }</p>
+                // Small screens truncate the claim above, so it is repeated in full.
+                <p class="whole">{ with_glossary(props, &story.claim, "whole") }</p>
                 if !story.tries.is_empty() {
                     <section class="try">
                         <h2>{ "Try" }</h2>
@@ -56,7 +51,7 @@ pub(crate) fn Story(props: &StoryProps) -> Html {
                     { compared(story) }
                 }
                 if !story.watch.is_empty() {
-                    <section><h2>{ "What to watch" }</h2><p>{ told(props, &story.watch, "watch") }</p></section>
+                    <section><h2>{ "What to watch" }</h2><p>{ with_glossary(props, &story.watch, "watch") }</p></section>
                 }
                 { cues(props) }
                 if !story.not_modelled.is_empty() {
@@ -89,7 +84,12 @@ fn learning_path(props: &StoryProps) -> Option<Html> {
         let onclick = Callback::from(move |event: MouseEvent| {
             if !(event.ctrl_key() || event.meta_key() || event.shift_key()) {
                 event.prevent_default();
-                loading::visit(query.clone(), String::new(), Manner::Own, dispatch.clone());
+                loading::visit(
+                    query.clone(),
+                    String::new(),
+                    HistoryMode::Push,
+                    dispatch.clone(),
+                );
             }
         });
         Some(html! { <a {href} {rel} {onclick}>{ label }</a> })
@@ -103,7 +103,7 @@ fn learning_path(props: &StoryProps) -> Option<Html> {
     })
 }
 
-/// The table of the source, with measured values below its words.
+/// The table that compares published and simulated results.
 fn compared(table: &Outline) -> Html {
     let cell = |(says, measured): &(String, String)| {
         html! { <td>{ says }<b>{ measured }</b></td> }
@@ -123,28 +123,28 @@ fn compared(table: &Outline) -> Html {
     }
 }
 
-/// A text whose words explain themselves as soon as the glossary is there.
-fn told(props: &StoryProps, text: &str, place: &str) -> Html {
+/// Renders text with tooltips once the glossary has loaded.
+fn with_glossary(props: &StoryProps, text: &str, place: &str) -> Html {
     if props.glossary.is_empty() {
         return html! { { text } };
     }
     glossary::explained(text, place, &props.glossary)
 }
 
-/// The glossary, which comes after the first picture.
+/// Fetches the glossary after the first paint.
 #[hook]
 pub(crate) fn use_glossary(is_drawn: bool) -> Shared<Vec<Term>> {
     let glossary = use_state(Shared::<Vec<Term>>::default);
-    let told = glossary.setter();
+    let setter = glossary.setter();
     use_effect_with(is_drawn, move |is_drawn| {
         if *is_drawn {
-            glossary::fetch(move |glossary| told.set(Shared::new(glossary)));
+            glossary::fetch(move |glossary| setter.set(Shared::new(glossary)));
         }
     });
     (*glossary).clone()
 }
 
-/// A try: a button that does it, or a text if there is nothing to be done.
+/// Renders a try as a button, or as text if it has no action.
 fn offer(props: &StoryProps, index: usize, one: &Offer) -> Html {
     if !one.acts {
         return html! {

@@ -1,4 +1,4 @@
-//! A beside B: the diagram of the pinned run at the same moment, and what differs between the two.
+//! Compares the baseline (A) with the current run (B): both diagrams, and the settings that differ.
 
 use netsplit_core::link::LONGEST_NAME;
 use netsplit_core::session::Design;
@@ -10,36 +10,33 @@ use crate::store::{Action, Baseline, Dispatch, Selection};
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use crate::ui::typed;
-use crate::workers::reader::hook::use_answer;
+use crate::workers::reader::hook::use_query;
 use crate::workers::reader::queries;
 
-/// Places at least as wide as this show both diagrams unless one is enough, in pixels.
+/// Minimum width, in pixels, at which both diagrams are shown by default.
 const WIDE: f64 = 1000.0;
 
-/// Properties of the two diagrams.
 #[derive(Clone, Properties, PartialEq)]
-pub(crate) struct BesideProps {
+pub(crate) struct SideBySideProps {
     /// The pinned run.
     pub baseline: Shared<Baseline>,
-    /// Names of both.
+    /// Names of A and B.
     pub names: Shared<[String; 2]>,
     /// The cursor, in seconds.
     pub cursor: f64,
-    /// Selected part.
     pub selection: Option<Selection>,
-    /// Receiver of choices.
     pub dispatch: Dispatch,
     /// The diagram of the run that is shown.
     pub children: Children,
 }
 
-/// The diagram of A beside that of B where there is room, or where it is asked for.
+/// Shows A's diagram beside B's, if it fits or the user enables it.
 #[component]
-pub(crate) fn Beside(props: &BesideProps) -> Html {
+pub(crate) fn SideBySide(props: &SideBySideProps) -> Html {
     let (place, (width, _)) = use_size();
     let chosen = use_state_eq(|| None);
     let both = chosen.unwrap_or(width >= WIDE);
-    let flip = Callback::from(move |_: MouseEvent| chosen.set(Some(!both)));
+    let toggle = Callback::from(move |_: MouseEvent| chosen.set(Some(!both)));
     let a = html! {
         <figure key="a" aria-label="Diagram of A">
             { caption("A", &props.names[0], "pinned") }
@@ -49,7 +46,7 @@ pub(crate) fn Beside(props: &BesideProps) -> Html {
     };
     html! {
         <div class={classes!("beside", (width >= WIDE).then_some("wide"))} ref={place}>
-            <button type="button" class="both" data-study="" aria-pressed={both.to_string()} onclick={flip}>{ "Show A" }</button>
+            <button type="button" class="both" data-study="" aria-pressed={both.to_string()} onclick={toggle}>{ "Show A" }</button>
             if both { { a } }
             <figure key="b" aria-label="Diagram of B">
                 if both { { caption("B", &props.names[1], "current settings") } }
@@ -72,19 +69,21 @@ struct PinnedProps {
     dispatch: Dispatch,
 }
 
-/// The diagram of the pinned run. It is made again, because the runs since then may have taken its place.
+/// The baseline's diagram. The run is repeated, because the main worker may have dropped its recording.
 #[component]
 fn Pinned(props: &PinnedProps) -> Html {
     let (baseline, cursor) = (&props.baseline, props.cursor);
     let frame = use_state(|| baseline.frame.clone());
-    let told = frame.setter();
+    let setter = frame.setter();
     let rerun = use_rerun(&baseline.design, baseline.seed, move |frames| {
         // Without a worker, the last picture stays.
         if let Some(frame) = frames.ok().and_then(|mut frames| frames.pop()) {
-            told.set(Shared::new(frame));
+            setter.set(Shared::new(frame));
         }
     });
-    use_effect_with((cursor, rerun.is_done), move |_| rerun.ask(vec![cursor]));
+    use_effect_with((cursor, rerun.is_done), move |_| {
+        rerun.request(vec![cursor])
+    });
     html! {
         <Diagram topology={baseline.summary.topology.clone()} evidence={crate::playback::diagram::evidence(&baseline.summary, frame.at)}
             frame={(*frame).clone()} selection={props.selection.clone()}
@@ -92,28 +91,26 @@ fn Pinned(props: &PinnedProps) -> Html {
     }
 }
 
-/// Properties of the differences.
 #[derive(Properties, PartialEq)]
 pub(crate) struct DifferencesProps {
     /// The pinned run.
     pub baseline: Shared<Baseline>,
-    /// The present scenario.
+    /// The current scenario.
     pub design: Shared<Design>,
-    /// The present seed.
+    /// The current seed.
     pub seed: u32,
-    /// Names of both.
+    /// Names of A and B.
     pub names: Shared<[String; 2]>,
-    /// Receiver of names.
     pub dispatch: Dispatch,
 }
 
-/// Settings that are named at once.
-const NAMED: usize = 4;
+/// Further differences are only counted.
+const MAX_LISTED: usize = 4;
 
 /// The differences between A and B, in a line.
 #[component]
 pub(crate) fn Differences(props: &DifferencesProps) -> Html {
-    let mut all = use_differing(&props.baseline.design, &props.design);
+    let mut all = use_differences(&props.baseline.design, &props.design);
     if props.baseline.seed != props.seed {
         let seeds = [props.baseline.seed, props.seed].map(|seed| seed.to_string());
         all.push(("Seed".to_owned(), seeds));
@@ -121,9 +118,9 @@ pub(crate) fn Differences(props: &DifferencesProps) -> Html {
     if all.is_empty() {
         return html! { <p class="between">{ "This run is pinned as baseline A. Change a setting to see how the metrics and charts differ from the baseline on the same seed." }</p> };
     }
-    let more = all.len().saturating_sub(NAMED);
+    let more = all.len().saturating_sub(MAX_LISTED);
     let one = |place: usize| {
-        let named = all.iter().take(NAMED);
+        let named = all.iter().take(MAX_LISTED);
         let list = named.map(|(label, values)| format!("{label} {}", values[place]));
         let mut list = list.collect::<Vec<_>>().join(", ");
         if more > 0 {
@@ -134,7 +131,7 @@ pub(crate) fn Differences(props: &DifferencesProps) -> Html {
     html! { <p class="between">{ one(0) }{ one(1) }</p> }
 }
 
-/// The letter of a run, and its name, which can be typed.
+/// The editable name of run A or B.
 fn name_field(props: &DifferencesProps, place: usize) -> Html {
     let letter = ["A", "B"][place];
     let name = props.names[place].clone();
@@ -151,12 +148,12 @@ fn name_field(props: &DifferencesProps, place: usize) -> Html {
     }
 }
 
-/// Settings that differ, each with both values: controls, or parameters where no control says it.
+/// The controls that differ, with both values. Falls back to parameters if no control differs.
 #[hook]
-fn use_differing(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
+fn use_differences(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
     let controls = differing_controls(a, b);
     let is_unsaid = controls.is_empty() && a != b;
-    let parameters = use_answer(is_unsaid.then(|| queries::Differences {
+    let parameters = use_query(is_unsaid.then(|| queries::Differences {
         scenarios: [a, b].map(|design| design.text().to_owned()),
     }));
     if !is_unsaid {

@@ -1,4 +1,4 @@
-//! The system at the cursor: what is selected by a click, by touch or by Enter.
+//! The interactive architecture diagram at the cursor.
 
 use std::rc::Rc;
 
@@ -12,7 +12,7 @@ use web_sys::{Element, EventTarget};
 use yew::prelude::*;
 
 use crate::store::{Action, Dispatch, Selection};
-use crate::ui::focus::walk;
+use crate::ui::focus::move_focus;
 use crate::ui::scene;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
@@ -20,7 +20,6 @@ use crate::ui::size::use_size;
 /// The centres of the nodes that the user has placed, by name.
 pub(crate) type Positions = Vec<(String, [f64; 2])>;
 
-/// Properties of the diagram.
 #[derive(Properties, PartialEq)]
 pub(crate) struct DiagramProps {
     /// The nodes and calls to draw.
@@ -30,37 +29,34 @@ pub(crate) struct DiagramProps {
     pub frame: Shared<Frame>,
     /// The processes to mark as evidence of a verdict.
     pub evidence: Vec<u32>,
-    /// Selected part.
     pub selection: Option<Selection>,
-    /// True if the picture belongs to the present settings.
+    /// True if the picture belongs to the current settings.
     pub current: bool,
     /// Largest height in pixels of a narrow diagram; a taller one scrolls.
     #[prop_or_default]
     pub narrow_height: Option<f64>,
-    /// Receiver of choices.
     pub dispatch: Dispatch,
 }
 
-/// No picture is enlarged by more than this.
-const LARGEST: f64 = 1.15;
+const MAX_SCALE: f64 = 1.15;
 
-/// A picture that would have to shrink to less than this is shown in part at first, to be scrolled.
-const SMALLEST: f64 = 0.7;
+/// A diagram that needs a smaller scale to fit is scrolled by default.
+const MIN_SCALE: f64 = 0.7;
 
-/// Places narrower than this are laid out from top to bottom.
+/// Containers narrower than this, in pixels, use a vertical layout.
 pub(crate) const NARROW: f64 = 560.0;
 
 /// All narrow boxes share the layout for this width.
 const PHONE_WIDTH: f64 = 364.0;
 
-/// The least and the most height of a wide picture, in pixels.
+/// Minimum and maximum height of a horizontal layout, in pixels.
 const HEIGHTS: (f64, f64) = (220.0, 460.0);
 
-/// The most height of a wide picture whose letters would be smaller than they are otherwise, in pixels.
-const HIGHEST: f64 = 820.0;
+/// The height, in pixels, to which a horizontal layout may grow to avoid shrinking its text.
+const MAX_WIDE_HEIGHT: f64 = 820.0;
 
-/// The most height of a narrow picture, in pixels.
-const LONGEST: f64 = 2400.0;
+/// Maximum height of a vertical layout, in pixels.
+const MAX_NARROW_HEIGHT: f64 = 2400.0;
 
 /// Larger systems are drawn as on the canvas, with compact nodes.
 const MAX_DETAILED_NODES: usize = 20;
@@ -68,7 +64,6 @@ const MAX_DETAILED_NODES: usize = 20;
 /// Space around the picture in pixels.
 const MARGIN: f64 = 14.0;
 
-/// The diagram.
 #[component]
 pub(crate) fn Diagram(props: &DiagramProps) -> Html {
     let (place, (width, _)) = use_size();
@@ -77,7 +72,7 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
     let whole = use_state_eq(|| None);
     let fit = Fit::of(&layout, width, *whole, props.narrow_height);
     let focus = use_focus(props);
-    use_start(&place, &layout, &fit, focus);
+    use_scroll_to_node(&place, &layout, &fit, focus);
     let select = {
         let dispatch = props.dispatch.clone();
         let topology = props.topology.clone();
@@ -94,9 +89,9 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
             event.prevent_default();
             select(event.target());
         }
-        _ => walk(&event, "[data-diagram] [role=button]"),
+        _ => move_focus(&event, "[data-diagram] [role=button]"),
     });
-    // It grows with what stands in it and never shrinks: nothing below may jump while a slider moves. Another size begins anew.
+    // The height only grows, to prevent layout shifts during a drag. Resizing resets it.
     let grown = use_mut_ref(|| ((None, 0.0), 0.0_f64));
     let (of_size, before) = *grown.borrow();
     let height = if of_size == (*whole, width) {
@@ -105,14 +100,14 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
         fit.height
     };
     grown.replace(((*whole, width), height));
-    let most = fit.part.then(|| format!("max-height:{height:.0}px"));
+    let max_height = fit.part.then(|| format!("max-height:{height:.0}px"));
     html! {
         <div class="diagram-place">
             if fit.too_small {
                 { size_button(&whole, fit.part, narrow) }
             }
             <div class={classes!("stage", (!props.current).then_some("stale"), narrow.then_some("narrow"), fit.part.then_some("in-part"))}
-                style={format!("min-height:{height:.0}px;{}", most.unwrap_or_default())} ref={place} {onclick} {onkeydown}>
+                style={format!("min-height:{height:.0}px;{}", max_height.unwrap_or_default())} ref={place} {onclick} {onkeydown}>
                 if width > 0.0 {
                     { picture(props, &layout, fit.scale) }
                 }
@@ -121,7 +116,7 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
     }
 }
 
-/// The layout of the present topology, made anew when that changes.
+/// The memoized layout of the topology.
 #[hook]
 fn use_layout(props: &DiagramProps, width: f64) -> Rc<Layout> {
     let (direction, width) = if width < NARROW {
@@ -179,9 +174,9 @@ fn broken_node(topology: &Topology, frame: &Frame) -> Option<usize> {
     node.map(|node| node as usize)
 }
 
-/// Scrolls a picture that is shown in part to a node.
+/// Centres a scrollable diagram on a node.
 #[hook]
-fn use_start(place: &NodeRef, layout: &Rc<Layout>, fit: &Fit, node: usize) {
+fn use_scroll_to_node(place: &NodeRef, layout: &Rc<Layout>, fit: &Fit, node: usize) {
     let place = place.clone();
     let middle = layout.boxes.get(node).map(|node| node.rect.center());
     let at = middle.filter(|_| fit.part).map(|middle| {
@@ -196,47 +191,46 @@ fn use_start(place: &NodeRef, layout: &Rc<Layout>, fit: &Fit, node: usize) {
     });
 }
 
-/// Switches between the whole of a large picture and a part that can be read.
+/// Toggles between fitting the whole diagram and scrolling it at a readable size.
 fn size_button(whole: &UseStateHandle<Option<bool>>, is_part: bool, is_narrow: bool) -> Html {
-    let says = match (is_part, is_narrow) {
+    let label = match (is_part, is_narrow) {
         (true, _) => "Show all",
         (false, true) => "Show less",
         (false, false) => "Enlarge",
     };
     let whole = whole.clone();
     let onclick = Callback::from(move |_: MouseEvent| whole.set(Some(is_part)));
-    html! { <button class="size" {onclick}>{ says }</button> }
+    html! { <button class="size" {onclick}>{ label }</button> }
 }
 
-/// Fit of a picture to its place.
 #[derive(Clone, Copy, PartialEq)]
 struct Fit {
-    /// Pixels of the page for one of the picture.
+    /// CSS pixels per diagram unit.
     scale: f64,
-    /// Height of the place, in pixels.
+    /// Container height in pixels.
     height: f64,
-    /// True if its letters would be made smaller were all of it shown.
+    /// True if the diagram does not fit at its natural size.
     too_small: bool,
-    /// True if a part of it is shown, to be scrolled.
+    /// True if the diagram is clipped and scrolls.
     part: bool,
 }
 
 impl Fit {
     fn of(layout: &Layout, width: f64, whole: Option<bool>, narrow_height: Option<f64>) -> Self {
         let high = |scale: f64| layout.height * scale + 2.0 * MARGIN;
-        let most = match layout.direction {
-            Direction::Across => high(1.0).ceil().clamp(HEIGHTS.1, HIGHEST),
-            Direction::Down => LONGEST,
+        let max_height = match layout.direction {
+            Direction::Across => high(1.0).ceil().clamp(HEIGHTS.1, MAX_WIDE_HEIGHT),
+            Direction::Down => MAX_NARROW_HEIGHT,
         };
-        let fitting = (width / layout.width).min((most - 2.0 * MARGIN) / layout.height);
+        let fitting = (width / layout.width).min((max_height - 2.0 * MARGIN) / layout.height);
         let is_narrow = layout.direction == Direction::Down && width > 0.0;
-        let scale = if fitting < SMALLEST {
+        let scale = if fitting < MIN_SCALE {
             1.0
         } else {
             fitting.min(1.0)
         };
         if let Some(height) = narrow_height.filter(|height| is_narrow && high(scale) > *height) {
-            let (part, whole_scale) = (whole != Some(true), fitting.min(LARGEST));
+            let (part, whole_scale) = (whole != Some(true), fitting.min(MAX_SCALE));
             return Self {
                 scale: if part { scale } else { whole_scale },
                 height: if part { height } else { high(whole_scale) },
@@ -244,10 +238,10 @@ impl Fit {
                 part,
             };
         }
-        // A quarter of a pixel in a letter is not worth a button.
+        // Shrinking by up to 2 % is not noticeable.
         let too_small = width > 0.0 && fitting < 0.98;
-        let part = too_small && !whole.unwrap_or(fitting >= SMALLEST);
-        let scale = if part { 1.0 } else { fitting.min(LARGEST) };
+        let part = too_small && !whole.unwrap_or(fitting >= MIN_SCALE);
+        let scale = if part { 1.0 } else { fitting.min(MAX_SCALE) };
         let height = match layout.direction {
             _ if part => high(1.0).clamp(HEIGHTS.0, HEIGHTS.1),
             Direction::Across => high(scale).max(HEIGHTS.0),
@@ -280,7 +274,7 @@ fn picture(props: &DiagramProps, layout: &Layout, scale: f64) -> Html {
     scene::draw(&scene, extra)
 }
 
-/// The processes that show why a verdict does not hold, at the moment of its evidence.
+/// The processes involved in any verdict's evidence at time `at`.
 pub(crate) fn evidence(summary: &Summary, at: f64) -> Vec<u32> {
     const NEAR: f64 = 1e-3;
     let all = summary
@@ -292,7 +286,7 @@ pub(crate) fn evidence(summary: &Summary, at: f64) -> Vec<u32> {
         .collect()
 }
 
-/// The mark of a selection in the picture, if its part is still there.
+/// Converts a selection to its diagram highlight.
 pub(crate) fn mark(selection: &Selection, topology: &Topology) -> Option<Selected> {
     match selection {
         Selection::Node(name) => Some(Selected::Node(name.clone())),
@@ -305,7 +299,7 @@ pub(crate) fn mark(selection: &Selection, topology: &Topology) -> Option<Selecte
     }
 }
 
-/// The part that an event happened on.
+/// The part that an event targets.
 pub(crate) fn chosen(target: Option<EventTarget>, topology: &Topology) -> Option<Selection> {
     let target = target?.dyn_into::<Element>().ok()?;
     let part = target

@@ -8,7 +8,6 @@ use crate::ui::scene;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 
-/// Properties of a figure.
 #[derive(Properties, PartialEq)]
 pub(crate) struct FigureProps {
     /// The figure at the cursor.
@@ -18,10 +17,10 @@ pub(crate) struct FigureProps {
 /// Fills its parent with the figure. The text alternative is the label of the SVG element.
 #[component]
 pub(crate) fn FigureView(props: &FigureProps) -> Html {
-    let (place, (width, height)) = use_size();
+    let (node_ref, (width, height)) = use_size();
     let drawn = (width > 0.0).then(|| figure::draw(&props.figure, width, height));
     html! {
-        <div class="figure" data-figure={props.figure.name.id.clone()} ref={place}>
+        <div class="figure" data-figure={props.figure.name.id.clone()} ref={node_ref}>
             { for drawn.map(|drawn| scene::draw(&drawn, Vec::new())) }
         </div>
     }

@@ -1,4 +1,4 @@
-//! Playing: the cursor moves by itself, over frames that were asked for ahead of it.
+//! Advances the cursor over prefetched frames.
 
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
@@ -10,56 +10,56 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
 use yew::UseReducerDispatcher;
 
-use super::slow_motion::Pace;
-use crate::browser::{now, prefers, window};
+use super::slow_motion::SpeedProfile;
+use crate::browser::{matches_media, now, window};
 use crate::store::{Action, State};
 use crate::ui::shared::Shared;
-use crate::workers::session::Engine;
+use crate::workers::session::SessionClient;
 
-/// Seconds between two pictures.
-const BEAT: f64 = 1.0 / 60.0;
+/// Seconds between frames.
+const FRAME_INTERVAL: f64 = 1.0 / 60.0;
 
-/// Seconds between two pictures for those who want little motion.
-const CALM_BEAT: f64 = 0.5;
+/// Seconds between frames under `prefers-reduced-motion`.
+const REDUCED_MOTION_INTERVAL: f64 = 0.5;
 
-/// Frames that are asked for at once.
+/// Frames per request.
 const BATCH: usize = 20;
 
-/// Fewer frames than this ahead of the cursor: time to ask for more.
-const FEW: usize = 12;
+/// More frames are requested when the buffer holds at most this many.
+const LOW_WATERMARK: usize = 12;
 
-/// Longest time in seconds that one picture makes up for; a page that slept does not leap.
-const LEAP: f64 = 0.1;
+/// Maximum elapsed seconds per tick, so that playback does not jump after a suspension.
+const MAX_CATCH_UP: f64 = 0.1;
 
-/// A run that is played, the moment it starts from, and the speed.
+/// Playback parameters.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Playback {
     /// Number of the run.
     pub run: u32,
-    /// Moment from which it is played, in seconds.
+    /// Start time in seconds.
     pub from: f64,
     /// Length of the run in seconds.
     pub duration: f64,
-    /// Seconds of the run in a second.
+    /// Simulated seconds per second of playback.
     pub speed: f64,
     /// The time ranges that play in slow motion.
-    pub(crate) pace: Pace,
+    pub(crate) profile: SpeedProfile,
 }
 
 /// Plays until it is dropped.
 pub(crate) struct Player {
-    tape: Rc<RefCell<Tape>>,
-    _pulse: Pulse,
+    buffer: Rc<RefCell<FrameBuffer>>,
+    _animation: AnimationLoop,
 }
 
 /// Frames ahead of the cursor.
-struct Tape {
+struct FrameBuffer {
     playback: Playback,
-    beat: f64,
+    interval: f64,
     frames: VecDeque<Frame>,
-    /// The moment of the last frame that was asked for.
+    /// The time of the last frame that was requested.
     asked: f64,
-    /// True while frames are on their way.
+    /// True while a request is in flight.
     waiting: bool,
     cursor: f64,
     shown: f64,
@@ -69,12 +69,16 @@ impl Player {
     /// Starts to play.
     pub(crate) fn start(
         playback: Playback,
-        engine: Engine,
+        client: SessionClient,
         dispatch: UseReducerDispatcher<State>,
     ) -> Self {
-        let calm = prefers("(prefers-reduced-motion: reduce)");
-        let tape = Rc::new(RefCell::new(Tape {
-            beat: if calm { CALM_BEAT } else { BEAT },
+        let reduced_motion = matches_media("(prefers-reduced-motion: reduce)");
+        let buffer = Rc::new(RefCell::new(FrameBuffer {
+            interval: if reduced_motion {
+                REDUCED_MOTION_INTERVAL
+            } else {
+                FRAME_INTERVAL
+            },
             frames: VecDeque::new(),
             asked: playback.from,
             waiting: false,
@@ -82,39 +86,39 @@ impl Player {
             shown: now(),
             playback,
         }));
-        let own = Rc::clone(&tape);
-        let pulse = Pulse::start(move || {
-            let (frame, request) = own.borrow_mut().turn(now());
+        let own = Rc::clone(&buffer);
+        let animation = AnimationLoop::start(move || {
+            let (frame, request) = own.borrow_mut().tick(now());
             if let Some(request) = request {
-                engine.ask(request);
+                client.request(request);
             }
             if let Some(frame) = frame {
                 dispatch.dispatch(Action::Tick(Shared::new(frame)));
             }
         });
         Self {
-            tape,
-            _pulse: pulse,
+            buffer,
+            _animation: animation,
         }
     }
 
-    /// Frames that were asked for are here.
+    /// Buffers frames from the worker.
     pub(crate) fn load(&self, run: u32, frames: Vec<Frame>) {
-        let mut tape = self.tape.borrow_mut();
-        tape.waiting = false;
-        if run == tape.playback.run {
-            tape.frames.extend(frames);
+        let mut buffer = self.buffer.borrow_mut();
+        buffer.waiting = false;
+        if run == buffer.playback.run {
+            buffer.frames.extend(frames);
         }
     }
 }
 
-impl Tape {
-    /// The frame to show now, if it is time for it, and the frames to ask for.
-    fn turn(&mut self, now: f64) -> (Option<Frame>, Option<Request>) {
-        let passed = ((now - self.shown) / 1000.0).min(self.beat.max(LEAP));
-        // Half a beat of patience keeps pictures of a steady clock from coming in ones and twos.
-        let distance = (passed + self.beat / 2.0) * self.playback.speed;
-        let reached = self.playback.pace.advance(self.cursor, distance);
+impl FrameBuffer {
+    /// Returns the frame that is due and the next request, if any.
+    fn tick(&mut self, now: f64) -> (Option<Frame>, Option<Request>) {
+        let passed = ((now - self.shown) / 1000.0).min(self.interval.max(MAX_CATCH_UP));
+        // Half an interval of tolerance keeps timer jitter from skipping frames.
+        let distance = (passed + self.interval / 2.0) * self.playback.speed;
+        let reached = self.playback.profile.advance(self.cursor, distance);
         let mut frame = None;
         while self.frames.front().is_some_and(|next| next.at <= reached) {
             frame = self.frames.pop_front();
@@ -123,23 +127,26 @@ impl Tape {
             self.cursor = frame.at;
             self.shown = now;
         }
-        (frame, self.ask())
+        (frame, self.next_request())
     }
 
-    fn ask(&mut self) -> Option<Request> {
+    fn next_request(&mut self) -> Option<Request> {
         let Playback {
             run,
             duration,
             speed,
             ..
         } = self.playback;
-        if self.waiting || self.frames.len() > FEW || self.asked >= duration {
+        if self.waiting || self.frames.len() > LOW_WATERMARK || self.asked >= duration {
             return None;
         }
         self.waiting = true;
         let mut at = Vec::with_capacity(BATCH);
         while at.len() < BATCH && self.asked < duration {
-            let next = self.playback.pace.advance(self.asked, self.beat * speed);
+            let next = self
+                .playback
+                .profile
+                .advance(self.asked, self.interval * speed);
             self.asked = next.min(duration);
             at.push(self.asked);
         }
@@ -147,45 +154,45 @@ impl Tape {
     }
 }
 
-/// Calls a function before every picture of the browser, until it is dropped.
-struct Pulse {
+/// Calls a function on every animation frame until dropped.
+struct AnimationLoop {
     id: Rc<Cell<i32>>,
-    turn: Rc<Turn>,
+    tick: Rc<FrameCallback>,
 }
 
-type Turn = RefCell<Option<Closure<dyn FnMut()>>>;
+type FrameCallback = RefCell<Option<Closure<dyn FnMut()>>>;
 
-impl Pulse {
+impl AnimationLoop {
     fn start(mut act: impl FnMut() + 'static) -> Self {
-        let turn: Rc<Turn> = Rc::default();
+        let tick: Rc<FrameCallback> = Rc::default();
         let id = Rc::new(Cell::new(0));
-        // Weak, or the closure would hold itself alive for ever.
-        let (weak, own) = (Rc::downgrade(&turn), Rc::clone(&id));
+        // A strong reference would form a cycle.
+        let (weak, own) = (Rc::downgrade(&tick), Rc::clone(&id));
         let again = Closure::new(move || {
             act();
-            if let Some(turn) = weak.upgrade() {
-                request(&own, &turn);
+            if let Some(tick) = weak.upgrade() {
+                request(&own, &tick);
             }
         });
-        turn.replace(Some(again));
-        request(&id, &turn);
-        Self { id, turn }
+        tick.replace(Some(again));
+        request(&id, &tick);
+        Self { id, tick }
     }
 }
 
-impl Drop for Pulse {
+impl Drop for AnimationLoop {
     fn drop(&mut self) {
-        // An id that was given out can be cancelled at any time.
+        // Cancelling is harmless even if the frame has already run.
         let _ = window().cancel_animation_frame(self.id.get());
-        self.turn.replace(None);
+        self.tick.replace(None);
     }
 }
 
-fn request(id: &Cell<i32>, turn: &Turn) {
-    let asked = turn
+fn request(id: &Cell<i32>, tick: &FrameCallback) {
+    let asked = tick
         .borrow()
         .as_ref()
-        .map(|turn| window().request_animation_frame(turn.as_ref().unchecked_ref()));
+        .map(|tick| window().request_animation_frame(tick.as_ref().unchecked_ref()));
     if let Some(Ok(next)) = asked {
         id.set(next);
     }
@@ -195,16 +202,16 @@ fn request(id: &Cell<i32>, turn: &Turn) {
 mod tests {
     use super::*;
 
-    fn tape(speed: f64) -> Tape {
-        Tape {
+    fn buffer(speed: f64) -> FrameBuffer {
+        FrameBuffer {
             playback: Playback {
                 run: 1,
                 from: 0.0,
                 duration: 1.0,
                 speed,
-                pace: Pace::default(),
+                profile: SpeedProfile::default(),
             },
-            beat: BEAT,
+            interval: FRAME_INTERVAL,
             frames: VecDeque::new(),
             asked: 0.0,
             waiting: false,
@@ -222,26 +229,27 @@ mod tests {
 
     #[test]
     fn frames_are_asked_for_up_to_the_end_and_not_beyond() {
-        let mut tape = tape(7.0);
-        let Some(Request::Frames { at, .. }) = tape.ask() else {
+        let mut buffer = buffer(7.0);
+        let Some(Request::Frames { at, .. }) = buffer.next_request() else {
             panic!("nothing is asked");
         };
         assert_eq!(at.len(), 9);
         assert_eq!(at.last(), Some(&1.0));
-        tape.waiting = false;
-        assert_eq!(tape.ask(), None);
+        buffer.waiting = false;
+        assert_eq!(buffer.next_request(), None);
     }
 
     #[test]
     fn a_short_event_gets_frames_with_and_without_reduced_motion() {
-        for (beat, expected) in [(BEAT, 240), (CALM_BEAT, 8)] {
-            let mut tape = tape(0.05);
-            tape.beat = beat;
-            tape.playback.pace = Pace::new(1.0, &[(0.5, String::new())], &[(0.5, 0.005)]);
+        for (interval, expected) in [(FRAME_INTERVAL, 240), (REDUCED_MOTION_INTERVAL, 8)] {
+            let mut buffer = buffer(0.05);
+            buffer.interval = interval;
+            buffer.playback.profile =
+                SpeedProfile::new(1.0, &[(0.5, String::new())], &[(0.5, 0.005)]);
             let mut inside = 0_usize;
-            while let Some(Request::Frames { at, .. }) = tape.ask() {
+            while let Some(Request::Frames { at, .. }) = buffer.next_request() {
                 inside += at.iter().filter(|at| (0.5..0.505).contains(*at)).count();
-                tape.waiting = false;
+                buffer.waiting = false;
             }
             assert!(inside.abs_diff(expected) <= 1, "{inside} frames");
         }
@@ -249,12 +257,16 @@ mod tests {
 
     #[test]
     fn a_slow_page_skips_frames_and_a_fast_one_waits() {
-        let mut tape = tape(1.0);
-        tape.frames
-            .extend((1..=6).map(|n| frame(f64::from(n) * BEAT)));
-        assert_eq!(tape.turn(1.0).0, None);
-        assert_eq!(tape.turn(BEAT * 1000.0).0.map(|frame| frame.at), Some(BEAT));
-        let later = tape.turn(BEAT * 4000.0).0.map(|frame| frame.at);
-        assert_eq!(later, Some(4.0 * BEAT));
+        let mut buffer = buffer(1.0);
+        buffer
+            .frames
+            .extend((1..=6).map(|n| frame(f64::from(n) * FRAME_INTERVAL)));
+        assert_eq!(buffer.tick(1.0).0, None);
+        assert_eq!(
+            buffer.tick(FRAME_INTERVAL * 1000.0).0.map(|frame| frame.at),
+            Some(FRAME_INTERVAL)
+        );
+        let later = buffer.tick(FRAME_INTERVAL * 4000.0).0.map(|frame| frame.at);
+        assert_eq!(later, Some(4.0 * FRAME_INTERVAL));
     }
 }

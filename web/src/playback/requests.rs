@@ -9,19 +9,19 @@ use yew::prelude::*;
 
 use super::player::{Playback, Player};
 use crate::store::{Handle, State};
-use crate::workers::session::Engine;
+use crate::workers::session::SessionClient;
 
-/// A cursor that was moved by hand wants its picture.
+/// Requests the frame at the cursor after a seek.
 #[hook]
-pub(crate) fn use_frames(state: &Handle, engine: &Engine) {
-    let (state, engine) = (state.clone(), engine.clone());
+pub(crate) fn use_frames(state: &Handle, client: &SessionClient) {
+    let (state, client) = (state.clone(), client.clone());
     use_effect_with((state.moves, state.shown), move |_| {
         let here = state
             .frame
             .as_ref()
             .is_some_and(|frame| (frame.at - state.cursor).abs() < 1e-9);
         if state.shown > 0 && !state.playing && !here {
-            engine.ask(Request::Frames {
+            client.request(Request::Frames {
                 run: state.shown,
                 at: vec![state.cursor],
             });
@@ -31,7 +31,7 @@ pub(crate) fn use_frames(state: &Handle, engine: &Engine) {
 
 /// The figure follows the cursor. The request is sent before the page renders, so that the worker and the page work in parallel.
 #[hook]
-pub(crate) fn use_figure(state: &Handle, engine: &Engine) {
+pub(crate) fn use_figure(state: &Handle, client: &SessionClient) {
     let (run, id) = (state.shown, state.wanted_figure());
     // The architecture diagram needs only the list of figures, which can wait for the end of a drag.
     let at = (id != DIAGRAM).then_some(state.cursor);
@@ -45,15 +45,19 @@ pub(crate) fn use_figure(state: &Handle, engine: &Engine) {
         // A figure that is still in flight would replace the current one, so only a new run may skip the request.
         if !(is_new_run && state.has_current_figure()) {
             let (at, id) = (state.cursor, id.to_owned());
-            engine.ask(Request::Figure { run, at, id });
+            client.request(Request::Figure { run, at, id });
         }
     }
 }
 
-/// A player exists while it plays; another run, another speed or a moved cursor needs a new one.
+/// Keeps a player during playback, and replaces it after a new run, a speed change or a seek.
 #[hook]
-pub(crate) fn use_playing(state: &Handle, engine: &Engine, player: Rc<RefCell<Option<Player>>>) {
-    let (state, engine) = (state.clone(), engine.clone());
+pub(crate) fn use_playing(
+    state: &Handle,
+    client: &SessionClient,
+    player: Rc<RefCell<Option<Player>>>,
+) {
+    let (state, client) = (state.clone(), client.clone());
     let what = (state.playing, state.speed(), state.shown, state.moves);
     use_effect_with(what, move |(playing, speed, run, _)| {
         let playback = Playback {
@@ -61,18 +65,18 @@ pub(crate) fn use_playing(state: &Handle, engine: &Engine, player: Rc<RefCell<Op
             from: state.cursor,
             duration: state.duration(),
             speed: *speed,
-            pace: crate::playback::slow_motion::Pace::of(&state.outline),
+            profile: crate::playback::slow_motion::SpeedProfile::of(&state.outline),
         };
-        let next = playing.then(|| Player::start(playback, engine, state.dispatcher()));
-        // The one before stops here.
+        let next = playing.then(|| Player::start(playback, client, state.dispatcher()));
+        // Dropping the previous player stops it.
         let _ = player.replace(next);
     });
 }
 
-/// To the next event, or to the previous one.
-pub(crate) fn step(state: &State, engine: &Engine, forward: bool) {
+/// Steps to the next or previous event.
+pub(crate) fn step(state: &State, client: &SessionClient, forward: bool) {
     if state.shown > 0 {
-        engine.ask(Request::Step {
+        client.request(Request::Step {
             run: state.shown,
             at: state.cursor,
             forward,

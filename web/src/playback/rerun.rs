@@ -1,32 +1,31 @@
-//! A run that is made again by a worker of its own, for frames of it that nobody else has to wait for.
+//! Repeats a run in a dedicated worker, so that its frame requests do not block the main worker.
 
 use netsplit_core::frame::Frame;
 use netsplit_core::session::{Design, Request, Response};
 use yew::prelude::*;
 
 use crate::ui::shared::Shared;
-use crate::workers::session::{Engine, Report};
+use crate::workers::session::{Report, SessionClient};
 
-/// Number of the run: a worker of its own has no other.
+/// The number of the dedicated worker's only run.
 const RUN: u32 = 1;
 
-/// A run that is made again.
 pub(crate) struct Rerun {
-    engine: Engine,
+    client: SessionClient,
     /// True once it has frames.
     pub is_done: bool,
 }
 
 impl Rerun {
-    /// Asks for its frames at these moments, in seconds.
-    pub(crate) fn ask(&self, at: Vec<f64>) {
+    /// Asks for its frames at these times, in seconds.
+    pub(crate) fn request(&self, at: Vec<f64>) {
         if self.is_done {
-            self.engine.ask(Request::Frames { run: RUN, at });
+            self.client.request(Request::Frames { run: RUN, at });
         }
     }
 }
 
-/// Runs a scenario again for as long as the component is there; `take` gets the frames that are asked for, or why there are none.
+/// Runs a scenario in a worker that lives as long as the component. `take` receives the requested frames or an error.
 #[hook]
 pub(crate) fn use_rerun(
     design: &Shared<Design>,
@@ -34,21 +33,21 @@ pub(crate) fn use_rerun(
     take: impl Fn(Result<Vec<Frame>, String>) + 'static,
 ) -> Rerun {
     let done = use_state_eq(|| false);
-    let told = done.setter();
-    let engine = use_memo((), move |()| {
-        let hear = move |report| match report {
-            Report::Broke(why) => take(Err(why)),
+    let setter = done.setter();
+    let client = use_memo((), move |()| {
+        let on_report = move |report| match report {
+            Report::Failed(why) => take(Err(why)),
             Report::Response(answer) => match *answer {
-                Response::Ran { .. } => told.set(true),
+                Response::Ran { .. } => setter.set(true),
                 Response::Frames { frames, .. } => take(Ok(frames)),
                 _ => {}
             },
         };
-        Engine::start(None, Callback::from(hear))
+        SessionClient::start(None, Callback::from(on_report))
     });
-    let (asked, design) = (engine.clone(), design.clone());
+    let (sender, design) = (client.clone(), design.clone());
     use_effect_with((), move |()| {
-        asked.ask(Request::Run {
+        sender.request(Request::Run {
             run: RUN,
             scenario: design.text().to_owned(),
             seed,
@@ -56,7 +55,7 @@ pub(crate) fn use_rerun(
         });
     });
     Rerun {
-        engine: (*engine).clone(),
+        client: (*client).clone(),
         is_done: *done,
     }
 }

@@ -2,7 +2,7 @@
 
 use netsplit_core::session::Outline;
 
-use crate::store::{FASTEST, SLOWEST};
+use crate::store::{MAX_SPEED, MIN_SPEED};
 
 /// Playback time of a whole run at the default speed, without slow motion, in seconds.
 const RUN_SECONDS: f64 = 20.0;
@@ -30,16 +30,16 @@ struct Zone {
 
 /// The speed factor at each instant of a run. Where zones overlap, the slowest applies.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Pace(Vec<Zone>);
+pub(crate) struct SpeedProfile(Vec<Zone>);
 
-impl Pace {
+impl SpeedProfile {
     pub(crate) fn of(outline: &Outline) -> Self {
         Self::new(outline.duration, &outline.cues, &outline.slow_motion)
     }
 
     /// `events` holds the start and duration of the cues that have a duration.
     pub(crate) fn new(duration: f64, cues: &[(f64, String)], events: &[(f64, f64)]) -> Self {
-        let normal = (duration / RUN_SECONDS).clamp(SLOWEST, FASTEST);
+        let normal = (duration / RUN_SECONDS).clamp(MIN_SPEED, MAX_SPEED);
         let mut zones = Vec::new();
         for &(at, _) in cues {
             let mut to = at + CUE_MARGINS.1 * normal;
@@ -123,37 +123,37 @@ mod tests {
     use super::*;
     use crate::store::State;
 
-    fn pace(duration: f64, at: f64, length: Option<f64>) -> Pace {
+    fn profile(duration: f64, at: f64, length: Option<f64>) -> SpeedProfile {
         let events: Vec<_> = length.map(|length| (at, length)).into_iter().collect();
-        Pace::new(duration, &[(at, String::new())], &events)
+        SpeedProfile::new(duration, &[(at, String::new())], &events)
     }
 
     #[test]
     fn an_event_takes_four_seconds_at_the_default_speed() {
         let state = State::open(&Opened::of(&Link::open("lab=start", "")).unwrap());
         for length in [0.000_2, 0.005, 1.0] {
-            let pace = pace(state.duration(), 5.0, Some(length));
-            let seconds = pace.distance(5.0, 5.0 + length) / state.speed();
+            let profile = profile(state.duration(), 5.0, Some(length));
+            let seconds = profile.distance(5.0, 5.0 + length) / state.speed();
             assert!((seconds - 4.0).abs() < 1e-6, "{length}: {seconds}");
         }
     }
 
     #[test]
     fn a_large_step_stops_inside_an_event() {
-        let pace = pace(20.0, 5.0, Some(0.005));
-        let reached = pace.advance(4.0, 3.0);
+        let profile = profile(20.0, 5.0, Some(0.005));
+        let reached = profile.advance(4.0, 3.0);
         assert!(reached > 5.0 && reached < 5.005, "{reached}");
-        assert!((pace.distance(4.0, reached) - 3.0).abs() < 1e-6);
-        assert!(pace.event(reached).is_some() && pace.event(4.9995).is_some());
-        assert_eq!(pace.event(5.006), None);
+        assert!((profile.distance(4.0, reached) - 3.0).abs() < 1e-6);
+        assert!(profile.event(reached).is_some() && profile.event(4.9995).is_some());
+        assert_eq!(profile.event(5.006), None);
     }
 
     #[test]
     fn a_plain_cue_slows_moderately_and_a_long_event_is_not_sped_up() {
-        let plain = pace(20.0, 5.0, None);
+        let plain = profile(20.0, 5.0, None);
         assert!((plain.distance(5.0, 5.4) - 1.0).abs() < 1e-9);
         assert!(plain.is_slow(5.0) && !plain.is_slow(6.0) && plain.event(5.0).is_none());
-        assert!((pace(20.0, 5.0, Some(10.0)).distance(5.0, 15.0) - 10.0).abs() < 1e-9);
-        assert!((pace(20.0, 5.0, Some(0.0)).distance(5.0, 5.4) - 1.0).abs() < 1e-9);
+        assert!((profile(20.0, 5.0, Some(10.0)).distance(5.0, 15.0) - 10.0).abs() < 1e-9);
+        assert!((profile(20.0, 5.0, Some(0.0)).distance(5.0, 5.4) - 1.0).abs() < 1e-9);
     }
 }

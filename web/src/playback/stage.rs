@@ -3,7 +3,7 @@
 use netsplit_core::figures::{DIAGRAM, FigureName};
 use yew::prelude::*;
 
-use super::comparison::Beside;
+use super::comparison::SideBySide;
 use super::diagram::{Diagram, evidence};
 use super::figure::FigureView;
 use crate::store::{Action, Dispatch, Handle};
@@ -55,7 +55,7 @@ fn diagrams(state: &Handle) -> Html {
     };
     match state.baseline.clone() {
         Some(baseline) => {
-            html! { <Beside {baseline} names={state.names.clone()} cursor={state.cursor} {selection} {dispatch}>{ diagram }</Beside> }
+            html! { <SideBySide {baseline} names={state.names.clone()} cursor={state.cursor} {selection} {dispatch}>{ diagram }</SideBySide> }
         }
         None => diagram,
     }

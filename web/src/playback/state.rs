@@ -28,12 +28,12 @@ impl State {
         }
     }
 
-    /// Moment at which playing ends, in seconds.
+    /// Time at which playing ends, in seconds.
     pub(crate) fn end(&self) -> f64 {
         self.range.1.min(self.duration())
     }
 
-    /// The next moment worth seeing, or the previous one: a cue, a fault, a piece of evidence.
+    /// The time of the next or previous cue, fault boundary or evidence.
     pub(crate) fn next_mark(&self, forward: bool) -> f64 {
         const NEAR: f64 = 1e-6;
         let cues = self.outline.cues.iter().map(|(at, _)| *at);

@@ -1,4 +1,4 @@
-//! Time: play, step, scrub, and the whole run with its faults and cues.
+//! The timeline: playback controls and a track with faults and cues.
 
 use netsplit_core::session::Outline;
 use netsplit_core::summary::Summary;
@@ -8,17 +8,15 @@ use netsplit_picture::time_axis::TimeAxis;
 use netsplit_picture::timeline::{self, TimelineOptions};
 use yew::prelude::*;
 
-use super::slow_motion::Pace;
-use crate::store::{Action, Dispatch, FASTEST, SLOWEST};
+use super::slow_motion::SpeedProfile;
+use crate::store::{Action, Dispatch, MAX_SPEED, MIN_SPEED};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
-use crate::ui::{by_hand, moment, pointer, scene, typed};
+use crate::ui::{moment, pointer, round_time, scene, typed};
 
-/// Properties of the timeline.
 #[derive(Clone, Properties, PartialEq)]
 pub(crate) struct TimelineProps {
-    /// Results of the run.
     pub summary: Shared<Summary>,
     /// The story, for its cues.
     pub outline: Shared<Outline>,
@@ -26,15 +24,14 @@ pub(crate) struct TimelineProps {
     pub changed: bool,
     /// The cursor, in seconds.
     pub cursor: f64,
-    /// The event that was stepped to, in a sentence, with its moment.
+    /// The time and description of the event last stepped to.
     pub event: Option<(f64, String)>,
     /// True while it plays.
     pub playing: bool,
-    /// Seconds of the run in a second.
+    /// Simulated seconds per second of playback.
     pub speed: f64,
-    /// To the next event, or to the previous one.
+    /// Steps to the next or previous event.
     pub on_step: Callback<bool>,
-    /// Receiver of actions.
     pub dispatch: Dispatch,
 }
 
@@ -47,23 +44,23 @@ const SNAP: f64 = 5.0;
 /// Steps of the slider that scrubs through a slow-motion event.
 const EVENT_STEPS: f64 = 100.0;
 
-/// Share of the run that Page Up and Page Down go, and the arrows with Shift.
+/// Fraction of the run per Page Up, Page Down or Shift + arrow key.
 const PAGE: f64 = 0.1;
 
-/// Share of the run that the arrows go.
+/// Fraction of the run per arrow key.
 const STEP: f64 = 0.01;
 
-/// Positions of the slider of speeds.
+/// Number of steps of the speed slider.
 const SPEEDS: f64 = 80.0;
 
 /// The bar at the bottom of the page.
 #[component]
 pub(crate) fn Timeline(props: &TimelineProps) -> Html {
     let step = |forward: bool| props.on_step.reform(move |_: MouseEvent| forward);
-    let pace = Pace::of(&props.outline);
+    let profile = SpeedProfile::of(&props.outline);
     html! {
         <section class="time t-bar" aria-label="Timeline">
-            { narration(props, &pace) }
+            { narration(props, &profile) }
             <div class="transport">
                 { icon_button(Icon::Previous, "Previous event", false, step(false)) }
                 { play(props) }
@@ -71,7 +68,7 @@ pub(crate) fn Timeline(props: &TimelineProps) -> Html {
                 { speed(props) }
             </div>
             <Track ..props.clone() />
-            { clock(props, &pace) }
+            { clock(props, &profile) }
         </section>
     }
 }
@@ -79,13 +76,13 @@ pub(crate) fn Timeline(props: &TimelineProps) -> Html {
 /// The timeline of an embed: no speed and no stepping.
 #[component]
 pub(crate) fn CompactTimeline(props: &TimelineProps) -> Html {
-    let pace = Pace::of(&props.outline);
+    let profile = SpeedProfile::of(&props.outline);
     html! {
         <section class="t-compact" aria-label="Timeline">
-            { narration(props, &pace) }
+            { narration(props, &profile) }
             { play(props) }
             <Track ..props.clone() />
-            { clock(props, &pace) }
+            { clock(props, &profile) }
         </section>
     }
 }
@@ -102,7 +99,7 @@ fn play(props: &TimelineProps) -> Html {
 }
 
 /// The line that narrates the run, with a button that jumps to the next cue, or from the last cue to the first.
-fn narration(props: &TimelineProps, pace: &Pace) -> Html {
+fn narration(props: &TimelineProps, profile: &SpeedProfile) -> Html {
     let cursor = props.cursor;
     let stepped = props.event.clone().filter(|(at, _)| *at == cursor);
     let shown = stepped.or_else(|| event(props));
@@ -120,7 +117,7 @@ fn narration(props: &TimelineProps, pace: &Pace) -> Html {
                     <b>{ trimmed(&format!("{at:.3}")).to_owned() }{ " s " }</b>{ says }
                 }
             </p>
-            if props.playing && pace.is_slow(cursor) {
+            if props.playing && profile.is_slow(cursor) {
                 <span class="t-slow">{ "Slow motion" }</span>
             } else if let Some(onclick) = jump {
                 <button type="button" class="link" {onclick}>{ "Next cue" }</button>
@@ -130,9 +127,9 @@ fn narration(props: &TimelineProps, pace: &Pace) -> Html {
 }
 
 /// The simulated time. A slow-motion event is narrower than a pixel of the track, so it gets a slider of its own.
-fn clock(props: &TimelineProps, pace: &Pace) -> Html {
+fn clock(props: &TimelineProps, profile: &SpeedProfile) -> Html {
     let cursor = props.cursor;
-    let Some((from, to)) = pace.event(cursor) else {
+    let Some((from, to)) = profile.event(cursor) else {
         return html! {
             <div class="t-clock"><b>{ moment(cursor) }</b><span>{ format!("of {} s", props.summary.duration) }</span></div>
         };
@@ -153,7 +150,7 @@ fn clock(props: &TimelineProps, pace: &Pace) -> Html {
     }
 }
 
-/// The last event before the cursor: a moment of the story, or a fault that began or ended; nothing before the first.
+/// The latest cue, fault start or fault end at or before the cursor.
 fn event(props: &TimelineProps) -> Option<(f64, String)> {
     let (summary, cursor) = (&props.summary, props.cursor);
     let prefix = if props.changed {
@@ -169,44 +166,44 @@ fn event(props: &TimelineProps) -> Option<(f64, String)> {
         [(fault.from, fault.label.clone()), (fault.to, over)]
     });
     let before = faults.chain(cues).filter(|(at, _)| *at <= cursor);
-    // Of several at one moment the story's own words come last, and count.
+    // On a tie, `max_by` returns the last item, so cues win over faults.
     before.max_by(|(one, _), (other, _)| one.total_cmp(other))
 }
 
 /// The run as a slider.
 #[component]
 fn Track(props: &TimelineProps) -> Html {
-    let (place, (width, height)) = use_size();
+    let (node_ref, (width, height)) = use_size();
     let summary = &props.summary;
     let (cursor, duration) = (props.cursor, summary.duration);
-    let grip = use_mut_ref(|| None::<Grip>);
+    let drag_state = use_mut_ref(|| None::<Drag>);
     let under = move |event: &PointerEvent| {
         let (x, width) = pointer::across(event, TRACK)?;
         Some(TimeAxis::new(width, duration).seconds(x))
     };
     let onpointerdown = {
-        let (grip, props) = (grip.clone(), props.clone());
+        let (drag_state, props) = (drag_state.clone(), props.clone());
         Callback::from(move |event: PointerEvent| {
             if let Some(at) = under(&event).filter(|_| event.button() == 0) {
-                grip.replace(Grip::on(&event, &props.summary, at));
+                drag_state.replace(Drag::on(&event, &props.summary, at));
                 pointer::capture(&event, TRACK);
-                seek(&props, grip.borrow().as_ref(), at, width);
+                seek(&props, drag_state.borrow().as_ref(), at, width);
             }
         })
     };
     let onpointermove = {
-        let (grip, props) = (grip.clone(), props.clone());
+        let (drag_state, props) = (drag_state.clone(), props.clone());
         Callback::from(move |event: PointerEvent| {
             if let Some(at) = under(&event).filter(|_| event.buttons() == 1) {
-                seek(&props, grip.borrow().as_ref(), at, width);
+                seek(&props, drag_state.borrow().as_ref(), at, width);
             }
         })
     };
     let onpointerup = {
         let dispatch = props.dispatch.clone();
         Callback::from(move |event: PointerEvent| {
-            let moved = grip.take().zip(under(&event));
-            let moved = moved.and_then(|(grip, at)| grip.moved(at, duration));
+            let moved = drag_state.take().zip(under(&event));
+            let moved = moved.and_then(|(drag_state, at)| drag_state.moved(at, duration));
             if let Some(setting) = moved {
                 dispatch.dispatch(Action::Change(vec![setting]));
             }
@@ -217,12 +214,12 @@ fn Track(props: &TimelineProps) -> Html {
         Callback::from(move |event: KeyboardEvent| {
             if let Some(at) = moved(&event, cursor, duration) {
                 event.prevent_default();
-                dispatch.dispatch(Action::Seek(by_hand(at, duration)));
+                dispatch.dispatch(Action::Seek(round_time(at, duration)));
             }
         })
     };
     html! {
-        <div class="track" ref={place} data-timeline="" role="slider" tabindex="0" aria-label="Simulated time"
+        <div class="track" ref={node_ref} data-timeline="" role="slider" tabindex="0" aria-label="Simulated time"
             aria-valuemin="0" aria-valuemax={format!("{duration}")} aria-valuenow={format!("{cursor:.6}")}
             aria-valuetext={format!("{} of {duration} s", moment(cursor))}
             {onpointerdown} {onpointermove} {onpointerup} {onkeydown}>
@@ -233,17 +230,17 @@ fn Track(props: &TimelineProps) -> Html {
     }
 }
 
-/// A fault that is held by its name, to begin at another moment.
-struct Grip {
-    /// Its place in the scenario.
+/// A fault that is being dragged to another start time.
+struct Drag {
+    /// Index of the fault in the scenario.
     fault: u32,
-    /// Moment at which it begins.
+    /// Its original start time.
     from: f64,
-    /// Moment under the pointer when it was taken.
+    /// The time under the pointer when the drag began.
     taken: f64,
 }
 
-impl Grip {
+impl Drag {
     fn on(event: &PointerEvent, summary: &Summary, taken: f64) -> Option<Self> {
         let fault = pointer::on(event, "data-fault")?.parse().ok()?;
         let mut faults = summary.faults.iter();
@@ -251,31 +248,31 @@ impl Grip {
         Some(Self { fault, from, taken })
     }
 
-    /// The moment at which the fault would begin now.
+    /// The time at which the fault would begin now.
     fn start(&self, at: f64, duration: f64) -> f64 {
-        by_hand((self.from + at - self.taken).clamp(0.0, duration), duration)
+        round_time((self.from + at - self.taken).clamp(0.0, duration), duration)
     }
 
-    /// The setting that moves the fault, unless the hand has only trembled.
+    /// The setting that moves the fault; `None` below the drag threshold.
     fn moved(&self, at: f64, duration: f64) -> Option<(String, String)> {
-        const TREMBLE: f64 = 0.005;
+        const DRAG_THRESHOLD: f64 = 0.005;
         let start = Span::from_secs(self.start(at, duration));
-        let is_moved = (at - self.taken).abs() > TREMBLE * duration;
+        let is_moved = (at - self.taken).abs() > DRAG_THRESHOLD * duration;
         is_moved.then(|| (format!("faults.{}.at", self.fault), start.to_string()))
     }
 }
 
-/// Moves the cursor to the pointer or a cue next to it, or to where the fault would begin that it holds.
-fn seek(props: &TimelineProps, grip: Option<&Grip>, at: f64, width: f64) {
+/// Seeks to the pointer, a nearby cue, or the new start of the dragged fault.
+fn seek(props: &TimelineProps, drag_state: Option<&Drag>, at: f64, width: f64) {
     let duration = props.summary.duration;
-    let (mut target, mut reach) = (by_hand(at, duration), SNAP * duration / width.max(1.0));
+    let (mut target, mut reach) = (round_time(at, duration), SNAP * duration / width.max(1.0));
     for (cue, _) in &props.outline.cues {
         if (cue - at).abs() < reach {
             (target, reach) = (*cue, (cue - at).abs());
         }
     }
-    let at = match grip {
-        Some(grip) => grip.start(at, duration),
+    let at = match drag_state {
+        Some(drag_state) => drag_state.start(at, duration),
         None => target,
     };
     props.dispatch.dispatch(Action::Seek(at));
@@ -315,23 +312,23 @@ fn moved(event: &KeyboardEvent, cursor: f64, duration: f64) -> Option<f64> {
     }
 }
 
-/// The slider of speeds, in equal ratios.
+/// The logarithmic speed slider.
 fn speed(props: &TimelineProps) -> Html {
-    let ratio = libm::log(FASTEST / SLOWEST);
-    let position = (SPEEDS * libm::log(props.speed / SLOWEST) / ratio).round();
+    let ratio = libm::log(MAX_SPEED / MIN_SPEED);
+    let position = (SPEEDS * libm::log(props.speed / MIN_SPEED) / ratio).round();
     let oninput = {
         let dispatch = props.dispatch.clone();
         Callback::from(move |event: InputEvent| {
             let share = typed(&event).parse::<u32>().map_or(0.0, f64::from) / SPEEDS;
-            dispatch.dispatch(Action::Speed(SLOWEST * libm::exp(ratio * share)));
+            dispatch.dispatch(Action::Speed(MIN_SPEED * libm::exp(ratio * share)));
         })
     };
-    let said = format!("{}\u{d7}", short(props.speed));
+    let label = format!("{}\u{d7}", short(props.speed));
     html! {
         <label class="speed" title="Playback speed: simulated seconds per second of real time">
             <span class="unseen">{ "Speed" }</span>
-            <input type="range" min="0" max={SPEEDS.to_string()} step="1" value={position.to_string()} aria-valuetext={said.clone()} {oninput} />
-            <span>{ said }</span>
+            <input type="range" min="0" max={SPEEDS.to_string()} step="1" value={position.to_string()} aria-valuetext={label.clone()} {oninput} />
+            <span>{ label }</span>
         </label>
     }
 }

@@ -7,26 +7,26 @@ use yew::prelude::*;
 use crate::browser::address;
 use crate::embed::options::Embed;
 use crate::lesson::loading;
-use crate::store::{Handle, Manner, SETTLED, State};
+use crate::store::{DEBOUNCE_MS, Handle, HistoryMode, State};
 use crate::ui::listener::use_listener;
-use crate::workers::session::Engine;
+use crate::workers::session::SessionClient;
 
-/// The link follows the settings: before their run, or when a slider has come to rest.
+/// Requests the link for the current settings. The request is debounced during a drag.
 #[hook]
-pub(crate) fn use_link(state: &Handle, engine: &Engine) {
+pub(crate) fn use_link(state: &Handle, client: &SessionClient) {
     let settings = (state.run, state.baseline.clone(), state.is_dragging());
     use_memo(settings, |(.., is_dragging)| {
-        let (state, engine) = (state.clone(), engine.clone());
-        let ask = move || engine.ask(Request::Read(state.wanted_link()));
+        let (state, client) = (state.clone(), client.clone());
+        let ask = move || client.request(Request::Read(state.wanted_link()));
         if *is_dragging {
-            return Some(Timeout::new(SETTLED, ask));
+            return Some(Timeout::new(DEBOUNCE_MS, ask));
         }
         ask();
         None
     });
 }
 
-/// The address bar follows what is seen; Back and Forward lead where they should.
+/// Synchronizes the URL with the view, and handles Back and Forward.
 #[hook]
 pub(crate) fn use_address(state: &Handle, embed: &Embed) {
     use_effect_with(state.visited.clone(), |visited| {
@@ -34,7 +34,7 @@ pub(crate) fn use_address(state: &Handle, embed: &Embed) {
             address::push(visited);
         }
     });
-    // A frame of another page has no address bar to follow.
+    // An embed has no address bar.
     let follows = !embed.on && state.shown > 0 && state.stem.0 == state.run && !state.is_changing();
     {
         let state = state.clone();
@@ -52,23 +52,23 @@ pub(crate) fn use_address(state: &Handle, embed: &Embed) {
             state.names.clone(),
             state.moves,
             state.playing,
-            state.seen(),
+            state.view_params(),
             follows,
         );
         use_effect_with(moving, move |_| {
-            let later =
-                (follows && !state.playing).then(|| Timeout::new(SETTLED, move || follow(&state)));
+            let later = (follows && !state.playing)
+                .then(|| Timeout::new(DEBOUNCE_MS, move || follow(&state)));
             move || drop(later)
         });
     }
     let dispatch = state.dispatcher();
     use_listener("popstate", move |_: &web_sys::Event| {
         let (query, fragment) = address::parts();
-        loading::visit(query, fragment, Manner::Continued, dispatch.clone());
+        loading::visit(query, fragment, HistoryMode::Replace, dispatch.clone());
     });
 }
 
-/// Writes what is seen into the address bar.
+/// Writes the current view to the URL.
 fn follow(state: &State) {
-    address::replace(&state.address(state.moves > 0, state.seen()));
+    address::replace(&state.address(state.moves > 0, state.view_params()));
 }

@@ -16,46 +16,43 @@ use netsplit_picture::{figure, svg};
 use web_sys::Blob;
 use yew::prelude::*;
 
-use super::gif::Reel;
+use super::gif::GifWriter;
 use super::images::{self, Format};
 use crate::browser;
 use crate::browser::theme::Theme;
-use crate::playback::slow_motion::Pace;
+use crate::playback::slow_motion::SpeedProfile;
 use crate::ui::moment;
 use crate::ui::shared::Shared;
-use crate::workers::session::{Engine, Report};
+use crate::workers::session::{Report, SessionClient};
 
-/// Number of the run: its worker has no other.
+/// The number of the dedicated worker's only run.
 const RUN: u32 = 1;
 
 /// Width and height of an exported figure, in pixels before it is enlarged.
 const FIGURE_SIZE: (f64, f64) = (720.0, 380.0);
 
-/// Pictures of a film.
+/// Frames per animation.
 const PICTURES: usize = 80;
 
-/// Hundredths of a second for which each is seen: the film takes eight seconds.
-const EACH: u16 = 10;
+/// Frame delay in hundredths of a second.
+const FRAME_DELAY: u16 = 10;
 
-/// Hundredths of a second for which the last one stays.
-const LAST: u16 = 150;
+/// Delay of the last frame in hundredths of a second.
+const LAST_FRAME_DELAY: u16 = 150;
 
-/// Width of a film in pixels, and the most that a small diagram is enlarged to get there.
+/// Target width in pixels, and the maximum scale used to reach it.
 const WIDTH: (f64, f64) = (960.0, 1.5);
 
-/// Height of the line that says the time, in pixels of the diagram.
-const FOOT: f64 = 26.0;
+/// Height of the timestamp line, in diagram units.
+const FOOTER_HEIGHT: f64 = 26.0;
 
-/// Properties of a film.
 #[derive(Clone, Properties, PartialEq)]
-pub(crate) struct FilmProps {
-    /// The scenario.
+pub(crate) struct AnimationProps {
     pub design: Shared<Design>,
-    /// The seed.
     pub seed: u32,
     /// Results of its run.
     pub summary: Shared<Summary>,
-    /// The first and the last moment, in seconds.
+    /// The time range in seconds.
     pub stretch: (f64, f64),
     /// The theme of the page.
     pub theme: Theme,
@@ -63,87 +60,86 @@ pub(crate) struct FilmProps {
     pub title: String,
     /// Id of the figure; `None` for the architecture diagram.
     pub figure: Option<String>,
-    /// SVG and PNG show the first moment only.
+    /// SVG and PNG show the first time only.
     pub format: Format,
 }
 
-/// State of a film.
 #[derive(Clone, PartialEq)]
-enum Made {
-    /// So many pictures are drawn.
+enum ExportStatus {
+    /// The number of frames rendered so far.
     Pictures(usize),
-    /// It is saved, and weighs so many bytes.
+    /// The size of the saved GIF in bytes.
     Saved(usize),
     /// A single picture is saved.
     SavedStill,
-    /// There is none, and why.
+    /// The error message.
     Failed(String),
 }
 
 /// An export in progress.
 struct Job {
-    props: FilmProps,
-    engine: Engine,
+    props: AnimationProps,
+    client: SessionClient,
     instants: Vec<f64>,
     scenes: RefCell<Vec<Scene>>,
-    made: UseStateSetter<Made>,
+    status: UseStateSetter<ExportStatus>,
     cancelled: Cell<bool>,
 }
 
-/// Makes a film, and says how far it is.
+/// Runs an export and shows its progress.
 #[component]
-pub(crate) fn Film(props: &FilmProps) -> Html {
-    let made = use_state(|| Made::Pictures(0));
-    let setter = made.setter();
+pub(crate) fn Animation(props: &AnimationProps) -> Html {
+    let status = use_state(|| ExportStatus::Pictures(0));
+    let setter = status.setter();
     let own = props.clone();
     use_effect_with((), move |()| {
         let job = Job::start(own, setter);
         move || {
             job.cancelled.set(true);
             // The engine's callback holds the job, and the job holds the engine.
-            job.engine.report_to(Callback::noop());
+            job.client.set_listener(Callback::noop());
         }
     });
-    let says = match &*made {
-        Made::Pictures(0) => "Running the simulation\u{2026}".to_owned(),
-        Made::Pictures(count) => format!("Rendering frame {count} of {PICTURES}\u{2026}"),
-        Made::Saved(bytes) => format!("Saved: {} KB.", bytes.div_ceil(1000)),
-        Made::SavedStill => "Saved.".to_owned(),
-        Made::Failed(why) => format!("The export failed. {why}"),
+    let message = match &*status {
+        ExportStatus::Pictures(0) => "Running the simulation\u{2026}".to_owned(),
+        ExportStatus::Pictures(count) => format!("Rendering frame {count} of {PICTURES}\u{2026}"),
+        ExportStatus::Saved(bytes) => format!("Saved: {} KB.", bytes.div_ceil(1000)),
+        ExportStatus::SavedStill => "Saved.".to_owned(),
+        ExportStatus::Failed(why) => format!("The export failed. {why}"),
     };
-    html! { <p class="hint" role="status">{ says }</p> }
+    html! { <p class="hint" role="status">{ message }</p> }
 }
 
 /// The instants of the frames. They lie closer together around cues, as in playback.
-fn instants(props: &FilmProps) -> Vec<f64> {
-    let ((from, to), pace) = (props.stretch, Pace::of(&props.design.outline));
+fn instants(props: &AnimationProps) -> Vec<f64> {
+    let ((from, to), profile) = (props.stretch, SpeedProfile::of(&props.design.outline));
     let count = if props.format == Format::Gif {
         PICTURES
     } else {
         1
     };
-    let step = pace.distance(from, to) / (PICTURES - 1) as f64;
-    let instant = |index| pace.advance(from, step * index as f64).min(to);
+    let step = profile.distance(from, to) / (PICTURES - 1) as f64;
+    let instant = |index| profile.advance(from, step * index as f64).min(to);
     (0..count).map(instant).collect()
 }
 
 impl Job {
-    fn start(props: FilmProps, made: UseStateSetter<Made>) -> Rc<Self> {
+    fn start(props: AnimationProps, status: UseStateSetter<ExportStatus>) -> Rc<Self> {
         let job = Rc::new(Self {
-            engine: Engine::start(None, Callback::noop()),
+            client: SessionClient::start(None, Callback::noop()),
             instants: instants(&props),
             scenes: RefCell::default(),
             cancelled: Cell::new(false),
             props,
-            made,
+            status,
         });
         let own = Rc::clone(&job);
-        job.engine
-            .report_to(Callback::from(move |report| match report {
-                Report::Broke(why) => own.made.set(Made::Failed(why)),
+        job.client
+            .set_listener(Callback::from(move |report| match report {
+                Report::Failed(why) => own.status.set(ExportStatus::Failed(why)),
                 Report::Response(response) => own.receive(*response),
             }));
-        job.engine.ask(Request::Run {
+        job.client.request(Request::Run {
             run: RUN,
             scenario: job.props.design.text().to_owned(),
             seed: job.props.seed,
@@ -172,7 +168,7 @@ impl Job {
                 scenes.push(figure::draw(&state, FIGURE_SIZE.0, FIGURE_SIZE.1));
             }
             _ => {
-                return self.made.set(Made::Failed(
+                return self.status.set(ExportStatus::Failed(
                     "The selected figure is not available for this run.".to_owned(),
                 ));
             }
@@ -181,13 +177,16 @@ impl Job {
             let job = Rc::clone(self);
             return spawn_local(async move {
                 let failed = || {
-                    Made::Failed("This browser could not render the animation frames.".to_owned())
+                    ExportStatus::Failed(
+                        "This browser could not render the animation frames.".to_owned(),
+                    )
                 };
-                job.made.set(job.save(scenes).await.unwrap_or_else(failed));
+                job.status
+                    .set(job.save(scenes).await.unwrap_or_else(failed));
             });
         };
         self.scenes.replace(scenes);
-        self.engine.ask(match self.props.figure.clone() {
+        self.client.request(match self.props.figure.clone() {
             Some(id) => Request::Figure { run: RUN, at, id },
             None => Request::Frames {
                 run: RUN,
@@ -196,8 +195,8 @@ impl Job {
         });
     }
 
-    /// Saves the file; `None` if a picture cannot be drawn or nobody waits for it any more.
-    async fn save(&self, scenes: Vec<Scene>) -> Option<Made> {
+    /// Saves the file. Returns `None` if rendering fails or the export is cancelled.
+    async fn save(&self, scenes: Vec<Scene>) -> Option<ExportStatus> {
         let (props, first) = (&self.props, scenes.first()?);
         let colours = images::colours(props.theme);
         if props.format != Format::Gif {
@@ -208,35 +207,44 @@ impl Job {
                 (first.width, first.height),
                 props.format,
             );
-            return Some(Made::SavedStill);
+            return Some(ExportStatus::SavedStill);
         }
         let scale = (WIDTH.0 / first.width).min(WIDTH.1);
-        let size = (first.width * scale, (first.height + FOOT) * scale);
-        let mut reel = Reel::new(size.0.round() as u16, size.1.round() as u16).ok()?;
+        let size = (first.width * scale, (first.height + FOOTER_HEIGHT) * scale);
+        let mut writer = GifWriter::new(size.0.round() as u16, size.1.round() as u16).ok()?;
         for (index, (scene, at)) in scenes.into_iter().zip(&self.instants).enumerate() {
-            let text = svg::standalone(&timed(scene, *at), colours);
-            let pixels = images::pixels(&images::painted(&text, size).await?)?;
+            let text = svg::standalone(&with_timestamp(scene, *at), colours);
+            let pixels = images::pixels(&images::rasterize(&text, size).await?)?;
             let is_last = index + 1 == PICTURES;
-            reel.add(pixels, if is_last { LAST } else { EACH }).ok()?;
-            // The page draws, and hears whoever uses it.
-            browser::pause().await;
+            writer
+                .add(
+                    pixels,
+                    if is_last {
+                        LAST_FRAME_DELAY
+                    } else {
+                        FRAME_DELAY
+                    },
+                )
+                .ok()?;
+            // Keep the page responsive.
+            browser::yield_now().await;
             if self.cancelled.get() {
                 return None;
             }
-            self.made.set(Made::Pictures(index + 1));
+            self.status.set(ExportStatus::Pictures(index + 1));
         }
-        let file = reel.finish().ok()?;
+        let file = writer.finish().ok()?;
         let parts = Array::of1(&Uint8Array::from(&file[..]));
         let blob = Blob::new_with_u8_array_sequence(&parts).ok()?;
-        browser::offer(&format!("{}.gif", images::file_stem(&props.title)), &blob);
-        Some(Made::Saved(file.len()))
+        browser::download(&format!("{}.gif", images::file_stem(&props.title)), &blob);
+        Some(ExportStatus::Saved(file.len()))
     }
 }
 
-/// A diagram with its moment below.
-fn timed(mut scene: Scene, at: f64) -> Scene {
-    let place = Point::new(scene.width - 12.0, scene.height + FOOT / 2.0);
-    scene.height += FOOT;
+/// Adds a timestamp below a scene.
+fn with_timestamp(mut scene: Scene, at: f64) -> Scene {
+    let place = Point::new(scene.width - 12.0, scene.height + FOOTER_HEIGHT / 2.0);
+    scene.height += FOOTER_HEIGHT;
     scene.push(Element::words(
         "",
         Face::Name,

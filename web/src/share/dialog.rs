@@ -18,18 +18,15 @@ use crate::store::{Action, Dispatch, State};
 use crate::ui::copy::Snippet;
 use crate::ui::modal::Modal;
 
-/// Properties of the dialog.
 #[derive(Properties, PartialEq)]
 pub(crate) struct ShareProps {
-    /// State that is shared.
     pub state: Rc<State>,
-    /// Receiver of the formats in which the run is wanted.
+    /// Requests an export of the run in a format.
     pub on_write: Callback<Format>,
-    /// Receiver of actions.
     pub dispatch: Dispatch,
 }
 
-/// Formats of a run, each with its name here.
+/// The export formats with their labels.
 const FORMATS: [(&str, Format); 5] = [
     ("History (Jepsen, EDN)", Format::Edn),
     ("History (JSON Lines)", Format::Jsonl),
@@ -38,13 +35,12 @@ const FORMATS: [(&str, Format); 5] = [
     ("Diagram (Mermaid)", Format::Mermaid),
 ];
 
-/// The dialog.
 #[component]
 pub(crate) fn Share(props: &ShareProps) -> Html {
     let moment = use_state(|| true);
     let close = {
         let dispatch = props.dispatch.clone();
-        Callback::from(move |()| dispatch.dispatch(Action::Show(None)))
+        Callback::from(move |()| dispatch.dispatch(Action::ShowDialog(None)))
     };
     let toggle = {
         let moment = moment.clone();
@@ -109,7 +105,7 @@ fn save_text(props: &ShareProps) -> Callback<MouseEvent> {
     })
 }
 
-/// Saves what the run came to, with the link to it.
+/// Downloads a Markdown report with a link to the run.
 fn report(props: &ShareProps, link: &str) -> Callback<MouseEvent> {
     let (state, link) = (Rc::clone(&props.state), link.to_owned());
     Callback::from(move |_| {

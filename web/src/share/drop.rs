@@ -29,7 +29,7 @@ const MARKERS: [&str; 8] = [
 /// Opens files that are dropped anywhere on the page, or a scenario that is pasted outside a text field.
 #[hook]
 pub(crate) fn use_drop(state: &Handle, can_import: bool) {
-    // An attribute with a plain name can always be set; it is gone if the file leaves the window.
+    // Cannot fail: the attribute name is valid.
     let show = |over| drop(browser::root().toggle_attribute_with_force("data-drop", over));
     use_listener("dragover", move |event: &DragEvent| {
         event.prevent_default();
@@ -73,7 +73,7 @@ fn open(data: &DataTransfer, can_import: bool, dispatch: UseReducerDispatcher<St
             let sources = if has_folder { entries } else { files };
             dispatch.dispatch(
                 match scripts::call("system", "importDropped", &sources).await {
-                    Ok(_) => Action::Show(Some(Dialog::Import)),
+                    Ok(_) => Action::ShowDialog(Some(Dialog::Import)),
                     Err(problem) => Action::Problem(problem),
                 },
             );

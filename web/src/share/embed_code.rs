@@ -1,4 +1,4 @@
-//! A lab inside another page: what it shows there, how that looks, and the text that puts it there.
+//! The embed builder: options, preview and HTML snippets.
 
 use std::rc::Rc;
 
@@ -10,16 +10,14 @@ use crate::store::State;
 use crate::ui::chosen;
 use crate::ui::copy::Snippet;
 
-/// Properties of the builder.
 #[derive(Properties, PartialEq)]
 pub(crate) struct EmbeddingProps {
-    /// State that is embedded.
     pub state: Rc<State>,
-    /// True if the link leads to the moment that is seen.
+    /// True to include the current view and time in the link.
     pub moment: bool,
 }
 
-/// Parts of a page that can be chosen, each with its name and the value in links; the first is what a link without it shows.
+/// The label and link value of each view. The first is the default.
 const PICTURES: [(&str, &str); 4] = [
     ("Figure", ""),
     ("Figure and chart", "both"),
@@ -27,7 +25,7 @@ const PICTURES: [(&str, &str); 4] = [
     ("Chart", "charts"),
 ];
 
-/// Themes, in the same way.
+/// The label and link value of each theme.
 const THEMES: [(&str, &str); 3] = [("Automatic", "auto"), ("Light", "light"), ("Dark", "dark")];
 
 /// Heights in pixels.
@@ -36,9 +34,8 @@ const HEIGHTS: [u32; 4] = [420, 560, 720, 900];
 /// The number of leading metrics that are always offered.
 const OFFERED_METRICS: usize = 6;
 
-/// Choices of the writer.
 #[derive(Clone, PartialEq)]
-struct Manner {
+struct EmbedSettings {
     pictures: usize,
     theme: usize,
     height: u32,
@@ -49,7 +46,7 @@ struct Manner {
     tiles: Vec<String>,
 }
 
-impl Manner {
+impl EmbedSettings {
     /// The choices that need no link parameter.
     fn initial(state: &State) -> Self {
         let embed = Embed::of(state.design());
@@ -67,80 +64,79 @@ impl Manner {
     }
 }
 
-/// The builder.
 #[component]
 pub(crate) fn Embedding(props: &EmbeddingProps) -> Html {
-    let manner = use_state(|| Manner::initial(&props.state));
-    let seen = use_state_eq(|| false);
+    let settings = use_state(|| EmbedSettings::initial(&props.state));
+    let shows_preview = use_state_eq(|| false);
     let open = {
-        let seen = seen.clone();
-        move |_: MouseEvent| seen.set(!*seen)
+        let shows_preview = shows_preview.clone();
+        move |_: MouseEvent| shows_preview.set(!*shows_preview)
     };
-    let view = view(&manner, &props.state);
+    let view = view(&settings, &props.state);
     let link = |extra: &[(&str, String)]| {
         let view = [extra, &view].concat();
         props.state.link(props.moment, &view)
     };
     let (plain, framed) = (link(&[]), link(&[("embed", "1".to_owned())]));
-    let [frame, element] = texts(&props.state, &manner, &plain, &framed);
+    let [frame, element] = snippets(&props.state, &settings, &plain, &framed);
     html! {
         <>
             <h3>{ "Embed in a page" }</h3>
-            { choices(&manner) }
-            { controls(&props.state, &manner) }
-            { ticks("Metrics", &tiles(&props.state, &manner), &manner, |manner| &mut manner.tiles) }
+            { choices(&settings) }
+            { controls(&props.state, &settings) }
+            { checkboxes("Metrics", &tiles(&props.state, &settings), &settings, |settings| &mut settings.tiles) }
             <Snippet name="iframe" text={frame} />
             <Snippet name="Web component" text={element} />
-            <div class="buttons"><button type="button" aria-expanded={seen.to_string()} onclick={open}>{ "Preview" }</button></div>
-            if *seen {
-                <iframe class="preview" key={framed.clone()} src={framed.clone()} title="Preview" height={manner.height.to_string()} />
+            <div class="buttons"><button type="button" aria-expanded={shows_preview.to_string()} onclick={open}>{ "Preview" }</button></div>
+            if *shows_preview {
+                <iframe class="preview" key={framed.clone()} src={framed.clone()} title="Preview" height={settings.height.to_string()} />
             }
         </>
     }
 }
 
-/// Parts of the link that say what is shown; nothing for what is shown anyway.
-fn view(manner: &Manner, state: &State) -> Vec<(&'static str, String)> {
+/// The link parameters for settings that differ from the defaults.
+fn view(settings: &EmbedSettings, state: &State) -> Vec<(&'static str, String)> {
     let mut view = Vec::new();
-    if manner.pictures > 0 {
-        view.push(("view", PICTURES[manner.pictures].1.to_owned()));
+    if settings.pictures > 0 {
+        view.push(("view", PICTURES[settings.pictures].1.to_owned()));
     }
-    if manner.theme > 0 {
-        view.push(("theme", THEMES[manner.theme].1.to_owned()));
+    if settings.theme > 0 {
+        view.push(("theme", THEMES[settings.theme].1.to_owned()));
     }
-    if manner.plays {
+    if settings.plays {
         view.push(("autoplay", "1".to_owned()));
     }
-    let initial = Manner::initial(state);
-    if manner.controls != initial.controls {
-        view.push(("controls", manner.controls.join(",")));
+    let initial = EmbedSettings::initial(state);
+    if settings.controls != initial.controls {
+        view.push(("controls", settings.controls.join(",")));
     }
-    if manner.tiles != initial.tiles {
-        view.push(("tiles", manner.tiles.join(",")));
+    if settings.tiles != initial.tiles {
+        view.push(("tiles", settings.tiles.join(",")));
     }
     view
 }
 
-/// A list of choices, or a box to tick, whose change is another manner.
+/// A callback that updates the settings.
 fn changed<E>(
-    manner: &UseStateHandle<Manner>,
-    change: impl Fn(&mut Manner, E) + 'static,
+    settings: &UseStateHandle<EmbedSettings>,
+    change: impl Fn(&mut EmbedSettings, E) + 'static,
 ) -> Callback<E> {
-    let manner = manner.clone();
+    let settings = settings.clone();
     Callback::from(move |event| {
-        let mut next = (*manner).clone();
+        let mut next = (*settings).clone();
         change(&mut next, event);
-        manner.set(next);
+        settings.set(next);
     })
 }
 
-fn choices(manner: &UseStateHandle<Manner>) -> Html {
+fn choices(settings: &UseStateHandle<EmbedSettings>) -> Html {
     let list = |label: &'static str,
                 names: Vec<String>,
                 now: usize,
-                set: fn(&mut Manner, usize)| {
-        let onchange = changed(manner, move |manner, event: Event| {
-            set(manner, chosen(&event).parse().unwrap_or(0));
+                set: fn(&mut EmbedSettings, usize)| {
+        let onchange = changed(settings, move |settings, event: Event| {
+            set(settings, chosen(&event).parse().unwrap_or(0));
         });
         html! {
             <label>{ label }{ " " }<select {onchange}>{ for names.iter().enumerate().map(|(index, name)| html! {
@@ -150,52 +146,56 @@ fn choices(manner: &UseStateHandle<Manner>) -> Html {
     };
     let names = |all: &[(&str, &str)]| all.iter().map(|(name, _)| (*name).to_owned()).collect();
     let heights = HEIGHTS.iter().map(|height| format!("{height} px"));
-    let height = HEIGHTS.iter().position(|height| *height == manner.height);
-    let plays = changed(manner, |manner, _: Event| manner.plays = !manner.plays);
+    let height = HEIGHTS.iter().position(|height| *height == settings.height);
+    let plays = changed(settings, |settings, _: Event| {
+        settings.plays = !settings.plays
+    });
     html! {
         <div class="tools">
-            { list("View", names(&PICTURES), manner.pictures, |manner, index| manner.pictures = index) }
-            { list("Theme", names(&THEMES), manner.theme, |manner, index| manner.theme = index) }
-            { list("Height", heights.collect(), height.unwrap_or(0), |manner, index| manner.height = HEIGHTS[index]) }
-            <label class="check"><input type="checkbox" checked={manner.plays} onchange={plays} />{ "Autoplay" }</label>
+            { list("View", names(&PICTURES), settings.pictures, |settings, index| settings.pictures = index) }
+            { list("Theme", names(&THEMES), settings.theme, |settings, index| settings.theme = index) }
+            { list("Height", heights.collect(), height.unwrap_or(0), |settings, index| settings.height = HEIGHTS[index]) }
+            <label class="check"><input type="checkbox" checked={settings.plays} onchange={plays} />{ "Autoplay" }</label>
         </div>
     }
 }
 
-/// The controls that readers get.
-fn controls(state: &State, manner: &UseStateHandle<Manner>) -> Html {
+/// The checkboxes that select the embed's controls.
+fn controls(state: &State, settings: &UseStateHandle<EmbedSettings>) -> Html {
     let all = options::all_controls(state.design()).into_iter();
     let all: Vec<_> = all.map(|own| (&*own.name, &*own.label)).collect();
-    ticks("Controls", &all, manner, |manner| &mut manner.controls)
+    checkboxes("Controls", &all, settings, |settings| {
+        &mut settings.controls
+    })
 }
 
 /// Ids and names of the metrics to choose from: the first few, the story's and the chosen ones.
-fn tiles<'a>(state: &'a State, manner: &Manner) -> Vec<(&'a str, &'a str)> {
+fn tiles<'a>(state: &'a State, settings: &EmbedSettings) -> Vec<(&'a str, &'a str)> {
     let metrics = state.summary.iter().flat_map(|summary| &summary.metrics);
-    let is_named = |id| state.outline.tiles.contains(id) || manner.tiles.contains(id);
+    let is_named = |id| state.outline.tiles.contains(id) || settings.tiles.contains(id);
     let offered = metrics
         .enumerate()
         .filter(|(index, own)| *index < OFFERED_METRICS || is_named(&own.id));
     offered.map(|(_, own)| (&*own.id, &*own.name)).collect()
 }
 
-/// A box for each name and label; `ticked` gives the names of those that are ticked.
-fn ticks(
+/// One checkbox per name and label. `ticked` selects the list of checked names.
+fn checkboxes(
     legend: &'static str,
     all: &[(&str, &str)],
-    manner: &UseStateHandle<Manner>,
-    ticked: fn(&mut Manner) -> &mut Vec<String>,
+    settings: &UseStateHandle<EmbedSettings>,
+    ticked: fn(&mut EmbedSettings) -> &mut Vec<String>,
 ) -> Html {
-    let mut now = (**manner).clone();
+    let mut now = (**settings).clone();
     let now = ticked(&mut now);
     let one = |&(name, label): &(&str, &str)| {
         let own = name.to_owned();
         let checked = now.contains(&own);
-        let flip = changed(manner, move |manner, _: Event| {
-            ticked(manner).retain(|one| *one != own);
-            ticked(manner).extend((!checked).then(|| own.clone()));
+        let toggle = changed(settings, move |settings, _: Event| {
+            ticked(settings).retain(|one| *one != own);
+            ticked(settings).extend((!checked).then(|| own.clone()));
         });
-        html! { <label key={name} class="check"><input type="checkbox" {checked} onchange={flip} />{ label }</label> }
+        html! { <label key={name} class="check"><input type="checkbox" {checked} onchange={toggle} />{ label }</label> }
     };
     html! {
         if !all.is_empty() {
@@ -204,31 +204,31 @@ fn ticks(
     }
 }
 
-/// The texts for a frame and for an element of our own. They are MDX as well as HTML: every tag is closed, and none has a style.
-fn texts(state: &State, manner: &Manner, plain: &str, framed: &str) -> [String; 2] {
+/// The iframe and web component snippets. Both are also valid MDX: every tag is closed, and none has a style.
+fn snippets(state: &State, settings: &EmbedSettings, plain: &str, framed: &str) -> [String; 2] {
     let (title, home, height) = (
         escaped(&state.outline.title),
         address::base(),
-        manner.height,
+        settings.height,
     );
     let frame = format!(
         "<iframe src=\"{}\" title=\"{title}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" frameBorder=\"0\"></iframe>",
         escaped(framed)
     );
     let query = plain.split_once('?').map_or("", |(_, query)| query);
-    // Where scripts do not run, the link inside is seen.
+    // The inner link is the fallback where scripts are disabled.
     let element = format!(
         "<script async src=\"{home}embed.js\"></script>\n\
          <netsplit-lab link=\"{}\" title=\"{title}\" height=\"{height}\"><a href=\"{}\">{}</a></netsplit-lab>",
         escaped(&format!("?{query}")),
         escaped(plain),
-        inside(state, &title),
+        fallback(state, &title),
     );
     [frame, element]
 }
 
 /// The fallback where scripts do not run: the site's picture of the lab, or the title of any other design.
-fn inside(state: &State, title: &str) -> String {
+fn fallback(state: &State, title: &str) -> String {
     let Some(lab) = &state.lab else {
         return title.to_owned();
     };

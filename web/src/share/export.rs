@@ -3,19 +3,17 @@
 use netsplit_picture::number::trimmed;
 use yew::prelude::*;
 
-use super::animation::{Film, FilmProps};
+use super::animation::{Animation, AnimationProps};
 use super::images::{self, DIAGRAM, Format, Picture};
 use crate::store::State;
 use crate::ui::{choice, typed};
 
-/// Properties of the pictures.
 #[derive(Properties, PartialEq)]
 pub(crate) struct ExportProps {
-    /// State that is seen.
     pub state: std::rc::Rc<State>,
 }
 
-/// Shortest film, in shares of the run.
+/// Minimum length of an animation, as a fraction of the run.
 const SHORTEST: f64 = 1e-6;
 
 /// A picture that can be exported.
@@ -50,14 +48,14 @@ fn subjects(state: &State) -> Vec<Subject> {
     all
 }
 
-/// Pictures of the page, and a film of a stretch.
+/// The form that exports images and animations.
 #[component]
 pub(crate) fn Export(props: &ExportProps) -> Html {
     let state = &props.state;
     let (cursor, duration) = (state.cursor, state.duration());
     let all = use_memo((), |()| subjects(state));
     let index = use_state_eq(|| 0);
-    let film = use_state(|| None::<(u32, FilmProps)>);
+    let animation = use_state(|| None::<(u32, AnimationProps)>);
     let start = if cursor < duration { cursor } else { 0.0 };
     let ends = use_state(|| [start, (start + duration / 4.0).min(duration)]);
     let (Some(subject), Some(summary)) = (all.get(*index), &state.summary) else {
@@ -71,7 +69,7 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
         let is_gif = format == Format::Gif;
         let drawn = subject.drawn.clone().filter(|_| !is_gif);
         let enabled = drawn.is_some() || can_run && (is_range || !is_gif);
-        let job = FilmProps {
+        let job = AnimationProps {
             design: state.design().clone(),
             seed: state.seed(),
             summary: summary.clone(),
@@ -81,11 +79,11 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
             figure: subject.figure.clone(),
             format,
         };
-        let film = film.clone();
+        let animation = animation.clone();
         let onclick = Callback::from(move |_: MouseEvent| match &drawn {
             Some(picture) => picture.save(job.theme, format),
-            None => film.set(Some((
-                film.as_ref().map_or(0, |last| last.0 + 1),
+            None => animation.set(Some((
+                animation.as_ref().map_or(0, |last| last.0 + 1),
                 job.clone(),
             ))),
         });
@@ -108,7 +106,7 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
                 { time_field("to", &ends, 1, duration) }
                 { button("GIF", Format::Gif) }
             </div>
-            if let Some((number, props)) = &*film { <Film key={*number} ..props.clone() /> }
+            if let Some((number, props)) = &*animation { <Animation key={*number} ..props.clone() /> }
         </>
     }
 }

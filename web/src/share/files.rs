@@ -9,12 +9,12 @@ use web_sys::{Blob, File};
 use yew::UseReducerDispatcher;
 
 use crate::browser::{self, scripts};
-use crate::store::{Action, Manner, Ownership, State};
+use crate::store::{Action, HistoryMode, Ownership, State};
 
-/// Opens a file; what is wrong with it is said, and what was open stays.
+/// Opens a file. On failure, reports the error and keeps the current scenario.
 pub(crate) fn open(file: &File, dispatch: UseReducerDispatcher<State>) {
     let (name, blob): (String, &Blob) = (file.name(), file);
-    // One that is too large is not read at all: it might not fit into the memory.
+    // Check the size first, because a large file might exhaust memory.
     let bytes = blob.size();
     if bytes > LONGEST as f64 {
         let problem = format!("expected a file of at most {LONGEST} bytes, found {bytes} bytes");
@@ -67,11 +67,11 @@ pub(crate) async fn to_json(text: &str) -> Result<String, String> {
 }
 
 fn refuse(name: &str, problem: &str, dispatch: &UseReducerDispatcher<State>) {
-    dispatch.dispatch(Action::Show(None));
+    dispatch.dispatch(Action::ShowDialog(None));
     dispatch.dispatch(Action::Problem(format!("{name}: {problem}")));
 }
 
-/// Opens the text of a scenario in the same way.
+/// Opens scenario JSON as the user's own design.
 pub(crate) fn show(
     name: &str,
     text: &str,
@@ -79,11 +79,11 @@ pub(crate) fn show(
     dispatch: &UseReducerDispatcher<State>,
 ) {
     let (name, text) = (name.to_owned(), text.to_owned());
-    dispatch.dispatch(Action::Open(Source::File { name, text }, Manner::Own));
-    dispatch.dispatch(Action::Own(ownership));
+    dispatch.dispatch(Action::Open(Source::File { name, text }, HistoryMode::Push));
+    dispatch.dispatch(Action::SetOwnership(ownership));
 }
 
-/// Saves a run that was written in a format, or says why there is nothing to save.
+/// Downloads an exported run, or reports the error.
 pub(crate) fn written(
     format: Format,
     text: Result<String, String>,

@@ -1,4 +1,4 @@
-//! Pictures of the page as files: whatever is drawn on it, as SVG or PNG.
+//! Exports the page's drawings as SVG or PNG.
 
 use js_sys::encode_uri_component;
 use js_sys::futures::spawn_local;
@@ -12,8 +12,8 @@ use web_sys::{
 use crate::browser;
 use crate::browser::theme::Theme;
 
-/// Pixels of a file for one of the page: letters stay sharp when the picture is enlarged.
-const SHARP: f64 = 2.0;
+/// Image pixels per CSS pixel.
+const PNG_SCALE: f64 = 2.0;
 
 /// The name of the architecture diagram among the pictures.
 pub(crate) const DIAGRAM: &str = "Diagram";
@@ -29,15 +29,14 @@ pub(crate) enum Format {
 /// A picture that is drawn on the page.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Picture {
-    /// Its title.
     pub name: String,
     drawn: Element,
 }
 
-/// The colours in which the page is seen now.
+/// Resolves a theme to light or dark.
 pub(crate) fn colours(chosen: Theme) -> theme::Theme {
     let is_dark = match chosen {
-        Theme::Auto => browser::prefers("(prefers-color-scheme: dark)"),
+        Theme::Auto => browser::matches_media("(prefers-color-scheme: dark)"),
         Theme::Light => false,
         Theme::Dark => true,
     };
@@ -48,9 +47,9 @@ pub(crate) fn colours(chosen: Theme) -> theme::Theme {
     }
 }
 
-/// The diagram, and what is drawn below it.
+/// All exportable drawings on the page.
 pub(crate) fn all() -> Vec<Picture> {
-    /// Drawings that are large enough to be looked at alone.
+    /// Excludes small drawings such as sparklines.
     const DRAWN: &str = "svg[data-diagram], .panel svg.p-scene, .study svg.p-scene";
     let Ok(list) = browser::document().query_selector_all(DRAWN) else {
         return Vec::new();
@@ -70,7 +69,7 @@ pub(crate) fn all() -> Vec<Picture> {
     all
 }
 
-/// The heading above a picture, or the tab that it stands in.
+/// The picture's heading, or else the name of its tab.
 fn title(drawn: &Element) -> String {
     if drawn.has_attribute("data-diagram") {
         return DIAGRAM.to_owned();
@@ -86,7 +85,7 @@ fn title(drawn: &Element) -> String {
 }
 
 impl Picture {
-    /// The picture as a file of its own, with all of its colours inside.
+    /// Serializes the picture as SVG with embedded styles.
     fn standalone(&self, chosen: Theme) -> Option<String> {
         let text = XmlSerializer::new()
             .ok()?
@@ -115,10 +114,10 @@ pub(crate) fn save(title: &str, text: String, (width, height): (f64, f64), forma
         return browser::save(&format!("{name}.svg"), "image/svg+xml", &text);
     }
     spawn_local(async move {
-        let canvas = painted(&text, (width * SHARP, height * SHARP)).await;
+        let canvas = rasterize(&text, (width * PNG_SCALE, height * PNG_SCALE)).await;
         let offer = move |blob: JsValue| {
             if let Ok(blob) = blob.dyn_into::<Blob>() {
-                browser::offer(&format!("{name}.png"), &blob);
+                browser::download(&format!("{name}.png"), &blob);
             }
         };
         if let Some(canvas) = canvas {
@@ -134,37 +133,43 @@ pub(crate) fn file_stem(title: &str) -> String {
     words.join("-").to_ascii_lowercase()
 }
 
-/// An address that holds a drawing itself.
-fn as_address(text: &str) -> String {
+/// Encodes SVG text as a data URL.
+fn data_url(text: &str) -> String {
     format!(
         "data:image/svg+xml,{}",
         String::from(encode_uri_component(text))
     )
 }
 
-/// A canvas with a drawing on it; `None` if the browser cannot paint it.
-pub(crate) async fn painted(text: &str, (width, height): (f64, f64)) -> Option<HtmlCanvasElement> {
+/// Draws SVG text on a new canvas; `None` if the browser cannot.
+pub(crate) async fn rasterize(
+    text: &str,
+    (width, height): (f64, f64),
+) -> Option<HtmlCanvasElement> {
     let image = HtmlImageElement::new().ok()?;
-    image.set_src(&as_address(text));
+    image.set_src(&data_url(text));
     image.decode().await.ok()?;
     let canvas = browser::document().create_element("canvas").ok()?;
     let canvas: HtmlCanvasElement = canvas.unchecked_into();
     canvas.set_width(width.round() as u32);
     canvas.set_height(height.round() as u32);
-    let pen = pen(&canvas)?;
+    let context = context(&canvas)?;
     let (width, height) = (canvas.width().into(), canvas.height().into());
-    pen.draw_image_with_html_image_element_and_dw_and_dh(&image, 0.0, 0.0, width, height)
+    context
+        .draw_image_with_html_image_element_and_dw_and_dh(&image, 0.0, 0.0, width, height)
         .ok()?;
     Some(canvas)
 }
 
-/// Its pixels, row by row: red, green, blue and opacity of each.
+/// The canvas's RGBA pixels in row-major order.
 pub(crate) fn pixels(canvas: &HtmlCanvasElement) -> Option<Vec<u8>> {
     let (width, height) = (canvas.width().into(), canvas.height().into());
-    let data = pen(canvas)?.get_image_data(0.0, 0.0, width, height).ok()?;
+    let data = context(canvas)?
+        .get_image_data(0.0, 0.0, width, height)
+        .ok()?;
     Some(data.data().0)
 }
 
-fn pen(canvas: &HtmlCanvasElement) -> Option<CanvasRenderingContext2d> {
+fn context(canvas: &HtmlCanvasElement) -> Option<CanvasRenderingContext2d> {
     canvas.get_context("2d").ok()??.dyn_into().ok()
 }

@@ -1,109 +1,111 @@
-//! Everything that can happen to the page, and what it changes.
+//! The actions that the reducer handles.
 
-use netsplit_core::editor::Edit as Redesign;
+use netsplit_core::editor::Edit;
 use netsplit_core::frame::Frame;
 use netsplit_core::panel::Sought;
 use netsplit_core::session::{Response, Source};
 use netsplit_core::views::WantedRequests;
 
-use super::{ActiveSlider, Dialog, Looking, Manner, Missing, Ownership, Selection, Tab, Topic};
+use super::{
+    ActiveSlider, Dialog, EvidenceAction, HistoryMode, LoadError, Ownership, Selection, Tab, Topic,
+};
 use crate::browser::theme::Theme;
 use crate::ui::shared::Shared;
 
-/// Everything that can happen to the page.
+/// A user action or worker event.
 #[derive(Debug)]
 pub enum Action {
-    /// A link or a file is opened.
-    Open(Source, Manner),
+    /// Opens a link or a file.
+    Open(Source, HistoryMode),
     /// The lab of a link could not be fetched.
-    Missing(Missing),
-    /// A control, or any parameter by its path, gets another value; `dragging` while the gesture lasts.
+    LoadFailed(LoadError),
+    /// Sets a control or parameter.
     Set {
         /// Name of the control, or path of the parameter.
         name: String,
-        /// The value as people write it.
+        /// The value as typed.
         text: String,
-        /// More values will follow: all of them are one step of undo.
+        /// True during a gesture, whose values form one undo step.
         dragging: bool,
     },
-    /// Several parameters get other values, in one step of undo: paths, and values as people write them.
+    /// Sets several parameters, given as paths and values, in one undo step.
     Change(Vec<(String, String)>),
-    /// The finger is off the slider.
-    Settle,
+    /// Ends a drag or a text edit.
+    EndGesture,
     /// A slider is hovered, focused or moved.
     EnterSlider(ActiveSlider),
     /// The slider of this name is no longer in use.
     LeaveSlider(String),
-    /// The editor of the diagram is opened or closed.
+    /// Opens or closes the workspace.
     Editor(bool),
     /// Shows or hides the text in the workspace.
     ShowText(bool),
-    /// The diagram changes.
-    Edit(Redesign),
+    /// Edits the diagram.
+    Edit(Edit),
     /// The typed text, with its JSON or its syntax error.
     Write(String, Result<String, String>),
     /// Follows [`Self::Open`] for the user's own design. It has no effect if opening fails.
-    Own(Ownership),
-    /// A try of the story is done, by its place.
+    SetOwnership(Ownership),
+    /// Applies the try with this index.
     Try(u32),
-    /// Something goes wrong at the cursor: a fault as JSON, without `at`.
-    Intervene(String),
-    /// A fault is taken away, by its index.
-    Remove(u32),
-    /// Another seed.
+    /// Injects a fault at the cursor. The fault is JSON without `at`.
+    InjectFault(String),
+    /// Removes the fault with this index.
+    RemoveFault(u32),
+    /// Sets the seed.
     Seed(u32),
-    /// Back to the original.
+    /// Restores the original design.
     Reset,
-    /// One step back.
+    /// Undoes the last edit.
     Undo,
-    /// One step forward again.
+    /// Redoes the last undone edit.
     Redo,
-    /// The worker answers.
-    Answered(Box<Response>),
-    /// The simulation does not answer, and why.
-    Broke(String),
-    /// The present settings are run once more.
-    Again,
-    /// The cursor goes to a moment, in seconds.
+    /// Delivers a worker response.
+    Received(Box<Response>),
+    /// Reports a worker failure.
+    WorkerFailed(String),
+    /// Runs the current settings again.
+    Rerun,
+    /// Moves the cursor to a time in seconds.
     Seek(f64),
-    /// The next picture while playing.
+    /// Advances playback to this frame.
     Tick(Shared<Frame>),
     /// Play or pause.
     Play(bool),
-    /// Another speed.
+    /// Sets the playback speed.
     Speed(f64),
     /// Part that the inspector shows.
     Select(Option<Selection>),
     /// Shows a figure, or the architecture diagram, by its id.
     Figure(String),
-    /// Content below the diagram.
+    /// Activates a tab.
     Tab(Tab),
-    /// Other lines of the log are sought.
-    Sift(Sought),
-    /// Other requests are shown one by one.
-    Follow(WantedRequests),
-    /// A stretch of the run is looked at.
-    Look(Looking),
-    /// The last choice is let go of.
+    /// Sets the log filter.
+    FilterLog(Sought),
+    /// Opens the latency breakdown for these requests.
+    TraceRequests(WantedRequests),
+    /// Updates the evidence view.
+    Evidence(EvidenceAction),
+    /// Clears the innermost selection.
     Deselect,
-    /// A dialog is opened, or closed.
-    Show(Option<Dialog>),
+    /// Opens or closes a dialog.
+    ShowDialog(Option<Dialog>),
     /// The run that is shown becomes the baseline.
     Pin,
-    /// No baseline any more.
+    /// Removes the baseline.
     Unpin,
-    /// A or B is called something: 0 or 1, and the name.
+    /// Names run A (0) or B (1).
     Name(usize, String),
-    /// Baseline and present settings change places.
+    /// Swaps the baseline and the current settings.
     Swap,
     /// The first scenario becomes the baseline of the second; both are JSON.
     Compare(String, String),
-    /// A question to many runs; `None` closes its answer.
+    /// Starts a study; `None` closes it.
     Study(Option<Topic>),
-    /// Something could not be done.
+    /// Shows an error message.
     Problem(String),
-    /// The problems have been read.
+    /// Dismisses all error messages.
     Dismiss,
-    /// Light, dark, or as the system says.
+    /// Sets the theme.
     Theme(Theme),
 }

@@ -1,4 +1,4 @@
-//! Two scenarios, one after the other: the first becomes the baseline, the second is what is shown. Both may have names.
+//! Pins, swaps and names the runs of a comparison.
 
 use netsplit_core::link::LONGEST_NAME;
 use netsplit_core::session::Design;
@@ -12,21 +12,21 @@ impl State {
         self.chosen_figure = None;
         self.names = Shared::default();
         self.edit_to(before);
-        self.following = Some((after, self.seed()));
-        self.follow_up();
+        self.pending_comparison = Some((after, self.seed()));
+        self.continue_comparison();
     }
 
-    /// Pins the run that has come, if another was waiting for it, and goes on to that one.
-    pub(crate) fn follow_up(&mut self) {
+    /// Once the first run of a pending comparison is complete, pins it and starts the second.
+    pub(crate) fn continue_comparison(&mut self) {
         if self.summary.is_some()
             && self.is_current()
-            && let Some((after, seed)) = self.following.take()
+            && let Some((after, seed)) = self.pending_comparison.take()
         {
             self.pin();
-            // The verdict that a link opens is one of the second run.
-            let awaited = self.awaited.take();
+            // A link's verdict refers to the second run.
+            let pending_verdict = self.pending_verdict.take();
             self.edit(after, seed, None);
-            self.awaited = awaited;
+            self.pending_verdict = pending_verdict;
         }
     }
 
@@ -52,19 +52,19 @@ impl State {
         self.edit(other.design.clone(), other.seed, None);
     }
 
-    /// Names belong to a comparison and end with it.
+    /// Removes the baseline and the names of both runs.
     pub(crate) fn unpin(&mut self) {
         self.baseline = None;
         self.names = Shared::default();
     }
 
-    /// Calls A (0) or B (1) something; an empty name takes the old one away.
+    /// Names run A (0) or B (1). An empty string clears the name.
     pub(crate) fn name(&mut self, run: usize, name: &str) {
         let name = name.trim().chars().take(LONGEST_NAME).collect();
         self.names.change()[run] = name;
     }
 
-    /// The names of what is compared, as settings of a link.
+    /// The names of A and B as link parameters.
     pub(crate) fn named(&self) -> impl Iterator<Item = (String, String)> {
         let names = ["name-a", "name-b"].into_iter().zip(self.names.iter());
         let given = names.filter(|(_, name)| self.baseline.is_some() && !name.is_empty());

@@ -2,7 +2,7 @@
 
 use netsplit_core::session::Design;
 
-use super::history::Edit;
+use super::history::Snapshot;
 use super::{Reveal, State};
 use crate::ui::shared::Shared;
 
@@ -13,7 +13,7 @@ impl State {
     }
 
     pub(crate) fn edit(&mut self, design: Shared<Design>, seed: u32, gesture: Option<&str>) {
-        let edit = Edit {
+        let edit = Snapshot {
             design,
             seed,
             ..self.history.now().clone()
@@ -21,8 +21,8 @@ impl State {
         self.take(edit, gesture);
     }
 
-    /// Another edit; it is run if it runs otherwise than the one before.
-    pub(crate) fn take(&mut self, edit: Edit, gesture: Option<&str>) {
+    /// Records a snapshot, and starts a run if its design or seed has changed.
+    pub(crate) fn take(&mut self, edit: Snapshot, gesture: Option<&str>) {
         let now = self.history.now();
         let runs = !edit.runs_as(now);
         if runs || edit.done != now.done || edit.source != now.source {
@@ -33,7 +33,7 @@ impl State {
         }
     }
 
-    pub(crate) fn travel(&mut self, step: impl Fn(&mut Self) -> bool) {
+    pub(crate) fn navigate_history(&mut self, step: impl Fn(&mut Self) -> bool) {
         let before = self.history.now().clone();
         if step(self) && !self.history.now().runs_as(&before) {
             self.edited();
@@ -46,21 +46,21 @@ impl State {
             (self.selection, self.study, self.chosen_figure) = (None, None, None);
             self.unpin();
         }
-        self.point_at_nothing();
+        self.clear_highlights();
     }
 
-    /// The design is another one: it is run.
+    /// Resets the state that depends on the design, and starts a run.
     pub(crate) fn edited(&mut self) {
         if *self.outline != *self.design().outline {
             self.outline = self.design().outline.clone().into();
         }
         self.entries = Shared::default();
-        self.following = None;
-        self.point_at_nothing();
-        self.ask_again();
+        self.pending_comparison = None;
+        self.clear_highlights();
+        self.rerun();
     }
 
-    pub(crate) fn ask_again(&mut self) {
+    pub(crate) fn rerun(&mut self) {
         self.run += 1;
         if self.needs_preview() {
             self.preview_run = self.run;
@@ -68,14 +68,14 @@ impl State {
         self.broken = false;
     }
 
-    /// Points at nothing any more.
-    pub(crate) fn point_at_nothing(&mut self) {
-        self.pointed = Shared::default();
-        self.awaited = None;
+    /// Clears the highlights, pending verdict and previous results of the last try.
+    pub(crate) fn clear_highlights(&mut self) {
+        self.highlighted = Shared::default();
+        self.pending_verdict = None;
         self.before_try = None;
     }
 
-    /// Asks the page to scroll a view into sight.
+    /// Asks the page to scroll a view into view.
     pub(crate) fn reveal(&mut self, target: Reveal) {
         self.reveal = (self.reveal.0 + 1, target);
     }

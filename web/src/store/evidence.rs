@@ -1,4 +1,4 @@
-//! Views of a stretch of the run: the window, what is chosen in it, and the proof of a verdict.
+//! State of the evidence tabs: time range, filters, selection and open verdict.
 
 use netsplit_core::summary::{Evidence, Summary};
 use netsplit_core::views::{Operations, SpaceTime, Stretch, WantedOperations, WantedSpaceTime};
@@ -6,31 +6,29 @@ use netsplit_core::views::{Operations, SpaceTime, Stretch, WantedOperations, Wan
 use super::{State, Tab};
 use crate::ui::shared::Shared;
 
-/// Operations that the first look at a run shows.
-const FEW_OPERATIONS: u32 = 40;
+/// Approximate number of operations in an automatic time range.
+const INITIAL_OPERATIONS: u32 = 40;
 
-/// Messages that the first look at a run shows.
-const FEW_MESSAGES: u32 = 70;
+/// Approximate number of messages in an automatic time range.
+const INITIAL_MESSAGES: u32 = 70;
 
-/// Most bars, and most rows of them.
-const BARS: (u32, u32) = (400, 18);
+const MAX_BARS_AND_ROWS: (u32, u32) = (400, 18);
 
-/// Most messages, and most events.
-const ARROWS: u32 = 400;
+/// Applies separately to messages and to events.
+const MAX_ARROWS: u32 = 400;
 
-/// The shortest stretch, in seconds.
-const SHORTEST: f64 = 1e-5;
+const MIN_RANGE_SECONDS: f64 = 1e-5;
 
-/// Share of the stretch that lies before the cursor when it follows a run that plays.
-const BEFORE: f64 = 0.1;
+/// Margin kept beside the cursor during playback, as a fraction of the time range.
+const CURSOR_MARGIN: f64 = 0.1;
 
-/// Prefix of the badges of objectives; those of verdicts are just the id of the verdict.
+/// Prefix of an SLO's badge key. A verdict's key is its id.
 pub const WANTED: &str = "want ";
 
-/// View of a stretch of the run.
+/// View state of the Operations and Space-time tabs.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Look {
-    /// The stretch that is shown.
+pub struct EvidenceView {
+    /// The time range that is shown.
     pub window: Window,
     /// Index of the store whose calls are shown; the requests of clients if none.
     pub store: Option<u32>,
@@ -38,65 +36,65 @@ pub struct Look {
     pub key: Option<u32>,
     /// Only operations on the key of this request are shown: evidence is about one key.
     pub key_of: Option<u32>,
-    /// The request that is chosen.
+    /// The selected request.
     pub request: Option<u32>,
-    /// The event or message that is chosen.
+    /// The selected event or message.
     pub event: Option<u32>,
-    /// Proof of the verdict that was opened.
-    pub proof: Option<Shared<Proof>>,
-    /// Operations of the stretch, as the worker has answered.
+    /// The open verdict.
+    pub proof: Option<Shared<OpenVerdict>>,
+    /// The operations last received from the worker.
     pub operations: Option<Shared<Operations>>,
-    /// Messages and events of the stretch, as the worker has answered.
+    /// The messages and events last received from the worker.
     pub space_time: Option<Shared<SpaceTime>>,
 }
 
-/// A verdict that was opened.
+/// A verdict or SLO whose details are open.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Proof {
-    /// Its badge.
+pub struct OpenVerdict {
+    /// The key of its badge.
     pub badge: String,
-    /// Evidence that it does not hold.
+    /// Evidence of the violation.
     pub evidence: Option<Evidence>,
 }
 
-/// The stretch that is shown.
+/// The time range that is shown.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Window {
-    /// Around a moment, as long as seems right for what is shown.
+    /// An automatically sized range around a time.
     Around(f64),
-    /// The time of these requests.
+    /// The range that covers these requests.
     Of(Vec<u32>),
-    /// From one moment to another, in seconds.
+    /// An explicit range in seconds.
     Between(f64, f64),
 }
 
-/// Actions in a view of a stretch.
+/// A change to the evidence view.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Looking {
-    /// Another stretch, in seconds.
+pub enum EvidenceAction {
+    /// Sets the time range, in seconds.
     Between(f64, f64),
-    /// Closer to a moment, or further away where the factor is above 1; to the cursor if it says none.
+    /// Scales the range by a factor around a time, by default the cursor. A factor above 1 zooms out.
     Zoom(f64, Option<f64>),
-    /// Earlier or later by a share of the stretch.
+    /// Pans by a fraction of the range.
     Pan(f64),
-    /// The whole run.
-    Whole,
-    /// Back to the cursor, and to a stretch that seems right.
-    Here,
+    /// Shows the whole run.
+    FullRun,
+    /// Restores the automatic range around the cursor.
+    AtCursor,
     /// The calls to a store, or the requests of clients.
     Store(Option<u32>),
-    /// Only operations on a key, or all.
+    /// Sets or clears the key filter.
     Key(Option<u32>),
-    /// A request is chosen, or none.
+    /// Selects or deselects a request.
     Request(Option<u32>),
-    /// An event or a message is chosen, or none.
+    /// Selects or deselects an event or message.
     Event(Option<u32>),
-    /// A verdict is opened, or none.
-    Proof(Option<Proof>),
+    /// Opens or closes a verdict.
+    Verdict(Option<OpenVerdict>),
 }
 
-impl Proof {
-    /// Its verdict, or the objective that is none.
+impl OpenVerdict {
+    /// The verdict id or SLO expression.
     pub fn id(&self) -> &str {
         self.badge.strip_prefix(WANTED).unwrap_or(&self.badge)
     }
@@ -145,8 +143,8 @@ impl Window {
     }
 }
 
-impl Look {
-    /// Proof of the verdict that was opened.
+impl EvidenceView {
+    /// The evidence of the open verdict.
     pub fn evidence(&self) -> Option<&Evidence> {
         self.proof.as_ref()?.evidence.as_ref()
     }
@@ -156,11 +154,11 @@ impl Look {
         evidence.map_or_else(Vec::new, |evidence| evidence.requests.clone())
     }
 
-    /// The operations that are wanted from the worker.
+    /// The worker query for the Operations tab.
     pub fn wanted_operations(&self) -> WantedOperations {
-        let (bars, rows) = BARS;
+        let (bars, rows) = MAX_BARS_AND_ROWS;
         WantedOperations {
-            stretch: self.window.stretch(FEW_OPERATIONS),
+            stretch: self.window.stretch(INITIAL_OPERATIONS),
             store: self.store,
             key: self.key,
             key_of: self.key_of,
@@ -170,52 +168,61 @@ impl Look {
         }
     }
 
-    /// The part of the space-time diagram that is wanted from the worker.
+    /// The worker query for the Space-time tab.
     pub fn wanted_space_time(&self) -> WantedSpaceTime {
         WantedSpaceTime {
-            stretch: self.window.stretch(FEW_MESSAGES),
+            stretch: self.window.stretch(INITIAL_MESSAGES),
             chosen: self.event,
-            messages: ARROWS,
-            events: ARROWS,
+            messages: MAX_ARROWS,
+            events: MAX_ARROWS,
         }
     }
 
-    /// True if anything is chosen.
+    /// True if a request or event is selected.
     pub fn is_chosen(&self) -> bool {
         self.request.is_some() || self.event.is_some()
     }
 }
 
 impl State {
-    /// The stretch that the view in front shows, in seconds, once that is known.
-    pub fn stretch(&self) -> Option<(f64, f64)> {
-        let look = &self.look;
-        match (&look.window, self.tab) {
+    /// The active tab's time range in seconds, if known.
+    pub fn time_range(&self) -> Option<(f64, f64)> {
+        let evidence_view = &self.evidence_view;
+        match (&evidence_view.window, self.tab) {
             (Window::Between(from, to), _) => Some((*from, *to)),
-            (_, Tab::Operations) => look.operations.as_ref().map(|seen| (seen.from, seen.to)),
-            (_, Tab::SpaceTime) => look.space_time.as_ref().map(|seen| (seen.from, seen.to)),
+            (_, Tab::Operations) => evidence_view
+                .operations
+                .as_ref()
+                .map(|seen| (seen.from, seen.to)),
+            (_, Tab::SpaceTime) => evidence_view
+                .space_time
+                .as_ref()
+                .map(|seen| (seen.from, seen.to)),
             (_, Tab::Charts | Tab::Latencies | Tab::Log) => None,
         }
     }
 
-    /// The stretch, within the run and not too short; its length stays where it runs into an end.
-    pub(crate) fn show_stretch(&mut self, from: f64, to: f64) {
+    /// Sets the time range, clamping its length and shifting it to lie within the run.
+    pub(crate) fn set_time_range(&mut self, from: f64, to: f64) {
         let duration = self.duration();
-        let length = (to - from).clamp(SHORTEST.min(duration), duration);
+        let length = (to - from).clamp(MIN_RANGE_SECONDS.min(duration), duration);
         let from = from.clamp(0.0, duration - length);
-        self.look.window = Window::Between(from, from + length);
+        self.evidence_view.window = Window::Between(from, from + length);
     }
 
-    /// The stretch goes with the cursor where it would leave it.
+    /// Pans the time range to keep the cursor visible.
     pub(crate) fn follow(&mut self) {
-        let Some((from, to)) = self.stretch() else {
+        let Some((from, to)) = self.time_range() else {
             return;
         };
         let (length, cursor) = (to - from, self.cursor);
-        if self.playing && cursor > to - BEFORE * length && to < self.duration() {
-            self.show_stretch(cursor - BEFORE * length, cursor + (1.0 - BEFORE) * length);
+        if self.playing && cursor > to - CURSOR_MARGIN * length && to < self.duration() {
+            self.set_time_range(
+                cursor - CURSOR_MARGIN * length,
+                cursor + (1.0 - CURSOR_MARGIN) * length,
+            );
         } else if !(from..=to).contains(&cursor) {
-            self.show_stretch(cursor - length / 2.0, cursor + length / 2.0);
+            self.set_time_range(cursor - length / 2.0, cursor + length / 2.0);
         }
     }
 }

@@ -2,11 +2,10 @@
 
 use netsplit_core::session::Design;
 
-use super::{Ownership, SourceText, TEXT};
+use super::{Ownership, SourceText, TYPING_GESTURE};
 use crate::ui::shared::Shared;
 
-/// Steps that can be taken back; older ones are forgotten.
-const KEPT: usize = 200;
+const MAX_UNDO_STEPS: usize = 200;
 
 /// The lab or file that an edit descends from.
 #[derive(Clone, Debug)]
@@ -18,33 +17,31 @@ pub(crate) struct Origin {
     pub(crate) number: u32,
 }
 
-/// A design, its seed, and what was tried.
+/// One entry of the undo history.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Edit {
-    /// Design that is run.
+pub(crate) struct Snapshot {
     pub(crate) design: Shared<Design>,
     pub(crate) source: Option<Shared<SourceText>>,
-    /// Seed of the run.
     pub(crate) seed: u32,
-    /// Places of the tries that were done.
+    /// Indices of the applied tries.
     pub(crate) done: Vec<u32>,
     /// It differs between steps only after an undoable opening.
     pub(crate) origin: Shared<Origin>,
 }
 
-impl Edit {
-    /// True if both run the same.
+impl Snapshot {
+    /// True if both have the same design and seed.
     pub(crate) fn runs_as(&self, other: &Self) -> bool {
         *self.design == *other.design && self.seed == other.seed
     }
 }
 
-/// The present edit between those before it and those that were taken back.
+/// The current snapshot with the undo and redo stacks.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct History {
-    now: Edit,
-    past: Vec<Edit>,
-    future: Vec<Edit>,
+    now: Snapshot,
+    past: Vec<Snapshot>,
+    future: Vec<Snapshot>,
     /// The control that is being dragged: all of a drag is one step.
     gesture: Option<String>,
 }
@@ -52,7 +49,7 @@ pub(crate) struct History {
 impl History {
     pub(crate) fn new(design: Shared<Design>, seed: u32, origin: Origin) -> Self {
         Self {
-            now: Edit {
+            now: Snapshot {
                 design,
                 source: None,
                 seed,
@@ -65,17 +62,17 @@ impl History {
         }
     }
 
-    pub(crate) fn now(&self) -> &Edit {
+    pub(crate) fn now(&self) -> &Snapshot {
         &self.now
     }
 
     /// The current edit, to be changed without an undo step.
-    pub(crate) fn now_mut(&mut self) -> &mut Edit {
+    pub(crate) fn now_mut(&mut self) -> &mut Snapshot {
         &mut self.now
     }
 
     pub(crate) fn is_typing(&self) -> bool {
-        self.gesture.as_deref() == Some(TEXT)
+        self.gesture.as_deref() == Some(TYPING_GESTURE)
     }
 
     pub(crate) fn can_undo(&self) -> bool {
@@ -86,12 +83,12 @@ impl History {
         !self.future.is_empty()
     }
 
-    /// Another edit; part of the step before if it belongs to the same gesture.
-    pub(crate) fn edit(&mut self, edit: Edit, gesture: Option<&str>) {
+    /// Records a snapshot. Snapshots of the same gesture share one undo step.
+    pub(crate) fn edit(&mut self, edit: Snapshot, gesture: Option<&str>) {
         let continues = gesture.is_some() && self.gesture.as_deref() == gesture;
         if !continues {
             self.past.push(self.now.clone());
-            if self.past.len() > KEPT {
+            if self.past.len() > MAX_UNDO_STEPS {
                 self.past.remove(0);
             }
         }
@@ -104,14 +101,14 @@ impl History {
         self.gesture.is_some()
     }
 
-    /// The gesture is over: what comes next is a step of its own.
-    pub(crate) fn settle(&mut self) {
+    /// Makes the next edit start a new undo step.
+    pub(crate) fn end_gesture(&mut self) {
         self.gesture = None;
     }
 
-    /// One step back; true if there was one.
+    /// Returns false if there is nothing to undo.
     pub(crate) fn undo(&mut self) -> bool {
-        self.settle();
+        self.end_gesture();
         let Some(edit) = self.past.pop() else {
             return false;
         };
@@ -119,9 +116,9 @@ impl History {
         true
     }
 
-    /// One step forward again; true if there was one.
+    /// Returns false if there is nothing to redo.
     pub(crate) fn redo(&mut self) -> bool {
-        self.settle();
+        self.end_gesture();
         let Some(edit) = self.future.pop() else {
             return false;
         };

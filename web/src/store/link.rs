@@ -1,4 +1,4 @@
-//! The part of the page's state that a link carries beside the settings: what is open, and where.
+//! Converts between view state and link parameters.
 
 use netsplit_core::figures::DIAGRAM;
 use netsplit_core::session::{Design, Reading, WantedLink};
@@ -9,15 +9,19 @@ use super::{Reveal, Selection, State, Tab};
 use crate::browser::address;
 
 impl State {
-    /// Opens what a link names; a verdict is opened as soon as the run is there.
-    pub(crate) fn see(&mut self, stretch: Option<(f64, f64)>, view: &[(String, String)]) {
+    /// Applies a link's view parameters. A verdict opens when the run completes.
+    pub(crate) fn apply_view_params(
+        &mut self,
+        stretch: Option<(f64, f64)>,
+        view: &[(String, String)],
+    ) {
         for (name, value) in view {
             match name.as_str() {
                 "tab" => self.tab = Tab::named(value).unwrap_or(self.tab),
                 "select" => self.selection = Some(Selection::named(value)),
                 "name-a" => self.name(0, value),
                 "name-b" => self.name(1, value),
-                "proof" => self.awaited = Some(value.clone()),
+                "proof" => self.pending_verdict = Some(value.clone()),
                 "chart" => self.chart = Some(value.clone()),
                 "figure" => self.chosen_figure = Some(value.clone()),
                 _ => {}
@@ -26,36 +30,36 @@ impl State {
         if self.selection.is_some() && self.chosen_figure.is_none() {
             self.chosen_figure = Some(DIAGRAM.to_owned());
         }
-        // A chart scrolls itself into sight.
+        // A chart scrolls itself into view.
         if self.tab != Tab::Charts {
             self.reveal(Reveal::Panel);
         }
         if let Some((from, to)) = stretch {
-            self.look.window = Window::Between(from, to);
+            self.evidence_view.window = Window::Between(from, to);
         }
     }
 
-    /// A whole link to the present settings; to what is seen now if `at` says so.
+    /// The absolute URL of the current settings. If `at` is true, it includes the view and the cursor.
     pub fn link(&self, at: bool, view: &[(&str, String)]) -> String {
         let is_diagram = view.contains(&("view", "diagram".to_owned()));
         let view = view
             .iter()
             .map(|(name, value)| ((*name).to_owned(), value.clone()));
-        let mut seen = if at { self.seen() } else { Vec::new() };
+        let mut seen = if at { self.view_params() } else { Vec::new() };
         // A figure in the link would take the place of the diagram.
         seen.retain(|(name, _)| !(is_diagram && name == "figure"));
         address::base() + &self.address(at, view.chain(seen).collect())
     }
 
-    /// The link that opens the present settings, with the baseline; with the moment if `at` says so.
+    /// The relative URL of the current settings and baseline. If `at` is true, it includes the cursor.
     pub fn address(&self, at: bool, mut view: Vec<(String, String)>) -> String {
-        // Rounded up, so that what happened at the cursor has happened there too.
+        // Round up, so that the link includes the event at the cursor.
         let at = at.then(|| (self.cursor * 1e6 - 1e-4).ceil() / 1e6);
         view.extend(self.named());
         self.stem.1.address(self.seed(), at, &view)
     }
 
-    /// The question whose answer that link is made of.
+    /// The worker request that encodes the current settings as a link.
     pub fn wanted_link(&self) -> Reading {
         let baseline = self.baseline.as_ref();
         let wanted = WantedLink {
@@ -68,7 +72,7 @@ impl State {
         }
     }
 
-    /// The link to a design that was made from the same lab, and to nothing else.
+    /// The link request for a design derived from the current lab, without a baseline.
     pub(crate) fn link_to(&self, design: &Design) -> WantedLink {
         WantedLink {
             lab: self.lab.clone(),
@@ -78,15 +82,15 @@ impl State {
         }
     }
 
-    /// Tab, selection, verdict and stretch that are open, as settings of a link; nothing of what opens by itself.
-    pub fn seen(&self) -> Vec<(String, String)> {
+    /// The current view as link parameters, omitting defaults.
+    pub fn view_params(&self) -> Vec<(String, String)> {
         let tab = (self.tab != Tab::Charts).then(|| ("tab", self.tab.word().to_owned()));
         let selection = self.selection.as_ref();
         let selection = selection.map(|selection| ("select", selection.name().to_owned()));
-        let proof = self.look.proof.as_ref();
+        let proof = self.evidence_view.proof.as_ref();
         let proof = proof.map(|proof| ("proof", proof.id().to_owned()));
-        // Evidence brings its own stretch.
-        let stretch = match &self.look.window {
+        // Evidence determines its own time range.
+        let stretch = match &self.evidence_view.window {
             Window::Between(from, to) if proof.is_none() => {
                 let [from, to] = [*from, *to].map(Span::from_secs);
                 Some(("stretch", format!("{from}-{to}")))

@@ -31,12 +31,12 @@ use pending::EarlyPicture;
 use scale::Scale;
 
 pub use action::Action;
-pub use evidence::{Look, Looking, Proof, WANTED, Window};
+pub use evidence::{EvidenceAction, EvidenceView, OpenVerdict, WANTED, Window};
 pub use faults::{FaultList, PART_SLIDERS, plain_control};
 pub use netsplit_core::scenario::Tab;
 pub use source::{Ownership, SourceText};
-pub use step::Manner;
-pub(crate) use step::{Step, TEXT};
+pub use step::HistoryMode;
+pub(crate) use step::{PendingChange, TYPING_GESTURE};
 pub use study::{Range, SEEDS, Study, Topic};
 
 /// Sends actions to the reducer.
@@ -46,16 +46,16 @@ pub(crate) type Dispatch = yew::UseReducerDispatcher<State>;
 pub(crate) type Handle = yew::UseReducerHandle<State>;
 
 /// Milliseconds after the last move at which a slider or the cursor counts as settled.
-pub(crate) const SETTLED: u32 = 250;
+pub(crate) const DEBOUNCE_MS: u32 = 250;
 
-/// Seconds in which a whole run plays, unless another speed is chosen.
+/// Playback time of a whole run at the default speed, in seconds.
 const WHOLE_RUN: f64 = 20.0;
 
 /// Lowest speed at which a run plays.
-pub const SLOWEST: f64 = 0.01;
+pub const MIN_SPEED: f64 = 0.01;
 
 /// Highest speed at which a run plays.
-pub const FASTEST: f64 = 100.0;
+pub const MAX_SPEED: f64 = 100.0;
 
 /// State of the page.
 #[derive(Clone, PartialEq, Debug)]
@@ -64,19 +64,19 @@ pub struct State {
     pub lab: Option<String>,
     /// Design that "reset" returns to.
     pub original: Shared<Design>,
-    /// Designs and seeds; undo goes back through these.
+    /// The undo history.
     pub(crate) history: History,
-    /// Steps that have not been taken yet; the worker has the first.
-    pub(crate) steps: Vec<Shared<Step>>,
-    /// Number of the intentions that the worker was asked to carry out.
-    pub asked: u32,
-    /// Title and story; they are replaced only by others that differ.
+    /// Queued changes. The first is in flight.
+    pub(crate) queue: Vec<Shared<PendingChange>>,
+    /// Number of changes sent to the worker.
+    pub amend_count: u32,
+    /// The title and story. Replaced only when they change, to avoid rendering again.
     pub outline: Shared<Outline>,
     /// The link to the settings, with the number of their run.
     pub stem: (u32, Shared<Stem>),
-    /// The address that goes into the history of the browser, if the scenario was opened from within the page.
+    /// The address that goes into the browser history, if the scenario was opened from within the page.
     pub visited: Option<Shared<String>>,
-    /// Number of the newest run that was asked for.
+    /// Number of the newest run that was requested.
     pub run: u32,
     /// Number of the run that is shown; 0 before the first.
     pub shown: u32,
@@ -90,59 +90,59 @@ pub struct State {
     pub(crate) details_run: u32,
     /// The slider that is hovered, focused or dragged.
     pub slider: Option<Shared<ActiveSlider>>,
-    /// The moment that is looked at, in seconds.
+    /// The displayed simulation time, in seconds.
     pub cursor: f64,
-    /// The event that was stepped to, in a sentence, with its moment.
+    /// The time and description of the event last stepped to.
     pub event: Option<(f64, String)>,
-    /// Number of times that the cursor was moved by hand: playing starts anew from there.
+    /// Number of seeks. Each one restarts the player.
     pub moves: u32,
     /// The part of the run that is played, in seconds.
     pub range: (f64, f64),
-    /// True while the cursor moves by itself.
+    /// True during playback.
     pub playing: bool,
-    /// Speed that was chosen, in seconds of the run in a second of playing.
+    /// The user's playback speed, in simulated seconds per second.
     pub(crate) chosen_speed: Option<f64>,
     /// Part that the inspector shows.
     pub selection: Option<Selection>,
     /// The run that others are compared with.
     pub baseline: Option<Shared<Baseline>>,
-    /// Names of A and B, as a person wrote them; empty where nobody did.
+    /// The user's names for A and B; empty if unnamed.
     pub names: Shared<[String; 2]>,
-    /// Designs that are run on many seeds.
+    /// The open study.
     pub study: Option<Shared<Study>>,
-    /// Outcome of the last change of the diagram, in sentences; `None` while the editor is closed.
+    /// Messages about the last diagram edit; `None` while the workspace is closed.
     pub editing: Option<Shared<Vec<String>>>,
     pub(crate) workspace: Workspace,
     /// The dialog that is open.
     pub dialog: Option<Dialog>,
-    /// Sentences about what could not be done, until they are dismissed.
+    /// Error messages that have not been dismissed.
     pub problems: Shared<Vec<String>>,
     /// The lab that could not be fetched.
-    pub missing: Option<Missing>,
-    /// Problems that keep the present settings from being run.
+    pub missing: Option<LoadError>,
+    /// Validation errors of the current settings.
     pub issues: Shared<Issues>,
-    /// Values that were refused, or are not accepted yet.
-    pub entries: Shared<Vec<Entry>>,
-    /// Content below the diagram.
+    /// Field values that are pending or were rejected.
+    pub entries: Shared<Vec<FieldInput>>,
+    /// The active tab.
     pub tab: Tab,
     /// Log around the cursor.
     pub log: Shared<Vec<LogLine>>,
-    /// Lines of it that are sought.
+    /// The log filter.
     pub sought: Sought,
-    /// View of a stretch of the run.
-    pub look: Look,
-    /// Where the time of slow requests went, with the number of the run.
+    /// View state of the Operations and Space-time tabs.
+    pub evidence_view: EvidenceView,
+    /// The latency breakdown, with its run number.
     pub why: Option<(u32, Shared<Explanation>)>,
-    /// The requests that are shown one by one with it.
+    /// Selects the requests that are shown as waterfalls.
     pub requests: WantedRequests,
-    /// Metrics that the try that was done last points at.
-    pub pointed: Shared<Vec<String>>,
-    /// A verdict that is opened as soon as its run is there.
-    pub(crate) awaited: Option<String>,
-    /// The chart that a link leads to, by its id.
+    /// Ids of the metrics that the last try highlights.
+    pub highlighted: Shared<Vec<String>>,
+    /// The verdict to open when the run completes.
+    pub(crate) pending_verdict: Option<String>,
+    /// Id of the chart that the link points to.
     pub chart: Option<String>,
-    /// A scenario and its seed that are run as soon as the run before them is pinned.
-    pub(crate) following: Option<(Shared<Design>, u32)>,
+    /// The design and seed to run once the current run is pinned.
+    pub(crate) pending_comparison: Option<(Shared<Design>, u32)>,
     /// State tables of the selected node at the cursor, with the index of that node.
     pub state_tables: Option<(u32, Shared<Vec<StateTable>>)>,
     /// The figure that the user or a link chose instead of the story's.
@@ -161,11 +161,11 @@ pub struct State {
     pub(crate) preview_run: u32,
     /// Results of the run before the last try, until the next change.
     pub before_try: Option<Shared<Summary>>,
-    /// The view to scroll into sight, and a counter that increases with each request to do so.
+    /// The view to scroll into view, and a counter that increases with each request to do so.
     pub reveal: (u32, Reveal),
-    /// Light, dark, or as the system says.
+    /// The colour theme.
     pub theme: Theme,
-    /// True if the simulation does not answer.
+    /// True if the simulation worker has failed.
     pub broken: bool,
 }
 
@@ -181,7 +181,7 @@ pub(crate) struct Workspace {
 /// A node, a process or a call, by its name: indices change with the topology.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Selection {
-    /// All of a node.
+    /// A node with all its processes.
     Node(String),
     /// One of its processes.
     Process(String),
@@ -224,12 +224,12 @@ pub enum Dialog {
     Designs,
     /// Links and files.
     Share,
-    /// Keys and words.
+    /// Help and keyboard shortcuts.
     Help,
-    /// What will hurt in the scenario.
+    /// Design advice.
     Advice,
-    /// Places to begin a new one.
-    Beginning,
+    /// Starting points for a new design.
+    NewDesign,
     /// Builds a model from traces and manifests.
     Import,
     /// Stress tests the scenario.
@@ -238,39 +238,39 @@ pub enum Dialog {
 
 /// A lab that could not be fetched, and the link that it belongs to.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Missing {
-    /// The reason, in a sentence.
-    pub says: String,
-    /// Part of the link behind `?`.
+pub struct LoadError {
+    /// The error message.
+    pub message: String,
+    /// Part of the link after `?`.
     pub query: String,
-    /// Part of the link behind `#`.
+    /// Part of the link after `#`.
     pub fragment: String,
 }
 
-impl Missing {
-    /// A lab that has come and is no scenario.
+impl LoadError {
+    /// The error for a downloaded lab that cannot be parsed.
     pub fn unreadable(query: &str, fragment: &str, issues: &Issues) -> Self {
         Self {
-            says: format!("The lab could not be read: {issues}"),
+            message: format!("The lab could not be read: {issues}"),
             query: query.to_owned(),
             fragment: fragment.to_owned(),
         }
     }
 }
 
-/// A value that was entered and is not part of the scenario.
+/// An entered value that is pending or was rejected.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Entry {
+pub struct FieldInput {
     /// Name of the control, or path of the parameter.
     pub name: String,
     /// As it was entered.
     pub text: String,
-    /// Found and allowed values, in a sentence; `None` until the worker has answered.
+    /// The validation error; `None` while the value is pending.
     pub problem: Option<String>,
 }
 
-impl Entry {
-    /// The one of a name among several.
+impl FieldInput {
+    /// Finds the input for a control or parameter.
     pub fn find(entries: &[Self], name: &str) -> Option<Self> {
         entries.iter().find(|entry| entry.name == name).cloned()
     }
@@ -283,7 +283,7 @@ pub struct Baseline {
     pub run: u32,
     /// Results of that run.
     pub summary: Shared<Summary>,
-    /// State of everything at the moment at which it was pinned.
+    /// The frame at the cursor when the run was pinned.
     pub frame: Shared<Frame>,
     /// Its scenario.
     pub design: Shared<Design>,
@@ -292,7 +292,7 @@ pub struct Baseline {
 }
 
 impl Selection {
-    /// Part of that name: `app`, `app/2` or `lb->app`.
+    /// Parses a name such as `app`, `app/2` or `lb->app`.
     pub fn named(name: &str) -> Self {
         let kind = if name.contains("->") {
             Self::Call
@@ -311,7 +311,7 @@ impl Selection {
         }
     }
 
-    /// The name that edits have for it: processes belong to their node.
+    /// The name of the node or call. A process resolves to its node.
     pub fn node_or_call(&self) -> &str {
         match self {
             Self::Node(name) | Self::Call(name) => name,
@@ -319,7 +319,7 @@ impl Selection {
         }
     }
 
-    /// Paths of what the scenario says of it: a node, with the load that comes from it, or a call.
+    /// The scenario paths that configure the selection.
     pub fn paths(&self) -> Vec<String> {
         match self {
             Self::Node(_) | Self::Process(_) => {
@@ -332,10 +332,10 @@ impl Selection {
 }
 
 impl State {
-    /// The page as a link opens it.
+    /// The initial state for a link.
     pub fn open(link: &Opened) -> Self {
         let (design, seed) = link.first.clone();
-        let following = link.second.clone();
+        let pending_comparison = link.second.clone();
         let origin = Origin {
             lab: link.lab.clone(),
             original: link.original.clone().into(),
@@ -348,8 +348,8 @@ impl State {
             original: link.original.clone().into(),
             outline: design.outline.clone().into(),
             history: History::new(design.into(), seed, origin),
-            steps: Vec::new(),
-            asked: 0,
+            queue: Vec::new(),
+            amend_count: 0,
             stem: Default::default(),
             visited: None,
             run: 1,
@@ -378,13 +378,13 @@ impl State {
             tab: Tab::Charts,
             log: Shared::default(),
             sought: Sought::default(),
-            look: Look::default(),
+            evidence_view: EvidenceView::default(),
             why: None,
             requests: WantedRequests::default(),
-            pointed: Shared::default(),
-            awaited: None,
+            highlighted: Shared::default(),
+            pending_verdict: None,
             chart: None,
-            following: following.map(|(design, seed)| (design.into(), seed)),
+            pending_comparison: pending_comparison.map(|(design, seed)| (design.into(), seed)),
             state_tables: None,
             chosen_figure: None,
             figures: Shared::default(),
@@ -399,11 +399,11 @@ impl State {
             broken: false,
         };
         state.cursor = state.cursor.clamp(0.0, state.duration());
-        state.see(link.stretch, &link.view);
+        state.apply_view_params(link.stretch, &link.view);
         state
     }
 
-    /// Design that is run.
+    /// The current design.
     pub fn design(&self) -> &Shared<Design> {
         &self.history.now().design
     }
@@ -418,12 +418,12 @@ impl State {
         self.history.is_dragging()
     }
 
-    /// True if there is a step to take back.
+    /// True if an edit can be undone.
     pub fn can_undo(&self) -> bool {
         self.history.can_undo()
     }
 
-    /// True if a step was taken back.
+    /// True if an edit can be redone.
     pub fn can_redo(&self) -> bool {
         self.history.can_redo()
     }
@@ -438,9 +438,9 @@ impl State {
         self.outline.duration
     }
 
-    /// Seconds of the run in a second of playing.
+    /// Simulated seconds per second of playback.
     pub fn speed(&self) -> f64 {
-        let usual = (self.duration() / WHOLE_RUN).clamp(SLOWEST, FASTEST);
+        let usual = (self.duration() / WHOLE_RUN).clamp(MIN_SPEED, MAX_SPEED);
         self.chosen_speed.unwrap_or(usual)
     }
 
@@ -462,7 +462,7 @@ impl State {
         }
     }
 
-    /// True if what is shown belongs to the present settings.
+    /// True if the displayed results belong to the current settings.
     pub fn is_current(&self) -> bool {
         self.shown == self.run && self.issues.0.is_empty()
     }

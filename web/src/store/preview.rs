@@ -6,7 +6,7 @@ use serde_json::Value;
 use super::State;
 
 /// Events of a full run from which a drag shows previews.
-pub(crate) const HEAVY: u64 = 500_000;
+pub(crate) const HEAVY_RUN_EVENTS: u64 = 500_000;
 
 /// Events that a preview aims for.
 const PREVIEW: f64 = 100_000.0;
@@ -39,7 +39,7 @@ impl State {
         self.is_dragging()
             && !self.history.is_typing()
             && self.lab.is_none()
-            && self.full_events > HEAVY
+            && self.full_events > HEAVY_RUN_EVENTS
     }
 }
 

@@ -1,14 +1,13 @@
-//! Positions of a slider, each with its value: round numbers from one end to the other, in equal steps or in equal ratios.
+//! Maps slider positions to round values on a linear or logarithmic scale.
 
 use netsplit_core::params::Kind;
 
-/// A slider of equal steps has at least about this many, and up to two and a half times as many.
+/// A linear slider has between about 1 and 2.5 times this many steps.
 const EQUAL_STEPS: f64 = 100.0;
 
-/// Steps of a slider whose author says how large they are, at most.
-const MOST_STEPS: f64 = 1000.0;
+const MAX_STEPS: f64 = 1000.0;
 
-/// The values that a slider can stand on, in order.
+/// A slider's values in ascending order.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Scale {
     values: Vec<f64>,
@@ -20,10 +19,10 @@ impl Scale {
     pub fn new(kind: Kind, (min, max): (f64, f64), logarithmic: bool, step: Option<f64>) -> Self {
         let whole = matches!(kind, Kind::Count | Kind::Bytes);
         let logarithmic = logarithmic && min > 0.0 && step.is_none();
-        let step = step.map(|step| step.max((max - min) / MOST_STEPS));
+        let step = step.map(|step| step.max((max - min) / MAX_STEPS));
         let between = if let Some(step) = step.filter(|step| *step > 0.0) {
             let count = ((max - min) / step) as u32;
-            let value = |place: u32| tidy(min + step * f64::from(place));
+            let value = |index: u32| round_decimal(min + step * f64::from(index));
             (1..=count).map(value).collect()
         } else if logarithmic {
             ratios(min, max, whole)
@@ -73,7 +72,7 @@ fn steps(min: f64, max: f64, whole: bool) -> Vec<f64> {
     let first = (min / step).floor() as i64;
     let last = (max / step).ceil() as i64;
     (first..=last)
-        .map(|count| tidy(count as f64 * step))
+        .map(|count| round_decimal(count as f64 * step))
         .collect()
 }
 
@@ -86,7 +85,9 @@ fn ratios(min: f64, max: f64, whole: bool) -> Vec<f64> {
         .chain((50..100).step_by(5));
     (first..last)
         .flat_map(|decade| mantissas.clone().map(move |mantissa| (decade, mantissa)))
-        .map(|(decade, mantissa)| tidy(f64::from(mantissa) * libm::exp10(f64::from(decade - 1))))
+        .map(|(decade, mantissa)| {
+            round_decimal(f64::from(mantissa) * libm::exp10(f64::from(decade - 1)))
+        })
         .filter(|value| !whole || value.fract() == 0.0)
         .collect()
 }
@@ -100,8 +101,8 @@ fn round_step(size: f64) -> f64 {
     factor.unwrap_or(1.0) * power
 }
 
-/// Without the dust of binary fractions, so that it prints short: twelve digits are kept.
-fn tidy(value: f64) -> f64 {
+/// Rounds to twelve significant digits to remove floating-point error.
+fn round_decimal(value: f64) -> f64 {
     // Powers of ten are exact up to this one, so the quotient is the float nearest to the decimal number.
     const EXACT: f64 = 22.0;
     let decimals = (11.0 - libm::log10(value.abs()).floor()).clamp(0.0, EXACT);
@@ -114,9 +115,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn dust_is_taken_off() {
+    fn rounding_removes_floating_point_error() {
         let dusty = [0.1 * 3.0, 0.0, 1.1 * 1e-7 * 3.0, -0.7 * 0.1, 1.1 * 1e14];
-        assert_eq!(dusty.map(tidy), [0.3, 0.0, 3.3e-7, -0.07, 1.1e14]);
+        assert_eq!(dusty.map(round_decimal), [0.3, 0.0, 3.3e-7, -0.07, 1.1e14]);
     }
 
     #[test]
@@ -138,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn steps_are_as_large_as_they_are_said_to_be() {
+    fn an_explicit_step_is_honoured() {
         let scale = Scale::new(Kind::Rate, (10.0, 100.0), true, Some(25.0));
         let values: Vec<_> = (0..=scale.last()).map(|step| scale.value(step)).collect();
         assert_eq!(values, [10.0, 35.0, 60.0, 85.0, 100.0]);
@@ -157,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn every_position_is_found_again() {
+    fn positions_round_trip() {
         for scale in [
             Scale::new(Kind::Share, (0.0, 1.0), false, None),
             Scale::new(Kind::Rate, (1.0, 37.0), false, None),

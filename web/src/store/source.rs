@@ -6,7 +6,7 @@
 use netsplit_core::params::Issues;
 use serde_json::{Value, json};
 
-use super::{State, Step};
+use super::{PendingChange, State};
 use crate::ui::shared::Shared;
 
 /// A scenario as it was typed, or read from a file.
@@ -42,8 +42,8 @@ impl Ownership {
 impl State {
     /// The last typed text, and whether it is a draft: invalid, or not checked yet.
     pub(crate) fn source(&self) -> Option<(&str, bool)> {
-        let unchecked = self.steps.iter().rev().find_map(|step| match &**step {
-            Step::Write(text, _) => Some((text.as_str(), true)),
+        let unchecked = self.queue.iter().rev().find_map(|step| match &**step {
+            PendingChange::Write(text, _) => Some((text.as_str(), true)),
             _ => None,
         });
         let checked = self.history.now().source.as_ref();

@@ -5,16 +5,16 @@ use netsplit_core::session::{Intention, Reading};
 use super::faults::{FaultList, PartSlider};
 use super::{Ownership, State, Topic};
 
-/// Something that a person does with the settings.
+/// A queued change to the settings.
 #[derive(Debug)]
-pub(crate) enum Step {
-    /// An intention, which the worker carries out.
-    Ask(Intention, Manner),
+pub(crate) enum PendingChange {
+    /// A change that the worker applies.
+    Amend(Intention, HistoryMode),
     /// The typed text, with its JSON or its syntax error.
     Write(String, Result<String, String>),
-    Own(Ownership),
+    SetOwnership(Ownership),
     /// The end of a gesture.
-    Settle,
+    EndGesture,
     Seed(u32),
     Reset,
     Undo,
@@ -23,41 +23,46 @@ pub(crate) enum Step {
     Study(Option<Topic>),
 }
 
-/// The place of an intention in the history, be it that of undo or that of the browser.
+/// How a change affects the undo history or the browser history.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Manner {
-    /// It gets an entry of its own.
-    Own,
-    /// It belongs to one that is there: a drag goes on, or Back has led to a link.
-    Continued,
-    /// It opens a scenario as one step of undo, and keeps the steps before it.
+pub enum HistoryMode {
+    /// Adds an entry.
+    Push,
+    /// Reuses the current entry, as during a drag or after Back.
+    Replace,
+    /// Opens a scenario as one undo step, keeping the earlier history.
     Undoable,
 }
 
-impl Step {
+impl PendingChange {
     pub(crate) fn opens(&self) -> bool {
-        matches!(self, Self::Ask(Intention::Open(_), _) | Self::Own(_))
+        matches!(
+            self,
+            Self::Amend(Intention::Open(_), _) | Self::SetOwnership(_)
+        )
     }
 
     /// Name of the gesture that it is a part of.
     pub(crate) fn gesture(&self) -> Option<&str> {
         match self {
-            Self::Ask(Intention::Set(name, _), Manner::Continued) => Some(name),
-            Self::Write(..) => Some(TEXT),
+            Self::Amend(Intention::Set(name, _), HistoryMode::Replace) => Some(name),
+            Self::Write(..) => Some(TYPING_GESTURE),
             _ => None,
         }
     }
 }
 
-/// Name of the gesture of typing the scenario: until the text is left, all of it is one step of undo. No control is called so.
-pub(crate) const TEXT: &str = "";
+/// The gesture name for editing the scenario text. It cannot collide with a control's name.
+pub(crate) const TYPING_GESTURE: &str = "";
 
 impl State {
-    /// The question that the steps wait for; it is another one whenever [`Self::asked`] grows.
-    pub fn question(&self) -> Option<Reading> {
-        let intention = match &**self.steps.first()? {
-            Step::Ask(intention, _) => self.resolve(intention).unwrap_or_else(|| intention.clone()),
-            Step::Write(_, Ok(json)) => Intention::Write(json.clone()),
+    /// The worker request for the first queued change. It must be sent whenever [`Self::amend_count`] increases.
+    pub fn pending_request(&self) -> Option<Reading> {
+        let intention = match &**self.queue.first()? {
+            PendingChange::Amend(intention, _) => {
+                self.resolve(intention).unwrap_or_else(|| intention.clone())
+            }
+            PendingChange::Write(_, Ok(json)) => Intention::Write(json.clone()),
             _ => return None,
         };
         Some(Reading::Amend {
@@ -77,8 +82,8 @@ impl State {
         Some(slider.intention(part, text, &FaultList::of(self.design())))
     }
 
-    /// True while a step has not been taken yet.
+    /// True while any change is queued.
     pub fn is_changing(&self) -> bool {
-        !self.steps.is_empty()
+        !self.queue.is_empty()
     }
 }

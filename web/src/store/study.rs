@@ -1,4 +1,4 @@
-//! Designs on many seeds, beside the run that is shown: what was asked, and of which scenarios.
+//! Studies: analyses that need many runs.
 
 use netsplit_core::session::{Design, WantedLink};
 
@@ -6,35 +6,35 @@ use super::State;
 use crate::ui::shared::Shared;
 use crate::workers::optimization::Request;
 
-/// A question that one run cannot answer.
+/// The kind of study, with its parameters.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Topic {
-    /// Effect of the changes since A, beyond chance.
+    /// Runs the design, and the baseline if any, on many seeds.
     Check,
     /// Effect of a control over a range.
     Sweep(Range),
     /// Effect of two controls over their ranges, by their names.
     Map([String; 2]),
-    /// Other seeds and faults that break an objective or a verdict; `None` for any that holds.
+    /// Searches seeds and faults for a violation of this check; `None` for any passing check.
     Search(Option<String>),
-    /// The moment that decided that an objective or a verdict is violated.
+    /// Finds when the violation of this check became inevitable.
     Inevitable(String),
     /// The cheapest design that meets the SLOs; `None` until the form is submitted.
     Cheapest(Option<Request>),
 }
 
-/// A range that a sweep was asked for.
+/// The parameters of a sweep.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Range {
     /// The control; the first slider if none is named.
     pub control: Option<String>,
-    /// The ends, as people write them; those of the slider if they are left out.
+    /// The bounds as typed. They default to the slider's bounds.
     pub ends: [Option<String>; 2],
     /// Seeds for each value; [`SEEDS`] if that is left out.
     pub seeds: Option<u32>,
 }
 
-/// Seeds for each value of a sweep, if nothing else is asked for.
+/// Default number of seeds per sweep value.
 pub const SEEDS: u32 = 6;
 
 impl Range {
@@ -44,12 +44,12 @@ impl Range {
     }
 }
 
-/// A question, with the scenarios that it was asked of.
+/// A study, with the scenarios at the time it started.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Study {
-    /// The question.
+    /// The kind of study.
     pub topic: Topic,
-    /// Its number: the same question may be asked again.
+    /// A sequence number that distinguishes repetitions.
     pub number: u32,
     /// The scenario.
     pub design: Shared<Design>,
@@ -58,17 +58,17 @@ pub struct Study {
     /// The link to the scenario.
     pub(crate) link: WantedLink,
     pub(crate) seed: u32,
-    /// Objectives and verdicts that the run violates.
+    /// SLOs and verdicts that the run violates.
     pub violated: Vec<String>,
-    /// The seconds between which the failure that is asked about came about, if they are known.
+    /// The time range in which the failure arose, in seconds, if known.
     pub shown: Option<[f64; 2]>,
 }
 
 impl State {
-    /// An objective or a verdict that the run violates: the one that is open, or the first.
+    /// An SLO or a verdict that the run violates: the one that is open, or the first.
     pub fn violated(&self) -> Option<String> {
         let violated: Vec<_> = self.summary.as_ref()?.violated().collect();
-        let open = self.look.proof.as_ref().map(|proof| proof.id());
+        let open = self.evidence_view.proof.as_ref().map(|proof| proof.id());
         let open = open.filter(|open| violated.contains(open));
         open.or(violated.first().copied()).map(str::to_owned)
     }

@@ -1,4 +1,4 @@
-//! The present design on many seeds, beside A on the same seeds: a difference counts only if chance does not explain it.
+//! Runs the design and the baseline on the same seeds, and tests their differences for significance.
 
 use netsplit_core::experiment::seeds::{self, Answers, Compared, Domain, Estimate};
 use netsplit_core::summary::Holds;
@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::samples::Samples;
 use super::sweep::truncations;
 use super::{
-    StudyCardProps, is_nothing, margin, progress, quoted, use_in_sight, use_links, use_work,
+    StudyCardProps, is_zero, margin, progress, quoted, use_links, use_scroll_into_view, use_task,
 };
 use crate::evidence::tiles::magnitude;
 use crate::ui::copy::Snippet;
@@ -16,23 +16,22 @@ use crate::ui::copy::Snippet;
 /// Seeds on which each design runs.
 const SEEDS: u32 = 30;
 
-/// The comparison.
 #[component]
 pub(crate) fn Check(props: &StudyCardProps) -> Html {
     let study = &props.study;
     let links = use_links(study);
     let current = study.is_of(&props.design, props.baseline.as_ref());
-    let work = use_work(
+    let work = use_task(
         study.number,
         || Samples::new(study.designs(), SEEDS),
         current,
     );
     let samples = work.task.borrow();
-    let answers = samples.in_step();
+    let answers = samples.paired();
     let is_seen = answers.first().is_some_and(|answers| !answers.is_empty());
-    let place = use_in_sight(study.number, is_seen);
+    let node_ref = use_scroll_into_view(study.number, is_seen);
     html! {
-        <div ref={place}>
+        <div ref={node_ref}>
             { progress(props, &work, current) }
             { refusals(&samples) }
             { truncations(&samples) }
@@ -61,7 +60,7 @@ fn refusals(samples: &Samples) -> Html {
     }
 }
 
-/// Objectives and verdicts, then metrics, of one design or of two.
+/// SLOs and verdicts, then metrics, of one design or of two.
 fn table(answers: &[Vec<Answers>]) -> Html {
     let (Some(a), Some(b)) = (answers.first(), answers.last()) else {
         return Html::default();
@@ -141,8 +140,8 @@ fn uncertainty(unit: Unit, domain: Domain, estimate: Estimate) -> String {
 fn difference(row: &Compared) -> Html {
     let difference = row.difference;
     let size = magnitude(row.unit, difference.mean.abs());
-    // A difference of which nothing is left in print is none.
-    if is_nothing(&size) {
+    // Treat a difference that rounds to zero as no difference.
+    if is_zero(&size) {
         return html! { <td class="chance">{ "same" }</td> };
     }
     let sign = if difference.mean < 0.0 {
@@ -161,7 +160,7 @@ fn difference(row: &Compared) -> Html {
     }
 }
 
-/// In how many runs an objective or a verdict holds.
+/// The row that counts the runs in which a check passed.
 fn judged(name: &str, answers: &[Vec<Answers>]) -> Html {
     let held = |answers: &Vec<Answers>| {
         let count = |outcome| seeds::count(answers, name, outcome);

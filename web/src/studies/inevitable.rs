@@ -1,4 +1,4 @@
-//! The moment that decided a failure: the same past, other luck from some moment on, and the chance that it fails again.
+//! Finds when a failure became inevitable, by continuing the run from branch points with new seeds.
 
 use netsplit_core::experiment::seeds::Estimate;
 use netsplit_core::unit::Unit;
@@ -7,17 +7,18 @@ use yew::prelude::*;
 
 use super::search::notes;
 use super::trials::Trials;
-use super::{StudyCardProps, choosing, progress, quoted, use_in_sight, use_links, use_work};
+use super::{
+    StudyCardProps, progress, quoted, selection_handlers, use_links, use_scroll_into_view, use_task,
+};
 use crate::store::{Action, Tab, Topic};
 use crate::ui::copy::Snippet;
 use crate::ui::size::use_size;
 use crate::ui::{choice, scene};
-use crate::workers::experiment::Aim;
+use crate::workers::experiment::ExperimentKind;
 
 /// Height of the chart in pixels.
 const HEIGHT: f64 = 230.0;
 
-/// The inquest.
 #[component]
 pub(crate) fn Inevitable(props: &StudyCardProps) -> Html {
     let study = &props.study;
@@ -27,17 +28,18 @@ pub(crate) fn Inevitable(props: &StudyCardProps) -> Html {
         _ => String::new(),
     };
     let current = *study.design == *props.design;
-    let begin = || Trials::new(study.brief(Aim::Moment(want.clone(), study.shown)));
-    let work = use_work(study.number, begin, current);
+    let begin =
+        || Trials::new(study.spec(ExperimentKind::Inevitability(want.clone(), study.shown)));
+    let work = use_task(study.number, begin, current);
     let trials = work.task.borrow();
     let moments = &trials.report.moments;
-    let place = use_in_sight(study.number, !moments.is_empty());
+    let node_ref = use_scroll_into_view(study.number, !moments.is_empty());
     let dispatch = props.dispatch.clone();
     let another =
         Callback::from(move |want| dispatch.dispatch(Action::Study(Some(Topic::Inevitable(want)))));
     let request = Some(&want).filter(|want| !study.violated.contains(want));
     html! {
-        <div ref={place}>
+        <div ref={node_ref}>
             { choice("Failed check", &want, study.violated.iter().chain(request).map(|want| (want.clone(), want.clone())).collect(), &another) }
             <p class="hint">
                 { "Netsplit replays the run up to a given time (a branch point), then continues from there with different random seeds. The failure becomes inevitable at the earliest branch point from which the run fails with every seed." }
@@ -45,7 +47,7 @@ pub(crate) fn Inevitable(props: &StudyCardProps) -> Html {
             { progress(props, &work, current) }
             { notes("Inconclusive runs, not counted", &trials.report.inconclusive) }
             if !moments.is_empty() {
-                <Chances moments={moments.clone()} dispatch={props.dispatch.clone()} />
+                <ProbabilityChart moments={moments.clone()} dispatch={props.dispatch.clone()} />
             }
             if let Some(link) = links.last() {
                 <Snippet name="CLI command" text={format!("netsplit inevitable {} --for {}", quoted(link), quoted(&want))} />
@@ -54,17 +56,16 @@ pub(crate) fn Inevitable(props: &StudyCardProps) -> Html {
     }
 }
 
-/// Properties of the chart.
 #[derive(Properties, PartialEq)]
-struct ChancesProps {
+struct ProbabilityChartProps {
     moments: Vec<(String, Estimate)>,
     dispatch: crate::studies::Dispatch,
 }
 
-/// The chance of the failure by the moment from which luck is other. A click leads there.
+/// Failure probability by branch point. A click seeks to that time.
 #[component]
-fn Chances(props: &ChancesProps) -> Html {
-    let (place, (width, _)) = use_size();
+fn ProbabilityChart(props: &ProbabilityChartProps) -> Html {
+    let (node_ref, (width, _)) = use_size();
     let (values, means): (Vec<_>, Vec<_>) = props
         .moments
         .iter()
@@ -80,7 +81,7 @@ fn Chances(props: &ChancesProps) -> Html {
         here: None,
     };
     let dispatch = props.dispatch.clone();
-    let (onclick, onkeydown) = choosing(move |value| {
+    let (onclick, onkeydown) = selection_handlers(move |value| {
         if let Ok(moment) = value.trim_end_matches(" s").parse() {
             dispatch.dispatch(Action::Seek(moment));
             dispatch.dispatch(Action::Tab(Tab::Log));
@@ -88,7 +89,7 @@ fn Chances(props: &ChancesProps) -> Html {
     });
     html! {
         <>
-            <div class="course" ref={place} {onclick} {onkeydown}>
+            <div class="course" ref={node_ref} {onclick} {onkeydown}>
                 if width > 0.0 {
                     { scene::draw(&chart::sweep(&chances, width, HEIGHT), Vec::new()) }
                 }

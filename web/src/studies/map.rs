@@ -1,4 +1,4 @@
-//! Two controls over their ranges: a metric at each pair of values. A click on one sets both controls.
+//! A two-parameter sweep, drawn as a heatmap. Clicking a cell sets both controls.
 
 use netsplit_core::experiment::seeds::Estimate;
 use netsplit_core::experiment::sweep::Limit;
@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use super::samples::Samples;
 use super::sweep::{controls, means, metrics, truncations, use_sweep};
-use super::{StudyCardProps, choosing, progress, use_alike, use_in_sight};
+use super::{StudyCardProps, progress, selection_handlers, use_is_current, use_scroll_into_view};
 use crate::store::{Action, Topic};
 use crate::ui::size::use_size;
 use crate::ui::{choice, scene};
@@ -19,7 +19,6 @@ const SEEDS: u32 = 3;
 /// Height of the map in pixels.
 const HEIGHT: f64 = 300.0;
 
-/// The map.
 #[component]
 pub(crate) fn Map(props: &StudyCardProps) -> Html {
     let study = &props.study;
@@ -29,7 +28,7 @@ pub(crate) fn Map(props: &StudyCardProps) -> Html {
     });
     let pairs = (*pairs).as_ref();
     let sweeps = pairs.map_or_else(Vec::new, |pairs| vec![&pairs.up, &pairs.across]);
-    let current = use_alike(props, &sweeps);
+    let current = use_is_current(props, &sweeps);
     let runs = || {
         let designs = pairs.map(|pairs| pairs.designs(&study.design));
         Samples::new(designs.unwrap_or_default(), SEEDS)
@@ -37,7 +36,7 @@ pub(crate) fn Map(props: &StudyCardProps) -> Html {
     let (work, choose_metric) = use_sweep(study.number, runs, current);
     let samples = work.task.borrow();
     let first = samples.first();
-    let place = use_in_sight(study.number, first.is_some());
+    let place = use_scroll_into_view(study.number, first.is_some());
     let Some(pairs) = pairs else {
         return html! { <p class="hint" ref={place}>{ "A two-parameter sweep needs two different parameters that have sliders in the Controls panel." }</p> };
     };
@@ -63,27 +62,26 @@ pub(crate) fn Map(props: &StudyCardProps) -> Html {
             { progress(props, &work, current) }
             { truncations(&samples) }
             if let Some((first, metric)) = first.zip(metric) {
-                <Field pairs={pairs.clone()} metric={metric.clone()} means={means(&samples, &metric.id)}
+                <Heatmap pairs={pairs.clone()} metric={metric.clone()} means={means(&samples, &metric.id)}
                     limits={Limit::on(&metric.id, first)} here={pairs.place(&props.design)} dispatch={props.dispatch.clone()} />
             }
         </div>
     }
 }
 
-/// Properties of the field.
 #[derive(Properties, PartialEq)]
-struct FieldProps {
+struct HeatmapProps {
     pairs: crate::studies::state::Pairs,
     metric: Metric,
     means: Vec<Option<Estimate>>,
     limits: Vec<Limit>,
-    /// Places of the present values.
+    /// Fractional indices of the design's values on both axes.
     here: (Option<f64>, Option<f64>),
     dispatch: crate::studies::Dispatch,
 }
 
 #[component]
-fn Field(props: &FieldProps) -> Html {
+fn Heatmap(props: &HeatmapProps) -> Html {
     let (place, (width, _)) = use_size();
     let (across, up) = (&props.pairs.across, &props.pairs.up);
     let map = chart::Map {
@@ -97,7 +95,7 @@ fn Field(props: &FieldProps) -> Html {
     };
     let dispatch = props.dispatch.clone();
     let names = [across, up].map(|sweep| sweep.control.name.clone());
-    let (onclick, onkeydown) = choosing(move |pair| {
+    let (onclick, onkeydown) = selection_handlers(move |pair| {
         if let Some((one, other)) = pair.split_once('|') {
             let [across, up] = names.clone();
             let both = vec![(across, one.to_owned()), (up, other.to_owned())];

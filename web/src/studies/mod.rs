@@ -1,4 +1,4 @@
-//! Answers of many runs: a card that is there while somebody asks. Its work ends with it, and with any change of the scenario.
+//! The study card. Its work is cancelled when it closes or the scenario changes.
 
 mod cheapest;
 mod check;
@@ -22,30 +22,26 @@ use yew::prelude::*;
 use crate::browser::address;
 use crate::evidence::tiles::magnitude;
 use crate::store::{Action, Dispatch, Study, Topic};
-use crate::ui::focus::walk;
+use crate::ui::focus::move_focus;
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
 use crate::workers::pool::{Pool, Task};
-use crate::workers::reader::hook::use_answer;
+use crate::workers::reader::hook::use_query;
 use state::Sweep;
 
-/// Properties of the card.
 #[derive(Clone, Properties, PartialEq)]
 pub(crate) struct StudyCardProps {
-    /// The question, and what it was asked of.
     pub study: Shared<Study>,
-    /// The present scenario.
+    /// The current scenario.
     pub design: Shared<Design>,
-    /// That of A.
+    /// The baseline's scenario.
     pub baseline: Option<Shared<Design>>,
-    /// Receiver of actions.
     pub dispatch: Dispatch,
 }
 
-/// The card.
 #[component]
 pub(crate) fn StudyCard(props: &StudyCardProps) -> Html {
-    let place = use_node_ref();
+    let node_ref = use_node_ref();
     let title = match props.study.topic {
         Topic::Check => "Results over many seeds",
         Topic::Sweep(_) => "Parameter sweep",
@@ -55,10 +51,10 @@ pub(crate) fn StudyCard(props: &StudyCardProps) -> Html {
         Topic::Cheapest(_) => "Find the cheapest",
     };
     {
-        let place = place.clone();
+        let node_ref = node_ref.clone();
         use_effect_with(title, move |_| {
-            if let Some(card) = place.cast::<HtmlElement>() {
-                // An element that is shown can take the focus.
+            if let Some(card) = node_ref.cast::<HtmlElement>() {
+                // Cannot fail for a visible element.
                 let _ = card.focus();
             }
         });
@@ -66,7 +62,7 @@ pub(crate) fn StudyCard(props: &StudyCardProps) -> Html {
     let dispatch = props.dispatch.clone();
     let close = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Study(None)));
     html! {
-        <section class="card study" aria-label={title} tabindex="-1" ref={place}>
+        <section class="card study" aria-label={title} tabindex="-1" ref={node_ref}>
             <link rel="stylesheet" href={format!("{}study.css", address::base())} />
             <div class="row">
                 <h2>{ title }</h2>
@@ -88,7 +84,7 @@ pub(crate) fn StudyCard(props: &StudyCardProps) -> Html {
 /// Links to A, if there is one, and to the design of the study; none until they are known.
 #[hook]
 fn use_links(study: &Study) -> Rc<Vec<String>> {
-    let links = use_answer(Some(study.addresses()));
+    let links = use_query(Some(study.addresses()));
     if links.is_current {
         links.value
     } else {
@@ -96,27 +92,27 @@ fn use_links(study: &Study) -> Rc<Vec<String>> {
     }
 }
 
-/// True until the present design is known to differ from that of the study by more than the controls of these sweeps.
+/// True until the current design is known to differ from that of the study by more than the controls of these sweeps.
 #[hook]
-fn use_alike(props: &StudyCardProps, sweeps: &[&Sweep]) -> bool {
+fn use_is_current(props: &StudyCardProps, sweeps: &[&Sweep]) -> bool {
     let first = |sweep: &&Sweep| (sweep.control.name.clone(), sweep.values[0].clone());
-    use_alike_except(props, sweeps.iter().map(first).collect())
+    use_is_current_except(props, sweeps.iter().map(first).collect())
 }
 
-/// Like [`use_alike`], for any parameters, each with a valid value.
+/// Like [`use_is_current`], for any parameters, each with a valid value.
 #[hook]
-fn use_alike_except(props: &StudyCardProps, varied: Vec<(String, String)>) -> bool {
-    let alike = use_answer(Some(props.study.alike(&props.design, varied)));
+fn use_is_current_except(props: &StudyCardProps, varied: Vec<(String, String)>) -> bool {
+    let equal_except = use_query(Some(props.study.equal_except(&props.design, varied)));
     let known = use_mut_ref(|| true);
     let is_same = *props.study.design == *props.design;
-    if is_same || alike.is_current {
-        known.replace(is_same || *alike.value);
+    if is_same || equal_except.is_current {
+        known.replace(is_same || *equal_except.value);
     }
     *known.borrow()
 }
 
-/// A task that is under way, or was.
-struct Work<T> {
+/// A running or finished task.
+struct TaskHandle<T> {
     task: Rc<RefCell<T>>,
     cancel: Callback<()>,
     /// Starts new samplers after the task has changed.
@@ -124,9 +120,13 @@ struct Work<T> {
     is_loading: bool,
 }
 
-/// Does the task of a question of that number, until it is over or the scenario is not `current` any more.
+/// Runs the task of study `number` until it finishes or `current` becomes false.
 #[hook]
-fn use_work<T: Task + 'static>(number: u32, task: impl FnOnce() -> T, current: bool) -> Work<T> {
+fn use_task<T: Task + 'static>(
+    number: u32,
+    task: impl FnOnce() -> T,
+    current: bool,
+) -> TaskHandle<T> {
     let task = use_memo(number, |_| Rc::new(RefCell::new(task())));
     let task = (*task).clone();
     let pool = use_mut_ref(|| None::<Pool>);
@@ -138,14 +138,14 @@ fn use_work<T: Task + 'static>(number: u32, task: impl FnOnce() -> T, current: b
         let (task, pool, update) = (Rc::clone(&task), Rc::clone(&pool), update.clone());
         use_effect_with((number, *restarts), move |_| {
             let (own, known) = (Rc::clone(&pool), Rc::clone(&task));
-            let tell = Callback::from(move |()| {
+            let on_change = Callback::from(move |()| {
                 if known.borrow().is_over() {
                     drop(own.take());
                 }
                 update.force_update();
             });
             let is_over = task.borrow().is_over();
-            pool.replace((!is_over).then(|| Pool::start(task, tell)));
+            pool.replace((!is_over).then(|| Pool::start(task, on_change)));
             move || drop(pool.take())
         });
     }
@@ -170,7 +170,7 @@ fn use_work<T: Task + 'static>(number: u32, task: impl FnOnce() -> T, current: b
             stop.emit(());
         }
     });
-    Work {
+    TaskHandle {
         task,
         cancel,
         restart,
@@ -178,8 +178,8 @@ fn use_work<T: Task + 'static>(number: u32, task: impl FnOnce() -> T, current: b
     }
 }
 
-/// State of a task in a sentence, its progress, and a button that ends it or begins anew.
-fn progress<T: Task>(props: &StudyCardProps, work: &Work<T>, current: bool) -> Html {
+/// The task's status, with a button to cancel or repeat it.
+fn progress<T: Task>(props: &StudyCardProps, work: &TaskHandle<T>, current: bool) -> Html {
     let is_over = work.task.borrow().is_over();
     let (cancel, dispatch) = (work.cancel.clone(), props.dispatch.clone());
     let topic = props.study.topic.clone();
@@ -198,21 +198,21 @@ fn progress<T: Task>(props: &StudyCardProps, work: &Work<T>, current: bool) -> H
     }
 }
 
-/// The progress of a task, and its state in a sentence.
-fn status<T: Task>(work: &Work<T>, current: bool) -> Html {
+/// The task's progress bar and status message.
+fn status<T: Task>(work: &TaskHandle<T>, current: bool) -> Html {
     let task = work.task.borrow();
     let (done, all) = task.runs();
-    let says = if work.is_loading && !task.is_over() {
+    let message = if work.is_loading && !task.is_over() {
         "Loading the analysis tools\u{2026}".to_owned()
     } else {
-        task.says(current)
+        task.status(current)
     };
     html! {
         <>
             if !task.is_over() {
                 <progress aria-label="Completed runs" max={all.to_string()} value={done.to_string()} />
             }
-            <span class={classes!("says", (!current).then_some("earlier"))} role="status">{ says }</span>
+            <span class={classes!("says", (!current).then_some("earlier"))} role="status">{ message }</span>
         </>
     }
 }
@@ -224,22 +224,24 @@ fn quoted(text: &str) -> String {
 
 /// Scrolls to the card once there is something to see.
 #[hook]
-fn use_in_sight(number: u32, seen: bool) -> NodeRef {
-    let place = use_node_ref();
-    let shown = place.clone();
+fn use_scroll_into_view(number: u32, seen: bool) -> NodeRef {
+    let node_ref = use_node_ref();
+    let shown = node_ref.clone();
     use_effect_with((number, seen), move |(_, seen)| {
         let card = shown.cast::<HtmlElement>().filter(|_| *seen);
-        if let Some(card) = card.and_then(|place| place.closest(".study").ok().flatten()) {
+        if let Some(card) = card.and_then(|node_ref| node_ref.closest(".study").ok().flatten()) {
             let options = ScrollIntoViewOptions::new();
             options.set_block(ScrollLogicalPosition::Nearest);
             card.scroll_into_view_with_scroll_into_view_options(&options);
         }
     });
-    place
+    node_ref
 }
 
-/// Reactions of a chart whose values can be chosen: by a click, or by Enter and Space; arrow keys lead from one to the next.
-fn choosing(choose: impl Fn(String) + 'static) -> (Callback<MouseEvent>, Callback<KeyboardEvent>) {
+/// Click and keyboard handlers for a chart with selectable values.
+fn selection_handlers(
+    choose: impl Fn(String) + 'static,
+) -> (Callback<MouseEvent>, Callback<KeyboardEvent>) {
     let choose = Rc::new(move |target: Option<EventTarget>| {
         if let Some(value) = value(target) {
             choose(value);
@@ -252,26 +254,26 @@ fn choosing(choose: impl Fn(String) + 'static) -> (Callback<MouseEvent>, Callbac
             event.prevent_default();
             pressed(event.target());
         }
-        _ => walk(&event, "[data-value]"),
+        _ => move_focus(&event, "[data-value]"),
     });
     (onclick, onkeydown)
 }
 
-/// The value that an event happened on.
+/// The value that an event targets.
 fn value(target: Option<EventTarget>) -> Option<String> {
     let part = target?.dyn_into::<Element>().ok()?;
     let value = part.closest("[data-value]").ok()??;
     value.get_attribute("data-value")
 }
 
-/// Half of an interval, if anything of it is left in print; that of a share in points, because a percentage of a percentage misleads.
+/// Formats a margin of error; empty if it rounds to zero. Ratios use percentage points.
 fn margin(unit: Unit, margin: Option<f64>) -> String {
     let size = margin.map(|margin| magnitude(unit, margin));
-    let size = size.filter(|size| !is_nothing(size));
+    let size = size.filter(|size| !is_zero(size));
     size.map_or_else(String::new, |size| format!("\u{b1} {size}"))
 }
 
 /// True if a printed number is zero.
-fn is_nothing(size: &str) -> bool {
+fn is_zero(size: &str) -> bool {
     !size.contains(|letter: char| ('1'..='9').contains(&letter))
 }

@@ -1,27 +1,26 @@
-//! Answers of designs on many seeds, as far as they have come.
+//! Collects the results of running designs on many seeds.
 
 use netsplit_core::experiment::seeds::Answers;
 use netsplit_core::experiment::sweep::Limit;
 use netsplit_core::summary::Metric;
 
 use crate::workers::pool::Task;
-use crate::workers::sampler::{Done, Draft, Order, Place};
+use crate::workers::sampler::{DesignVariant, RunId, SamplerRequest, SamplerResponse};
 
-/// Answers of several designs on the seeds from 1 on.
+/// The results of several designs on consecutive seeds, starting at 1.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Samples {
-    designs: Vec<Draft>,
-    /// Runs that nobody does yet, the next one last.
-    waiting: Vec<Place>,
-    /// For each design, the answer on each seed.
+    designs: Vec<DesignVariant>,
+    /// Unassigned runs, in reverse order.
+    waiting: Vec<RunId>,
+    /// Results, indexed by design and then by seed.
     answers: Vec<Vec<Option<Answers>>>,
-    /// Problem of each design, if it has one.
+    /// The validation error of each design, if any.
     refusals: Vec<Option<String>>,
     /// Number of runs that have ended.
     done: usize,
-    /// Reason why no more runs will come.
+    /// The worker failure that stopped the task.
     broken: Option<String>,
-    /// True if nobody waited for the rest.
     cancelled: bool,
     /// True if only the first seed computes every metric, and the others only [`Self::metric`].
     is_for_one_metric: bool,
@@ -30,8 +29,8 @@ pub(crate) struct Samples {
 }
 
 impl Samples {
-    /// Nothing yet, of designs on the seeds from 1 on: all designs run on the first seed, then all on the second.
-    pub(crate) fn new(designs: Vec<Draft>, seeds: u32) -> Self {
+    /// Queues all designs on the first seed, then on the second, and so on.
+    pub(crate) fn new(designs: Vec<DesignVariant>, seeds: u32) -> Self {
         let count = designs.len();
         let mut samples = Self {
             designs,
@@ -48,9 +47,10 @@ impl Samples {
         let seeds = self.answers.first().map_or(0, Vec::len) as u32;
         let designs = 0..self.designs() as u32;
         let all =
-            (1..=seeds).flat_map(|seed| designs.clone().map(move |design| Place { design, seed }));
-        let is_missing =
-            |place: &Place| self.answers[place.design as usize][place.seed as usize - 1].is_none();
+            (1..=seeds).flat_map(|seed| designs.clone().map(move |design| RunId { design, seed }));
+        let is_missing = |run_id: &RunId| {
+            self.answers[run_id.design as usize][run_id.seed as usize - 1].is_none()
+        };
         self.waiting = all.rev().filter(is_missing).collect();
         self.done = self.all() - self.waiting.len();
     }
@@ -85,7 +85,7 @@ impl Samples {
             .find_map(|seeds| seeds.first()?.as_ref())
     }
 
-    /// The metric that was chosen; else the first with an objective, or the first of all.
+    /// The metric that was chosen; else the first with an SLO, or the first of all.
     pub(crate) fn metric(&self) -> Option<&Metric> {
         let answers = self.first()?;
         let find =
@@ -95,22 +95,21 @@ impl Samples {
         chosen.or_else(judged).or(answers.metrics.first())
     }
 
-    /// Number of designs.
     pub(crate) fn designs(&self) -> usize {
         self.answers.len()
     }
 
-    /// Number of runs in all.
+    /// Total number of runs.
     fn all(&self) -> usize {
         self.answers.iter().map(Vec::len).sum()
     }
 
-    /// Problem of a design.
+    /// The validation error of a design.
     pub(crate) fn refusal(&self, design: usize) -> Option<&str> {
         self.refusals.get(design)?.as_deref()
     }
 
-    /// The answers of a design that have come.
+    /// The results received so far for a design.
     pub(crate) fn of(&self, design: usize) -> impl Iterator<Item = &Answers> {
         self.answers[design].iter().flatten()
     }
@@ -121,8 +120,8 @@ impl Samples {
         all.filter(|answers| answers.is_truncated()).count()
     }
 
-    /// The answers of each design on those seeds on which all designs have answered, so that they can be compared.
-    pub(crate) fn in_step(&self) -> Vec<Vec<Answers>> {
+    /// Each design's results on the seeds that all designs have completed.
+    pub(crate) fn paired(&self) -> Vec<Vec<Answers>> {
         let seeds = self.answers.first().map_or(0, Vec::len);
         let complete = |seed: &usize| self.answers.iter().all(|answers| answers[*seed].is_some());
         let complete: Vec<_> = (0..seeds).filter(complete).collect();
@@ -135,24 +134,24 @@ impl Samples {
 }
 
 impl Task for Samples {
-    fn brief(&self) -> Order {
-        Order::Plan(self.designs.clone())
+    fn setup_request(&self) -> SamplerRequest {
+        SamplerRequest::Plan(self.designs.clone())
     }
 
-    fn next(&mut self, _: bool) -> Option<Order> {
-        let place = self.waiting.pop()?;
-        let metric = (self.is_for_one_metric && place.seed > 1).then(|| self.metric());
-        Some(Order::Run(
-            place,
+    fn next(&mut self, _: bool) -> Option<SamplerRequest> {
+        let run_id = self.waiting.pop()?;
+        let metric = (self.is_for_one_metric && run_id.seed > 1).then(|| self.metric());
+        Some(SamplerRequest::Run(
+            run_id,
             metric.flatten().map(|metric| metric.id.clone()),
         ))
     }
 
-    fn take(&mut self, done: Done) {
-        let Done::Sample(sample) = done else {
+    fn take(&mut self, done: SamplerResponse) {
+        let SamplerResponse::Sample(sample) = done else {
             return;
         };
-        let (design, seed) = (sample.place.design as usize, sample.place.seed as usize);
+        let (design, seed) = (sample.run_id.design as usize, sample.run_id.seed as usize);
         self.done += 1;
         match sample.answers {
             Ok(answers) => self.answers[design][seed - 1] = Some(answers),
@@ -172,7 +171,7 @@ impl Task for Samples {
         self.cancelled || self.broken.is_some() || self.done == self.all()
     }
 
-    fn says(&self, current: bool) -> String {
+    fn status(&self, current: bool) -> String {
         let all = self.all();
         let runs = if all == 1 { "run" } else { "runs" };
         let ended = if self.done < all {
@@ -204,49 +203,49 @@ mod tests {
     use crate::workers::sampler::Sample;
     use crate::workers::sampler::Sampler;
 
-    fn draft() -> Draft {
-        Draft {
+    fn variant() -> DesignVariant {
+        DesignVariant {
             scenario: String::new(),
             set: Vec::new(),
         }
     }
 
-    fn news(design: u32, seed: u32, refusal: Option<&str>) -> Done {
+    fn response(design: u32, seed: u32, refusal: Option<&str>) -> SamplerResponse {
         let answers = Answers {
             metrics: Vec::new(),
             holds: vec![(seed.to_string(), netsplit_core::summary::Holds::Yes)],
         };
-        Done::Sample(Box::new(Sample {
-            place: Place { design, seed },
+        SamplerResponse::Sample(Box::new(Sample {
+            run_id: RunId { design, seed },
             answers: refusal.map_or(Ok(answers), |refusal| Err(refusal.to_owned())),
         }))
     }
 
     #[test]
     fn designs_are_compared_on_the_seeds_that_all_have() {
-        let mut samples = Samples::new(vec![draft(); 2], 3);
+        let mut samples = Samples::new(vec![variant(); 2], 3);
         for (design, seed) in [(0, 2), (1, 3), (0, 1), (1, 1)] {
-            samples.take(news(design, seed, None));
+            samples.take(response(design, seed, None));
         }
-        let in_step = samples.in_step();
-        assert_eq!(in_step[0].len(), 1);
-        assert_eq!(in_step[0], in_step[1]);
-        assert_eq!(in_step[0][0].holds[0].0, "1");
+        let paired = samples.paired();
+        assert_eq!(paired[0].len(), 1);
+        assert_eq!(paired[0], paired[1]);
+        assert_eq!(paired[0][0].holds[0].0, "1");
         assert_eq!(samples.of(0).count(), 2);
-        assert!(samples.says(true).contains("in progress"));
+        assert!(samples.status(true).contains("in progress"));
         samples.cancel();
         assert!(samples.is_over());
-        assert_eq!(samples.says(true), "Cancelled after 4 of 6 runs.");
-        assert!(samples.says(false).contains("earlier design"));
+        assert_eq!(samples.status(true), "Cancelled after 4 of 6 runs.");
+        assert!(samples.status(false).contains("earlier design"));
     }
 
     /// Runs all that is queued, and returns the number of runs.
     fn complete(samples: &mut Samples) -> usize {
         let mut sampler = Sampler::default();
-        sampler.obey(samples.brief());
+        sampler.execute(samples.setup_request());
         let mut runs = 0;
-        while let Some(order) = samples.next(true) {
-            samples.take(sampler.obey(order).unwrap());
+        while let Some(request) = samples.next(true) {
+            samples.take(sampler.execute(request).unwrap());
             runs += 1;
         }
         assert!(samples.is_over());
@@ -255,7 +254,7 @@ mod tests {
 
     #[test]
     fn a_sweep_computes_one_metric_and_repeats_runs_for_another() {
-        let designs = vec![Draft {
+        let designs = vec![DesignVariant {
             scenario: netsplit_core::presets::first().document().text(),
             set: vec![("rate".to_owned(), "20/s".to_owned())],
         }];
@@ -273,10 +272,10 @@ mod tests {
     }
 
     #[test]
-    fn a_refused_design_has_its_sentence_and_ends() {
-        let mut samples = Samples::new(vec![draft()], 2);
-        samples.take(news(0, 1, Some("rate: found \"fast\"")));
-        samples.take(news(0, 2, Some("rate: found \"fast\"")));
+    fn an_invalid_design_ends_with_an_error() {
+        let mut samples = Samples::new(vec![variant()], 2);
+        samples.take(response(0, 1, Some("rate: found \"fast\"")));
+        samples.take(response(0, 2, Some("rate: found \"fast\"")));
         assert!(samples.is_over() && samples.of(0).next().is_none());
         assert_eq!(samples.refusal(0), Some("rate: found \"fast\""));
         samples.cancel();

@@ -1,14 +1,13 @@
-//! A search for a failure: other seeds and random faults, until something breaks that holds now.
+//! Searches seeds and random faults for a failure of a passing check.
 
 use yew::prelude::*;
 
 use super::trials::Trials;
-use super::{StudyCardProps, progress, quoted, use_in_sight, use_links, use_work};
-use crate::store::{Action, Manner, Topic};
+use super::{StudyCardProps, progress, quoted, use_links, use_scroll_into_view, use_task};
+use crate::store::{Action, HistoryMode, Topic};
 use crate::ui::copy::Snippet;
-use crate::workers::experiment::{Aim, Found};
+use crate::workers::experiment::{ExperimentKind, Found};
 
-/// The search.
 #[component]
 pub(crate) fn Search(props: &StudyCardProps) -> Html {
     let study = &props.study;
@@ -18,13 +17,13 @@ pub(crate) fn Search(props: &StudyCardProps) -> Html {
         _ => None,
     };
     let current = *study.design == *props.design;
-    let begin = || Trials::new(study.brief(Aim::Failure(want)));
-    let work = use_work(study.number, begin, current);
+    let begin = || Trials::new(study.spec(ExperimentKind::Failure(want)));
+    let work = use_task(study.number, begin, current);
     let trials = work.task.borrow();
     let finding = trials.report.found.as_ref();
-    let place = use_in_sight(study.number, finding.is_some());
+    let node_ref = use_scroll_into_view(study.number, finding.is_some());
     html! {
-        <div ref={place}>
+        <div ref={node_ref}>
             <p class="hint">
                 { "The search tries different seeds with up to three random faults per run: crashes, network partitions, pauses, slowdowns, packet loss, clock skew, outages longer than the design's timeouts, zone loss and permanent loss of a replica. When the injected faults break a check that normally passes, the search shrinks the set of faults to a minimal failing scenario." }
             </p>
@@ -62,7 +61,8 @@ fn found(props: &StudyCardProps, finding: &Found) -> Html {
         _ => "These injected faults trigger the failure:",
     };
     let (dispatch, source) = (props.dispatch.clone(), finding.source.clone());
-    let open = move |_: MouseEvent| dispatch.dispatch(Action::Open(source.clone(), Manner::Own));
+    let open =
+        move |_: MouseEvent| dispatch.dispatch(Action::Open(source.clone(), HistoryMode::Push));
     html! {
         <div class="found" data-found={finding.want.clone()}>
             <p><b>{ &finding.want }</b>{ format!(" failed on seed {}. {takes}", finding.seed) }</p>

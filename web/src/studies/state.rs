@@ -7,18 +7,16 @@ use netsplit_core::session::{Design, WantedLink};
 use crate::store::scale::Scale;
 use crate::store::{Range, State, Study, Topic};
 use crate::ui::shared::Shared;
-use crate::workers::experiment::{Aim, Brief};
-use crate::workers::reader::queries::{Addresses, Alike};
-use crate::workers::sampler::Draft;
+use crate::workers::experiment::{ExperimentKind, ExperimentSpec};
+use crate::workers::reader::queries::{Addresses, EqualExcept};
+use crate::workers::sampler::DesignVariant;
 
-/// Values of a control that a sweep takes, at most.
-const VALUES: u32 = 11;
+const MAX_SWEEP_VALUES: u32 = 11;
 
-/// Values of each of two controls, at most.
-const PAIRS: u32 = 7;
+const MAX_AXIS_VALUES: u32 = 7;
 
 impl State {
-    /// Asks a question of the present settings, or none any more.
+    /// Starts a study of the current settings; `None` closes it.
     pub(crate) fn study(&mut self, topic: Option<Topic>) {
         let number = self.study.as_ref().map_or(0, |study| study.number) + 1;
         self.study = topic.map(|topic| Shared::new(self.study_of(topic, number)));
@@ -42,7 +40,7 @@ impl State {
         }
     }
 
-    /// The way of a request, or the run up to the evidence that something is violated.
+    /// The time range of a request, or from the start of the run to a verdict's evidence.
     fn shown(&self, want: &str) -> Option<[f64; 2]> {
         if let Some(Ok(goal)) = RequestGoal::parse(want) {
             let (_, why) = self.why.as_ref()?;
@@ -59,20 +57,20 @@ impl State {
 }
 
 impl Study {
-    /// The designs of a check: A, if there is one, and the other.
-    pub(crate) fn designs(&self) -> Vec<Draft> {
+    /// The designs to check: the baseline, if any, then the study's design.
+    pub(crate) fn designs(&self) -> Vec<DesignVariant> {
         let all = self.baseline.iter().chain([&self.design]);
-        let draft = |design: &Shared<Design>| Draft {
+        let variant = |design: &Shared<Design>| DesignVariant {
             scenario: design.text().to_owned(),
             set: Vec::new(),
         };
-        all.map(draft).collect()
+        all.map(variant).collect()
     }
 
     /// The query for the links to these designs.
     pub(crate) fn addresses(&self) -> Addresses {
-        let link = |draft: Draft| WantedLink {
-            scenario: draft.scenario,
+        let link = |variant: DesignVariant| WantedLink {
+            scenario: variant.scenario,
             ..self.link.clone()
         };
         Addresses {
@@ -81,24 +79,28 @@ impl Study {
         }
     }
 
-    /// An experiment on its run.
-    pub(crate) fn brief(&self, aim: Aim) -> Brief {
-        Brief {
+    /// Specifies an experiment on the study's design and seed.
+    pub(crate) fn spec(&self, kind: ExperimentKind) -> ExperimentSpec {
+        ExperimentSpec {
             link: self.link.clone(),
             seed: self.seed,
-            aim,
+            kind,
         }
     }
 
-    /// The query whether a design differs from its own only by these parameters, each given with a valid value.
-    pub(crate) fn alike(&self, design: &Design, but: Vec<(String, String)>) -> Alike {
-        Alike {
+    /// A query that compares `design` with the study's, ignoring the given parameters. Each needs a valid value.
+    pub(crate) fn equal_except(
+        &self,
+        design: &Design,
+        except: Vec<(String, String)>,
+    ) -> EqualExcept {
+        EqualExcept {
             scenarios: [&*self.design, design].map(|design| design.text().to_owned()),
-            but,
+            except,
         }
     }
 
-    /// True if a check was of these scenarios.
+    /// True if the study was started with this design and baseline.
     pub(crate) fn is_of(&self, design: &Design, baseline: Option<&Shared<Design>>) -> bool {
         *self.design == *design && self.baseline.as_deref() == baseline.map(|baseline| &**baseline)
     }
@@ -120,9 +122,8 @@ pub(crate) fn sliders(design: &Design) -> Vec<ControlState> {
 /// A control over its range.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Sweep {
-    /// The control.
     pub control: ControlState,
-    /// Its values, as people write them.
+    /// Its values, as typed.
     pub values: Vec<String>,
     /// Positions of the values on the slider.
     positions: Vec<u32>,
@@ -130,12 +131,12 @@ pub(crate) struct Sweep {
 }
 
 impl Sweep {
-    /// Values of a slider at equal distances; of the first one if none is named. `None` if there is none.
+    /// Picks evenly spaced positions of the named slider, by default the first. Returns `None` if it does not exist.
     pub(crate) fn new(design: &Design, range: &Range) -> Option<Self> {
-        Self::of(design, range, VALUES)
+        Self::of(design, range, MAX_SWEEP_VALUES)
     }
 
-    fn of(design: &Design, range: &Range, most: u32) -> Option<Self> {
+    fn of(design: &Design, range: &Range, max_values: u32) -> Option<Self> {
         let name = range.control.as_deref();
         let mut all = sliders(design).into_iter();
         let control = all.find(|control| name.is_none_or(|name| control.name == name))?;
@@ -156,7 +157,7 @@ impl Sweep {
         let max = end(high).map_or(max, |high| high.clamp(min, max));
         let scale = Scale::new(kind, (min, max), logarithmic, step);
         let last = scale.last();
-        let steps = last.clamp(1, most - 1);
+        let steps = last.clamp(1, max_values - 1);
         let positions: Vec<_> = (0..=steps).map(|step| step * last / steps).collect();
         let values = positions.iter();
         let values: Vec<_> = values
@@ -170,10 +171,10 @@ impl Sweep {
         })
     }
 
-    /// Checks an end of the range.
+    /// Validates a bound of the range.
     ///
     /// # Errors
-    /// If the control does not allow it: what was found, what is allowed.
+    /// The value cannot be parsed or is outside the slider's range.
     pub(crate) fn check(&self, text: &str) -> Result<(), String> {
         let Editor::Slider { kind, min, max, .. } = self.control.editor else {
             return Ok(());
@@ -187,16 +188,16 @@ impl Sweep {
     }
 
     /// The scenario with each of the values.
-    pub(crate) fn designs(&self, design: &Design) -> Vec<Draft> {
+    pub(crate) fn designs(&self, design: &Design) -> Vec<DesignVariant> {
         let scenario = design.text().to_owned();
-        let draft = |value: &String| Draft {
+        let variant = |value: &String| DesignVariant {
             scenario: scenario.clone(),
             set: vec![(self.control.name.clone(), value.clone())],
         };
-        self.values.iter().map(draft).collect()
+        self.values.iter().map(variant).collect()
     }
 
-    /// Place of the value that a scenario has: 1.5 is in the middle between the second and the third.
+    /// Fractional index of the design's value: 1.5 is midway between the second and third values.
     pub(crate) fn place(&self, design: &Design) -> Option<f64> {
         let mut all = sliders(design).into_iter();
         let control = all.find(|control| control.name == self.control.name)?;
@@ -216,30 +217,30 @@ impl Sweep {
 /// Two controls over their ranges.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Pairs {
-    /// The one from left to right.
+    /// The x axis.
     pub across: Sweep,
-    /// The one from the bottom up.
+    /// The y axis.
     pub up: Sweep,
 }
 
 impl Pairs {
-    /// Pairs of the values of two sliders; `None` unless both are there.
+    /// Returns `None` unless both sliders exist.
     pub(crate) fn new(design: &Design, names: &[String; 2]) -> Option<Self> {
         let [across, up] = names.clone().map(|name| Range {
             control: Some(name),
             ..Range::default()
         });
-        let up = Sweep::of(design, &up, PAIRS)?;
-        let across = Sweep::of(design, &across, PAIRS)?;
+        let up = Sweep::of(design, &up, MAX_AXIS_VALUES)?;
+        let across = Sweep::of(design, &across, MAX_AXIS_VALUES)?;
         Some(Self { across, up })
     }
 
     /// The scenario with each pair, row by row.
-    pub(crate) fn designs(&self, design: &Design) -> Vec<Draft> {
+    pub(crate) fn designs(&self, design: &Design) -> Vec<DesignVariant> {
         let rows = self.up.designs(design).into_iter();
-        let row = |up: Draft| {
+        let row = |up: DesignVariant| {
             let across = self.across.designs(design).into_iter();
-            let both = move |across: Draft| Draft {
+            let both = move |across: DesignVariant| DesignVariant {
                 set: [across.set, up.set.clone()].concat(),
                 ..across
             };
@@ -248,7 +249,7 @@ impl Pairs {
         rows.flat_map(row).collect()
     }
 
-    /// Places of the values that a scenario has.
+    /// Fractional indices of the design's values on both axes.
     pub(crate) fn place(&self, design: &Design) -> (Option<f64>, Option<f64>) {
         (self.across.place(design), self.up.place(design))
     }

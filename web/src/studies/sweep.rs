@@ -1,4 +1,4 @@
-//! A control over its range: a metric at some of its values, on a few seeds each. A click on one sets the control.
+//! A parameter sweep: one metric over a control's range. Clicking a point sets the control.
 
 use netsplit_core::experiment::seeds::{Answers, Estimate};
 use netsplit_core::experiment::sweep::Limit;
@@ -9,7 +9,8 @@ use yew::prelude::*;
 use super::samples::Samples;
 use super::state::sliders;
 use super::{
-    StudyCardProps, Work, choosing, progress, quoted, use_alike, use_in_sight, use_links, use_work,
+    StudyCardProps, TaskHandle, progress, quoted, selection_handlers, use_is_current, use_links,
+    use_scroll_into_view, use_task,
 };
 use crate::controls::field::with_unit;
 use crate::store::{self, Action, Range, Topic};
@@ -23,7 +24,6 @@ const SEEDS: [u32; 4] = [store::SEEDS, 30, 100, 300];
 /// Height of the chart in pixels.
 const HEIGHT: f64 = 230.0;
 
-/// The sweep.
 #[component]
 pub(crate) fn Sweep(props: &StudyCardProps) -> Html {
     let study = &props.study;
@@ -36,7 +36,7 @@ pub(crate) fn Sweep(props: &StudyCardProps) -> Html {
         crate::studies::state::Sweep::new(&study.design, &range)
     });
     let sweeps: Vec<_> = swept.iter().collect();
-    let current = use_alike(props, &sweeps);
+    let current = use_is_current(props, &sweeps);
     let runs = || {
         let designs = swept.as_ref().as_ref();
         let designs = designs.map(|swept| swept.designs(&study.design));
@@ -45,7 +45,7 @@ pub(crate) fn Sweep(props: &StudyCardProps) -> Html {
     let (work, choose_metric) = use_sweep(study.number, runs, current);
     let samples = work.task.borrow();
     let first = samples.first();
-    let place = use_in_sight(study.number, first.is_some());
+    let place = use_scroll_into_view(study.number, first.is_some());
     let Some(swept) = &*swept else {
         return html! { <p class="hint" ref={place}>{ "A sweep varies a parameter that has a slider, but this scenario has no sliders. Select a node or call in the diagram to edit its parameters." }</p> };
     };
@@ -61,7 +61,7 @@ pub(crate) fn Sweep(props: &StudyCardProps) -> Html {
                     })
                 }) }
                 { second(props, &swept.control.name) }
-                <Extent range={range.clone()} swept={swept.clone()} dispatch={props.dispatch.clone()} />
+                <RangeFields range={range.clone()} swept={swept.clone()} dispatch={props.dispatch.clone()} />
                 if let Some((first, metric)) = first.zip(metric) {
                     { choice("Metric", &metric.id, metrics(first), &choose_metric) }
                 }
@@ -70,7 +70,7 @@ pub(crate) fn Sweep(props: &StudyCardProps) -> Html {
             { refusals(swept, &samples) }
             { truncations(&samples) }
             if let Some((first, metric)) = first.zip(metric) {
-                <Course swept={swept.clone()} metric={metric.clone()} means={means(&samples, &metric.id)}
+                <SweepChart swept={swept.clone()} metric={metric.clone()} means={means(&samples, &metric.id)}
                     limits={Limit::on(&metric.id, first)} here={swept.place(&props.design)} seeds={range.seeds()} dispatch={props.dispatch.clone()} />
             }
             if let (Some(link), Some(metric)) = (links.last(), metric) {
@@ -86,10 +86,10 @@ pub(crate) fn use_sweep(
     number: u32,
     runs: impl FnOnce() -> Samples,
     current: bool,
-) -> (Work<Samples>, Callback<String>) {
+) -> (TaskHandle<Samples>, Callback<String>) {
     let chosen = use_mut_ref(|| None::<String>);
     let metric = chosen.borrow().clone();
-    let work = use_work(number, move || runs().for_one_metric(metric), current);
+    let work = use_task(number, move || runs().for_one_metric(metric), current);
     let (samples, restart) = (work.task.clone(), work.restart.clone());
     let choose = Callback::from(move |id: String| {
         samples.borrow_mut().choose_metric(&id);
@@ -115,17 +115,16 @@ pub(crate) fn means(samples: &Samples, id: &str) -> Vec<Option<Estimate>> {
     (0..samples.designs()).map(mean).collect()
 }
 
-/// Properties of the fields for a range.
 #[derive(Properties, PartialEq)]
-struct ExtentProps {
+struct RangeFieldsProps {
     range: Range,
     swept: crate::studies::state::Sweep,
     dispatch: crate::studies::Dispatch,
 }
 
-/// The ends of the range, and the number of seeds. What is refused stays as it was typed.
+/// The fields for the bounds and the number of seeds.
 #[component]
-fn Extent(props: &ExtentProps) -> Html {
+fn RangeFields(props: &RangeFieldsProps) -> Html {
     let refused = use_state(|| None::<String>);
     let ask = {
         let dispatch = props.dispatch.clone();
@@ -176,7 +175,7 @@ fn Extent(props: &ExtentProps) -> Html {
     }
 }
 
-/// A choice of a second control, which makes a map.
+/// Selects a second control for a two-parameter sweep.
 fn second(props: &StudyCardProps, first: &str) -> Html {
     let mut others = controls(props);
     others.retain(|(name, _)| name != first);
@@ -229,21 +228,20 @@ fn command(
     )
 }
 
-/// Properties of the chart.
 #[derive(Properties, PartialEq)]
-struct CourseProps {
+struct SweepChartProps {
     swept: crate::studies::state::Sweep,
     metric: Metric,
     means: Vec<Option<Estimate>>,
     limits: Vec<Limit>,
-    /// Place of the present value among the values.
+    /// Fractional index of the design's value: 1.5 is midway between the second and third values.
     here: Option<f64>,
     seeds: u32,
     dispatch: crate::studies::Dispatch,
 }
 
 #[component]
-fn Course(props: &CourseProps) -> Html {
+fn SweepChart(props: &SweepChartProps) -> Html {
     let (place, (width, _)) = use_size();
     let values = &props.swept.values;
     let sweep = chart::Sweep {
@@ -255,7 +253,7 @@ fn Course(props: &CourseProps) -> Html {
         here: props.here,
     };
     let (dispatch, name) = (props.dispatch.clone(), props.swept.control.name.clone());
-    let (onclick, onkeydown) = choosing(move |text| {
+    let (onclick, onkeydown) = selection_handlers(move |text| {
         let name = name.clone();
         dispatch.dispatch(Action::Set {
             name,

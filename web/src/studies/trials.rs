@@ -1,25 +1,25 @@
-//! An experiment whose trials are run by samplers. The first of them also conducts it.
+//! Distributes an experiment's trials over samplers. The first sampler is also the coordinator.
 
 use std::collections::VecDeque;
 use std::mem::take;
 
 use netsplit_core::experiment::TrialNumber;
 
-use crate::workers::experiment::{AHEAD, Brief, Report};
+use crate::workers::experiment::{ExperimentSpec, Report, TRIAL_BACKLOG};
 use crate::workers::pool::Task;
 use crate::workers::protocol::Packed;
-use crate::workers::sampler::{Done, Order};
+use crate::workers::sampler::{SamplerRequest, SamplerResponse};
 
-/// An experiment in progress.
+/// Chooses an experiment's trials and collects their results.
 #[derive(Debug, Default)]
 pub(crate) struct Trials {
-    /// The last report of its conductor.
+    /// The last report of its coordinator.
     pub report: Report,
-    /// The experiment, until the conductor has got it.
-    brief: Option<Brief>,
-    /// Trials that nobody runs yet.
+    /// The specification, until it is sent to the coordinator.
+    spec: Option<ExperimentSpec>,
+    /// Unassigned trials.
     waiting: VecDeque<(TrialNumber, Packed)>,
-    /// Answers that the conductor has not got yet.
+    /// Results not yet sent to the coordinator.
     answers: Vec<(TrialNumber, Packed)>,
     refusal: Option<String>,
     broken: Option<String>,
@@ -28,7 +28,7 @@ pub(crate) struct Trials {
 
 impl Trials {
     /// An experiment that has not begun.
-    pub(crate) fn new(brief: Brief) -> Self {
+    pub(crate) fn new(spec: ExperimentSpec) -> Self {
         let report = Report {
             stage: "No run has finished yet".to_owned(),
             steps: (0, 1),
@@ -36,7 +36,7 @@ impl Trials {
         };
         Self {
             report,
-            brief: Some(brief),
+            spec: Some(spec),
             ..Self::default()
         }
     }
@@ -46,16 +46,18 @@ impl Trials {
         self.refusal.as_deref()
     }
 
-    /// News for the conductor. At least one trial is asked for, because it tells of a new round.
-    fn news(&mut self) -> Option<Order> {
-        if let Some(brief) = self.brief.take() {
-            return Some(Order::Begin(Box::new(brief)));
+    /// The next request to the coordinator. It asks for at least one trial, whose number reveals a new round.
+    fn coordinator_request(&mut self) -> Option<SamplerRequest> {
+        if let Some(spec) = self.spec.take() {
+            return Some(SamplerRequest::Begin(Box::new(spec)));
         }
-        let wanted = AHEAD.saturating_sub(self.waiting.len() as u32).max(1);
-        (!self.answers.is_empty()).then(|| Order::Conduct(take(&mut self.answers), wanted))
+        let wanted = TRIAL_BACKLOG
+            .saturating_sub(self.waiting.len() as u32)
+            .max(1);
+        (!self.answers.is_empty()).then(|| SamplerRequest::Advance(take(&mut self.answers), wanted))
     }
 
-    fn hear(&mut self, mut report: Report) {
+    fn receive_report(&mut self, mut report: Report) {
         // Trials of an earlier round no longer count.
         if let Some((latest, _)) = report.trials.last() {
             self.waiting
@@ -67,24 +69,24 @@ impl Trials {
 }
 
 impl Task for Trials {
-    fn brief(&self) -> Order {
-        Order::Plan(Vec::new())
+    fn setup_request(&self) -> SamplerRequest {
+        SamplerRequest::Plan(Vec::new())
     }
 
-    fn next(&mut self, is_first: bool) -> Option<Order> {
-        if is_first && let Some(news) = self.news() {
-            return Some(news);
+    fn next(&mut self, is_first: bool) -> Option<SamplerRequest> {
+        if is_first && let Some(coordinator_request) = self.coordinator_request() {
+            return Some(coordinator_request);
         }
         let (number, trial) = self.waiting.pop_front()?;
-        Some(Order::Try(number, trial))
+        Some(SamplerRequest::Trial(number, trial))
     }
 
-    fn take(&mut self, done: Done) {
+    fn take(&mut self, done: SamplerResponse) {
         match done {
-            Done::Tried(number, result) => self.answers.push((number, result)),
-            Done::Conducted(Ok(report)) => self.hear(*report),
-            Done::Conducted(Err(refusal)) => self.refusal = Some(refusal),
-            Done::Sample(_) => {}
+            SamplerResponse::Trial(number, result) => self.answers.push((number, result)),
+            SamplerResponse::Progress(Ok(report)) => self.receive_report(*report),
+            SamplerResponse::Progress(Err(refusal)) => self.refusal = Some(refusal),
+            SamplerResponse::Sample(_) => {}
         }
     }
 
@@ -100,7 +102,7 @@ impl Task for Trials {
         self.cancelled || self.broken.is_some() || self.refusal.is_some() || self.report.is_over
     }
 
-    fn says(&self, current: bool) -> String {
+    fn status(&self, current: bool) -> String {
         if let Some(refusal) = &self.refusal {
             return refusal.clone();
         }
@@ -128,7 +130,7 @@ mod tests {
     use netsplit_core::session::WantedLink;
 
     use super::*;
-    use crate::workers::experiment::Aim;
+    use crate::workers::experiment::ExperimentKind;
     use crate::workers::optimization::Over;
     use crate::workers::optimization::Request;
     use crate::workers::sampler::Sampler;
@@ -138,22 +140,30 @@ mod tests {
         "workload": { "users": { "loop": "open", "to": "db", "rate": "20/s" } } }"#;
 
     fn searched(want: &str, samplers: usize) -> Trials {
-        conducted(SCENARIO, Aim::Failure(Some(want.to_owned())), samplers)
+        run_experiment(
+            SCENARIO,
+            ExperimentKind::Failure(Some(want.to_owned())),
+            samplers,
+        )
     }
 
-    /// An experiment by so many samplers, of which the last ones answer first.
-    fn conducted(scenario: &str, aim: Aim, samplers: usize) -> Trials {
+    /// Runs an experiment on `samplers` samplers, delivering their responses in reverse order.
+    fn run_experiment(scenario: &str, kind: ExperimentKind, samplers: usize) -> Trials {
         let link = WantedLink {
             lab: None,
             original: scenario.to_owned(),
             scenario: scenario.to_owned(),
             baseline: None,
         };
-        let mut trials = Trials::new(Brief { link, seed: 1, aim });
+        let mut trials = Trials::new(ExperimentSpec {
+            link,
+            seed: 1,
+            kind,
+        });
         let mut samplers: Vec<_> = (0..samplers).map(|_| Sampler::default()).collect();
         while !trials.is_over() {
             let all = samplers.iter_mut().enumerate();
-            let done = all.filter_map(|(place, sampler)| sampler.obey(trials.next(place == 0)?));
+            let done = all.filter_map(|(place, sampler)| sampler.execute(trials.next(place == 0)?));
             let done: Vec<_> = done.collect();
             assert!(!done.is_empty(), "all wait for each other");
             done.into_iter().rev().for_each(|done| trials.take(done));
@@ -179,12 +189,13 @@ mod tests {
             name: "nodes.app.replicas".to_owned(),
             values: "1..12".to_owned(),
         };
-        let aim = Aim::Cheapest(Request {
+        let kind = ExperimentKind::Cheapest(Request {
             over: vec![over],
             pass_percent: 100,
             minimize: "cost".to_owned(),
         });
-        let [one, four] = [1, 4].map(|samplers| conducted(scenario, aim.clone(), samplers).report);
+        let [one, four] =
+            [1, 4].map(|samplers| run_experiment(scenario, kind.clone(), samplers).report);
         assert_eq!(one, four);
         let outcome = one.optimum.unwrap().outcome;
         assert_eq!(outcome.designs.len(), 12);
@@ -209,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn an_aim_that_does_not_exist_is_refused_in_a_sentence() {
-        assert!(searched("nonsense", 2).says(true).contains("nonsense"));
+    fn an_unknown_check_is_reported() {
+        assert!(searched("nonsense", 2).status(true).contains("nonsense"));
     }
 }

@@ -6,30 +6,26 @@ use yew::prelude::*;
 
 use crate::browser;
 
-/// Properties of a button that copies.
 #[derive(Properties, PartialEq)]
 pub(crate) struct CopyProps {
-    /// Its words.
-    pub(crate) says: &'static str,
-    /// Its name, for those who do not see what it belongs to.
+    pub(crate) label: &'static str,
+    /// The accessible name.
     pub(crate) name: AttrValue,
-    /// Gives the text.
+    /// Returns the text to copy.
     pub(crate) text: Callback<(), String>,
-    /// Its style.
     #[prop_or_default]
     pub(crate) class: Classes,
 }
 
-/// A button that copies a text.
 #[component]
 pub(crate) fn Copy(props: &CopyProps) -> Html {
-    let said = use_state(|| props.says);
+    let caption = use_state(|| props.label);
     let copy = {
-        let (said, text) = (said.clone(), props.text.clone());
+        let (caption, text) = (caption.clone(), props.text.clone());
         Callback::from(move |_: MouseEvent| {
-            let said = said.clone();
+            let caption = caption.clone();
             browser::copy(&text.emit(()), move |worked| {
-                said.set(if worked {
+                caption.set(if worked {
                     "Copied"
                 } else {
                     "Select the text and press Ctrl+C"
@@ -39,17 +35,14 @@ pub(crate) fn Copy(props: &CopyProps) -> Html {
     };
     html! {
         <button type="button" class={props.class.clone()} onclick={copy} aria-label={props.name.clone()}>
-            <span aria-live="polite">{ *said }</span>
+            <span aria-live="polite">{ *caption }</span>
         </button>
     }
 }
 
-/// Properties of a text that can be copied.
 #[derive(Properties, PartialEq)]
 pub(crate) struct SnippetProps {
-    /// Its name.
     pub(crate) name: AttrValue,
-    /// Text that is copied.
     pub(crate) text: String,
 }
 
@@ -71,7 +64,7 @@ pub(crate) fn Snippet(props: &SnippetProps) -> Html {
                 <span>{ &props.name }</span>
                 <input type="text" readonly=true value={props.text.clone()} onfocus={select} />
             </label>
-            <Copy says="Copy" name={format!("Copy {}", props.name)} text={Callback::from(move |()| text.clone())} />
+            <Copy label="Copy" name={format!("Copy {}", props.name)} text={Callback::from(move |()| text.clone())} />
         </div>
     }
 }

@@ -1,43 +1,40 @@
-//! The first drawing in several short tasks, so that the page never stands still for long; only then is it seen.
+//! Splits the first render into short tasks, to keep the main thread responsive.
 
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
 /// Progress of the first drawing.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) enum Step {
+pub(crate) enum PaintStage {
     /// Verdicts and tiles, as soon as there is a run.
-    Numbers,
-    /// Content below the diagram.
+    Metrics,
+    /// The tabbed panel.
     Panel,
-    /// The timeline.
-    Time,
-    /// The diagram.
+    Timeline,
     Diagram,
-    /// All of it is there.
-    Shown,
+    Complete,
 }
 
-impl Step {
+impl PaintStage {
     fn next(self) -> Option<Self> {
         match self {
-            Self::Numbers => Some(Self::Panel),
-            Self::Panel => Some(Self::Time),
-            Self::Time => Some(Self::Diagram),
-            Self::Diagram => Some(Self::Shown),
-            Self::Shown => None,
+            Self::Metrics => Some(Self::Panel),
+            Self::Panel => Some(Self::Timeline),
+            Self::Timeline => Some(Self::Diagram),
+            Self::Diagram => Some(Self::Complete),
+            Self::Complete => None,
         }
     }
 }
 
-/// Goes from step to step once there is something to draw, each in a task of its own, and stays at the last.
+/// Advances one stage per task once `begun` is true.
 #[hook]
-pub(crate) fn use_steps(begun: bool) -> Step {
-    let step = use_state(|| Step::Numbers);
-    let now = *step;
+pub(crate) fn use_paint_stage(begun: bool) -> PaintStage {
+    let paint_stage = use_state(|| PaintStage::Metrics);
+    let now = *paint_stage;
     use_effect_with((begun, now), move |(begun, now)| {
         let next = now.next().filter(|_| *begun);
-        let later = next.map(|next| Timeout::new(0, move || step.set(next)));
+        let later = next.map(|next| Timeout::new(0, move || paint_stage.set(next)));
         move || drop(later)
     });
     now

@@ -1,4 +1,4 @@
-//! Arrow keys walk from part to part of a picture: most parts are no stops of their own for Tab.
+//! Arrow key navigation between SVG elements, most of which are not tab stops.
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, SvgElement};
@@ -6,8 +6,8 @@ use yew::prelude::*;
 
 use crate::browser;
 
-/// Moves the focus to the next or the previous of the parts, if one of them has it and the key is an arrow.
-pub(crate) fn walk(event: &KeyboardEvent, parts: &str) {
+/// On an arrow key, focuses the next or previous element that matches the selector `parts`.
+pub(crate) fn move_focus(event: &KeyboardEvent, parts: &str) {
     let step = match event.key().as_str() {
         "ArrowRight" | "ArrowDown" => 1,
         "ArrowLeft" | "ArrowUp" => -1,
@@ -26,7 +26,7 @@ pub(crate) fn walk(event: &KeyboardEvent, parts: &str) {
     let next = (i64::from(here) + step).rem_euclid(i64::from(parts.length())) as u32;
     if let Some(next) = part(next).and_then(|part| part.dyn_into::<SvgElement>().ok()) {
         event.prevent_default();
-        // An element that is shown can take the focus.
+        // Cannot fail for a visible element.
         let _ = next.focus();
     }
 }

@@ -1,33 +1,20 @@
-//! Icons: outlines on a grid of 16, drawn in the colour of the text beside them.
+//! Icons on a 16 × 16 grid, drawn in the current text colour.
 
 use yew::prelude::*;
 
-/// Icons.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Icon {
-    /// A triangle: play.
     Play,
-    /// Two bars: pause.
     Pause,
-    /// To the next.
     Next,
-    /// To the previous.
     Previous,
-    /// An arrow that turns back.
     Undo,
-    /// An arrow that turns forward.
     Redo,
-    /// A die.
     Dice,
-    /// Half a disc: light and dark.
     Theme,
-    /// A question mark.
     Help,
-    /// An arrow out of a box.
     Share,
-    /// Three lines.
     Menu,
-    /// A cross.
     Close,
     /// A tick in a circle.
     Good,
@@ -35,17 +22,11 @@ pub(crate) enum Icon {
     Bad,
     /// A circle of dashes.
     Unknown,
-    /// A pin.
     Pin,
-    /// Two arrows past each other.
     Swap,
-    /// A plus: closer.
-    Closer,
-    /// A minus: further away.
-    Further,
-    /// To the left.
+    ZoomIn,
+    ZoomOut,
     Earlier,
-    /// To the right.
     Later,
     /// An arrow to both ends.
     Whole,
@@ -54,7 +35,6 @@ pub(crate) enum Icon {
 }
 
 impl Icon {
-    /// Its outline.
     fn path(self) -> &'static str {
         match self {
             Self::Play => "M4.5 2.5v11l9-5.5z",
@@ -75,8 +55,8 @@ impl Icon {
             Self::Bad => "M8 1.8 14.6 13.8H1.4zM8 6.2v3.6M8 11.7v.1",
             Self::Unknown => "M8 1.8a6.2 6.2 0 1 0 0 12.4A6.2 6.2 0 0 0 8 1.8M5 8h6",
             Self::Pin => "M5.5 2.5h5M6.2 2.5v4L4 9h8L9.8 6.5v-4M8 9v5",
-            Self::Closer => "M8 3v10M3 8h10",
-            Self::Further => "M3 8h10",
+            Self::ZoomIn => "M8 3v10M3 8h10",
+            Self::ZoomOut => "M3 8h10",
             Self::Earlier => "M10 3 5 8l5 5",
             Self::Later => "M6 3l5 5-5 5",
             Self::Whole => "M1.5 3v10M14.5 3v10M3.5 8h9M6 5.5 3.5 8 6 10.5M10 5.5 12.5 8 10 10.5",
@@ -89,7 +69,7 @@ impl Icon {
         matches!(self, Self::Play | Self::Pause | Self::Next | Self::Previous)
     }
 
-    /// The icon; it says nothing to those who do not see it, the text beside it does.
+    /// Renders the icon, hidden from assistive technology.
     pub(crate) fn draw(self) -> Html {
         let class = if self.is_solid() {
             "icon solid"
@@ -109,10 +89,10 @@ pub(crate) fn icon_button(
     icon: Icon,
     name: &'static str,
     disabled: bool,
-    act: Callback<MouseEvent>,
+    callback: Callback<MouseEvent>,
 ) -> Html {
     html! {
-        <button type="button" class="quiet square" aria-label={name} title={name} {disabled} onclick={act}>
+        <button type="button" class="quiet square" aria-label={name} title={name} {disabled} onclick={callback}>
             { icon.draw() }
         </button>
     }

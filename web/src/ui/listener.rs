@@ -7,15 +7,18 @@ use yew::prelude::*;
 
 use crate::browser;
 
-/// Listens to the window for as long as the component is there.
+/// Listens for a window event while the component is mounted.
 #[hook]
-pub(crate) fn use_listener<E: JsCast + 'static>(name: &'static str, act: impl Fn(&E) + 'static) {
+pub(crate) fn use_listener<E: JsCast + 'static>(
+    name: &'static str,
+    callback: impl Fn(&E) + 'static,
+) {
     use_effect_with((), move |()| {
         let listen = Closure::<dyn FnMut(web_sys::Event)>::new(move |event: web_sys::Event| {
-            act(event.unchecked_ref());
+            callback(event.unchecked_ref());
         });
         let window: EventTarget = browser::window().into();
-        // A window takes any listener.
+        // Adding a listener cannot fail.
         let _ = window.add_event_listener_with_callback(name, listen.as_ref().unchecked_ref());
         move || {
             let _ =

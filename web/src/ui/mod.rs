@@ -20,7 +20,7 @@ use yew::prelude::*;
 
 use crate::browser;
 
-/// Text of the field that an event comes from.
+/// The value of the event's `input` element.
 pub(crate) fn typed(event: &Event) -> String {
     let input = event
         .target()
@@ -28,7 +28,7 @@ pub(crate) fn typed(event: &Event) -> String {
     input.map_or_else(String::new, |input| input.value())
 }
 
-/// Value of the list that an event comes from.
+/// The value of the event's `select` element.
 pub(crate) fn chosen(event: &Event) -> String {
     let list = event.target_dyn_into::<HtmlSelectElement>();
     list.map_or_else(String::new, |list| list.value())
@@ -44,24 +44,24 @@ pub(crate) fn notice(text: &str) -> String {
     }
 }
 
-/// A moment as the page prints it everywhere: seconds to the millisecond.
+/// Formats a time in seconds with millisecond precision.
 pub(crate) fn moment(seconds: f64) -> String {
     format!("{seconds:.3} s")
 }
 
-/// A cursor as exact as a picture of some hundred pixels can show it, so that smaller moves do not draw it again.
-pub(crate) fn coarse(cursor: f64, duration: f64) -> f64 {
+/// Rounds the cursor to a thousandth of the run, so that smaller moves cause no rendering.
+pub(crate) fn quantize_cursor(cursor: f64, duration: f64) -> f64 {
     let step = (duration / 1000.0).max(1e-9);
     (cursor / step).round() * step
 }
 
-/// A moment that was chosen by hand: a hand is no finer than a thousandth, and links to it should be short.
-pub(crate) fn by_hand(seconds: f64, duration: f64) -> f64 {
+/// Rounds a time to milliseconds, or to microseconds in runs under a second, to keep links short.
+pub(crate) fn round_time(seconds: f64, duration: f64) -> f64 {
     let step = if duration >= 1.0 { 1e3 } else { 1e6 };
     (seconds * step).round() / step
 }
 
-/// A choice among names, each with what is shown of it.
+/// A labelled drop-down list of `(value, label)` options.
 pub(crate) fn choice(
     label: &'static str,
     chosen: &str,

@@ -1,22 +1,17 @@
-//! A dialog over the page: the browser keeps the focus inside, Esc closes it, and the focus returns.
+//! A modal dialog. The browser traps and restores the focus, and handles Esc.
 
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 
 use super::icon::{Icon, icon_button};
 
-/// Properties of a dialog.
 #[derive(Properties, PartialEq)]
 pub(crate) struct ModalProps {
-    /// Its heading.
     pub title: AttrValue,
-    /// It was closed.
     pub on_close: Callback<()>,
-    /// Its content.
     pub children: Children,
 }
 
-/// A dialog over the page.
 #[component]
 pub(crate) fn Modal(props: &ModalProps) -> Html {
     let dialog = use_node_ref();
@@ -29,14 +24,14 @@ pub(crate) fn Modal(props: &ModalProps) -> Html {
     let closed = props.on_close.reform(|_: Event| ());
     let close = {
         let dialog = dialog.clone();
-        Callback::from(move |_: MouseEvent| shut(&dialog))
+        Callback::from(move |_: MouseEvent| close_dialog(&dialog))
     };
     let beside = {
         let dialog = dialog.clone();
         Callback::from(move |event: MouseEvent| {
             let ground = dialog.get().map(web_sys::EventTarget::from);
             if ground.is_some() && event.target() == ground {
-                shut(&dialog);
+                close_dialog(&dialog);
             }
         })
     };
@@ -53,8 +48,8 @@ pub(crate) fn Modal(props: &ModalProps) -> Html {
     }
 }
 
-/// Closes the dialog by the browser's own way, which gives the focus back and then says that it is closed.
-fn shut(dialog: &NodeRef) {
+/// Closes the dialog natively, which restores the focus and fires `close`.
+fn close_dialog(dialog: &NodeRef) {
     if let Some(dialog) = dialog.cast::<HtmlDialogElement>() {
         dialog.close();
     }

@@ -1,4 +1,4 @@
-//! Observers of an element as long as it is drawn: of its size, and of being in sight.
+//! Ties resize and intersection observers to a component's lifetime.
 
 use js_sys::{Array, Function};
 use wasm_bindgen::JsCast;
@@ -7,38 +7,42 @@ use web_sys::Element;
 use yew::prelude::*;
 
 /// Watches an element until it is dropped.
-pub(crate) struct Watch {
+pub(crate) struct Observer {
     stop: Box<dyn Fn()>,
-    _act: Closure<dyn FnMut(Array)>,
+    _callback: Closure<dyn FnMut(Array)>,
 }
 
-impl Watch {
-    /// Starts an observer that calls `act` with its entries, oldest first. `observe` returns the function that stops it.
+impl Observer {
+    /// Starts an observer that passes its entries to `callback`, oldest first. `observe` returns the function that stops
+    /// it.
     pub(crate) fn start<S: Fn() + 'static>(
-        act: impl FnMut(Array) + 'static,
+        callback: impl FnMut(Array) + 'static,
         observe: impl FnOnce(&Function) -> Option<S>,
     ) -> Option<Self> {
-        let act = Closure::<dyn FnMut(Array)>::new(act);
-        let stop = observe(act.as_ref().unchecked_ref())?;
+        let callback = Closure::<dyn FnMut(Array)>::new(callback);
+        let stop = observe(callback.as_ref().unchecked_ref())?;
         Some(Self {
             stop: Box::new(stop),
-            _act: act,
+            _callback: callback,
         })
     }
 }
 
-impl Drop for Watch {
+impl Drop for Observer {
     fn drop(&mut self) {
         (self.stop)();
     }
 }
 
-/// Watches what the reference points to, from its first drawing until it is gone.
+/// Observes an element while the component is mounted.
 #[hook]
-pub(crate) fn use_watch(place: &NodeRef, start: impl FnOnce(Element) -> Option<Watch> + 'static) {
-    let place = place.clone();
+pub(crate) fn use_observer(
+    node_ref: &NodeRef,
+    start: impl FnOnce(Element) -> Option<Observer> + 'static,
+) {
+    let node_ref = node_ref.clone();
     use_effect_with((), move |()| {
-        let watch = place.cast::<Element>().and_then(start);
+        let watch = node_ref.cast::<Element>().and_then(start);
         move || drop(watch)
     });
 }

@@ -1,9 +1,9 @@
-//! Scenes of the picture crate as elements of the page: one small function for all of them.
+//! Converts the picture crate's scenes to virtual DOM nodes.
 
 use netsplit_picture::scene::{Element, Scene};
 use yew::virtual_dom::{AttributeOrProperty, Attributes, Key, VNode, VTag, VText};
 
-/// A scene as an `svg` element, with further attributes of its own.
+/// Renders a scene as an `svg` element with extra attributes.
 pub(crate) fn draw(scene: &Scene, extra: Vec<(&'static str, String)>) -> VNode {
     let mut svg = VTag::new("svg");
     for (name, value) in scene.attributes().into_iter().chain(extra) {
@@ -55,17 +55,17 @@ fn shape((element, key): (&Element, Key)) -> VNode {
     tag.into()
 }
 
-/// The attributes of a shape, in places that are the same for all of its tag: so they are compared one by one, without a map.
+/// Lists attributes in a fixed order per tag, so that Yew can diff them without a map.
 fn attributes(element: &Element) -> Attributes {
     let keys = element.names();
     let mut values: Box<[_]> = keys.iter().map(|_| None).collect();
     for (name, value) in element.attributes() {
-        // The title names it already, and need not repeat the words inside as a label must.
-        let is_said = name == "aria-label" && element.title.is_some();
-        if let Some(place) = keys.iter().position(|key| *key == name)
-            && !is_said
+        // The title already gives an accessible name. Unlike a label, it need not repeat the visible text.
+        let is_redundant = name == "aria-label" && element.title.is_some();
+        if let Some(index) = keys.iter().position(|key| *key == name)
+            && !is_redundant
         {
-            values[place] = Some(AttributeOrProperty::Attribute(value.into()));
+            values[index] = Some(AttributeOrProperty::Attribute(value.into()));
         }
     }
     Attributes::Dynamic { keys, values }

@@ -1,11 +1,10 @@
-//! A value that is shared and never changed: two are the same if they are one.
+//! A reference-counted value with pointer equality.
 
 use std::ops::Deref;
 use std::sync::Arc;
 
-/// A shared value, compared by identity: views are drawn again only when it was replaced.
-///
-/// Comparing what is inside would cost more than it saves, and would never end well with a NaN in it.
+/// A shared value, compared by identity, so that views render again only when it is replaced. A deep comparison would be
+/// slower, and would always fail on NaN.
 #[derive(Debug, Default)]
 pub struct Shared<T>(Arc<T>);
 
@@ -23,9 +22,9 @@ impl<T> From<Arc<T>> for Shared<T> {
 }
 
 impl<T: Clone> Shared<T> {
-    /// The value to be changed; a copy of its own if others hold it too.
+    /// Clones the value and returns a mutable reference to the clone.
     pub fn change(&mut self) -> &mut T {
-        // A change must be seen as one even if nobody else holds the value.
+        // Always reallocate, so that the change is visible to pointer comparison.
         self.0 = Arc::new((*self.0).clone());
         Arc::make_mut(&mut self.0)
     }

@@ -1,27 +1,27 @@
-//! Size of an element in pixels: pictures are drawn for their place, so that their text is never stretched.
+//! Measures elements, so that pictures are drawn to size and their text is not scaled.
 
 use web_sys::ResizeObserver;
 use yew::prelude::*;
 
-use super::observer::{Watch, use_watch};
+use super::observer::{Observer, use_observer};
 
-/// Width and height of what the reference points to, in whole pixels; zero until it is known.
+/// Returns a node reference and its element's size in whole pixels, which is zero until measured.
 #[hook]
 pub(crate) fn use_size() -> (NodeRef, (f64, f64)) {
     let node = use_node_ref();
     let size = use_state_eq(|| (0.0, 0.0));
-    let told = size.setter();
-    use_watch(&node, move |element| {
+    let setter = size.setter();
+    use_observer(&node, move |element| {
         let measured = element.clone();
         let measure = move || {
             let (width, height) = (measured.client_width(), measured.client_height());
-            told.set((f64::from(width), f64::from(height)));
+            setter.set((f64::from(width), f64::from(height)));
         };
         measure();
-        Watch::start(
+        Observer::start(
             move |_| measure(),
-            |act| {
-                let observer = ResizeObserver::new(act).ok()?;
+            |callback| {
+                let observer = ResizeObserver::new(callback).ok()?;
                 observer.observe(&element);
                 Some(move || observer.disconnect())
             },

@@ -1,4 +1,4 @@
-//! Turns in drawing: parts in sight at once, the rest when nothing has changed for a while, so that a slider redraws what is looked at.
+//! Defers rendering of off-screen content, to keep dragging responsive.
 
 use gloo_timers::callback::Timeout;
 use js_sys::Array;
@@ -6,45 +6,48 @@ use wasm_bindgen::JsCast;
 use web_sys::{IntersectionObserver, IntersectionObserverEntry};
 use yew::prelude::*;
 
-use super::observer::{Watch, use_watch};
+use super::observer::{Observer, use_observer};
 
-/// Milliseconds without a change after which what is out of sight is drawn too.
-const REST: u32 = 200;
+/// Milliseconds without a change before off-screen content is rendered.
+const IDLE_MS: u32 = 200;
 
-/// The value to draw at a place: the newest where it is in sight, else what was drawn there last, until nothing has changed
-/// for a while; `None` where nothing was drawn yet.
+/// Returns `newest` if the element is visible or the value has stopped changing. Otherwise returns the last rendered
+/// value, if any.
 #[hook]
-pub(crate) fn use_turn<T: Clone + PartialEq + 'static>(place: &NodeRef, newest: T) -> Option<T> {
-    let seen = use_sight(place);
+pub(crate) fn use_deferred<T: Clone + PartialEq + 'static>(
+    node_ref: &NodeRef,
+    newest: T,
+) -> Option<T> {
+    let is_visible = use_visibility(node_ref);
     let rested = use_state(|| None::<T>);
     let drawn = use_mut_ref(|| None::<T>);
-    if seen || rested.as_ref() == Some(&newest) {
+    if is_visible || rested.as_ref() == Some(&newest) {
         drawn.replace(Some(newest.clone()));
     }
     let late = drawn.borrow().as_ref() != Some(&newest);
     use_effect_with((newest, late), move |(newest, late)| {
         let newest = newest.clone();
-        let later = late.then(|| Timeout::new(REST, move || rested.set(Some(newest))));
+        let later = late.then(|| Timeout::new(IDLE_MS, move || rested.set(Some(newest))));
         move || drop(later)
     });
     drawn.borrow().clone()
 }
 
-/// True while any part of the element is in sight.
+/// True while any part of the element is in view.
 #[hook]
-pub(crate) fn use_sight(place: &NodeRef) -> bool {
-    let seen = use_state_eq(|| false);
-    let told = seen.setter();
-    use_watch(place, move |element| {
-        let act = move |entries: Array| {
+pub(crate) fn use_visibility(node_ref: &NodeRef) -> bool {
+    let is_visible = use_state_eq(|| false);
+    let setter = is_visible.setter();
+    use_observer(node_ref, move |element| {
+        let callback = move |entries: Array| {
             let last = entries.pop().dyn_into::<IntersectionObserverEntry>();
-            told.set(last.is_ok_and(|entry| entry.is_intersecting()));
+            setter.set(last.is_ok_and(|entry| entry.is_intersecting()));
         };
-        Watch::start(act, |act| {
-            let observer = IntersectionObserver::new(act).ok()?;
+        Observer::start(callback, |callback| {
+            let observer = IntersectionObserver::new(callback).ok()?;
             observer.observe(&element);
             Some(move || observer.disconnect())
         })
     });
-    *seen
+    *is_visible
 }

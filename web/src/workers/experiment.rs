@@ -1,4 +1,4 @@
-//! An experiment in a worker: it decides which trials are needed, and the page only hands them round.
+//! The experiment coordinator. It runs in a worker and chooses trials, which the page distributes.
 
 use netsplit_core::experiment::inevitable::{Extent, Inquest, Turn};
 use netsplit_core::experiment::optimize::DesignTrial;
@@ -14,41 +14,41 @@ use serde::{Deserialize, Serialize};
 use super::optimization::{Optimization, Optimum, Request};
 use super::protocol::Packed;
 
-/// Trials that the page keeps ready, so that no sampler waits while the conductor runs one itself.
-pub const AHEAD: u32 = 8;
+/// Trials that the page keeps ready, so that no sampler waits while the coordinator runs one itself.
+pub const TRIAL_BACKLOG: u32 = 8;
 
-/// Runs and faults of a search.
+/// Limits of a failure search.
 const BOUNDS: Bounds = Bounds {
     runs: 1000,
     faults: (0, 3),
     want: None,
 };
 
-/// Moments and runs of an inquest.
+/// Branch points, and seeds per point, of an inevitability analysis.
 const EXTENT: Extent = Extent {
     moments: 12,
     lucks: 20,
     want: None,
 };
 
-/// An experiment that is wanted.
+/// The specification of an experiment.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Brief {
+pub struct ExperimentSpec {
     /// The scenario.
     pub link: WantedLink,
     /// Seed of the run that it starts from.
     pub seed: u32,
-    /// Its aim.
-    pub aim: Aim,
+    /// The kind of experiment.
+    pub kind: ExperimentKind,
 }
 
-/// The aim of an experiment.
+/// The kind of experiment.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub enum Aim {
-    /// A run that violates an objective or a verdict; `None` for any that holds.
+pub enum ExperimentKind {
+    /// Searches for a violation of this check; `None` for any passing check.
     Failure(Option<String>),
-    /// The moment that decided a violation, with the seconds between which it came about, if they are known.
-    Moment(String, Option<[f64; 2]>),
+    /// Finds when a violation became inevitable, with the time range in which it arose, if known.
+    Inevitability(String, Option<[f64; 2]>),
     /// The cheapest design that meets the SLOs.
     Cheapest(Request),
 }
@@ -74,15 +74,15 @@ impl Job {
 pub struct Report {
     /// Further trials to run.
     pub trials: Vec<(TrialNumber, Packed)>,
-    /// Its stage, in a sentence without the end.
+    /// A status message without the final full stop.
     pub stage: String,
-    /// Steps that have ended, and the most that there may be.
+    /// The completed and maximum numbers of steps.
     pub steps: (u32, u32),
-    /// True if no answer could change the outcome any more.
+    /// True once the outcome is final.
     pub is_over: bool,
     /// The failure that a search has found.
     pub found: Option<Found>,
-    /// The moments of an inquest, each with the chance of the failure.
+    /// The failure probability at each branch point.
     pub moments: Vec<(String, Estimate)>,
     /// Why runs were inconclusive, one line for each reason.
     pub inconclusive: Vec<String>,
@@ -95,20 +95,20 @@ pub struct Report {
 /// A failure that a search has found.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Found {
-    /// The objective or the verdict that is violated.
+    /// The SLO or the verdict that is violated.
     pub want: String,
     /// Seed of the run.
     pub seed: u32,
-    /// The faults that it takes, one sentence each.
+    /// Descriptions of the faults that trigger the failure.
     pub faults: Vec<String>,
     /// The link to its evidence.
     pub source: Source,
 }
 
-/// An experiment in progress.
-pub struct Conductor(Box<dyn Reporting>);
+/// Chooses an experiment's trials and collects their results.
+pub struct Coordinator(Box<dyn Reporting>);
 
-/// An experiment as a conductor drives it.
+/// An experiment as a coordinator drives it.
 pub(crate) trait Reporting {
     /// The next run, if one can start now.
     fn next_job(&mut self) -> Option<(TrialNumber, Job)>;
@@ -118,7 +118,7 @@ pub(crate) trait Reporting {
     fn report(&self) -> Report;
 }
 
-/// An experiment whose runs check objectives and verdicts.
+/// An experiment whose runs check SLOs and verdicts.
 trait Checking: Experiment {
     fn progress(&self) -> Report;
 }
@@ -143,28 +143,30 @@ impl<T: Checking> Reporting for T {
     }
 }
 
-impl Conductor {
-    /// Begins an experiment.
+impl Coordinator {
+    /// Starts an experiment.
     ///
     /// # Errors
-    /// Everything that is wrong with the scenario or with the aim.
-    pub fn new(brief: &Brief) -> Result<Self, Issues> {
-        let mut link = brief.link.link(&Documents::default())?;
-        link.seed = brief.seed;
-        Ok(Self(match brief.aim.clone() {
-            Aim::Failure(want) => Box::new(Search::new(link, Bounds { want, ..BOUNDS })?),
-            Aim::Moment(want, shown) => Box::new(Inquest::of(
+    /// The scenario or the experiment's parameters are invalid.
+    pub fn new(spec: &ExperimentSpec) -> Result<Self, Issues> {
+        let mut link = spec.link.link(&Documents::default())?;
+        link.seed = spec.seed;
+        Ok(Self(match spec.kind.clone() {
+            ExperimentKind::Failure(want) => {
+                Box::new(Search::new(link, Bounds { want, ..BOUNDS })?)
+            }
+            ExperimentKind::Inevitability(want, shown) => Box::new(Inquest::of(
                 &link.document,
                 link.seed,
                 (want, shown),
                 EXTENT,
             )?),
-            Aim::Cheapest(request) => Box::new(Optimization::new(&link, request)?),
+            ExperimentKind::Cheapest(request) => Box::new(Optimization::new(&link, request)?),
         }))
     }
 
-    /// Takes answers of trials, and gives up to `wanted` further ones.
-    pub fn go_on(&mut self, answers: Vec<(TrialNumber, Packed)>, wanted: u32) -> Box<Report> {
+    /// Records trial results, and returns a report with up to `wanted` new trials.
+    pub fn advance(&mut self, answers: Vec<(TrialNumber, Packed)>, wanted: u32) -> Box<Report> {
         for (number, result) in answers {
             self.0.accept(number, &result);
         }

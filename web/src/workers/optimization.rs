@@ -1,4 +1,4 @@
-//! "Find the cheapest": the request of the page, and the optimizer in the worker that conducts it.
+//! "Find the cheapest": the page's request, and the optimizer that runs in the coordinator.
 
 use netsplit_core::experiment::TrialNumber;
 use netsplit_core::experiment::optimize::{Axis, Optimizer, Options, Outcome, Phase, Space};

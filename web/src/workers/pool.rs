@@ -6,28 +6,28 @@ use std::rc::Rc;
 use yew::Callback;
 
 use super::client::{Client, Event};
-use super::sampler::{Done, Order, Sampler};
+use super::sampler::{Sampler, SamplerRequest, SamplerResponse};
 use crate::browser;
 
 const MAX_WORKERS: f64 = 4.0;
 
 /// Work that samplers share.
 pub trait Task {
-    /// The order that each sampler gets first.
-    fn brief(&self) -> Order;
-    /// The next order for the first sampler or for another; `None` if there is none now. There may be more after the next answer.
-    fn next(&mut self, is_first: bool) -> Option<Order>;
-    /// Takes an answer.
-    fn take(&mut self, done: Done);
-    /// No more answers will come, and why.
+    /// The first request to each sampler.
+    fn setup_request(&self) -> SamplerRequest;
+    /// The next request for an idle sampler. After `None`, another response may make more work available.
+    fn next(&mut self, is_first: bool) -> Option<SamplerRequest>;
+    /// Records a response.
+    fn take(&mut self, done: SamplerResponse);
+    /// Stops the task after a worker failure.
     fn fail(&mut self, why: &str);
-    /// Nobody waits for more.
+    /// Cancels the task.
     fn cancel(&mut self);
-    /// True if nothing more will come.
+    /// True if the task has finished, failed or been cancelled.
     fn is_over(&self) -> bool;
-    /// Its state in a sentence; `current` if the scenario is still the one that was asked about.
-    fn says(&self, current: bool) -> String;
-    /// Runs that have ended, and all that there may be.
+    /// The status message. `current` is false if the scenario has changed since the task started.
+    fn status(&self, current: bool) -> String;
+    /// The completed and maximum numbers of runs.
     fn runs(&self) -> (usize, usize);
 }
 
@@ -72,11 +72,11 @@ impl Pool {
             }
         });
         let mut workers = self.0.borrow_mut();
-        client.request(&workers.task.borrow().brief());
+        client.request(&workers.task.borrow().setup_request());
         workers.clients.push(client);
     }
 
-    fn receive(&self, index: usize, event: Event<Done>) {
+    fn receive(&self, index: usize, event: Event<SamplerResponse>) {
         // The others start after the first, so that the binary is downloaded once. One processor is left to the page.
         if index == 0 && matches!(event, Event::Ready) {
             let processors = browser::window().navigator().hardware_concurrency();
@@ -90,7 +90,7 @@ impl Pool {
 }
 
 impl Workers {
-    fn update(&mut self, index: usize, event: Event<Done>) {
+    fn update(&mut self, index: usize, event: Event<SamplerResponse>) {
         let mut task = self.task.borrow_mut();
         match event {
             Event::Ready => {}

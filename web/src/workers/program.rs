@@ -1,4 +1,4 @@
-//! The program itself, as the page hands it on to its worker: loaded and compiled once.
+//! Starts workers. The page passes its compiled WebAssembly module to them, so that it is compiled only once.
 
 use js_sys::Object;
 use wasm_bindgen::JsValue;
@@ -10,20 +10,20 @@ use crate::browser::{self, address};
 
 #[wasm_bindgen]
 extern "C" {
-    /// Address of the JavaScript around the program.
+    /// URL of the JavaScript glue code.
     #[wasm_bindgen(thread_local_v2, js_namespace = ["import", "meta"], js_name = url)]
     static ADDRESS: JsValue;
 }
 
-/// The script that starts a worker, with the name of the build: a browser may have cached the script of another one.
+/// URL of the worker's boot script, with the build id for cache busting.
 pub fn boot() -> String {
     let build = option_env!("NETSPLIT_BUILD").unwrap_or(env!("CARGO_PKG_VERSION"));
     format!("./worker-boot.js?{build}")
 }
 
-/// A script that starts the same worker from anywhere: a frame of an opaque origin cannot start the usual one. Messages that
-/// the page sends before the real script listens are kept for it.
-pub fn boot_from_afar(home: &str) -> String {
+/// An inline boot script for frames with an opaque origin, which cannot start a worker from the site's URL. It buffers
+/// messages until the real script has loaded.
+pub fn opaque_origin_boot(home: &str) -> String {
     let script = format!("{home}{}", boot().trim_start_matches("./"));
     let script = serde_json::Value::from(script);
     format!(
@@ -32,19 +32,19 @@ pub fn boot_from_afar(home: &str) -> String {
     )
 }
 
-/// Message that this script waits for: the address of the program's JavaScript, its compiled module, and the function that starts the worker.
+/// The boot message: the URL of the glue code, the compiled module and the name of the entry point.
 pub fn program(start: &str) -> JsValue {
     ADDRESS.with(|address| message(address, &wasm_bindgen::module(), start))
 }
 
-/// The same for a function of the tools binary. The message has the address of the module, which the worker downloads.
+/// The boot message for the tools binary, which the worker downloads.
 pub fn tools(start: &str) -> JsValue {
     let stem = address::base() + &tools_name();
     let [address, module] = [".js", "_bg.wasm"].map(|suffix| format!("{stem}{suffix}").into());
     message(&address, &module, start)
 }
 
-/// The same for `static/tools-worker.js`, which wraps the tools binary.
+/// The boot message for `static/tools-worker.js`, which wraps the tools binary.
 pub fn tools_script() -> JsValue {
     let (base, name) = (address::base(), tools_name());
     let address = format!("{base}tools-worker.js?{name}");
@@ -72,8 +72,8 @@ fn message(address: &JsValue, module: &JsValue, start: &str) -> JsValue {
 /// A new worker, if the browser allows one here.
 pub(crate) fn spawn() -> Option<Worker> {
     if browser::window().origin() == "null" {
-        let script = boot_from_afar(&address::base());
-        return browser::for_a_while(&script, "text/javascript", |address| {
+        let script = opaque_origin_boot(&address::base());
+        return browser::with_object_url(&script, "text/javascript", |address| {
             Worker::new(address).ok()
         });
     }

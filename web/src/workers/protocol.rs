@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use serde_wasm_bindgen::Serializer;
 use wasm_bindgen::{JsCast, JsValue};
 
-/// A value as bytes, for those who only pass it on.
+/// A serialized value that can be forwarded without decoding.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Packed(Vec<u8>);
 
@@ -28,7 +28,7 @@ impl Packed {
         Self(postcard::to_allocvec(value).unwrap_or_default())
     }
 
-    /// The value; `None` if the bytes are none of that type.
+    /// Decodes the value; `None` if the bytes are not a valid `T`.
     pub fn unpack<T: DeserializeOwned>(&self) -> Option<T> {
         postcard::from_bytes(&self.0).ok()
     }
@@ -48,11 +48,11 @@ pub(crate) fn message(name: &str, value: &JsValue) -> JsValue {
 
 /// Sets a property of an object that was just made.
 pub fn set(object: &Object, name: &str, value: &JsValue) {
-    // Such an object takes every property.
+    // Cannot fail on a new plain object.
     let _ = Reflect::set(object, &name.into(), value);
 }
 
-/// A value of the core as plain objects, lists, numbers and text.
+/// Converts a value to JSON-compatible JavaScript data.
 pub fn plain<T: Serialize + ?Sized>(value: &T) -> JsValue {
     // These types hold strings, numbers, lists and options only: they always serialise.
     value

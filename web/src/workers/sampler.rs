@@ -1,7 +1,5 @@
-//! A worker that runs designs on seeds and keeps nothing but the answers, beside the worker that holds the run of the page.
-//!
-//! It hears the designs first, then one run after the other: whoever waits for a run has no other use for it.
-//! It runs in the tools binary; the page uses only the messages.
+//! The sampler: a worker that runs designs and trials for studies, and returns only their results. It receives the
+//! designs first, then one run request at a time. It runs in the tools binary; the page uses only the message types.
 
 use netsplit_core::experiment::TrialNumber;
 use netsplit_core::experiment::seeds::{Answers, Design};
@@ -10,13 +8,13 @@ use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsValue;
 
 use super::client::Service;
-use super::experiment::{AHEAD, Brief, Conductor, Job, Report};
+use super::experiment::{Coordinator, ExperimentSpec, Job, Report, TRIAL_BACKLOG};
 use super::protocol::{self, Packed};
 use super::{program, server};
 
 /// A scenario with some settings, each a name and a value as typed.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Draft {
+pub struct DesignVariant {
     /// The scenario, as JSON.
     pub scenario: String,
     /// The settings.
@@ -25,33 +23,33 @@ pub struct Draft {
 
 /// A message to a sampler.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub enum Order {
+pub enum SamplerRequest {
     /// The designs that it will run.
-    Plan(Vec<Draft>),
+    Plan(Vec<DesignVariant>),
     /// A run of one of them. With a metric id, it computes only that metric and those of the SLOs.
-    Run(Place, Option<String>),
+    Run(RunId, Option<String>),
     /// A trial of an experiment.
-    Try(TrialNumber, Packed),
-    /// An experiment that it conducts from now on.
-    Begin(Box<Brief>),
-    /// Answers of trials of that experiment, and the number of further trials that are wanted.
-    Conduct(Vec<(TrialNumber, Packed)>, u32),
+    Trial(TrialNumber, Packed),
+    /// Makes this sampler the coordinator of an experiment.
+    Begin(Box<ExperimentSpec>),
+    /// Trial results for the coordinator, and the number of new trials requested.
+    Advance(Vec<(TrialNumber, Packed)>, u32),
 }
 
-/// An answer of a sampler.
+/// A message from a sampler.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub enum Done {
-    /// That of a run of a design.
+pub enum SamplerResponse {
+    /// The result of running a design.
     Sample(Box<Sample>),
     /// The result of a trial.
-    Tried(TrialNumber, Packed),
-    /// The state of an experiment, or the reason why there is none.
-    Conducted(Result<Box<Report>, String>),
+    Trial(TrialNumber, Packed),
+    /// The experiment's progress, or the error that prevented it from starting.
+    Progress(Result<Box<Report>, String>),
 }
 
-/// A run among those of several designs.
+/// Identifies a run by design and seed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Place {
+pub struct RunId {
     /// Index of the design.
     pub design: u32,
     /// Seed of the run.
@@ -62,82 +60,87 @@ pub struct Place {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Sample {
     /// The run.
-    pub place: Place,
-    /// Its answers, or what is wrong with the design.
+    pub run_id: RunId,
+    /// The results, or the design's validation error.
     pub answers: Result<Answers, String>,
 }
 
-/// Starts the worker: from here on it listens.
+/// The entry point of the worker.
 pub fn start_sampler() {
     let mut sampler = Sampler::default();
-    server::serve(move |order| sampler.obey(order));
+    server::serve(move |request| sampler.execute(request));
 }
 
-/// State of a sampler between two orders.
+/// The state that a sampler keeps between requests.
 #[derive(Default)]
 pub struct Sampler {
     designs: Vec<Result<Design, String>>,
-    conductor: Option<Conductor>,
+    coordinator: Option<Coordinator>,
 }
 
 impl Service for Sampler {
-    type Request = Order;
-    type Response = Done;
+    type Request = SamplerRequest;
+    type Response = SamplerResponse;
 
     fn program() -> JsValue {
         program::tools("startSampler")
     }
 
-    fn encode(request: &Order) -> JsValue {
+    fn encode(request: &SamplerRequest) -> JsValue {
         protocol::request(request)
     }
 
-    fn decode(response: &JsValue) -> Option<Done> {
+    fn decode(response: &JsValue) -> Option<SamplerResponse> {
         protocol::unpack(response)
     }
 }
 
 impl Sampler {
-    /// Carries out an order; `None` if it has no answer.
-    pub fn obey(&mut self, order: Order) -> Option<Done> {
-        Some(match order {
-            Order::Plan(drafts) => {
-                self.designs = drafts.iter().map(planned).collect();
+    /// Executes a request; `None` if it has no response.
+    pub fn execute(&mut self, request: SamplerRequest) -> Option<SamplerResponse> {
+        Some(match request {
+            SamplerRequest::Plan(variants) => {
+                self.designs = variants.iter().map(planned).collect();
                 return None;
             }
-            Order::Run(place, metric) => {
-                Done::Sample(Box::new(run(&self.designs, place, metric.as_deref())))
+            SamplerRequest::Run(run_id, metric) => {
+                SamplerResponse::Sample(Box::new(run(&self.designs, run_id, metric.as_deref())))
             }
-            Order::Try(number, trial) => Done::Tried(number, trial.unpack::<Job>()?.run()),
-            Order::Begin(brief) => Done::Conducted(self.begin(&brief)),
-            Order::Conduct(answers, wanted) => {
-                Done::Conducted(Ok(self.conductor.as_mut()?.go_on(answers, wanted)))
+            SamplerRequest::Trial(number, trial) => {
+                SamplerResponse::Trial(number, trial.unpack::<Job>()?.run())
+            }
+            SamplerRequest::Begin(spec) => SamplerResponse::Progress(self.begin(&spec)),
+            SamplerRequest::Advance(answers, wanted) => {
+                SamplerResponse::Progress(Ok(self.coordinator.as_mut()?.advance(answers, wanted)))
             }
         })
     }
 
-    fn begin(&mut self, brief: &Brief) -> Result<Box<Report>, String> {
-        let conductor = Conductor::new(brief).map_err(|issues| issues.to_string())?;
-        Ok(self.conductor.insert(conductor).go_on(Vec::new(), AHEAD))
+    fn begin(&mut self, spec: &ExperimentSpec) -> Result<Box<Report>, String> {
+        let coordinator = Coordinator::new(spec).map_err(|issues| issues.to_string())?;
+        Ok(self
+            .coordinator
+            .insert(coordinator)
+            .advance(Vec::new(), TRIAL_BACKLOG))
     }
 }
 
-fn planned(draft: &Draft) -> Result<Design, String> {
-    let design = Document::parse(&draft.scenario);
-    let design = design.and_then(|document| Design::with(&document, &draft.set));
+fn planned(variant: &DesignVariant) -> Result<Design, String> {
+    let design = Document::parse(&variant.scenario);
+    let design = design.and_then(|document| Design::with(&document, &variant.set));
     design.map_err(|issues| issues.to_string())
 }
 
-fn run(designs: &[Result<Design, String>], place: Place, metric: Option<&str>) -> Sample {
-    let answers = match designs.get(place.design as usize) {
+fn run(designs: &[Result<Design, String>], run_id: RunId, metric: Option<&str>) -> Sample {
+    let answers = match designs.get(run_id.design as usize) {
         Some(Ok(design)) => Ok(match metric {
-            Some(id) => design.run_for(place.seed, &[id]),
-            None => design.run(place.seed),
+            Some(id) => design.run_for(run_id.seed, &[id]),
+            None => design.run(run_id.seed),
         }),
         Some(Err(refusal)) => Err(refusal.clone()),
         None => Err("the worker did not receive this design".to_owned()),
     };
-    Sample { place, answers }
+    Sample { run_id, answers }
 }
 
 #[cfg(test)]
@@ -145,16 +148,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_run_is_answered_or_refused_in_a_sentence() {
-        let draft = |value: &str| Draft {
+    fn a_run_returns_results_or_an_error() {
+        let variant = |value: &str| DesignVariant {
             scenario: netsplit_core::presets::first().document().text(),
             set: vec![("rate".to_owned(), value.to_owned())],
         };
-        let designs: Vec<_> = [draft("200/s"), draft("fast")]
+        let designs: Vec<_> = [variant("200/s"), variant("fast")]
             .iter()
             .map(planned)
             .collect();
-        let of = |design| run(&designs, Place { design, seed: 1 }, None).answers;
+        let of = |design| run(&designs, RunId { design, seed: 1 }, None).answers;
         assert!(
             of(0)
                 .unwrap()

@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use crate::browser::{address, scripts};
 use crate::share::files;
-use crate::store::{Action, Dispatch, Handle, Manner, Ownership, State};
+use crate::store::{Action, Dispatch, Handle, HistoryMode, Ownership, State};
 use crate::ui::modal::Modal;
 use crate::ui::script::use_script;
 
@@ -20,7 +20,7 @@ const MAX_LINKED: usize = 1_000_000;
 pub(crate) fn autosave(state: &State) -> Html {
     let origin = &state.history.now().origin;
     // A design is complete only after all steps that open it.
-    let is_open = !state.steps.iter().any(|step| step.opens());
+    let is_open = !state.queue.iter().any(|step| step.opens());
     let design = (is_open && state.is_own_design()).then(|| {
         let version = origin.ownership.as_ref().map(|own| &own.version);
         json!({ "opening": origin.number, "version": version, "isEditing": state.editing.is_some(), "content": state.content() }).to_string()
@@ -77,17 +77,17 @@ async fn open(saved: &str, linked: Option<&str>, dispatch: &Dispatch) {
         None => None,
     };
     if linked != Some(&scenario) {
-        let manner = linked.map_or(Manner::Own, |_| Manner::Continued);
-        dispatch.dispatch(Action::Open(source(scenario), manner));
+        let mode = linked.map_or(HistoryMode::Push, |_| HistoryMode::Replace);
+        dispatch.dispatch(Action::Open(source(scenario), mode));
     }
-    dispatch.dispatch(Action::Own(Ownership {
+    dispatch.dispatch(Action::SetOwnership(Ownership {
         text,
         version: field("id"),
         opens_workspace: saved["isEditing"] != false,
     }));
     if let Some((json, draft)) = draft {
         dispatch.dispatch(Action::Write(draft, json));
-        dispatch.dispatch(Action::Settle);
+        dispatch.dispatch(Action::EndGesture);
     }
 }
 
@@ -116,7 +116,7 @@ pub(crate) struct DesignsProps {
 pub(crate) fn Designs(props: &DesignsProps) -> Html {
     let has_failed = use_script("designs");
     let dispatch = props.dispatch.clone();
-    let on_close = move |()| dispatch.dispatch(Action::Show(None));
+    let on_close = move |()| dispatch.dispatch(Action::ShowDialog(None));
     let dispatch = props.dispatch.clone();
     let onchange = move |event: Event| {
         let (command, dispatch) = (scripts::texts_of(&event, "command"), dispatch.clone());

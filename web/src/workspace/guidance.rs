@@ -1,4 +1,4 @@
-//! Advice on the scenario, and the way to a new one: dialogs around elements that are loaded when they are asked for first.
+//! The "Design advice" and "New design" dialogs. Their custom elements load on first use.
 
 use netsplit_core::editor::palette;
 use netsplit_core::session::Design;
@@ -11,22 +11,19 @@ use crate::ui::modal::Modal;
 use crate::ui::script::use_script;
 use crate::ui::shared::Shared;
 
-/// Properties of the dialog.
 #[derive(Properties, PartialEq)]
 pub(crate) struct GuidanceProps {
-    /// The scenario that advice is asked for; `None` to begin a new one.
+    /// The scenario to advise on; `None` to start a new design.
     #[prop_or_default]
     pub design: Option<Shared<Design>>,
-    /// Receiver of actions.
     pub dispatch: Dispatch,
 }
 
-/// The dialog.
 #[component]
 pub(crate) fn Guidance(props: &GuidanceProps) -> Html {
     let missing = use_script("guidance");
     let dispatch = props.dispatch.clone();
-    let close = Callback::from(move |()| dispatch.dispatch(Action::Show(None)));
+    let close = Callback::from(move |()| dispatch.dispatch(Action::ShowDialog(None)));
     let dispatch = props.dispatch.clone();
     let choose = Callback::from(move |event: Event| chosen(&event, &dispatch));
     let dispatch = props.dispatch.clone();

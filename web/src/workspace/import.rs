@@ -5,7 +5,7 @@ use netsplit_core::session::{Design, Source};
 use yew::prelude::*;
 
 use crate::browser::scripts;
-use crate::store::{Action, Dialog, Dispatch, Manner, Ownership};
+use crate::store::{Action, Dialog, Dispatch, HistoryMode, Ownership};
 use crate::ui::modal::Modal;
 use crate::ui::script::use_script;
 use crate::ui::shared::Shared;
@@ -22,7 +22,7 @@ pub(crate) struct SystemProps {
 pub(crate) fn System(props: &SystemProps) -> Html {
     let missing = use_script("system");
     let dispatch = props.dispatch.clone();
-    let close = Callback::from(move |()| dispatch.dispatch(Action::Show(None)));
+    let close = Callback::from(move |()| dispatch.dispatch(Action::ShowDialog(None)));
     let dispatch = props.dispatch.clone();
     let onchange = Callback::from(move |event: Event| chosen(&event, &dispatch));
     html! {
@@ -43,8 +43,11 @@ fn chosen(event: &Event, dispatch: &Dispatch) {
     match scripts::texts_of(event, "scenarios").as_slice() {
         [model] => {
             let (name, text) = ("Imported system".to_owned(), model.clone());
-            dispatch.dispatch(Action::Open(Source::File { name, text }, Manner::Undoable));
-            dispatch.dispatch(Action::Own(Ownership::in_workspace()));
+            dispatch.dispatch(Action::Open(
+                Source::File { name, text },
+                HistoryMode::Undoable,
+            ));
+            dispatch.dispatch(Action::SetOwnership(Ownership::in_workspace()));
         }
         [before, after] => {
             dispatch.dispatch(Action::Seed(DEFAULT_SEED));
@@ -57,7 +60,7 @@ fn chosen(event: &Event, dispatch: &Dispatch) {
 /// A paragraph that leads to the import dialog.
 pub(crate) fn import_entry(dispatch: &Dispatch) -> Html {
     let dispatch = dispatch.clone();
-    let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Show(Some(Dialog::Import)));
+    let onclick = move |_: MouseEvent| dispatch.dispatch(Action::ShowDialog(Some(Dialog::Import)));
     html! {
         <p>
             <button type="button" class="do" {onclick}>{ "Import your system" }</button>

@@ -65,7 +65,7 @@ pub(super) fn InlineField(props: &InlineFieldProps) -> Html {
     let own = props.clone();
     let onblur = move |_: FocusEvent| {
         texts.set(None);
-        own.dispatch.dispatch(Action::Settle);
+        own.dispatch.dispatch(Action::EndGesture);
         own.on_close.as_ref().inspect(|on_close| on_close.emit(()));
     };
     html! {

@@ -58,7 +58,7 @@ fn heading(state: &Handle) -> Html {
     let (dispatch, shows_text) = (state.dispatcher(), state.workspace.shows_text);
     let send = Callback::from(move |action| dispatch.dispatch(action));
     let show_charts = |_: MouseEvent| {
-        browser::find(".main > .panel").inspect(browser::bring_into_sight);
+        browser::find(".main > .panel").inspect(browser::scroll_into_view);
     };
     html! {
         <div class="heading">

@@ -47,7 +47,7 @@ pub(super) fn Palette(props: &PaletteProps) -> Html {
     }
 }
 
-/// The sign that the diagram has for a kind of node.
+/// The diagram's icon for a node kind.
 fn sign(kind: &str) -> Html {
     let path = outline(kind, Point { x: 0.0, y: 0.0 });
     html! { <svg class="icon" viewBox="-7 -7 14 14" width="14" height="14" aria-hidden="true"><path d={path} /></svg> }

@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use super::inline_field::InlineField;
 use super::on_click;
-use super::zones::Standing;
+use super::zones::ZonePicker;
 use crate::store::{Action, Handle, Selection};
 use crate::ui::chosen;
 
@@ -33,7 +33,7 @@ pub(super) fn actions(state: &Handle) -> Html {
             { connector(state, &name) }
             <button type="button" onclick={on_click(&dispatch, Edit::Duplicate(name.clone()))}>{ "Duplicate" }</button>
             <button type="button" onclick={remove}>{ "Remove" }</button>
-            <Standing design={state.design().clone()} node={name} {dispatch} />
+            <ZonePicker design={state.design().clone()} node={name} {dispatch} />
         </>
     }
 }

@@ -1,11 +1,11 @@
-//! Changes of the diagram and of the text, and what became of the last one.
+//! State transitions for diagram and text edits.
 
 use netsplit_core::editor::Edit;
 use netsplit_core::figures::DIAGRAM;
 use netsplit_core::params::Issues;
 use netsplit_core::session::{Amended, Intention};
 
-use crate::store::{Ownership, Selection, SourceText, State, TEXT, history};
+use crate::store::{Ownership, Selection, SourceText, State, TYPING_GESTURE, history};
 use crate::ui::shared::Shared;
 
 const DRAFT_FIRST: &str =
@@ -18,8 +18,8 @@ impl State {
         self.chosen_figure = Some(DIAGRAM.to_owned());
     }
 
-    /// Selects what is new in the diagram, and says what has gone.
-    pub(crate) fn redesigned(
+    /// Selects the added node, and reports any dependent items that were removed.
+    pub(crate) fn finish_edit(
         &mut self,
         intention: &Intention,
         new: Option<String>,
@@ -30,15 +30,15 @@ impl State {
         } else if let Intention::Edit(Edit::Remove(_)) = intention {
             self.selection = None;
         }
-        let told = || {
+        let message = || {
             format!(
                 "Also removed: {}. Undo restores everything.",
                 dropped.join(", ")
             )
         };
-        let told = (!dropped.is_empty()).then(told);
+        let message = (!dropped.is_empty()).then(message);
         if let Some(editing) = &mut self.editing {
-            *editing = Shared::new(told.into_iter().collect());
+            *editing = Shared::new(message.into_iter().collect());
         }
     }
 
@@ -50,13 +50,13 @@ impl State {
             _ => return,
         };
         let text = text.to_owned();
-        let edit = history::Edit {
+        let edit = history::Snapshot {
             design,
             source: Some(Shared::new(SourceText { text, issues })),
             ..self.history.now().clone()
         };
         (self.workspace.has_own_edits, self.workspace.shows_text) = (true, true);
-        self.take(edit, Some(TEXT));
+        self.take(edit, Some(TYPING_GESTURE));
         if self.invalid_draft().is_none() {
             self.problems
                 .change()

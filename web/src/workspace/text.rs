@@ -42,7 +42,7 @@ fn TextPane(props: &TextPaneProps) -> Html {
         }
     };
     let dispatch = props.dispatch.clone();
-    let onfocusout = move |_: FocusEvent| dispatch.dispatch(Action::Settle);
+    let onfocusout = move |_: FocusEvent| dispatch.dispatch(Action::EndGesture);
     html! {
         if has_failed {
             <p class="refused" role="alert">{ "The text editor could not be downloaded. Check your network connection, then reload the page." }</p>

@@ -1,4 +1,4 @@
-//! Zones that a node stands in: those of the design to choose from, and new ones.
+//! Assigns a node to existing or new zones.
 
 use netsplit_core::editor::Edit;
 use netsplit_core::session::Design;
@@ -7,21 +7,17 @@ use yew::prelude::*;
 
 use crate::store::{Action, Dispatch};
 use crate::ui::shared::Shared;
-use crate::workers::reader::hook::use_answer;
+use crate::workers::reader::hook::use_query;
 use crate::workers::reader::queries;
 
-/// Properties of the zones of a node.
 #[derive(Clone, Properties, PartialEq)]
-pub(crate) struct StandingProps {
-    /// The scenario.
+pub(crate) struct ZonePickerProps {
     pub design: Shared<Design>,
-    /// The node.
     pub node: String,
-    /// Receiver of actions.
     pub dispatch: Dispatch,
 }
 
-impl StandingProps {
+impl ZonePickerProps {
     fn send(&self, zone: String) {
         let node = self.node.clone();
         let edit = Edit::Zone { node, zone };
@@ -29,10 +25,10 @@ impl StandingProps {
     }
 }
 
-/// The zones: a node with one process moves, others spread.
+/// Choosing a zone moves a single-instance node, and spreads a replicated one.
 #[component]
-pub(crate) fn Standing(props: &StandingProps) -> Html {
-    let answer = use_answer(Some(queries::Standing {
+pub(crate) fn ZonePicker(props: &ZonePickerProps) -> Html {
+    let answer = use_query(Some(queries::NodeZones {
         node: props.node.clone(),
         scenario: props.design.text().to_owned(),
     }));
@@ -55,7 +51,7 @@ pub(crate) fn Standing(props: &StandingProps) -> Html {
     }
 }
 
-fn choice(props: &StandingProps, (zone, is_there): &(String, bool)) -> Html {
+fn choice(props: &ZonePickerProps, (zone, is_there): &(String, bool)) -> Html {
     let (props, name) = (props.clone(), zone.clone());
     let toggle = move |_: MouseEvent| props.send(name.clone());
     html! { <button key={zone.clone()} type="button" aria-pressed={is_there.to_string()} onclick={toggle}>{ zone }</button> }

@@ -16,12 +16,13 @@ use serde_json::json;
 use yew::Reducible;
 
 use crate::store::{
-    Action, Entry, Looking, Manner, Proof, Range, Selection, State, Tab, Topic, Window,
+    Action, EvidenceAction, FieldInput, HistoryMode, OpenVerdict, Range, Selection, State, Tab,
+    Topic, Window,
 };
 use crate::studies::state::Sweep;
 use crate::workers::reader::queries::Query;
 
-/// A page whose worker carries out intentions at once.
+/// Drives the reducer with a synchronous worker.
 trait Served {
     fn after(self, action: Action) -> Self;
     fn served(self) -> Self;
@@ -33,8 +34,8 @@ impl Served for Rc<State> {
     }
 
     fn served(self) -> Self {
-        match self.question() {
-            Some(question) => self.after(Action::Answered(Box::new(
+        match self.pending_request() {
+            Some(question) => self.after(Action::Received(Box::new(
                 question.answer(&Documents::default()),
             ))),
             None => self,
@@ -51,7 +52,7 @@ fn open(link: &Link) -> State {
 }
 
 fn address(state: &Rc<State>, at: bool, view: Vec<(String, String)>) -> String {
-    let linked = Action::Answered(Box::new(state.wanted_link().answer(&Documents::default())));
+    let linked = Action::Received(Box::new(state.wanted_link().answer(&Documents::default())));
     Rc::clone(state).reduce(linked).address(at, view)
 }
 
@@ -85,7 +86,7 @@ fn ran(run: u32, at: f64) -> Action {
         at,
         ..Frame::default()
     };
-    Action::Answered(Box::new(Response::Ran {
+    Action::Received(Box::new(Response::Ran {
         run,
         summary: Box::new(summary),
         frame,
@@ -98,7 +99,7 @@ fn a_drag_is_one_step_of_undo() {
     let state = state.after(set("rate", "200/s", true));
     let state = state.after(set("rate", "300/s", true));
     let state = state
-        .after(Action::Settle)
+        .after(Action::EndGesture)
         .after(set("rate", "400/s", true));
     assert_eq!(value(&state, "rate"), "400/s");
     let state = state.after(Action::Undo);
@@ -126,7 +127,7 @@ fn every_edit_is_a_new_run_and_the_same_value_is_none() {
 fn a_refused_value_changes_nothing_and_is_explained() {
     let state = opened().after(set("rate", "fast", false));
     assert_eq!(value(&state, "rate"), "150/s");
-    let refusal = Entry::find(&state.entries, "rate").expect("it is refused");
+    let refusal = FieldInput::find(&state.entries, "rate").expect("it is refused");
     assert_eq!(refusal.text, "fast");
     assert!(refusal.problem.unwrap().contains("a rate"));
     let state = state.after(set("rate", "200/s", false));
@@ -137,7 +138,7 @@ fn a_refused_value_changes_nothing_and_is_explained() {
 fn an_intervention_happens_at_the_cursor_and_undo_takes_it_back() {
     let state = opened().after(Action::Seek(3.25));
     let before = read(state.design()).text();
-    let state = state.after(Action::Intervene(
+    let state = state.after(Action::InjectFault(
         json!({ "fault": "crash", "target": "db" }).to_string(),
     ));
     let document = read(state.design());
@@ -146,7 +147,7 @@ fn an_intervention_happens_at_the_cursor_and_undo_takes_it_back() {
         .and_then(|faults| faults.last())
         .expect("it was added");
     assert_eq!(added["at"], "3.25s");
-    let removed = state.after(Action::Remove(1));
+    let removed = state.after(Action::RemoveFault(1));
     assert_eq!(read(removed.design()).text(), before);
     let state = removed.after(Action::Undo).after(Action::Undo);
     assert_eq!(read(state.design()).text(), before);
@@ -169,7 +170,7 @@ fn the_picture_is_of_the_run_that_is_shown() {
     assert!(state.is_current());
     let state = state.after(set("rate", "200/s", true));
     assert!(!state.is_current());
-    let late = Action::Answered(Box::new(Response::Frames {
+    let late = Action::Received(Box::new(Response::Frames {
         run: 7,
         frames: vec![Frame::default()],
     }));
@@ -180,13 +181,13 @@ fn the_picture_is_of_the_run_that_is_shown() {
 }
 
 #[test]
-fn settings_that_cannot_be_run_leave_the_picture_and_say_why() {
+fn invalid_settings_keep_the_previous_results() {
     let state = opened().after(ran(1, 2.0));
     let refused = Response::Refused {
         run: 2,
         issues: Issue::whole("leads nowhere").into(),
     };
-    let state = state.after(Action::Answered(Box::new(refused)));
+    let state = state.after(Action::Received(Box::new(refused)));
     assert!(state.summary.is_some() && !state.is_current());
     assert_eq!(state.shown, 1, "of the other one there are no frames");
     let state = state.after(ran(1, 2.0));
@@ -207,7 +208,7 @@ fn playing_ends_at_the_end_and_starts_again_from_the_start() {
 }
 
 #[test]
-fn a_pinned_run_changes_places_with_the_present_one() {
+fn swap_exchanges_the_baseline_and_the_current_run() {
     let state = opened().after(ran(1, 2.0)).after(Action::Pin);
     let state = state.after(set("rate", "200/s", false)).after(ran(2, 2.0));
     let state = state.after(Action::Swap);
@@ -216,7 +217,7 @@ fn a_pinned_run_changes_places_with_the_present_one() {
 }
 
 #[test]
-fn what_is_seen_becomes_a_link_that_opens_it() {
+fn a_link_restores_the_scenario_and_cursor() {
     let state = opened()
         .after(set("rate", "200/s", false))
         .after(Action::Seek(4.5));
@@ -230,23 +231,27 @@ fn what_is_seen_becomes_a_link_that_opens_it() {
 }
 
 #[test]
-fn a_link_opens_what_was_open() {
+fn a_link_restores_the_view() {
     let state = opened()
         .after(ran(1, 2.0))
         .after(Action::Tab(Tab::Operations))
         .after(Action::Select(Some(Selection::named("app"))))
-        .after(Action::Look(Looking::Between(3.0, 3.5)));
-    let link = address(&state, true, state.seen());
+        .after(Action::Evidence(EvidenceAction::Between(3.0, 3.5)));
+    let link = address(&state, true, state.view_params());
     let again = Rc::new(open(&Link::open(&link, ""))).after(ran(1, 2.0));
     assert_eq!(again.problems.len(), 0, "{:?}", again.problems);
-    assert_eq!(again.seen(), state.seen());
-    let names: Vec<_> = state.seen().into_iter().map(|(name, _)| name).collect();
+    assert_eq!(again.view_params(), state.view_params());
+    let names: Vec<_> = state
+        .view_params()
+        .into_iter()
+        .map(|(name, _)| name)
+        .collect();
     // A selection alone would open the architecture diagram instead of the lab's figure.
     assert_eq!(names, ["tab", "select", "stretch", "figure"]);
 }
 
 #[test]
-fn a_link_brings_the_run_that_is_compared_with() {
+fn a_link_restores_the_baseline() {
     let state = opened().after(ran(1, 2.0)).after(Action::Pin);
     let state = state.after(set("rate", "200/s", false));
     let address = address(&state, false, Vec::new());
@@ -274,14 +279,14 @@ fn names_of_compared_runs_travel_in_the_link_and_change_places_with_them() {
 }
 
 #[test]
-fn another_lab_keeps_what_belongs_to_the_person() {
+fn opening_a_lab_keeps_user_preferences() {
     let state = opened().after(Action::Speed(2.0));
     let other = Source::Link {
         query: "lab=load-balancing".to_owned(),
         fragment: String::new(),
         lab: None,
     };
-    let state = state.after(Action::Open(other, Manner::Own));
+    let state = state.after(Action::Open(other, HistoryMode::Push));
     assert_eq!(state.lab.as_deref(), Some("load-balancing"));
     assert_eq!((state.speed(), state.run), (2.0, 2));
 }
@@ -298,7 +303,7 @@ fn marks_are_the_cues_and_faults_around_the_cursor() {
 }
 
 #[test]
-fn a_try_sets_moves_and_points_and_undo_takes_it_back() {
+fn a_try_is_applied_and_undone_as_one_step() {
     let state = opened().after(set("rate", "300/s", false));
     let tried = state.after(Action::Try(0));
     assert_eq!(
@@ -307,18 +312,18 @@ fn a_try_sets_moves_and_points_and_undo_takes_it_back() {
     );
     assert_eq!(value(&tried, "rate"), "150/s", "it begins from the lab");
     assert_eq!(tried.done(), [true, false, false]);
-    assert_eq!(*tried.pointed, ["availability"]);
+    assert_eq!(*tried.highlighted, ["availability"]);
     let undone = tried.after(Action::Undo);
     assert_eq!(
         (value(&undone, "attempts"), value(&undone, "rate")),
         ("1".to_owned(), "300/s".to_owned())
     );
     assert_eq!(undone.done(), [false; 3]);
-    assert!(undone.pointed.is_empty());
+    assert!(undone.highlighted.is_empty());
     assert_eq!(undone.after(Action::Redo).done(), [true, false, false]);
 }
 
-/// The first lab with other things to try: one only looks, and one shows a verdict.
+/// The first lab with two tries: one changes only the view, and one opens a verdict.
 fn with_other_tries() -> Rc<State> {
     let mut document = Link::open("lab=start", "").document;
     let tries = json!([
@@ -347,7 +352,7 @@ fn a_try_that_only_looks_runs_nothing() {
 #[test]
 fn the_verdict_of_a_try_is_opened_when_its_run_is_there() {
     let state = with_other_tries().after(Action::Try(1));
-    assert!(state.look.proof.is_none());
+    assert!(state.evidence_view.proof.is_none());
     let verdict = Verdict {
         id: "conservation".to_owned(),
         name: String::new(),
@@ -365,13 +370,17 @@ fn the_verdict_of_a_try_is_opened_when_its_run_is_there() {
         verdicts: vec![verdict],
         ..Summary::default()
     };
-    let state = state.after(Action::Answered(Box::new(Response::Ran {
+    let state = state.after(Action::Received(Box::new(Response::Ran {
         run: 2,
         summary: Box::new(summary),
         frame: Frame::default(),
     })));
     assert_eq!((state.tab, state.cursor), (Tab::Operations, 5.5));
-    let badge = state.look.proof.as_ref().map(|proof| proof.badge.as_str());
+    let badge = state
+        .evidence_view
+        .proof
+        .as_ref()
+        .map(|proof| proof.badge.as_str());
     assert_eq!(badge, Some("conservation"));
 }
 
@@ -388,40 +397,40 @@ fn seen(from: f64, to: f64) -> Action {
         to,
         ..Operations::default()
     };
-    Action::Answered(Box::new(Response::Operations { run: 1, operations }))
+    Action::Received(Box::new(Response::Operations { run: 1, operations }))
 }
 
-/// The operations of a second around 10 s are shown.
-fn looking() -> Rc<State> {
+/// A state with the Operations tab open from 9.5 s to 10.5 s.
+fn with_operations() -> Rc<State> {
     let state = opened().after(ran(1, 10.0)).after(Action::Seek(10.0));
     let state = state.after(Action::Tab(Tab::Operations));
-    assert_eq!(state.look.window, Window::Around(10.0));
+    assert_eq!(state.evidence_view.window, Window::Around(10.0));
     state.after(seen(9.5, 10.5))
 }
 
 #[test]
-fn a_stretch_zooms_around_the_cursor_and_stays_within_the_run() {
-    let state = looking().after(Action::Look(Looking::Zoom(0.5, None)));
-    assert_eq!(state.stretch(), Some((9.75, 10.25)));
-    let state = state.after(Action::Look(Looking::Zoom(1e9, None)));
-    assert_eq!(state.stretch(), Some((0.0, 30.0)));
-    let state = state.after(Action::Look(Looking::Between(-1.0, 1.0)));
-    assert_eq!(state.stretch(), Some((0.0, 2.0)));
-    let state = state.after(Action::Look(Looking::Pan(100.0)));
-    assert_eq!(state.stretch(), Some((28.0, 30.0)));
+fn zoom_centres_on_the_cursor_and_stays_within_the_run() {
+    let state = with_operations().after(Action::Evidence(EvidenceAction::Zoom(0.5, None)));
+    assert_eq!(state.time_range(), Some((9.75, 10.25)));
+    let state = state.after(Action::Evidence(EvidenceAction::Zoom(1e9, None)));
+    assert_eq!(state.time_range(), Some((0.0, 30.0)));
+    let state = state.after(Action::Evidence(EvidenceAction::Between(-1.0, 1.0)));
+    assert_eq!(state.time_range(), Some((0.0, 2.0)));
+    let state = state.after(Action::Evidence(EvidenceAction::Pan(100.0)));
+    assert_eq!(state.time_range(), Some((28.0, 30.0)));
 }
 
 #[test]
-fn a_stretch_follows_a_cursor_that_leaves_it() {
-    let state = looking().after(Action::Seek(10.2));
-    assert_eq!(state.stretch(), Some((9.5, 10.5)));
+fn the_time_range_follows_the_cursor() {
+    let state = with_operations().after(Action::Seek(10.2));
+    assert_eq!(state.time_range(), Some((9.5, 10.5)));
     let state = state.after(Action::Seek(20.0));
-    assert_eq!(state.stretch(), Some((19.5, 20.5)));
+    assert_eq!(state.time_range(), Some((19.5, 20.5)));
 }
 
 #[test]
 fn evidence_moves_the_cursor_and_opens_the_view_that_shows_it() {
-    let evidence = |requests: &[u32], processes: &[u32]| Proof {
+    let evidence = |requests: &[u32], processes: &[u32]| OpenVerdict {
         badge: "linearizable".to_owned(),
         evidence: Some(Evidence {
             at: 12.0,
@@ -433,17 +442,17 @@ fn evidence_moves_the_cursor_and_opens_the_view_that_shows_it() {
     let open = |proof| {
         opened()
             .after(ran(1, 10.0))
-            .after(Action::Look(Looking::Proof(Some(proof))))
+            .after(Action::Evidence(EvidenceAction::Verdict(Some(proof))))
     };
     let state = open(evidence(&[3, 4], &[]));
     assert_eq!((state.cursor, state.tab), (12.0, Tab::Operations));
-    assert_eq!(state.look.window, Window::Of(vec![3, 4]));
-    assert_eq!(state.look.wanted_operations().marked, [3, 4]);
-    let state = state.after(Action::Look(Looking::Request(Some(3))));
+    assert_eq!(state.evidence_view.window, Window::Of(vec![3, 4]));
+    assert_eq!(state.evidence_view.wanted_operations().marked, [3, 4]);
+    let state = state.after(Action::Evidence(EvidenceAction::Request(Some(3))));
     let state = state.after(Action::Deselect);
-    assert!(state.look.request.is_none() && state.look.proof.is_some());
+    assert!(state.evidence_view.request.is_none() && state.evidence_view.proof.is_some());
     let state = state.after(Action::Deselect);
-    assert!(state.look.proof.is_none());
+    assert!(state.evidence_view.proof.is_none());
     let state = open(evidence(&[], &[]));
     assert_eq!((state.cursor, state.tab), (12.0, Tab::Charts));
 }
@@ -471,7 +480,7 @@ fn of_two_scenarios_the_first_becomes_the_baseline_of_the_second() {
 }
 
 #[test]
-fn a_check_is_of_both_designs_until_one_of_them_changes() {
+fn a_check_is_current_until_either_design_changes() {
     let state = opened().after(ran(1, 0.0)).after(Action::Pin);
     let state = state.after(set("rate", "300/s", false));
     let state = state.after(Action::Study(Some(Topic::Check)));
@@ -506,7 +515,7 @@ fn a_sweep_stays_true_while_only_its_control_moves() {
     };
     let sweep = Sweep::new(state.design(), &of("rate")).unwrap();
     let is_alike = |state: &State| {
-        let query = state.study.as_ref().unwrap().alike(
+        let query = state.study.as_ref().unwrap().equal_except(
             state.design(),
             vec![(sweep.control.name.clone(), sweep.values[0].clone())],
         );
@@ -546,7 +555,7 @@ fn a_sweep_stays_true_while_only_its_control_moves() {
 }
 
 #[test]
-fn the_diagram_changes_and_every_change_can_be_taken_back() {
+fn diagram_edits_can_be_undone() {
     let add = |kind: &str, at: &str| {
         let (kind, at) = (kind.to_owned(), Some(at.to_owned()));
         Action::Edit(Edit::Add { kind, at })

@@ -22,7 +22,7 @@ fn figures(run: u32) -> Action {
     let names = json!([{ "id": "queue:app", "title": "" }, { "id": "queue:db", "title": "" }]);
     let names: Vec<FigureName> = serde_json::from_value(names).unwrap();
     let figure = None;
-    Action::Answered(Box::new(Response::Figure { run, names, figure }))
+    Action::Received(Box::new(Response::Figure { run, names, figure }))
 }
 
 #[test]
@@ -30,7 +30,7 @@ fn a_figure_holds_its_place_until_it_arrives_even_after_a_later_run() {
     let state = with_figure("").after(ran(1, 0.0));
     assert!(state.shows_figure());
     assert_eq!(state.drawn_run(), 0);
-    let state = state.after(Action::Again).after(ran(2, 0.0));
+    let state = state.after(Action::Rerun).after(ran(2, 0.0));
     let state = state.after(figures(1));
     assert_eq!(state.drawn_run(), 1);
     assert_eq!(state.after(figures(2)).after(figures(1)).drawn_run(), 2);
@@ -40,12 +40,15 @@ fn a_figure_holds_its_place_until_it_arrives_even_after_a_later_run() {
 fn a_link_names_the_figure_only_if_nothing_else_implies_it() {
     let state = with_figure("").after(ran(1, 0.0)).after(figures(1));
     let state = state.after(Action::Figure("queue:db".to_owned()));
-    assert_eq!(state.seen(), [("figure".to_owned(), "queue:db".to_owned())]);
+    assert_eq!(
+        state.view_params(),
+        [("figure".to_owned(), "queue:db".to_owned())]
+    );
     let state = state.after(Action::Figure("queue:app".to_owned()));
-    assert!(state.seen().is_empty());
+    assert!(state.view_params().is_empty());
     let selected = with_figure("select=app");
     assert_eq!(selected.wanted_figure(), DIAGRAM);
-    assert_eq!(selected.seen().len(), 1);
+    assert_eq!(selected.view_params().len(), 1);
     let both = with_figure("figure=queue:db&select=app");
     assert_eq!(both.wanted_figure(), "queue:db");
 }
@@ -98,7 +101,7 @@ fn the_slider_of_a_part_adds_edits_and_removes_one_fault() {
         }
         assert!(!state.is_changed());
         let refused = state.after(set(&name, "much", false));
-        let entry = Entry::find(&refused.entries, &name).unwrap();
+        let entry = FieldInput::find(&refused.entries, &name).unwrap();
         assert!(entry.problem.unwrap().contains("much"));
     }
 }
@@ -114,7 +117,7 @@ fn judged(run: u32, want: &str) -> Action {
         ..Summary::default()
     });
     let frame = Frame::default();
-    Action::Answered(Box::new(Response::Ran {
+    Action::Received(Box::new(Response::Ran {
         run,
         summary,
         frame,
@@ -124,27 +127,30 @@ fn judged(run: u32, want: &str) -> Action {
 #[test]
 fn an_slo_stays_open_when_edited_and_an_invalid_one_changes_nothing() {
     const PATH: &str = "objectives.0.want";
-    let proof = Proof {
+    let proof = OpenVerdict {
         badge: "want p99 <= 1s".to_owned(),
         evidence: None,
     };
     let state = opened().after(judged(1, "p99 <= 1s"));
-    let state = state.after(Action::Look(Looking::Proof(Some(proof))));
+    let state = state.after(Action::Evidence(EvidenceAction::Verdict(Some(proof))));
     let state = state.after(set(PATH, "happiness >= 3", false));
-    let entry = Entry::find(&state.entries, PATH).unwrap();
+    let entry = FieldInput::find(&state.entries, PATH).unwrap();
     assert!(entry.problem.unwrap().contains("happiness"));
     assert!(!state.is_changed());
     let state = state.after(set(PATH, "p99 <= 2s", false));
     assert_eq!(read(state.design()).get(PATH).unwrap(), "p99 <= 2s");
     let state = state.after(judged(2, "p99 <= 2s"));
-    assert_eq!(state.look.proof.as_ref().unwrap().id(), "p99 <= 2s");
+    assert_eq!(
+        state.evidence_view.proof.as_ref().unwrap().id(),
+        "p99 <= 2s"
+    );
 }
 
 fn early_frame(run: u32, at: f64) -> Action {
     let mut early = netsplit_core::session::EarlyFrame::default();
     early.run = run;
     early.frame.at = at;
-    Action::Answered(Box::new(Response::EarlyFrame(Box::new(early))))
+    Action::Received(Box::new(Response::EarlyFrame(Box::new(early))))
 }
 
 #[test]
@@ -152,7 +158,7 @@ fn an_early_frame_is_drawn_at_its_cursor_while_the_results_are_pending() {
     let state = with_figure("figure=diagram").after(ran(1, 0.0));
     assert!(!state.is_pending());
     let at = state.cursor;
-    let state = state.after(Action::Again).after(early_frame(2, at));
+    let state = state.after(Action::Rerun).after(early_frame(2, at));
     assert_eq!((state.pictured_run(), state.shown), (2, 1));
     assert!(state.is_pending() && !state.is_current());
     for action in [Action::Seek(at + 1.0), Action::Play(true)] {

@@ -11,7 +11,7 @@ fn write(text: &str) -> Action {
 fn an_invalid_draft_survives_leaving_the_editor_sliders_and_undo() {
     let state = opened()
         .reduce(write("{"))
-        .after(Action::Settle)
+        .after(Action::EndGesture)
         .after(set("rate", "20/s", false));
     assert_eq!(state.source(), Some(("{", true)));
     assert!(state.is_stale() && !state.is_changed() && state.problems.len() == 1);
@@ -23,7 +23,7 @@ fn an_invalid_draft_survives_leaving_the_editor_sliders_and_undo() {
         "// Mine\n{}",
         state.design().text().replace("150/s", "20/s")
     );
-    let state = state.after(write(&fixed)).after(Action::Settle);
+    let state = state.after(write(&fixed)).after(Action::EndGesture);
     assert_eq!(state.source(), Some((fixed.as_str(), false)));
     assert!(value(&state, "rate") == "20/s" && state.problems.is_empty());
 }
@@ -55,11 +55,11 @@ fn a_refused_file_does_not_become_the_text_of_the_open_design() {
         text: Some(text.clone()),
         ..Ownership::default()
     };
-    let open = Action::Open(Source::File { name, text }, Manner::Own);
+    let open = Action::Open(Source::File { name, text }, HistoryMode::Push);
     assert!(
         !opened()
             .reduce(open)
-            .after(Action::Own(ownership))
+            .after(Action::SetOwnership(ownership))
             .is_own_design()
     );
 }

@@ -1,4 +1,4 @@
-//! The page and a worker that takes its time.
+//! Tests of the change queue with a slow worker.
 
 use super::*;
 
@@ -34,12 +34,21 @@ fn steps_keep_their_order_while_the_worker_is_busy() {
 fn a_slider_that_is_faster_than_the_worker_shows_its_last_value_and_skips_others() {
     let moves = ["200/s", "300/s", "400/s", "500/s"].map(|rate| set("rate", rate, true));
     let state = moves.into_iter().fold(opened(), Reducible::reduce);
-    let first = state.question().unwrap().answer(&Documents::default());
-    let state = state.reduce(Action::Answered(Box::new(first)));
+    let first = state
+        .pending_request()
+        .unwrap()
+        .answer(&Documents::default());
+    let state = state.reduce(Action::Received(Box::new(first)));
     assert_eq!(value(&state, "rate"), "200/s");
-    assert_eq!(Entry::find(&state.entries, "rate").unwrap().text, "500/s");
+    assert_eq!(
+        FieldInput::find(&state.entries, "rate").unwrap().text,
+        "500/s"
+    );
     let state = state.served();
-    assert_eq!((value(&state, "rate").as_str(), state.asked), ("500/s", 2));
+    assert_eq!(
+        (value(&state, "rate").as_str(), state.amend_count),
+        ("500/s", 2)
+    );
     assert!(state.entries.is_empty());
 }
 
@@ -50,7 +59,7 @@ fn an_imported_model_opens_as_one_step_of_undo() {
         String::new(),
         before.design().text().replace("200/s", "20/s"),
     );
-    let open = Action::Open(Source::File { name, text }, Manner::Undoable);
+    let open = Action::Open(Source::File { name, text }, HistoryMode::Undoable);
     let model = Rc::clone(&before).after(open);
     assert!(model.lab.is_none() && !model.is_changed());
     let undone = model.after(Action::Undo);
@@ -69,7 +78,7 @@ fn a_heavy_scenario_runs_shortened_until_the_drag_ends() {
     let dragged = Rc::new(heavy).after(set("rate", "200/s", true));
     assert!(dragged.is_preview());
     assert_ne!(dragged.scenario_to_run(), dragged.design().text());
-    let released = Rc::clone(&dragged).after(Action::Settle);
+    let released = Rc::clone(&dragged).after(Action::EndGesture);
     assert_eq!(released.run, dragged.run + 1);
     assert_eq!(released.scenario_to_run(), released.design().text());
     assert!(!opened().after(set("rate", "200/s", true)).is_preview());
@@ -79,7 +88,7 @@ fn a_heavy_scenario_runs_shortened_until_the_drag_ends() {
 fn a_file_opens_or_says_why_not() {
     let file = |text: &str| {
         let (name, text) = ("mine.json".to_owned(), text.to_owned());
-        opened().after(Action::Open(Source::File { name, text }, Manner::Own))
+        opened().after(Action::Open(Source::File { name, text }, HistoryMode::Push))
     };
     let text = netsplit_core::presets::first().text;
     assert!(file(text).lab.is_none() && file(text).visited.is_some());

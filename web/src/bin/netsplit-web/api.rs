@@ -1,5 +1,4 @@
-//! The interface for programs of other pages: a run as a function. `netsplit.js` exports it, `netsplit.d.ts` has
-//! its types.
+//! The JavaScript API. `netsplit.js` exports it, and `netsplit.d.ts` declares its types.
 
 use js_sys::{Array, Error, JSON, Map, Object, Reflect};
 use netsplit_core::experiment;
@@ -41,7 +40,7 @@ pub fn is_yaml(text: &str) -> bool {
     (text.trim().contains('\n') || text.starts_with('{')) && scenario::is_yaml(text)
 }
 
-/// Reads a link: its scenario, seed, lab, moment and view. `labs` and `revisions` are as for [`run`].
+/// Reads a link: its scenario, seed, lab, time and view. `labs` and `revisions` are as for [`run`].
 ///
 /// # Errors
 /// An `Error` with every issue, if any part of the link is invalid.
@@ -141,7 +140,7 @@ fn positioned(scenario: &JsValue, issues: Issues) -> Issues {
     }
 }
 
-/// The scenario that is meant.
+/// Resolves a scenario object, JSON text, link or lab id.
 fn open(scenario: &JsValue, catalog: Catalog<'_>) -> Result<Link, Issues> {
     let Some(text) = scenario.as_string() else {
         return Document::parse(&json(scenario)?).map(Link::to);
@@ -173,7 +172,6 @@ fn follow(text: &str, catalog: Catalog<'_>) -> Result<Link, Issues> {
     Link::follow_with_revisions(text, |id| catalog.lab(id), &revisions)
 }
 
-/// An object as JSON.
 fn json(scenario: &JsValue) -> Result<String, Issues> {
     let allowed = "a scenario object or JSON string, a lab id, or a link";
     let text = JSON::stringify(scenario)
@@ -182,7 +180,6 @@ fn json(scenario: &JsValue) -> Result<String, Issues> {
     text.ok_or_else(|| refused("scenario", scenario, allowed))
 }
 
-/// The options, if there are any.
 fn options_of(options: &JsValue) -> Result<Option<Object>, Issues> {
     if options.is_undefined() {
         return Ok(None);
@@ -229,7 +226,7 @@ fn sample_of(value: &JsValue) -> Result<u32, Issues> {
     sample.ok_or_else(|| refused("options.sample", value, allowed))
 }
 
-/// The values to set, as one would type them.
+/// The entries of `options.set`, with each value converted to text.
 fn settings(options: &Object) -> Result<Vec<(String, String)>, Issues> {
     let Some(all) = given(options, "set") else {
         return Ok(Vec::new());
@@ -263,7 +260,7 @@ fn refused(path: &str, found: &JsValue, allowed: &str) -> Issues {
     .into()
 }
 
-/// The summary as an object, with the values of its charts as lists; `null` where there was nothing to measure.
+/// Converts a summary to an object. Chart values become arrays, with `null` for missing measurements.
 fn shown(summary: &Summary) -> JsValue {
     let object = plain(summary);
     let charts = list(&object, "charts");
@@ -289,7 +286,7 @@ fn values(line: &Line) -> Array {
     line.values.iter().map(value).collect()
 }
 
-/// The issues as an `Error`: its message says all of them, and each is in its `issues` too.
+/// Builds a `ScenarioError` that lists the issues in its message and in its `issues` property.
 pub(crate) fn thrown(issues: &Issues) -> JsValue {
     let error = Error::new(&issues.to_string());
     error.set_name("ScenarioError");

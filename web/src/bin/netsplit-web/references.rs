@@ -1,5 +1,5 @@
-//! Published figures, for the page that measures them while it is read: the contents of a topic, the samples of each run, and
-//! the rows that follow from them. `netsplit.js` exports it, `netsplit.d.ts` has its types.
+//! The API of the validation page, which compares simulated and published results. `netsplit.js` exports it, and
+//! `netsplit.d.ts` declares its types.
 
 use js_sys::Float64Array;
 use netsplit_core::params::{Issue, Issues};
@@ -42,7 +42,7 @@ struct Entry<'a> {
 
 /// A row, and its numbers as displayed.
 #[derive(Serialize)]
-struct Judged {
+struct FormattedRow {
     #[serde(flatten)]
     row: Row,
     shown: Shown,
@@ -76,7 +76,7 @@ impl References {
         }))
     }
 
-    /// Runs a reference once, the run counted from 1: a sample for each of its figures.
+    /// Runs a reference once and returns one sample per figure. `run` starts at 1.
     ///
     /// # Errors
     /// An `Error`, if there is no such reference or it cannot be measured.
@@ -88,7 +88,7 @@ impl References {
         Ok(Float64Array::from(sample.as_slice()))
     }
 
-    /// The rows of a reference, from the samples of its runs one after the other.
+    /// Computes the rows of a reference from the concatenated samples of its runs.
     ///
     /// # Errors
     /// An `Error`, if there is no such reference, or there are no whole runs.
@@ -106,7 +106,7 @@ impl References {
         }
         let runs: Vec<_> = samples.chunks(figures).map(<[f64]>::to_vec).collect();
         let rows = reference.rows(&runs).into_iter();
-        let judged = rows.map(|row| Judged {
+        let judged = rows.map(|row| FormattedRow {
             shown: row.shown(),
             row,
         });

@@ -6,12 +6,12 @@ use std::rc::Rc;
 
 use yew::prelude::*;
 
-use super::{StudyCardProps, use_in_sight};
+use super::{StudyCardProps, use_scroll_into_view};
 use crate::store::{Action, Dispatch, Topic};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::{choice, typed};
 use crate::workers::optimization::{Over, Request};
-use crate::workers::reader::hook::use_answer;
+use crate::workers::reader::hook::use_query;
 use crate::workers::reader::variables::{Suggestions, Variables};
 
 /// The percentages of runs that must pass, to choose from.
@@ -51,8 +51,8 @@ impl Form {
 #[component]
 pub(crate) fn Cheapest(props: &StudyCardProps) -> Html {
     let scenario = props.design.text().to_owned();
-    let suggestions = use_answer(Some(Variables { scenario })).value;
-    let place = use_in_sight(props.study.number, !suggestions.all.is_empty());
+    let suggestions = use_query(Some(Variables { scenario })).value;
+    let node_ref = use_scroll_into_view(props.study.number, !suggestions.all.is_empty());
     let edited = use_state(|| None::<Request>);
     let request = (*edited).clone().unwrap_or_else(|| Request {
         over: suggestions.defaults.clone(),
@@ -77,7 +77,7 @@ pub(crate) fn Cheapest(props: &StudyCardProps) -> Html {
                 { "The optimizer finds the cheapest combination of parameter values that meets the SLOs under the scenario's faults, and confirms it on fresh seeds. Enter each parameter's values as a range (1..8), a range with a step (100ms..900ms:200ms) or a list (1,2,4)." }
             </p>
             { prerequisites(&suggestions, &props.dispatch) }
-            <form {onsubmit} ref={place}>
+            <form {onsubmit} ref={node_ref}>
                 { for rows }
                 <datalist id="variables">
                     { for suggestions.all.iter().map(|(over, label)| html! { <option value={over.name.clone()}>{ label }</option> }) }

@@ -10,12 +10,13 @@ use crate::store::{Action, Dispatch};
 use crate::studies::search::notes;
 use crate::studies::trials::Trials;
 use crate::studies::{
-    StudyCardProps, quoted, status, use_alike_except, use_in_sight, use_links, use_work,
+    StudyCardProps, quoted, status, use_is_current_except, use_links, use_scroll_into_view,
+    use_task,
 };
 use crate::ui::copy::Snippet;
 use crate::ui::scene;
 use crate::ui::size::use_size;
-use crate::workers::experiment::Aim;
+use crate::workers::experiment::ExperimentKind;
 use crate::workers::optimization::{Optimum, Request};
 use crate::workers::pool::Task;
 
@@ -23,7 +24,7 @@ use crate::workers::pool::Task;
 const HEIGHT: f64 = 230.0;
 
 /// Maximum number of inconclusive designs, and of invalid ones, that are listed.
-const LISTED: usize = 5;
+const MAX_LISTED: usize = 5;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct ResultsProps {
@@ -38,14 +39,14 @@ pub(crate) fn Results(props: &ResultsProps) -> Html {
     let links = use_links(study);
     let axes = request.over.iter().filter_map(|over| over.axis().ok());
     let varied = axes.filter_map(|axis| Some((axis.name, axis.values.into_iter().next()?)));
-    let current = use_alike_except(card, varied.collect());
-    let begin = || Trials::new(study.brief(Aim::Cheapest(request.clone())));
-    let work = use_work(study.number, begin, current);
+    let current = use_is_current_except(card, varied.collect());
+    let begin = || Trials::new(study.spec(ExperimentKind::Cheapest(request.clone())));
+    let work = use_task(study.number, begin, current);
     let trials = work.task.borrow();
     let optimum = trials.report.optimum.as_ref();
-    let place = use_in_sight(study.number, optimum.is_some());
+    let node_ref = use_scroll_into_view(study.number, optimum.is_some());
     html! {
-        <div ref={place}>
+        <div ref={node_ref}>
             if let Some(refusal) = trials.refusal() {
                 <p class="refused" role="alert">{ refusal }</p>
             } else {
@@ -139,7 +140,7 @@ fn caveats(outcome: &Outcome) -> Html {
 
 fn listed(heading: &str, designs: Vec<&DesignResult>) -> Html {
     let heading = format!("{heading} ({})", designs.len());
-    let lines: Vec<_> = designs.into_iter().take(LISTED).map(record).collect();
+    let lines: Vec<_> = designs.into_iter().take(MAX_LISTED).map(record).collect();
     notes(&heading, &lines)
 }
 
@@ -172,12 +173,12 @@ struct FrontierProps {
 
 #[component]
 fn Frontier(props: &FrontierProps) -> Html {
-    let (place, (width, _)) = use_size();
+    let (node_ref, (width, _)) = use_size();
     let outcome = &props.outcome;
     html! {
         <>
             <p class="found"><b>{ format!("Frontier of {} against {}", outcome.latency_metric.0, outcome.cost_metric.0) }</b></p>
-            <div class="course" ref={place}>
+            <div class="course" ref={node_ref}>
                 if width > 0.0 {
                     { scene::draw(&chart::frontier(outcome, width, HEIGHT), Vec::new()) }
                 }

@@ -1,4 +1,4 @@
-//! Answers of the reader, for views. The last one stays until the next has come, so nothing flickers.
+//! The hook for reader queries. The previous result stays until the next arrives, to avoid flicker.
 
 use std::rc::Rc;
 
@@ -7,26 +7,26 @@ use yew::prelude::*;
 use super::queries::Query;
 use crate::workers::reader;
 
-/// The last answer that has come.
+/// The latest query result.
 pub(crate) struct Answer<T> {
-    /// The answer; the default before the first one.
+    /// The default value until the first response.
     pub(crate) value: Rc<T>,
-    /// True if it is that of the present query.
+    /// True if the result belongs to the current query.
     pub(crate) is_current: bool,
 }
 
-/// Asks whenever the query is another one. One is out at a time, so a slider skips those whose answers nobody would see.
+/// Sends the query whenever it changes. At most one is in flight; intermediate queries are skipped.
 #[hook]
-pub(crate) fn use_answer<Q: Query>(query: Option<Q>) -> Answer<Q::Answer> {
+pub(crate) fn use_query<Q: Query>(query: Option<Q>) -> Answer<Q::Answer> {
     let known = use_state(|| (None::<Q>, Rc::<Q::Answer>::default()));
-    let is_out = use_mut_ref(|| false);
+    let is_in_flight = use_mut_ref(|| false);
     let (value, is_current) = (Rc::clone(&known.1), known.0 == query);
     use_effect(move || {
         if let Some(query) = query.filter(|_| !is_current)
-            && !is_out.replace(true)
+            && !is_in_flight.replace(true)
         {
             reader::ask(query.clone(), move |answer| {
-                is_out.replace(false);
+                is_in_flight.replace(false);
                 known.set((Some(query), Rc::new(answer)));
             });
         }

@@ -1,7 +1,6 @@
-//! A worker that looks into scenarios for the tools of the page: inspector, editor, comparison and studies.
-//!
-//! It is started by the first query, and keeps nothing that a query does not bring. As a worker of its own it never waits for a run,
-//! and no run waits for it. Where it fails, the page answers in its place.
+//! A worker that answers scenario queries for the inspector, workspace, comparison and studies. It starts on first use
+//! and is separate from the simulation worker, so queries and runs do not block each other. If it fails, the page
+//! evaluates the pending queries itself.
 
 pub(crate) mod hook;
 mod primary;

@@ -1,4 +1,4 @@
-//! Queries that the reader answers. Each brings its scenarios as the texts of their designs.
+//! The reader's queries. Each includes its scenarios as text.
 
 use netsplit_core::editor::{Zones, provenance};
 use netsplit_core::experiment::mishaps;
@@ -13,21 +13,21 @@ use super::primary;
 use super::variables::Variables;
 use crate::workers::protocol::Packed;
 
-/// A question about scenarios that changes nothing and takes no run.
+/// A read-only query that needs no simulation.
 pub trait Query: Clone + PartialEq + Into<AnyQuery> + 'static {
-    /// Its answer. The default is that of a scenario that cannot be read, whose problems the refused run tells.
+    /// The result type. An invalid scenario yields the default; the rejected run reports its errors.
     type Answer: Default + Serialize + DeserializeOwned;
 
-    /// Answers it.
+    /// Evaluates the query.
     ///
     /// # Errors
-    /// Problems of its scenarios.
+    /// A scenario is invalid.
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues>;
 }
 
 macro_rules! queries {
     ($($name:ident),*) => {
-        /// A query on its way.
+        /// Any query, as sent to the worker.
         #[derive(Debug, Serialize, Deserialize)]
         pub enum AnyQuery {
             $(#[doc = concat!("See [`", stringify!($name), "`].")] $name($name),)*
@@ -51,11 +51,11 @@ macro_rules! queries {
 
 queries!(
     Parameters,
-    Mishaps,
+    FaultOptions,
     Policies,
-    Standing,
+    NodeZones,
     Differences,
-    Alike,
+    EqualExcept,
     Addresses,
     Variables
 );
@@ -120,9 +120,9 @@ pub struct Listing {
     pub provenance: Vec<(String, String)>,
 }
 
-/// Everything that can go wrong with a part.
+/// Lists the faults that can be injected into a node, process or call.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Mishaps {
+pub struct FaultOptions {
     /// A node, one of its processes, or a call.
     pub part: String,
     /// Durations that faults may have, as they are written; `None` is the rest of the run.
@@ -131,11 +131,11 @@ pub struct Mishaps {
     pub scenario: String,
 }
 
-impl Query for Mishaps {
-    type Answer = Vec<Mishap>;
+impl Query for FaultOptions {
+    type Answer = Vec<FaultOption>;
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
-        let mishap = |fault: Value| Mishap {
+        let option = |fault: Value| FaultOption {
             name: match fault["fault"].as_str().unwrap_or_default() {
                 "cut" => "Partition".to_owned(),
                 kind => capital(kind),
@@ -143,29 +143,29 @@ impl Query for Mishaps {
             faults: self
                 .durations
                 .iter()
-                .map(|lasts| lasting(&fault, lasts.as_deref()))
+                .map(|lasts| with_duration(&fault, lasts.as_deref()))
                 .collect(),
         };
         let document = documents.read(&self.scenario)?;
         Ok(mishaps(&document, &self.part)
             .into_iter()
-            .map(mishap)
+            .map(option)
             .collect())
     }
 }
 
 /// A kind of fault that can hit a part.
 #[derive(Debug, Serialize, Deserialize)]
-pub struct Mishap {
-    /// Its name, as a title.
+pub struct FaultOption {
+    /// The display name.
     pub name: String,
     /// The fault with each of the durations, as JSON.
     pub faults: Vec<String>,
 }
 
-fn lasting(fault: &Value, duration: Option<&str>) -> String {
+fn with_duration(fault: &Value, duration: Option<&str>) -> String {
     let mut fault = fault.clone();
-    // Some are over at once, or last as long as something else says.
+    // Some faults are instantaneous, or get their duration from another field.
     if let Some(lasts) = fault.get_mut("lasts") {
         *lasts = json!(duration);
     }
@@ -191,16 +191,16 @@ impl Query for Policies {
     }
 }
 
-/// The zones of a scenario, as a node sees them.
+/// Lists the scenario's zones, and whether a node is in each.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Standing {
+pub struct NodeZones {
     /// The node.
     pub node: String,
     /// The scenario.
     pub scenario: String,
 }
 
-impl Query for Standing {
+impl Query for NodeZones {
     type Answer = Zones;
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
@@ -209,7 +209,7 @@ impl Query for Standing {
     }
 }
 
-/// The parameters in which two scenarios differ, each with both values; none if parameters do not say it.
+/// Lists the parameters that differ, with both values. Empty if parameters cannot express the difference.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Differences {
     /// The scenarios.
@@ -241,27 +241,27 @@ fn without_provenance(text: &str, documents: &Documents) -> Result<Document, Iss
     Ok(document)
 }
 
-/// True if two scenarios differ by some controls at most.
+/// Tests whether two scenarios are equal apart from some controls.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Alike {
+pub struct EqualExcept {
     /// The scenarios.
     pub scenarios: [String; 2],
-    /// The controls, each with any value that it allows.
-    pub but: Vec<(String, String)>,
+    /// The controls to ignore, each with any valid value.
+    pub except: Vec<(String, String)>,
 }
 
-impl Query for Alike {
+impl Query for EqualExcept {
     type Answer = bool;
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
-        let levelled = |text: &String| {
+        let normalized = |text: &String| {
             let mut document = without_provenance(text, documents)?;
-            for (name, value) in &self.but {
+            for (name, value) in &self.except {
                 apply(&mut document, name, value)?;
             }
             Ok::<_, Issues>(document)
         };
-        let [a, b] = self.scenarios.each_ref().map(levelled);
+        let [a, b] = self.scenarios.each_ref().map(normalized);
         Ok(a? == b?)
     }
 }
@@ -271,7 +271,7 @@ impl Query for Alike {
 pub struct Addresses {
     /// The scenarios.
     pub links: Vec<WantedLink>,
-    /// The seed of all.
+    /// The seed for every link.
     pub seed: u32,
 }
 

@@ -1,10 +1,10 @@
 use netsplit_core::presets;
 use netsplit_core::scenario::apply;
 
-use super::queries::{Differences, Mishaps, Parameters};
+use super::queries::{Differences, FaultOptions, Parameters};
 use super::*;
 
-/// The answer to a query, both having travelled.
+/// Evaluates a query, serializing both the request and the response.
 fn answer<Q: Query>(query: Q) -> Q::Answer {
     let query: AnyQuery = Packed::of(&query.into()).unpack().unwrap();
     query.answer(&Documents::default()).unpack().unwrap()
@@ -17,7 +17,7 @@ fn with_replicas(count: &str) -> String {
 }
 
 #[test]
-fn parameters_stand_beside_those_of_the_original() {
+fn parameters_include_their_original_values() {
     let listing = answer(Parameters {
         paths: vec!["nodes.nobody".to_owned(), "nodes.app".to_owned()],
         calls: vec![("lb->app".to_owned(), "A->B".to_owned())],
@@ -49,8 +49,8 @@ fn differences_have_both_values() {
 }
 
 #[test]
-fn a_mishap_has_each_duration_and_an_unreadable_scenario_has_none() {
-    let of = |scenario| Mishaps {
+fn fault_options_cover_each_duration_and_need_a_valid_scenario() {
+    let of = |scenario| FaultOptions {
         part: "app".to_owned(),
         durations: vec![Some("9s".to_owned()), None],
         scenario,

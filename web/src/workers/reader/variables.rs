@@ -95,7 +95,7 @@ fn suggestion(state: &ControlState) -> Option<(Over, String)> {
     Some((Over { name, values }, state.label.clone()))
 }
 
-/// The start of a count's suggested range, its present value, and the end of the range.
+/// The start of a count's suggested range, its current value, and the end of the range.
 fn counts(state: &ControlState) -> Option<(u32, u32, u32)> {
     let Editor::Slider {
         kind: Kind::Count,

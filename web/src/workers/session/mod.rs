@@ -1,8 +1,6 @@
-//! The page's side of the worker: asks, listens, and starts another one when it hangs.
-//!
-//! Of each sort of question at most one is out, and the newest waits behind it: a slider that moves faster than
-//! runs are done skips what nobody would see. Where there is no worker, questions about scenarios are answered here, so that
-//! no change is lost.
+//! The client of the simulation worker, which it restarts after a failure. Each kind of request has a lane with at most
+//! one request in flight and only the newest waiting, so a fast drag skips intermediate runs. Without a worker, scenario
+//! changes are applied on the main thread so that none is lost.
 
 mod codec;
 mod pacing;
@@ -24,86 +22,83 @@ use pacing::RunPacing;
 /// Interval between checks for a run that should be replaced, in milliseconds.
 const CHECK_INTERVAL: u32 = 1000;
 
-/// Sorts of questions: runs, frames, steps, logs, what is inside, operations, messages, reasons, files, figures, links, intentions.
+/// One lane per kind of request; see [`lane_of`].
 const LANES: usize = 12;
 
-/// The lane of runs.
-const RUNS: usize = 0;
+const RUN_LANE: usize = 0;
 
-/// The lane of links; those before it are about a run.
-const LINKS: usize = 10;
+/// All lanes below this index refer to a run.
+const LINK_LANE: usize = 10;
 
-/// The lane of intentions.
-const INTENTIONS: usize = 11;
+const AMEND_LANE: usize = 11;
 
-/// Report of the engine to the page.
+/// An event that the client reports to the page.
 #[derive(Debug)]
 pub enum Report {
-    /// An answer.
+    /// A response from the worker.
     Response(Box<Response>),
-    /// The worker is gone, and why. Another one waits for questions.
-    Broke(String),
+    /// The worker has failed, with this message. It is replaced automatically.
+    Failed(String),
 }
 
-/// The page's side of the worker.
+/// A shared handle to the simulation worker.
 #[derive(Clone)]
-pub struct Engine(Rc<RefCell<Line>>);
+pub struct SessionClient(Rc<RefCell<SessionState>>);
 
-/// The line to a worker.
-struct Line {
+struct SessionState {
     client: Option<Client<Simulator>>,
     lanes: [Lane; LANES],
     /// The last run that this worker has completed. It may have dropped the recordings of all others.
     completed: Option<u32>,
     pacing: RunPacing,
-    tell: Callback<Report>,
+    on_report: Callback<Report>,
     _timer: Interval,
 }
 
-/// Questions of one sort.
+/// The in-flight and waiting requests of one kind.
 #[derive(Default)]
 struct Lane {
-    out: Option<Request>,
+    in_flight: Option<Request>,
     next: Option<Request>,
 }
 
-impl PartialEq for Engine {
+impl PartialEq for SessionClient {
     fn eq(&self, other: &Self) -> bool {
         Rc::ptr_eq(&self.0, &other.0)
     }
 }
 
-impl Engine {
-    /// Tells the page what a worker finds: this one, or one that is started now.
-    pub fn start(worker: Option<Worker>, tell: Callback<Report>) -> Self {
-        let engine = Self(Rc::new_cyclic(|weak: &Weak<RefCell<Line>>| {
+impl SessionClient {
+    /// Connects to `worker`, or starts a new one.
+    pub fn start(worker: Option<Worker>, on_report: Callback<Report>) -> Self {
+        let client = Self(Rc::new_cyclic(|weak: &Weak<RefCell<SessionState>>| {
             let weak = weak.clone();
             let replace_slow_run = move || {
                 weak.upgrade()
-                    .inspect(|line| line.borrow_mut().send_waiting());
+                    .inspect(|state| state.borrow_mut().send_waiting());
             };
-            RefCell::new(Line {
+            RefCell::new(SessionState {
                 client: None,
                 lanes: Default::default(),
                 completed: None,
                 pacing: RunPacing::default(),
-                tell,
+                on_report,
                 _timer: Interval::new(CHECK_INTERVAL, replace_slow_run),
             })
         }));
-        engine.connect(worker);
-        engine
+        client.connect(worker);
+        client
     }
 
     fn connect(&self, worker: Option<Worker>) {
         let weak = Rc::downgrade(&self.0);
         let client = Client::start(worker, move |event| {
-            if let Some(line) = weak.upgrade() {
-                Self(line).receive(event);
+            if let Some(state) = weak.upgrade() {
+                Self(state).receive(event);
             }
         });
-        let mut line = self.0.borrow_mut();
-        (line.client, line.completed) = (Some(client), None);
+        let mut state = self.0.borrow_mut();
+        (state.client, state.completed) = (Some(client), None);
     }
 
     fn receive(&self, event: Event<Vec<Response>>) {
@@ -111,8 +106,8 @@ impl Engine {
             Event::Ready => {}
             Event::Progress(responses) | Event::Response(responses) => {
                 for response in responses {
-                    let tell = self.0.borrow_mut().settle(&response);
-                    tell.emit(Report::Response(Box::new(response)));
+                    let on_report = self.0.borrow_mut().record_response(&response);
+                    on_report.emit(Report::Response(Box::new(response)));
                 }
             }
             Event::Failed(failure) => self.recover(&failure),
@@ -120,65 +115,65 @@ impl Engine {
     }
 
     fn recover(&self, failure: &Failure) {
-        let mut line = self.0.borrow_mut();
-        let had_started = line.client.take().is_some_and(|client| client.is_ready());
-        let (unanswered, tell) = (std::mem::take(&mut line.lanes), line.tell.clone());
-        drop(line);
+        let mut state = self.0.borrow_mut();
+        let had_started = state.client.take().is_some_and(|client| client.is_ready());
+        let (unanswered, on_report) = (std::mem::take(&mut state.lanes), state.on_report.clone());
+        drop(state);
         // A worker that could not start is replaced only by the next request.
         if had_started {
             self.connect(None);
         }
         let failure = failure.describe("its code");
-        tell.emit(Report::Broke(format!(
+        on_report.emit(Report::Failed(format!(
             "The simulation was stopped: {failure}. Change a setting or run it again."
         )));
         for request in unanswered
             .into_iter()
-            .filter_map(|lane| lane.next.or(lane.out))
+            .filter_map(|lane| lane.next.or(lane.in_flight))
         {
-            self.stand_in(&request);
+            self.handle_locally(&request);
         }
     }
 
-    /// Asks; a newer question of the same sort takes the place of one that still waits.
-    pub fn ask(&self, request: Request) {
+    /// Sends or queues a request, replacing any waiting request of the same kind.
+    pub fn request(&self, request: Request) {
         let is_gone = || self.0.borrow().client.is_none();
         if is_gone() && !matches!(request, Request::Read(_)) {
             self.connect(None);
         }
         if is_gone() {
-            self.stand_in(&request);
+            self.handle_locally(&request);
         } else {
-            self.0.borrow_mut().ask(request);
+            self.0.borrow_mut().request(request);
         }
     }
 
     /// Tells the worker what to expect. A worker that is not listening yet misses the hint.
     pub fn hint(&self, hint: &Hint) {
-        let line = self.0.borrow();
-        if let Some(client) = line.client.as_ref().filter(|client| client.is_ready()) {
+        let state = self.0.borrow();
+        if let Some(client) = state.client.as_ref().filter(|client| client.is_ready()) {
             client.request(&Input::Hint(hint.clone()));
         }
     }
 
-    /// From now on reports go to another receiver.
-    pub fn report_to(&self, tell: Callback<Report>) {
-        self.0.borrow_mut().tell = tell;
+    /// Replaces the callback that receives reports.
+    pub fn set_listener(&self, on_report: Callback<Report>) {
+        self.0.borrow_mut().on_report = on_report;
     }
 
-    /// Answers in place of a worker that is gone, if that takes no run.
-    fn stand_in(&self, request: &Request) {
+    /// Handles a request on the main thread, if it needs no simulation.
+    fn handle_locally(&self, request: &Request) {
         if let Request::Read(reading) = request {
-            let tell = self.0.borrow().tell.clone();
-            tell.emit(Report::Response(Box::new(
+            let on_report = self.0.borrow().on_report.clone();
+            on_report.emit(Report::Response(Box::new(
                 reading.answer(&Documents::default()),
             )));
         }
     }
 }
 
-impl Line {
-    fn ask(&mut self, request: Request) {
+impl SessionState {
+    fn request(&mut self, request: Request) {
         // A view may still show an earlier run. Its request could remain unanswered, and would then block its lane.
         if request.recording().is_some() && request.recording() != self.completed {
             return;
@@ -193,12 +188,13 @@ impl Line {
 
     /// True if a request may be sent on this lane now.
     fn is_free(&self, lane: usize) -> bool {
-        self.lanes[lane].out.is_none() || lane == RUNS && self.pacing.is_replaceable(now())
+        self.lanes[lane].in_flight.is_none()
+            || lane == RUN_LANE && self.pacing.is_replaceable(now())
     }
 
     fn send(&mut self, request: Request) {
-        if lane_of(&request) == RUNS {
-            self.pacing = match self.lanes[RUNS].out {
+        if lane_of(&request) == RUN_LANE {
+            self.pacing = match self.lanes[RUN_LANE].in_flight {
                 Some(_) => self.pacing.replaced(now()),
                 None => RunPacing::start(now()),
             };
@@ -209,7 +205,7 @@ impl Line {
         }
         let lane = &mut self.lanes[lane_of(&request)];
         lane.next = None;
-        lane.out = Some(request);
+        lane.in_flight = Some(request);
     }
 
     fn send_waiting(&mut self) {
@@ -222,11 +218,11 @@ impl Line {
         }
     }
 
-    /// Notes that an answer came, and sends what waited for it.
-    fn settle(&mut self, answer: &Response) -> Callback<Report> {
-        let (lane, run) = match answer {
-            Response::Ran { run, .. } | Response::Refused { run, .. } => (RUNS, *run),
-            Response::EarlyFrame(early) => (RUNS, early.run),
+    /// Frees the response's lane and sends waiting requests.
+    fn record_response(&mut self, response: &Response) -> Callback<Report> {
+        let (lane, run) = match response {
+            Response::Ran { run, .. } | Response::Refused { run, .. } => (RUN_LANE, *run),
+            Response::EarlyFrame(early) => (RUN_LANE, early.run),
             Response::Frames { run, .. } => (1, *run),
             Response::Stepped { run, .. } => (2, *run),
             Response::Log { run, .. } => (3, *run),
@@ -236,38 +232,41 @@ impl Line {
             Response::Why { run, .. } | Response::Explained { run, .. } => (7, *run),
             Response::Written { run, .. } => (8, *run),
             Response::Figure { run, .. } => (9, *run),
-            Response::Linked { run, .. } => (LINKS, *run),
-            Response::Amended(_) => (INTENTIONS, 0),
+            Response::Linked { run, .. } => (LINK_LANE, *run),
+            Response::Amended(_) => (AMEND_LANE, 0),
         };
-        if matches!(answer, Response::Ran { .. }) {
+        if matches!(response, Response::Ran { .. }) {
             self.completed = Some(run);
         }
-        let is_early = matches!(answer, Response::EarlyFrame(_));
-        if lane == RUNS && !is_early {
-            // Questions about the run before are void: nobody will answer them.
-            self.lanes[1..LINKS]
+        let is_early = matches!(response, Response::EarlyFrame(_));
+        if lane == RUN_LANE && !is_early {
+            // The worker will not respond to requests about the previous run.
+            self.lanes[1..LINK_LANE]
                 .iter_mut()
                 .for_each(|lane| *lane = Lane::default());
         }
-        let out = &mut self.lanes[lane].out;
-        if out.as_ref().is_some_and(|request| run_of(request) == run) {
+        let in_flight = &mut self.lanes[lane].in_flight;
+        if in_flight
+            .as_ref()
+            .is_some_and(|request| run_of(request) == run)
+        {
             if is_early {
                 self.pacing.note_early_frame(now());
             } else {
-                *out = None;
+                *in_flight = None;
             }
         }
         self.send_waiting();
         if let Some(client) = &self.client {
-            client.watch(self.lanes.iter().any(|lane| lane.out.is_some()));
+            client.watch(self.lanes.iter().any(|lane| lane.in_flight.is_some()));
         }
-        self.tell.clone()
+        self.on_report.clone()
     }
 }
 
 fn lane_of(request: &Request) -> usize {
     match request {
-        Request::Run { .. } => RUNS,
+        Request::Run { .. } => RUN_LANE,
         Request::Frames { .. } => 1,
         Request::Step { .. } => 2,
         Request::Log { .. } => 3,
@@ -277,8 +276,8 @@ fn lane_of(request: &Request) -> usize {
         Request::Why { .. } | Request::Explain { .. } => 7,
         Request::Write { .. } => 8,
         Request::Figure { .. } => 9,
-        Request::Read(Reading::Link { .. }) => LINKS,
-        Request::Read(Reading::Amend { .. }) => INTENTIONS,
+        Request::Read(Reading::Link { .. }) => LINK_LANE,
+        Request::Read(Reading::Amend { .. }) => AMEND_LANE,
     }
 }
 

@@ -1,4 +1,4 @@
-//! The worker: owns the session, works in slices, and listens between them so that a newer question wins.
+//! The simulation worker. It reads messages between time slices, so that a newer request can preempt a run.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -18,63 +18,61 @@ const SLICE: f64 = 8.0;
 /// The same for speculative work, which must not delay a request.
 const BACKGROUND_SLICE: f64 = 2.0;
 
-/// Milliseconds of work after which a run ends where it is: better a part of it than a page that only waits. It is well
-/// below the time after which the page believes that its worker hangs.
-const LONGEST: f64 = 5000.0;
+/// Milliseconds of work after which a run is truncated. This is well below the client's watchdog timeout.
+const RUN_TIME_LIMIT: f64 = 5000.0;
 
-/// Events between two looks at the clock.
-const STRIDE: u32 = 1000;
+const EVENTS_PER_CLOCK_CHECK: u32 = 1000;
 
 /// State of the worker between two messages.
-struct Desk {
+struct Server {
     session: Session,
-    /// A message on this port starts the next slice, behind whatever the page has said meanwhile.
+    /// Posting to this port schedules the next slice after any pending messages from the page.
     next: MessagePort,
     awake: bool,
-    spent: Spent,
+    spent: RunTime,
 }
 
 /// Milliseconds that were spent on the run in progress.
 #[derive(Default)]
-struct Spent {
+struct RunTime {
     run: Option<u32>,
     total: f64,
     longest_slice: f64,
 }
 
-/// Starts the worker: from here on it listens.
+/// The entry point of the worker.
 pub fn start_worker() {
     let Ok(channel) = MessageChannel::new() else {
         return;
     };
-    let desk = Rc::new(RefCell::new(Desk {
+    let worker = Rc::new(RefCell::new(Server {
         session: Session::new(),
         next: channel.port2(),
         awake: false,
-        spent: Spent::default(),
+        spent: RunTime::default(),
     }));
-    let own = Rc::clone(&desk);
+    let own = Rc::clone(&worker);
     let slice = Closure::<dyn FnMut()>::new(move || own.borrow_mut().slice());
     channel
         .port1()
         .set_onmessage(Some(slice.into_js_value().unchecked_ref()));
-    server::listen(move |message| desk.borrow_mut().hear(message));
+    server::listen(move |message| worker.borrow_mut().receive(message));
 }
 
-impl Desk {
-    fn hear(&mut self, message: &JsValue) {
+impl Server {
+    fn receive(&mut self, message: &JsValue) {
         if let Some(request) = protocol::read(message, "request") {
             self.session.ask(request);
         } else if let Some(hint) = protocol::read(message, "hint") {
             self.session.hint(hint);
         }
         if !self.awake {
-            self.go_on();
+            self.schedule_slice();
         }
     }
 
-    /// Lets another slice follow if there is something to do. An idle worker shows its counters to tests and debuggers.
-    fn go_on(&mut self) {
+    /// Schedules another slice if work remains. An idle worker exposes its counters to tests and debuggers.
+    fn schedule_slice(&mut self) {
         let was_awake = std::mem::replace(&mut self.awake, !self.session.is_idle());
         if self.awake {
             let _ = self.next.post_message(&JsValue::NULL);
@@ -92,14 +90,14 @@ impl Desk {
     fn slice(&mut self) {
         let began = now();
         while !self.session.is_idle() && now() - began < self.slice_length() {
-            if let Some(reply) = self.session.work(STRIDE) {
+            if let Some(reply) = self.session.work(EVENTS_PER_CLOCK_CHECK) {
                 self.send(reply);
                 // The page often reacts to a reply with a newer request.
                 break;
             }
         }
         self.limit(now() - began);
-        self.go_on();
+        self.schedule_slice();
     }
 
     fn slice_length(&self) -> f64 {
@@ -115,14 +113,14 @@ impl Desk {
     fn limit(&mut self, cost: f64) {
         let run = self.session.running();
         if run != self.spent.run {
-            self.spent = Spent {
+            self.spent = RunTime {
                 run,
-                ..Spent::default()
+                ..RunTime::default()
             };
         }
         self.spent.total += cost;
         self.spent.longest_slice = self.spent.longest_slice.max(cost);
-        if self.spent.total - self.spent.longest_slice > LONGEST {
+        if self.spent.total - self.spent.longest_slice > RUN_TIME_LIMIT {
             self.session.cut_short();
         }
     }

@@ -9,7 +9,7 @@ use super::camera::Camera;
 use super::view::View;
 use crate::playback::diagram::{Positions, chosen};
 use crate::store::Action;
-use crate::ui::focus::walk;
+use crate::ui::focus::move_focus;
 use crate::ui::pointer;
 
 /// Pixels that a pointer must move to start a drag.
@@ -154,7 +154,7 @@ impl Interaction {
                 self.camera = Some(view.camera);
                 view.save(positions);
             }
-            None if is_on_part => walk(event, "[data-diagram] [role=button]"),
+            None if is_on_part => move_focus(event, "[data-diagram] [role=button]"),
             None => self.camera = Some(view.camera.panned(-3.0 * dx, -3.0 * dy)),
         };
         match event.key().as_str() {

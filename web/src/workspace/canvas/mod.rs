@@ -17,7 +17,7 @@ use yew::prelude::*;
 
 use super::inline_field::InlineField;
 use crate::playback::diagram::{NARROW, Positions, mark};
-use crate::store::{Action, Dispatch, Entry, Handle, Selection};
+use crate::store::{Action, Dispatch, FieldInput, Handle, Selection};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::scene;
 use crate::ui::shared::Shared;
@@ -53,7 +53,8 @@ pub(super) fn draw(state: &Handle) -> Html {
 
 /// The positions that the worker has not applied yet. Without them, a dropped node would jump back for a moment.
 fn pending_positions(state: &Handle) -> Option<Positions> {
-    let entry = Entry::find(&state.entries, POSITIONS).filter(|entry| entry.problem.is_none())?;
+    let entry =
+        FieldInput::find(&state.entries, POSITIONS).filter(|entry| entry.problem.is_none())?;
     let positions = read_json(entry.text.as_bytes()).ok()?;
     let positions = positions.as_object()?.iter();
     positions
@@ -184,8 +185,8 @@ fn camera_buttons(handlers: &Handlers) -> Html {
             if handlers.view.props.can_tidy {
                 <button type="button" class="quiet" onclick={tidy}>{ "Tidy layout" }</button>
             }
-            { icon_button(Icon::Further, "Zoom out", false, handlers.on(|own, view, _| own.zoom(view, 1.0 / ZOOM_STEP))) }
-            { icon_button(Icon::Closer, "Zoom in", false, handlers.on(|own, view, _| own.zoom(view, ZOOM_STEP))) }
+            { icon_button(Icon::ZoomOut, "Zoom out", false, handlers.on(|own, view, _| own.zoom(view, 1.0 / ZOOM_STEP))) }
+            { icon_button(Icon::ZoomIn, "Zoom in", false, handlers.on(|own, view, _| own.zoom(view, ZOOM_STEP))) }
             <button type="button" class="quiet" onclick={handlers.on(|own, _, _: &MouseEvent| own.camera = None)}>{ "Fit" }</button>
         </div>
     }
