@@ -7,10 +7,10 @@ const TIMEOUT: f64 = 300.0;
 const EXTENDED_TIMEOUT: f64 = 1000.0;
 
 /// The shortest time during which runs are replaced after their early frame. The next run is then completed, to update the numbers.
-const FRAMES_ONLY: f64 = 250.0;
+const FRAMES_ONLY: f64 = 100.0;
 
 /// Slow runs extend that time to this many early frames.
-const FRAMES_PER_RESULT: f64 = 4.0;
+const FRAMES_PER_RESULT: f64 = 2.0;
 
 /// The progress of the run in flight.
 #[derive(Default)]
@@ -88,13 +88,13 @@ mod tests {
     }
 
     #[test]
-    fn fast_runs_complete_after_every_250_ms() {
-        assert_eq!(drag(50, 100), (100, 20));
+    fn fast_runs_complete_after_every_100_ms() {
+        assert_eq!(drag(50, 100), (80, 40));
     }
 
     #[test]
-    fn slow_runs_draw_four_frames_for_each_result() {
-        assert_eq!(drag(200, 400), (24, 6));
+    fn slow_runs_draw_two_frames_for_each_result() {
+        assert_eq!(drag(200, 400), (20, 10));
     }
 
     #[test]
@@ -104,6 +104,6 @@ mod tests {
 
     #[test]
     fn a_run_that_does_not_end_in_time_delays_few_frames() {
-        assert_eq!(drag(50, 5000), (55, 0));
+        assert_eq!(drag(50, 5000), (30, 0));
     }
 }
