@@ -10,7 +10,7 @@ use serde_json::{Map, Value};
 
 use super::control::editor;
 use super::document::get;
-use super::typed::{NONE, parse, print};
+use super::typed::{DEFAULT, NONE, json, parse, print};
 use super::{ControlState, Document, Scenario, labels};
 use crate::{planner, runner};
 
@@ -91,7 +91,14 @@ pub(super) fn apply(document: &mut Document, name: &str, text: &str) -> Result<(
     let path = document.by_names(name);
     let mut changed = document.clone();
     let scenario = grow(&mut changed, &path)?;
-    let param = find(&scenario, &path).ok_or_else(|| refuse(unknown_path(&scenario, &path)))?;
+    let Some(param) = find(&scenario, &path) else {
+        let full = scenario.write();
+        let value = section(&scenario, &full, &path, text.trim()).map_err(refuse)?;
+        write(&mut changed, &full, &path, value)?;
+        read(&changed)?;
+        *document = changed;
+        return Ok(());
+    };
     let labels = labels::of(&path, &param);
     let text = labels::value_of(&labels, text);
     let value = parse(&param, (param.min, param.max), text).map_err(refuse)?;
@@ -119,6 +126,16 @@ pub(super) fn apply(document: &mut Document, name: &str, text: &str) -> Result<(
     }
     *document = changed;
     Ok(())
+}
+
+/// The value of a text for an entry of a map or a list, such as a node, a call or a handler, which is not a parameter itself.
+fn section(scenario: &Scenario, full: &Value, path: &str, text: &str) -> Result<Value, String> {
+    match (text, missing(scenario, path)) {
+        (NONE, Some(_)) => Ok(Value::Null),
+        (DEFAULT, Some(bare)) => Ok(bare),
+        _ if text.starts_with(['{', '[']) && super::may_set(scenario, &full, path) => json(text),
+        _ => Err(unknown_path(scenario, path)),
+    }
 }
 
 /// Sets a value without writing out the defaults beside it, so that links stay short and a reset leaves no trace.
@@ -156,7 +173,7 @@ pub fn differences(from: &Document, to: &Document) -> Option<Vec<(String, String
             continue;
         }
         let text = if is_group && text != NONE {
-            super::typed::DEFAULT.to_owned()
+            DEFAULT.to_owned()
         } else {
             text
         };

@@ -85,7 +85,7 @@ fn part(param: &Param, text: &str) -> Result<Value, String> {
     ))
 }
 
-fn json(text: &str) -> Result<Value, String> {
+pub(super) fn json(text: &str) -> Result<Value, String> {
     super::read_json(text.as_bytes()).map_err(|issues| issues.to_string())
 }
 
