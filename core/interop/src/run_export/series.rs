@@ -16,7 +16,8 @@ pub(super) fn csv(summary: &Summary) -> String {
                 .enumerate()
                 .filter(|(_, value)| value.is_finite());
             for (index, value) in known {
-                let at = (index as f64 * chart.bin).min(summary.duration);
+                // Simulated time is whole nanoseconds; further digits are rounding error.
+                let at = ((index as f64 * chart.bin * 1e9).round() / 1e9).min(summary.duration);
                 // Writing to a text never fails.
                 let _ = writeln!(
                     text,
