@@ -21,8 +21,8 @@ use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};
 use netsplit_core::config_export::Format;
 use netsplit_core::link::Link;
 use netsplit_core::params::{Issue, Issues};
+use netsplit_core::products;
 use netsplit_core::run_export;
-use netsplit_core::scenario;
 
 use crate::{REFUSED, embedded, output, source};
 pub(crate) use check::Check;
@@ -250,7 +250,7 @@ pub(crate) struct Record {
 #[derive(Args)]
 pub(crate) struct Selection {
     #[arg(value_name = "LAB|FILE|LINK|-", help = SOURCES)]
-    source: String,
+    pub(crate) source: String,
     /// Sets a control ("rate=400/s") or a parameter by path ("nodes.app.replicas=4"); may be repeated. Every scenario also accepts
     /// "global.latency=50ms" (one-way latency added to every link), "global.loss=1%" (packet loss), "global.errors=5%" (error
     /// rate) and "global.load=2" (load multiplier).
@@ -331,7 +331,8 @@ pub(crate) struct Export {
 #[derive(Args)]
 #[command(
     after_help = "Pass a listed value directly to --set: netsplit run start --set 'calls.lb->app.breaker={...}'
-To apply a node default, put the name of your node in the path: --set 'nodes.app.readiness={...}'"
+To apply a node default, put the name of your node in the path: --set 'nodes.app.readiness={...}'
+A node default keeps the fields that it does not list, such as `replicas` and `max`."
 )]
 pub(crate) struct Products {
     /// Lists only products whose name contains this text.
@@ -390,7 +391,7 @@ impl Selection {
     /// Everything that is wrong with the scenario or with a setting.
     pub(crate) fn load(&self) -> Result<Link, Issues> {
         let mut link = source::open(&self.source)?;
-        scenario::change(&mut link.document, &self.set)?;
+        products::apply_settings(&mut link.document, &self.set)?;
         link.seed = self.seed.unwrap_or(link.seed);
         embedded::with(|streams| streams.captured.selected = Some(link.clone()));
         Ok(link)

@@ -8,6 +8,7 @@ mod arguments;
 mod commands;
 #[doc(hidden)]
 pub mod embedded;
+mod files;
 mod output;
 mod progress;
 mod report;

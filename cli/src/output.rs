@@ -1,27 +1,13 @@
 //! Output: results on the standard output, errors and notes on the standard error.
 
-use std::fs;
-use std::io::{self, ErrorKind, Write};
-use std::path::Path;
+use std::io::{self, ErrorKind, IsTerminal, Write};
 
+use netsplit_core::input::update_source;
 use netsplit_core::params::{Issue, Issues};
+use netsplit_core::scenario::{Document, is_yaml};
 use serde::Serialize;
 
 use crate::embedded;
-
-/// Writes a text to a file.
-///
-/// # Errors
-/// If it cannot be written.
-pub(crate) fn write(file: &Path, text: &str) -> Result<(), Issues> {
-    fs::write(file, text).map_err(|cause| {
-        let issue = Issue {
-            path: file.display().to_string(),
-            problem: format!("cannot write this file: {cause}"),
-        };
-        issue.into()
-    })
-}
 
 /// Prints text. Returns false if nobody reads any more: `netsplit ... | head` closes the pipe early.
 ///
@@ -49,10 +35,29 @@ pub(crate) fn print_json(value: &impl Serialize) -> Result<bool, Issues> {
     print(&(escaped(&text) + "\n"))
 }
 
+/// Prints an edited scenario with the comments and the format of its `original` text, or else as JSON.
+///
+/// # Errors
+/// If it cannot be written.
+pub(crate) fn print_edited(original: Option<&str>, edited: &Document) -> Result<bool, Issues> {
+    match original.map(|text| update_source(text, edited)) {
+        // An escape would change an unquoted YAML string.
+        Some(Ok(text)) if is_yaml(&text) && !io::stdout().is_terminal() => print(&text),
+        Some(Ok(text)) => print(&escaped(&text)),
+        Some(Err(_)) => {
+            note(
+                "The scenario's text cannot be edited in place, so it is printed as JSON, without its comments.",
+            );
+            print_json(edited.value())
+        }
+        None => print_json(edited.value()),
+    }
+}
+
 /// JSON in which letters that could steer a terminal are escaped: the same value, and harmless to look at.
 pub(crate) fn escaped(json: &str) -> String {
     let escape = |letter: char| match letter {
-        '\n' => "\n".to_owned(),
+        '\n' | '\r' | '\t' => letter.to_string(),
         _ if steers(letter) => format!("\\u{:04x}", u32::from(letter)),
         _ => letter.to_string(),
     };

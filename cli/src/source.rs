@@ -27,25 +27,33 @@ thread_local! {
 /// # Errors
 /// If there is none of this name, or it cannot be read.
 pub(crate) fn open(text: &str) -> Result<Link, Issues> {
-    let mut link = find(text)?;
+    open_with_text(text).map(|(link, _)| link)
+}
+
+/// Like [`open`], but also returns the contents of a file or of standard input.
+///
+/// # Errors
+/// Those of [`open`].
+pub(crate) fn open_with_text(source: &str) -> Result<(Link, Option<String>), Issues> {
+    let contents = (source == "-" || is_file(source))
+        .then(|| text_and_newline(source))
+        .transpose()?;
+    let mut link = match &contents {
+        Some((text, _)) => document(name(source), text)?,
+        None if presets::find(source).is_some() => Link::open(&format!("lab={source}"), ""),
+        None => Link::follow(source)?,
+    };
     link.document = link.document.with_limits(crate::arguments::run_limits());
     for notice in link.notices() {
         output::note(&notice);
     }
-    Ok(link)
+    let original = contents.map(|(text, newline)| text.replace('\n', newline));
+    Ok((link, original))
 }
 
-fn find(text: &str) -> Result<Link, Issues> {
-    if text == "-" {
-        return document(name(text), read(standard_input()));
-    }
-    if presets::find(text).is_some() {
-        return Ok(Link::open(&format!("lab={text}"), ""));
-    }
-    if Link::is_meant(text) {
-        return Link::follow(text);
-    }
-    document(text, read_file(text))
+/// True if a scenario argument names a file, rather than a lab, a link or standard input.
+pub(crate) fn is_file(source: &str) -> bool {
+    source != "-" && presets::find(source).is_none() && !Link::is_meant(source)
 }
 
 /// Reads the scenario that a text names, or every lab, each with its name.
@@ -97,6 +105,11 @@ pub(crate) fn history(text: &str) -> Result<Vec<u8>, Issues> {
 /// # Errors
 /// If it cannot be read.
 pub(crate) fn text(source: &str) -> Result<String, Issues> {
+    text_and_newline(source).map(|(text, _)| text)
+}
+
+/// The text with LF line breaks, and the line break that the source uses.
+fn text_and_newline(source: &str) -> Result<(String, &'static str), Issues> {
     let read = if source == "-" {
         read(standard_input())
     } else {
@@ -122,9 +135,8 @@ pub(crate) fn name(text: &str) -> &str {
 }
 
 /// A scenario that was read, as a link to itself, without a lab and without changes.
-fn document(name: &str, text: Result<String, String>) -> Result<Link, Issues> {
-    let text = text.map_err(|problem| issue(name, &problem))?;
-    let text = scenario_json(&text).map_err(|refusal| issue(name, &refusal.problem))?;
+fn document(name: &str, text: &str) -> Result<Link, Issues> {
+    let text = scenario_json(text).map_err(|refusal| issue(name, &refusal.problem))?;
     let document = Document::parse(&text);
     SCENARIO_FILES.with_borrow_mut(|files| files.push(text));
     Ok(Link::to(document.map_err(|issues| named(name, issues))?))
@@ -172,7 +184,7 @@ impl From<io::Error> for Unread {
     }
 }
 
-fn read_file(name: &str) -> Result<String, String> {
+fn read_file(name: &str) -> Result<(String, &'static str), String> {
     let file = open_file(name).map_err(unreadable)?;
     read(file)
 }
@@ -210,9 +222,11 @@ fn sentence(problem: Unread, missing: String) -> String {
     }
 }
 
-fn read(input: impl Read) -> Result<String, String> {
+fn read(input: impl Read) -> Result<(String, &'static str), String> {
     let bytes = read_bytes(input, LARGEST).map_err(unreadable)?;
-    decode(&bytes).map_err(|refusal| refusal.problem)
+    let text = decode(&bytes).map_err(|refusal| refusal.problem)?;
+    let has_crlf = bytes.windows(2).any(|pair| pair == b"\r\n");
+    Ok((text, if has_crlf { "\r\n" } else { "\n" }))
 }
 
 /// Everything there is, or the refusal of more than that many bytes.

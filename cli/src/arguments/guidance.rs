@@ -31,6 +31,7 @@ pub(crate) struct Lint {
     #[arg(long)]
     pub(crate) strict: bool,
     /// Prints the scenario with the fixes that cause no measured regression, and lists applied and omitted fixes on standard error.
+    /// A file keeps its comments and its format, unless `--json` is given.
     /// With `--seeds 0` nothing is measured, so nothing is applied.
     #[arg(long)]
     pub(crate) fix: bool,

@@ -2,7 +2,7 @@
 
 use netsplit_core::experiment::seeds::{self, Answers, Compared, Design, Domain, Estimate};
 use netsplit_core::params::{Issue, Issues};
-use netsplit_core::scenario;
+use netsplit_core::products;
 use netsplit_core::summary::Holds;
 use rayon::prelude::*;
 use serde::Serialize;
@@ -59,7 +59,7 @@ pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
         }
         None => link.document.clone(),
     };
-    scenario::change(&mut other, &compare.with)?;
+    products::apply_settings(&mut other, &compare.with)?;
     let designs = [Design::new(&link.document)?, Design::new(&other)?];
     note_notices(["A", "B"].map(str::to_owned).into_iter().zip(&designs));
     let progress = Progress::bar("comparing", designs.len() * compare.seeds as usize, "runs");

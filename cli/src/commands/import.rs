@@ -27,20 +27,20 @@ pub(super) fn import(import: &Import) -> Result<bool, Issues> {
     options.profile.clone_from(&import.profile);
     let read = import_with(&text, &options).map_err(refuse)?;
     let mut merge_notes = Vec::new();
-    let result = match import.into.as_deref().zip(import.call.as_deref()) {
-        None => format!("{:#}\n", json!(read.policies)),
+    match import.into.as_deref().zip(import.call.as_deref()) {
+        None => output::print_json(&json!(read.policies))?,
         Some((scenario, call)) => {
-            let mut document = source::open(scenario)?.document;
+            let (link, original) = source::open_with_text(scenario)?;
+            let mut document = link.document;
             let existing = document.scenario()?.calls.get(call).cloned();
             let existing = existing.unwrap_or_default();
             let merge = read.merge(format, call, &existing).map_err(refuse)?;
             change(&mut document, &merge.settings)?;
             merge_notes = merge.notes;
             netsplit_core::experiment::plan(&document)?;
-            document.pretty() + "\n"
+            output::print_edited(original.as_deref(), &document)?
         }
     };
-    output::print(&output::harmless(&result))?;
     let names = match listed(read.policies.keys().map(String::as_str)) {
         names if names.is_empty() => "one policy".to_owned(),
         names => format!("policies for {names}"),

@@ -24,7 +24,8 @@ const SEARCH_EVENTS: f64 = 4e7;
 /// # Errors
 /// The problems of the scenario.
 pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
-    let document = source::open(&lint.source)?.document;
+    let (link, original) = source::open_with_text(&lint.source)?;
+    let document = link.document;
     let (plan, notices) = experiment::lint(&document)?;
     let is_clean = notices.is_empty() && (!lint.strict || advisor::advise(&document)?.is_empty());
     let seeds = lint
@@ -44,7 +45,7 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     if lint.fix {
         let fixed = guidance::fix(&document, &simulator)?;
         progress.clear();
-        output::print_json(fixed.document.value())?;
+        output::print_edited(original.as_deref().filter(|_| !lint.json), &fixed.document)?;
         if let Some(not_run) = not_run {
             output::note(&format!(
                 "No fix was applied to the scenario. {not_run}, so no fix could be tested for regressions."

@@ -12,6 +12,7 @@ use netsplit_core::simulation::{self, Simulation};
 use netsplit_core::summary::{Holds, Summary};
 
 use crate::arguments::{Run, max_events};
+use crate::files;
 use crate::output;
 use crate::progress::Progress;
 use crate::report::{self, Report};
@@ -24,6 +25,11 @@ const SLICE: u32 = 100_000;
 /// # Errors
 /// The problems of the scenario.
 pub(super) fn run(run: &Run) -> Result<bool, Issues> {
+    let (junit, markdown) = (run.junit.as_deref(), run.markdown.as_deref());
+    files::check(
+        &run.selection.source,
+        &[("--junit", junit), ("--markdown", markdown)],
+    )?;
     let link = run.selection.load()?;
     let scenario = link.document.scenario()?;
     let limit = run.max_seconds.map(Duration::from_secs);
@@ -40,14 +46,10 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
         summary,
         digest,
     };
-    for (file, text) in [
-        (&run.junit, report::junit as fn(&Report) -> String),
-        (&run.markdown, report::markdown),
-    ] {
-        if let Some(file) = file {
-            output::write(file, &text(&report))?;
-        }
-    }
+    let written = [
+        junit.map(|file| files::write(file, &report::junit(&report))),
+        markdown.map(|file| files::write(file, &report::markdown(&report))),
+    ];
     if run.json {
         output::print_json(&report::json(&report))?;
     } else {
@@ -56,7 +58,9 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     if report.summary.truncated.is_some() && limit.is_none() && !run.json {
         output::note(output::RAISE_LIMITS);
     }
-    Ok(report.summary.outcome() == Holds::Yes)
+    let unwritten = written.into_iter().flatten().filter_map(Result::err);
+    Issues(unwritten.flat_map(|issues| issues.0).collect())
+        .or(report.summary.outcome() == Holds::Yes)
 }
 
 /// Like [`experiment::run`], with a progress bar.

@@ -1,21 +1,27 @@
 //! `search`: looks for a failure, and makes it small.
 
+use std::path::Path;
+
 use netsplit_core::experiment::search::{Bounds, Finding, Search, Told};
 use netsplit_core::params::Issues;
 use netsplit_core::summary::Holds;
 use netsplit_core::unit::Unit;
 use serde_json::{Value, json};
 
-use crate::arguments;
 use crate::output::{self, harmless, one_line};
 use crate::progress::Progress;
 use crate::trials::conduct;
+use crate::{arguments, files, source};
 
 /// Searches, and returns the outcome.
 ///
 /// # Errors
 /// The problems of the scenario, or a file that cannot be written.
 pub(super) fn search(asked: &arguments::Search) -> Result<Holds, Issues> {
+    files::check(
+        &asked.selection.source,
+        &[("--save", asked.save.as_deref())],
+    )?;
     let link = asked.selection.load()?;
     let title = link.document.scenario()?.title.clone();
     let bounds = Bounds {
@@ -28,12 +34,8 @@ pub(super) fn search(asked: &arguments::Search) -> Result<Holds, Issues> {
         show(search, &progress);
     });
     let told = progress.during(|| search.finding().map(Finding::tell).transpose())?;
-    let mut saved = String::new();
-    if let (Some(finding), Some(file)) = (search.finding(), &asked.save) {
-        output::write(file, &(finding.link.document.pretty() + "\n"))?;
-        let (file, seed) = (file.display(), finding.link.seed);
-        saved = format!("\nSaved: netsplit run {file} --seed {seed}\n");
-    }
+    let to_save = search.finding().zip(asked.save.as_deref());
+    let saved = to_save.map_or(Ok(String::new()), |(finding, file)| save(finding, file));
     if asked.json {
         output::print_json(&listed(&search, told.as_ref()))?;
     } else {
@@ -41,9 +43,29 @@ pub(super) fn search(asked: &arguments::Search) -> Result<Holds, Issues> {
             (Some(finding), Some(told)) => found(&search, finding, told),
             _ => nothing(&search),
         };
+        let saved = saved.as_deref().unwrap_or_default();
         output::print(&harmless(&format!("{}\n\n{text}{saved}", one_line(&title))))?;
     }
-    Ok(search.outcome())
+    saved.map(|_| search.outcome())
+}
+
+/// Writes the failing scenario, and returns a line with the shell command that runs it.
+fn save(finding: &Finding, file: &Path) -> Result<String, Issues> {
+    files::write(file, &(finding.link.document.pretty() + "\n"))?;
+    let name = file.to_string_lossy();
+    // `run` would take some names for a flag, a lab or a link.
+    let redirect = if name.starts_with('-') || !source::is_file(&name) {
+        "- < "
+    } else {
+        ""
+    };
+    let (name, seed) = (
+        shlex::try_quote(&name).unwrap_or_default(),
+        finding.link.seed,
+    );
+    Ok(format!(
+        "\nSaved: netsplit run {redirect}{name} --seed {seed}\n"
+    ))
 }
 
 fn show(search: &Search, progress: &Progress) {

@@ -7,7 +7,9 @@ mod claims;
 mod completions;
 #[path = "../../../tests/doc_pages.rs"]
 mod doc_pages;
+mod editing;
 mod export;
+mod files;
 mod guidance;
 mod labs;
 mod links;

@@ -2,7 +2,7 @@
 //! version, and lists what is not modelled.
 
 use netsplit_base::params::{Field, Issues, Path, declare};
-use netsplit_model::scenario::{Call, read_json};
+use netsplit_model::scenario::{Call, Document, canonical_path, change, read_json};
 use serde_json::{Map, Value};
 
 declare! {
@@ -53,6 +53,51 @@ pub fn node_defaults() -> Vec<NodeDefault> {
     read(NODE_DEFAULTS).unwrap_or_default()
 }
 
+/// Like [`change`], but a value from [`node_defaults`] sets only the fields that it lists. Products have no default for sizes
+/// such as `replicas`, so replacing the whole group would reset them.
+///
+/// # Errors
+/// Those of [`change`].
+pub fn apply_settings(
+    document: &mut Document,
+    settings: &[(String, String)],
+) -> Result<(), Issues> {
+    let expand = |setting: &(String, String)| {
+        field_settings(document, setting).unwrap_or_else(|| vec![setting.clone()])
+    };
+    let settings: Vec<_> = settings.iter().flat_map(expand).collect();
+    change(document, &settings)
+}
+
+/// One setting for each field, if a setting applies a product's default to a group.
+fn field_settings(
+    document: &Document,
+    (path, text): &(String, String),
+) -> Option<Vec<(String, String)>> {
+    let value = read_json(text.as_bytes()).ok()?;
+    let mut fields: Vec<_> = value.as_object()?.iter().collect();
+    let path = canonical_path(document.value(), path);
+    let (node, part) = path.strip_prefix("nodes.")?.split_once('.')?;
+    let node = &document.value()["nodes"][node];
+    let is_listed = |default: &NodeDefault| {
+        default.value == value && default.paths(node).iter().any(|own| own == part)
+    };
+    // The mode decides which other fields exist.
+    fields.sort_by_key(|(key, _)| *key != "mode");
+    let setting = |(key, value): (&String, &Value)| {
+        let text = match value {
+            Value::Null => "none".to_owned(),
+            Value::String(text) => text.clone(),
+            _ => value.to_string(),
+        };
+        (format!("{path}.{key}"), text)
+    };
+    node_defaults()
+        .iter()
+        .any(is_listed)
+        .then(|| fields.into_iter().map(setting).collect())
+}
+
 const POLICIES: &[u8] = include_bytes!("../products.json");
 const NODE_DEFAULTS: &[u8] = include_bytes!("../node-defaults.json");
 
@@ -97,7 +142,7 @@ impl Policy {
 mod tests {
     use netsplit_analysis::experiment;
     use netsplit_model::presets;
-    use netsplit_model::scenario::{Document, apply, parameters};
+    use netsplit_model::scenario::{apply, parameters};
     use serde_json::json;
 
     use super::*;
@@ -125,7 +170,10 @@ mod tests {
             );
             let text = default.value.as_str().map(str::to_owned);
             let text = text.unwrap_or_else(|| default.value.to_string());
+            let mut by_field = document.clone();
+            apply_settings(&mut by_field, &[(path.clone(), text.clone())]).unwrap();
             apply(&mut document, &path, &text).unwrap_or_else(|issue| panic!("{path}: {issue}"));
+            assert_eq!(by_field.scenario(), document.scenario(), "{path}");
             experiment::run(&document, 1).unwrap_or_else(|issues| panic!("{path}: {issues}"));
             let shown = parameters(&document, &document, &node);
             let shown = shown.into_iter().find(|state| state.name == path).unwrap();

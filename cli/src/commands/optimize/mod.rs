@@ -19,6 +19,7 @@ use serde_json::{Map, Value, json};
 
 use super::study::note_notices;
 use crate::arguments::Optimize;
+use crate::files;
 use crate::output;
 use crate::progress::Progress;
 use crate::trials;
@@ -31,6 +32,10 @@ const SVG_SIZE: (f64, f64) = (720.0, 360.0);
 /// # Errors
 /// Everything that is wrong with the scenario, the space or the options.
 pub(super) fn optimize(arguments: &Optimize) -> Result<Holds, Issues> {
+    files::check(
+        &arguments.selection.source,
+        &[("--svg", arguments.svg.as_deref())],
+    )?;
     let link = arguments.selection.load()?;
     let space = Space::for_optimizer(arguments.over.clone())?;
     let optimizer = Optimizer::new(&link.document, space, arguments.options(link.seed))?;
@@ -51,7 +56,7 @@ pub(super) fn optimize(arguments: &Optimize) -> Result<Holds, Issues> {
     }
     if let Some(file) = &arguments.svg {
         let scene = frontier(&outcome, SVG_SIZE.0, SVG_SIZE.1);
-        output::write(file, &svg::standalone(&scene, Theme::Light))?;
+        files::write(file, &svg::standalone(&scene, Theme::Light))?;
     }
     Ok(outcome.holds)
 }

@@ -1,0 +1,109 @@
+//! Output files never destroy the input or an earlier result.
+#![cfg(unix)]
+
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+use serde_json::json;
+
+use crate::said::changed;
+
+/// Each way to write a file, without the file's name.
+const WRITERS: [&str; 4] = [
+    "netsplit run in.json --junit",
+    "netsplit run in.json --markdown",
+    "netsplit search in.json --for 'p99 <= 1us' --runs 1 --save",
+    "netsplit optimize in.json --over replicas=1,2 --seeds 2 --svg",
+];
+
+/// Runs a shell script in a new folder with the failing scenario `in.json`, which must survive. Returns both output streams.
+fn shell(script: &str) -> String {
+    let folder = tempfile::tempdir().expect("a folder");
+    let input = folder.path().join("in.json");
+    let scenario = changed("/objectives", json!([{ "want": "p99 <= 1us" }]));
+    fs::write(&input, &scenario).expect("the folder is writable");
+    let binaries = Path::new(env!("CARGO_BIN_EXE_netsplit")).with_file_name("");
+    let output = Command::new("sh")
+        .args(["-c", &format!("exec 2>&1; PATH=\"$0:$PATH\"; {script}")])
+        .arg(binaries)
+        .current_dir(&folder)
+        .output()
+        .expect("the shell starts");
+    assert_eq!(fs::read_to_string(input).ok(), Some(scenario), "{script}");
+    String::from_utf8_lossy(&output.stdout).into_owned()
+}
+
+#[test]
+fn the_input_is_refused_as_an_output_under_any_name() {
+    for writer in WRITERS {
+        let commands =
+            ["in.json", "sub/../in.json", "soft", "hard"].map(|name| format!("{writer} {name}"));
+        let redirected = writer.replace("in.json", "-") + " in.json < in.json";
+        for command in commands.into_iter().chain([redirected]) {
+            let output = shell(&format!(
+                "mkdir sub; ln -s in.json soft; ln in.json hard; {command}; echo $?"
+            ));
+            assert!(
+                output.ends_with("the input scenario; choose another file\n2\n"),
+                "{output}"
+            );
+        }
+    }
+    let output = shell("netsplit run in.json --junit out --markdown ./out");
+    assert!(
+        output.contains("overwrite the output of --junit"),
+        "{output}"
+    );
+}
+
+#[test]
+fn a_failed_write_keeps_the_earlier_file_and_prints_the_result() {
+    for writer in WRITERS {
+        let output = shell(&format!(
+            "echo earlier > out; trap '' XFSZ; ulimit -f 0; {writer} out; echo $?; cat out; ls -A"
+        ));
+        assert!(output.ends_with("\n2\nearlier\nin.json\nout\n"), "{output}");
+        assert!(
+            output.contains("p99 <= 1us") && !output.contains("Saved"),
+            "{output}"
+        );
+    }
+}
+
+#[test]
+fn symbolic_links_and_permissions_are_kept() {
+    let output = shell(
+        "umask 022; echo > old; chmod 640 old; ln -s old a; ln -s new b
+        netsplit run in.json --junit a --markdown b > /dev/null
+        ls -l new old | cut -c1-10; head -c5 old; head -c8 new",
+    );
+    assert_eq!(output, "-rw-r--r--\n-rw-r-----\n<?xml## Small");
+}
+
+#[test]
+fn streams_receive_the_output() {
+    let expected = shell("netsplit run in.json --markdown a > b; cat a b");
+    for script in [
+        "netsplit run in.json --markdown /dev/stdout",
+        "netsplit run in.json --markdown /dev/stdout > a; cat a",
+        "netsplit run in.json --markdown /dev/fd/3 3> a > b; cat a b",
+        "mkfifo a; cat a & netsplit run in.json --markdown a > b; wait; cat b",
+    ] {
+        assert_eq!(shell(script), expected, "{script}");
+    }
+}
+
+#[test]
+fn the_command_that_search_suggests_reproduces_the_failure() {
+    for name in ["it's a (new) file", "start", "-x", "what?.json", "a#b=c"] {
+        let output = shell(&format!(
+            "{}=\"{name}\" | sed -n 's/^Saved: //p' | sh; echo $?",
+            WRITERS[2]
+        ));
+        assert!(
+            output.contains("Small") && output.ends_with("\n1\n"),
+            "{name}: {output}"
+        );
+    }
+}
