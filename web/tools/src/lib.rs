@@ -1,5 +1,6 @@
 //! Browser tools that few visitors need. They are a separate WebAssembly binary, so opening a lab does not download them.
 
+pub mod completion;
 pub mod guidance;
 pub mod histories;
 pub mod inputs;

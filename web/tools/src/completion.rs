@@ -1,0 +1,134 @@
+//! Completion and hover help for the text editor, from the scenario's declarations.
+
+mod names;
+mod schema;
+#[cfg(test)]
+mod tests;
+
+use netsplit_core::scenario::none_label;
+use serde_json::{Value, json};
+use wasm_bindgen::prelude::wasm_bindgen;
+
+use schema::{Item, alternatives, spellings, text};
+
+/// Describes the item at a path as JSON: `{help, keys: [{label, detail, help}], values: [{label, help}]}`.
+///
+/// `document` may be incomplete or invalid. `path` is a JSON list of keys and indices, spelled as in the document.
+#[wasm_bindgen(js_name = describePath, skip_typescript)]
+pub fn describe_path(document: &str, path: &str) -> String {
+    let parse = |json| serde_json::from_str::<Value>(json).unwrap_or_default();
+    let path: Vec<_> = parse(path)
+        .as_array()
+        .into_iter()
+        .flatten()
+        .map(text)
+        .collect();
+    describe(&parse(document), &path).to_string()
+}
+
+fn describe(document: &Value, path: &[String]) -> Value {
+    let item = path
+        .iter()
+        .fold(Item::root(document), |item, part| item.child(part));
+    json!({ "help": help(&item), "keys": keys(document, &item), "values": values(document, &item) })
+}
+
+/// The description with its range, then the default and the other spellings.
+fn help(item: &Item<'_>) -> String {
+    let mut sentences = vec![item.description.to_owned()];
+    if let Some(schema) = item.schemas.first().filter(|own| own["const"].is_null()) {
+        let is_optional = schema["anyOf"][1]["type"] == "null";
+        let omitted = none_label(&item.path.join(".")).filter(|_| is_optional);
+        let default = default(schema).or(omitted.map(str::to_owned));
+        sentences.extend(default.map(|default| format!("Default: {default}.")));
+        if let all @ [_, _, ..] = spellings("", schema).as_slice() {
+            sentences.push(format!("Spellings: `{}`.", all.join("`, `")));
+        }
+    }
+    sentences.join(" ")
+}
+
+/// A scalar default, in its preferred spelling.
+fn default(schema: &'static Value) -> Option<String> {
+    let default = schema
+        .get("default")
+        .filter(|own| !own.is_object() && !own.is_array() && *own != "")?;
+    let option = alternatives(schema)
+        .into_iter()
+        .find(|own| own["const"] == *default);
+    Some(spellings(&text(default), option.unwrap_or(&Value::Null))[0].to_owned())
+}
+
+fn keys(document: &Value, item: &Item<'_>) -> Vec<Value> {
+    let mut all = Vec::new();
+    let is_absent = |key: &str| item.value.get(key).is_none();
+    for (key, property, is_required) in item.properties() {
+        let spellings = schema::key_spellings(key, property);
+        if spellings.iter().all(|key| is_absent(key)) && key != "$schema" {
+            let detail = detail(property) + if is_required { " (required)" } else { "" };
+            add(
+                &mut all,
+                json!({ "label": spellings[0], "detail": detail, "help": help(&item.child(key)) }),
+            );
+        }
+    }
+    for (name, detail) in names::keys(document, &item.path) {
+        if is_absent(&name) {
+            add(
+                &mut all,
+                json!({ "label": name, "detail": detail, "help": item.description }),
+            );
+        }
+    }
+    all
+}
+
+/// The type of a value in a word, or an example.
+fn detail(schema: &'static Value) -> String {
+    let first = alternatives(schema).first().copied().unwrap_or(schema);
+    match (first["examples"][0].as_str(), first["type"].as_str()) {
+        (Some(example), _) => format!("e.g. {example}"),
+        (_, Some("array")) => "list".to_owned(),
+        (_, Some(other)) => other.to_owned(),
+        _ if first["const"].is_string() => "option".to_owned(),
+        _ => "any value".to_owned(),
+    }
+}
+
+fn values(document: &Value, item: &Item<'_>) -> Vec<Value> {
+    let mut all = Vec::new();
+    let mut offer =
+        |label: &str, help: &str| add(&mut all, json!({ "label": label, "help": help }));
+    let forms = item.forms();
+    for form in &forms {
+        if let Some(word) = form["const"].as_str() {
+            offer(spellings(word, form)[0], schema::description(form));
+        } else if form["type"] == "boolean" {
+            offer("true", "");
+            offer("false", "");
+        }
+    }
+    if let Some(default) = item.schemas.first().and_then(|schema| default(schema)) {
+        offer(&default, "The default.");
+    }
+    let is_name = |form: &&Value| form["type"] == "string" && form["examples"].is_null();
+    if forms.iter().any(is_name) {
+        for (name, help) in names::values(document, &item.path) {
+            offer(&name, &help);
+        }
+    }
+    if item.path == ["v"] {
+        offer(
+            &netsplit_core::scenario::VERSION.to_string(),
+            "The current version.",
+        );
+    }
+    all
+}
+
+/// Adds a completion unless its label is already there.
+fn add(all: &mut Vec<Value>, completion: Value) {
+    if all.iter().all(|own| own["label"] != completion["label"]) {
+        all.push(completion);
+    }
+}

@@ -1,0 +1,134 @@
+//! The names that a document defines, and the places that refer to them.
+
+use serde_json::Value;
+
+use super::schema::{entries, step};
+
+/// Names, each with a short description.
+type Names = Vec<(String, String)>;
+
+/// The keys whose values name the nodes that a node or a workload calls.
+const CALLEE_KEYS: &str = "call to parallel async read compare_and_set cached fan_out locked at store shards follows debit credit action";
+
+fn names_callee(key: &str) -> bool {
+    CALLEE_KEYS.split(' ').any(|own| own == key)
+}
+
+/// The names that may be keys of the map at a canonical path.
+pub(super) fn keys(document: &Value, path: &[String]) -> Names {
+    let path: Vec<_> = path.iter().map(String::as_str).collect();
+    match path[..] {
+        ["calls"] | ["network", "links"] => calls(document),
+        ["workload"] => nodes(document, |kind| kind == "client"),
+        ["nodes", _, "to"] => nodes(document, |kind| kind != "client"),
+        ["nodes", _, "handlers"] => {
+            let operations =
+                ["any", "read", "write"].map(|name| (name.to_owned(), "operation".to_owned()));
+            [
+                operations.to_vec(),
+                defined(&document["requests"], "request type"),
+                topics(document),
+            ]
+            .concat()
+        }
+        ["nodes", node, "transactions", _, _, "write"] => {
+            defined(&document["nodes"][node]["values"], "column")
+        }
+        ["claims" | "story", .., "set" | "than"] => controls(document),
+        _ => Vec::new(),
+    }
+}
+
+/// The names that may be the string at a canonical path.
+pub(super) fn values(document: &Value, path: &[String]) -> Names {
+    let mut path: Vec<_> = path.iter().map(String::as_str).collect();
+    path.pop_if(|last| last.parse::<usize>().is_ok());
+    let parent = path[..path.len().saturating_sub(1)]
+        .iter()
+        .fold(document, |value, part| step(value, part));
+    let node_in = |key: &str| &document["nodes"][parent[key].as_str().unwrap_or_default()];
+    match path[..] {
+        ["faults", _, "target" | "targets" | "from" | "to"] => nodes(document, |_| true),
+        ["nodes", node, "transactions", ..] => {
+            defined(&document["nodes"][node]["values"], "column")
+        }
+        [.., "registry"] | [.., "registers", "at"] => nodes(document, |kind| kind == "registry"),
+        [.., "select"] => [nodes(document, |_| true), calls(document)].concat(),
+        [.., "publish" | "takes" | "confirms" | "returns"] => topics(document),
+        [.., "endpoint" | "compensate_endpoint"] => {
+            defined(&node_in("call")["handlers"], "endpoint")
+        }
+        [.., "transaction"] => defined(&node_in("at")["transactions"], "transaction"),
+        [.., "requests" | "everywhere" | "neighbours" | "pairs"] => {
+            defined(&document["requests"], "request type")
+        }
+        [.., "at_most" | "embed_controls"] => controls(document),
+        ["nodes" | "workload", owner, .., key] if names_callee(key) => {
+            let mut all = nodes(document, |kind| kind != "client");
+            all.retain(|(name, _)| name != owner);
+            all
+        }
+        _ => Vec::new(),
+    }
+}
+
+fn defined(map: &Value, description: &str) -> Names {
+    entries(map)
+        .map(|(name, _)| (name.to_owned(), description.to_owned()))
+        .collect()
+}
+
+fn nodes(document: &Value, is_wanted: fn(&str) -> bool) -> Names {
+    let all = entries(&document["nodes"])
+        .map(|(name, node)| (name, node["kind"].as_str().unwrap_or("node")));
+    all.filter(|(_, kind)| is_wanted(kind))
+        .map(|(name, kind)| (name.to_owned(), kind.to_owned()))
+        .collect()
+}
+
+fn topics(document: &Value) -> Names {
+    entries(&document["nodes"])
+        .flat_map(|(_, node)| defined(&node["topics"], "topic"))
+        .collect()
+}
+
+fn controls(document: &Value) -> Names {
+    let all = document["controls"].as_array().into_iter().flatten();
+    all.filter_map(|control| Some((control["name"].as_str()?.to_owned(), "control".to_owned())))
+        .collect()
+}
+
+/// The calls that a draft mentions. The planner's list would need a valid scenario.
+fn calls(document: &Value) -> Names {
+    let mut all = Vec::new();
+    for (caller, own) in entries(&document["workload"]).chain(entries(&document["nodes"])) {
+        // A load balancer without `to` gets its backend from `calls`.
+        if own["kind"]
+            .as_str()
+            .is_some_and(|kind| kind.ends_with("balancer"))
+            && own["to"].is_null()
+        {
+            let backends = nodes(document, |kind| kind != "client")
+                .into_iter()
+                .filter(|(name, _)| name != caller);
+            all.extend(
+                backends.map(|(name, _)| (format!("{caller}->{name}"), "backend".to_owned())),
+            );
+        }
+        each_callee("", own, &mut |callee| {
+            if document["nodes"].get(callee).is_some() {
+                all.push((format!("{caller}->{callee}"), "call".to_owned()));
+            }
+        });
+    }
+    all
+}
+
+fn each_callee(key: &str, value: &Value, visit: &mut dyn FnMut(&str)) {
+    match value {
+        Value::String(name) if names_callee(key) => visit(name),
+        Value::Array(items) => items.iter().for_each(|item| each_callee(key, item, visit)),
+        Value::Object(weights) if key == "to" => weights.keys().for_each(|name| visit(name)),
+        _ => entries(value).for_each(|(key, value)| each_callee(key, value, visit)),
+    }
+}
