@@ -493,12 +493,13 @@ export type Tone =
 
 /** A scenario: a system with its workload, faults and SLOs. */
 export type Scenario = {
+  $schema?: string;
   /** Call policies, such as timeouts and retries, keyed by `caller->callee`. A call that is not listed in `calls` uses the default policies. */
   calls?: Record<string, {
     /** Number of backup instances, taken from the end of the callee's instance list. A backup instance gets requests only when every regular instance is ejected, unhealthy or excluded by `retry.host`. Range: 0 to 1000. Default: `0`. */
     backups?: number;
     /** Load-balancing algorithm that picks an instance of the callee. Default: `"round-robin"`. */
-    balance?: "random" | "round-robin" | "two-choices" | "least-outstanding" | "nearest" | "weighted" | "consistent-hash";
+    balance?: "random" | "round-robin" | "two-choices" | "least-outstanding" | "nearest" | "weighted" | "consistent-hash" | "power-of-two-choices";
     /** Consistent hashing with bounded loads: the maximum number of in-flight requests on one instance, as a multiple of the mean per instance. When an instance reaches its load bound, further requests for its keys spill over to other instances. A `balance_factor` of 1.25 corresponds to `hash-balance-factor 125` in HAProxy. Unbounded if omitted. Range: 1 to 100. */
     balance_factor?: number | null;
     /** Circuit breaker: stops calling a callee that keeps failing. Off if omitted. */
@@ -515,6 +516,8 @@ export type Scenario = {
       growth?: number;
       /** Maximum time that the circuit breaker stays open when `growth` lengthens its open period. Range: 1ms to 86400s. Default: `"3600s"`. */
       longest?: string;
+      /** Maximum time that the circuit breaker stays open when `growth` lengthens its open period. Range: 1ms to 86400s. Default: `"3600s"`. */
+      max_duration?: string;
       /** How long the breaker stays open before it becomes half-open. Range: 1ms to 3600s. Default: `"30s"`. */
       open?: string;
       /** Maximum number of concurrent trial calls (probes) while the circuit breaker is half-open. Range: 1 to 100. Default: `1`. */
@@ -548,6 +551,73 @@ export type Scenario = {
     } | null;
     /** Cancellation: the callee stops processing a request when the caller abandons that request. A cancellation reaches services further downstream only if each call along the way sets `cancel`. Default: `false`. */
     cancel?: boolean;
+    /** Alias of `breaker`. */
+    circuit_breaker?: {
+      /** Whether the circuit breaker counts every attempt, including retries, or only the final outcome of each call. Default: `"attempts"`. */
+      counts?: "attempts" | "calls";
+      /** Enables the circuit breaker. Whether the circuit breaker is enabled; a disabled breaker lets every call through. Default: `true`. */
+      enabled?: boolean;
+      /** Number of failed trial calls (probes) that reopen a half-open circuit breaker. Range: 1 to 100. Default: `1`. */
+      failed_probes?: number;
+      /** Failure threshold: the number of consecutive failures that opens the breaker. If `rate` is set, the circuit breaker ignores the consecutive failure threshold (`failures`). Range: 1 to 1000. Default: `5`. */
+      failures?: number;
+      /** Backoff multiplier: the circuit breaker stays open this many times longer each time its half-open trial calls fail. Range: 1 to 100. Default: `1.0`. */
+      growth?: number;
+      /** Maximum time that the circuit breaker stays open when `growth` lengthens its open period. Range: 1ms to 86400s. Default: `"3600s"`. */
+      longest?: string;
+      /** Maximum time that the circuit breaker stays open when `growth` lengthens its open period. Range: 1ms to 86400s. Default: `"3600s"`. */
+      max_duration?: string;
+      /** How long the breaker stays open before it becomes half-open. Range: 1ms to 3600s. Default: `"30s"`. */
+      open?: string;
+      /** Maximum number of concurrent trial calls (probes) while the circuit breaker is half-open. Range: 1 to 100. Default: `1`. */
+      probes?: number;
+      /** Opens the breaker when the failure rate in a sliding window reaches a threshold, instead of counting consecutive failures. */
+      rate?: {
+        /** Size of a count-based sliding window, which replaces the time window: the number of recent calls over which the failure rate is computed. Range: 1 to 100000. */
+        calls?: number | null;
+        /** Failure rate threshold: the percentage of failed calls at which the breaker opens. Range: 0.1% to 100%. Default: `"50%"`. */
+        failures?: string;
+        /** Minimum number of calls in the sliding window before the circuit breaker can open. Range: 1 to 100000. Default: `20`. */
+        minimum?: number;
+        /** Slow call rate threshold: the percentage of slow calls at which the circuit breaker opens. If a slow call rate threshold is set, a slow but successful call counts only towards the slow call rate, not the failure rate. Range: 0.1% to 100%. */
+        slow?: string | null;
+        /** Length of the sliding time window over which the circuit breaker computes the failure rate. Range: 1ms to 3600s. Default: `"10s"`. */
+        window?: string;
+      } | null;
+      /** Slow call threshold: the circuit breaker counts a call that takes longer than this as a failure, even if the call succeeds. Off if omitted. Range: 10us to 3600s. */
+      slow?: string | null;
+      /** Number of successful trial calls (probes) that close a half-open circuit breaker. Range: 1 to 100. Default: `1`. */
+      successes?: number;
+    } | null;
+    /** Alias of `connections`. */
+    connection_pool?: {
+      /** Idle timeout: how long a connection may stay unused before it is closed, unless the pool is already at its minimum size. Range: 1ms to 86400s. Default: `"600s"`. */
+      idle?: string;
+      /** Number of connections that a replica opens at startup. A replica passes its startup probe only after its initial connections are open. Range: 0 to 10000. Default: `0`. */
+      initial?: number;
+      /** Minimum pool size: the number of connections that stay open even when idle. The pool starts the run with its minimum number of connections already open. Range: 0 to 10000. Default: `0`. */
+      least?: number;
+      /** Maximum connection lifetime: a connection of this age takes no new requests and is closed once its in-flight requests finish. Unlimited if omitted. Range: 1ms to 86400s. */
+      lifetime?: string | null;
+      /** Alias of `size`. Default: `10`. */
+      max?: number;
+      /** Minimum pool size: the number of connections that stay open even when idle. The pool starts the run with its minimum number of connections already open. Range: 0 to 10000. Default: `0`. */
+      min?: number;
+      /** How long the pool waits before it reconnects after the server refuses a connection. Range: 1ms to 3600s. Default: `"1s"`. */
+      pause?: string;
+      /** Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per connection. Calls to a replicated store, a consumer group or any other node with a leader always use one pool per instance. Calls that use consistent hashing, or that set `reconnect`, `backups` or `eject.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance. Default: `false`. */
+      per_instance?: boolean;
+      /** Keeps connections open for later requests (keep-alive). Without connection reuse, each connection is closed after one request. Default: `true`. */
+      reuse?: boolean;
+      /** Maximum number of connections in the pool. Range: 1 to 10000. Default: `10`. */
+      size?: number;
+      /** Multiplexing: the maximum number of concurrent requests on one connection, as in HTTP/2. Range: 1 to 1000000. Default: `1`. */
+      streams?: number;
+      /** The TLS version of the pool's connections. The TLS handshake adds round trips to each new connection. To model the CPU cost of a TLS handshake, set `connections.work` on the server node. Default: `"off"`. */
+      tls?: "off" | "tls-1.2" | "tls-1.3";
+      /** Acquisition timeout: the maximum time that a request waits for a free connection from the pool. Range: 10us to 3600s. Default: `"30s"`. */
+      wait?: string;
+    } | null;
     /** Connection pool: each request must acquire one of a limited number of connections to the callee. Without a connection pool, connections are unlimited and take no time to open. */
     connections?: {
       /** Idle timeout: how long a connection may stay unused before it is closed, unless the pool is already at its minimum size. Range: 1ms to 86400s. Default: `"600s"`. */
@@ -558,6 +628,10 @@ export type Scenario = {
       least?: number;
       /** Maximum connection lifetime: a connection of this age takes no new requests and is closed once its in-flight requests finish. Unlimited if omitted. Range: 1ms to 86400s. */
       lifetime?: string | null;
+      /** Alias of `size`. Default: `10`. */
+      max?: number;
+      /** Minimum pool size: the number of connections that stay open even when idle. The pool starts the run with its minimum number of connections already open. Range: 0 to 10000. Default: `0`. */
+      min?: number;
       /** How long the pool waits before it reconnects after the server refuses a connection. Range: 1ms to 3600s. Default: `"1s"`. */
       pause?: string;
       /** Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per connection. Calls to a replicated store, a consumer group or any other node with a leader always use one pool per instance. Calls that use consistent hashing, or that set `reconnect`, `backups` or `eject.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance. Default: `false`. */
@@ -575,6 +649,8 @@ export type Scenario = {
     } | null;
     /** Deadline for the whole call, including retries. By default, a call has no deadline. Range: 10us to 3600s. */
     deadline?: string | null;
+    /** Deadline propagation: requests carry the caller's remaining time, and the callee stops work when that time runs out. A deadline reaches services further downstream only if each call along the way sets `propagate`. Default: `false`. */
+    deadline_propagation?: boolean;
     /** Service discovery: the caller looks up the callee's instances in a service registry. Without service discovery, the caller uses a static list of all instances, including those that are down. */
     discovery?: {
       /** How often the caller fetches the callee's instances from the service registry. Range: 1ms to 86400s. Default: `"10s"`. */
@@ -591,6 +667,8 @@ export type Scenario = {
     eject?: {
       /** Always allows one instance to be ejected, even if that exceeds the maximum ejection percentage. Default: `true`. */
       always_one?: boolean;
+      /** Base ejection time: the duration of a failing instance's first ejection from load balancing. An instance's nth ejection lasts n times the base ejection time. Range: 1ms to 3600s. Default: `"30s"`. */
+      duration?: string;
       /** Number of consecutive failures after which an instance is ejected from load balancing. Range: 1 to 1000. Default: `5`. */
       failures?: number;
       /** Sends a single trial request to an instance when its ejection ends, and restores the instance only if that request succeeds. Default: `false`. */
@@ -602,9 +680,13 @@ export type Scenario = {
       /** Maximum time for which outlier detection ejects an instance from load balancing. Range: 1ms to 86400s. Default: `"300s"`. */
       longest?: string;
       /** Maximum percentage of the callee's instances that outlier detection may eject at the same time, rounded down to whole instances. Range: 0% to 100%. Default: `"10%"`. */
+      max?: string;
+      /** Maximum time for which outlier detection ejects an instance from load balancing. Range: 1ms to 86400s. Default: `"300s"`. */
+      max_duration?: string;
+      /** Maximum percentage of the callee's instances that outlier detection may eject at the same time, rounded down to whole instances. Range: 0% to 100%. Default: `"10%"`. */
       most?: string;
       /** The failure types that count towards ejecting an instance from load balancing. Outlier detection treats any outcome that is not listed in `on` as a success. */
-      on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout")[];
+      on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout" | "not-leader" | "breaker-open" | "bulkhead-full" | "no-connection" | "too-many-requests" | "bad-request" | "not-found" | "bad-gateway" | "service-unavailable" | "gateway-timeout")[];
       /** Panic threshold: if less than this percentage of the instances is healthy, the caller sends requests to ejected instances too. With a panic threshold of 0%, calls fail immediately once every instance is ejected. Without a panic threshold, outlier detection never ejects the last healthy instance. Range: 0% to 100%. */
       panic?: string | null;
       /** Failure window: a success resets an instance's failure count only if this much time has passed since the instance's last failure. With a failure window of 0, every success resets the count, so only consecutive failures cause an ejection. Range: 0s to 3600s. Default: `"0s"`. */
@@ -640,40 +722,57 @@ export type Scenario = {
       /** Tied requests: as soon as one copy of a hedged request starts executing, the other copy is cancelled. Default: `false`. */
       tied?: boolean;
     } | null;
+    /** Alias of `hedge`. */
+    hedging?: {
+      /** Hedge delay: how long the caller waits for a response before it sends a second attempt. Range: 10us to 3600s. Default: `"50ms"`. */
+      after?: string;
+      /** Hedge budget: the maximum number of hedged requests, as a percentage of all calls made in the last ten seconds. Range: 0% to 100%. Default: `"10%"`. */
+      budget?: string;
+      /** Sets the hedge delay to this percentile of the latency of the last 200 attempts. Until the caller has measured the latency of 20 attempts, it uses the fixed hedge delay (`after`). Range: 0% to 100%. */
+      quantile?: string | null;
+      /** Tied requests: as soon as one copy of a hedged request starts executing, the other copy is cancelled. Default: `false`. */
+      tied?: boolean;
+    } | null;
     /** A client-side rate limit or adaptive concurrency limit on this call. Off if omitted. */
     limit?: {
       /** Token bucket size: the largest burst of requests that is admitted after an idle period. Range: 1 to 1000000. Default: `10`. */
       burst?: number;
+      /** Token bucket: admits requests at a steady rate and allows a burst after an idle period. */
       by: "token-bucket";
       /** Rate at which the token bucket refills, in requests per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
       rate?: string;
       /** Maximum time that a request waits for a token from the rate limiter. The rate limiter immediately rejects a request that would have to wait longer than `wait`. Range: 0s to 3600s. Default: `"0s"`. */
       wait?: string;
     } | {
+      /** Leaky bucket: releases requests at even intervals and queues requests that arrive early. */
       by: "leaky-bucket";
       /** Maximum number of requests that can wait in the leaky bucket. A full leaky bucket rejects new requests. Range: 0 to 1000000. Default: `100`. */
       queue?: number;
       /** Rate at which the leaky bucket releases requests, per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
       rate?: string;
     } | {
+      /** Fixed window: admits a set number of requests in each time window, and resets the count when the next window begins. */
       by: "fixed-window";
       /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
       /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
       window?: string;
     } | {
+      /** Sliding log: records the time of every request, and admits at most a set number in any time window. */
       by: "sliding-log";
       /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
       /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
       window?: string;
     } | {
+      /** Sliding window counter: estimates the recent request count as the current window's count plus a weighted share of the previous window's count. */
       by: "sliding-window";
       /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
       /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
       window?: string;
     } | {
+      /** Adaptive concurrency limit with additive increase and multiplicative decrease (AIMD). The AIMD limit rises by 1 after a fast response and falls by 10% after a slow or failed call. */
       by: "aimd";
       /** Initial concurrency limit. Range: 1 to 100000. Default: `20`. */
       initial?: number;
@@ -684,6 +783,7 @@ export type Scenario = {
       /** Latency threshold: the adaptive concurrency limiter treats a call that takes longer than this as a failure. Range: 10us to 3600s. Default: `"5s"`. */
       slow?: string;
     } | {
+      /** Gradient-based adaptive concurrency limit: the limit falls when recent latency rises above its long-term average. */
       by: "gradient";
       /** Initial concurrency limit. Range: 1 to 100000. Default: `20`. */
       initial?: number;
@@ -694,14 +794,114 @@ export type Scenario = {
       /** Latency threshold: the adaptive concurrency limiter treats a call that takes longer than this as a failure. Range: 10us to 3600s. Default: `"5s"`. */
       slow?: string;
     } | {
+      /** Client-side adaptive throttling: the more requests the callee rejects, the more requests the caller drops without sending them. */
       by: "throttle";
       /** The caller starts to drop requests locally when its total request count exceeds this multiplier times the number that the callee accepted. Range: 1 to 100. Default: `2.0`. */
       multiplier?: number;
       /** Time window over which adaptive throttling counts total and accepted requests. Range: 100ms to 3600s. Default: `"120s"`. */
       window?: string;
     } | null;
+    /** Alias of `balance`. Default: `"round-robin"`. */
+    load_balancing?: "random" | "round-robin" | "two-choices" | "least-outstanding" | "nearest" | "weighted" | "consistent-hash" | "power-of-two-choices";
+    /** Outlier detection: temporarily stops sending requests to instances that keep failing. Off if omitted. */
+    outlier_detection?: {
+      /** Always allows one instance to be ejected, even if that exceeds the maximum ejection percentage. Default: `true`. */
+      always_one?: boolean;
+      /** Base ejection time: the duration of a failing instance's first ejection from load balancing. An instance's nth ejection lasts n times the base ejection time. Range: 1ms to 3600s. Default: `"30s"`. */
+      duration?: string;
+      /** Number of consecutive failures after which an instance is ejected from load balancing. Range: 1 to 1000. Default: `5`. */
+      failures?: number;
+      /** Sends a single trial request to an instance when its ejection ends, and restores the instance only if that request succeeds. Default: `false`. */
+      half_open?: boolean;
+      /** Sweep interval: how often outlier detection checks for ejected instances that are due to return to load balancing. Each sweep that finds an instance healthy shortens that instance's next ejection by the base ejection time (`lasts`). Without a sweep interval, an instance returns as soon as its ejection ends, and staying healthy does not shorten its later ejections. Range: 1ms to 3600s. */
+      interval?: string | null;
+      /** Base ejection time: the duration of a failing instance's first ejection from load balancing. An instance's nth ejection lasts n times the base ejection time. Range: 1ms to 3600s. Default: `"30s"`. */
+      lasts?: string;
+      /** Maximum time for which outlier detection ejects an instance from load balancing. Range: 1ms to 86400s. Default: `"300s"`. */
+      longest?: string;
+      /** Maximum percentage of the callee's instances that outlier detection may eject at the same time, rounded down to whole instances. Range: 0% to 100%. Default: `"10%"`. */
+      max?: string;
+      /** Maximum time for which outlier detection ejects an instance from load balancing. Range: 1ms to 86400s. Default: `"300s"`. */
+      max_duration?: string;
+      /** Maximum percentage of the callee's instances that outlier detection may eject at the same time, rounded down to whole instances. Range: 0% to 100%. Default: `"10%"`. */
+      most?: string;
+      /** The failure types that count towards ejecting an instance from load balancing. Outlier detection treats any outcome that is not listed in `on` as a success. */
+      on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout" | "not-leader" | "breaker-open" | "bulkhead-full" | "no-connection" | "too-many-requests" | "bad-request" | "not-found" | "bad-gateway" | "service-unavailable" | "gateway-timeout")[];
+      /** Panic threshold: if less than this percentage of the instances is healthy, the caller sends requests to ejected instances too. With a panic threshold of 0%, calls fail immediately once every instance is ejected. Without a panic threshold, outlier detection never ejects the last healthy instance. Range: 0% to 100%. */
+      panic?: string | null;
+      /** Failure window: a success resets an instance's failure count only if this much time has passed since the instance's last failure. With a failure window of 0, every success resets the count, so only consecutive failures cause an ejection. Range: 0s to 3600s. Default: `"0s"`. */
+      window?: string;
+    } | null;
     /** Deadline propagation: requests carry the caller's remaining time, and the callee stops work when that time runs out. A deadline reaches services further downstream only if each call along the way sets `propagate`. Default: `false`. */
     propagate?: boolean;
+    /** Alias of `limit`. */
+    rate_limit?: {
+      /** Token bucket size: the largest burst of requests that is admitted after an idle period. Range: 1 to 1000000. Default: `10`. */
+      burst?: number;
+      /** Token bucket: admits requests at a steady rate and allows a burst after an idle period. */
+      by: "token-bucket";
+      /** Rate at which the token bucket refills, in requests per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
+      rate?: string;
+      /** Maximum time that a request waits for a token from the rate limiter. The rate limiter immediately rejects a request that would have to wait longer than `wait`. Range: 0s to 3600s. Default: `"0s"`. */
+      wait?: string;
+    } | {
+      /** Leaky bucket: releases requests at even intervals and queues requests that arrive early. */
+      by: "leaky-bucket";
+      /** Maximum number of requests that can wait in the leaky bucket. A full leaky bucket rejects new requests. Range: 0 to 1000000. Default: `100`. */
+      queue?: number;
+      /** Rate at which the leaky bucket releases requests, per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
+      rate?: string;
+    } | {
+      /** Fixed window: admits a set number of requests in each time window, and resets the count when the next window begins. */
+      by: "fixed-window";
+      /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
+      limit?: number;
+      /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
+      window?: string;
+    } | {
+      /** Sliding log: records the time of every request, and admits at most a set number in any time window. */
+      by: "sliding-log";
+      /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
+      limit?: number;
+      /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
+      window?: string;
+    } | {
+      /** Sliding window counter: estimates the recent request count as the current window's count plus a weighted share of the previous window's count. */
+      by: "sliding-window";
+      /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
+      limit?: number;
+      /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
+      window?: string;
+    } | {
+      /** Adaptive concurrency limit with additive increase and multiplicative decrease (AIMD). The AIMD limit rises by 1 after a fast response and falls by 10% after a slow or failed call. */
+      by: "aimd";
+      /** Initial concurrency limit. Range: 1 to 100000. Default: `20`. */
+      initial?: number;
+      /** Maximum concurrency limit. Range: 1 to 100000. Default: `200`. */
+      max?: number;
+      /** Minimum concurrency limit. Range: 1 to 100000. Default: `1`. */
+      min?: number;
+      /** Latency threshold: the adaptive concurrency limiter treats a call that takes longer than this as a failure. Range: 10us to 3600s. Default: `"5s"`. */
+      slow?: string;
+    } | {
+      /** Gradient-based adaptive concurrency limit: the limit falls when recent latency rises above its long-term average. */
+      by: "gradient";
+      /** Initial concurrency limit. Range: 1 to 100000. Default: `20`. */
+      initial?: number;
+      /** Maximum concurrency limit. Range: 1 to 100000. Default: `200`. */
+      max?: number;
+      /** Minimum concurrency limit. Range: 1 to 100000. Default: `1`. */
+      min?: number;
+      /** Latency threshold: the adaptive concurrency limiter treats a call that takes longer than this as a failure. Range: 10us to 3600s. Default: `"5s"`. */
+      slow?: string;
+    } | {
+      /** Client-side adaptive throttling: the more requests the callee rejects, the more requests the caller drops without sending them. */
+      by: "throttle";
+      /** The caller starts to drop requests locally when its total request count exceeds this multiplier times the number that the callee accepted. Range: 1 to 100. Default: `2.0`. */
+      multiplier?: number;
+      /** Time window over which adaptive throttling counts total and accepted requests. Range: 100ms to 3600s. Default: `"120s"`. */
+      window?: string;
+    } | null;
     /** Reconnection with backoff, as in gRPC: when the connection to an instance breaks, the caller skips that instance until the connection is restored. Off if omitted. */
     reconnect?: {
       /** Initial reconnection backoff: the delay after the first failed connection attempt. Range: 1ms to 3600s. Default: `"1s"`. */
@@ -725,6 +925,10 @@ export type Scenario = {
       active?: {
         /** Number of concurrent retries that are always allowed, even above the retry budget's percentage limit (`share`). Range: 0 to 100000. Default: `3`. */
         minimum?: number;
+        /** Alias of `ratio`. Default: `"20%"`. */
+        percentage?: string;
+        /** Maximum number of concurrent retries, as a percentage of the calls in flight. Range: 0% to 100%. Default: `"20%"`. */
+        ratio?: string;
         /** Maximum number of concurrent retries, as a percentage of the calls in flight. Range: 0% to 100%. Default: `"20%"`. */
         share?: string;
       } | null;
@@ -753,18 +957,29 @@ export type Scenario = {
       idempotent_only?: boolean;
       /** Jitter: randomises delays so that callers that failed together do not retry together. Default: `"none"`. */
       jitter?: "none" | "full" | "equal" | "decorrelated" | "additive";
+      /** Alias of `attempts`. Default: `1`. */
+      max_attempts?: number;
       /** The failure types that trigger a retry. By default, the caller retries all transient failures. */
-      on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout")[];
+      on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout" | "not-leader" | "breaker-open" | "bulkhead-full" | "no-connection" | "too-many-requests" | "bad-request" | "not-found" | "bad-gateway" | "service-unavailable" | "gateway-timeout")[];
       /** Honours the Retry-After header: before retrying, the caller waits at least the time that the rate limiter specified. Default: `true`. */
       retry_after?: boolean;
       /** Retry throttling, as in gRPC: failures drain a token bucket, and retries are allowed only while the bucket is more than half full. Off if omitted. */
       tokens?: {
+        /** Capacity of the retry token bucket, which is full at the start of the run. Range: 1 to 1000. Default: `10`. */
+        max?: number;
         /** Capacity of the retry token bucket, which is full at the start of the run. Range: 1 to 1000. Default: `10`. */
         most?: number;
         /** Number of tokens that each successful call adds to the retry token bucket. Range: 0.001 to 1000. Default: `0.1`. */
         ratio?: number;
       } | null;
     };
+    /** Alias of `discovery`. */
+    service_discovery?: {
+      /** How often the caller fetches the callee's instances from the service registry. Range: 1ms to 86400s. Default: `"10s"`. */
+      refresh?: string;
+      /** The service registry in which the caller looks up the callee's instances. */
+      registry: string;
+    } | null;
     /** How long the caller waits for the response to one attempt. Without a timeout, the caller waits indefinitely. Range: 10us to 3600s. */
     timeout?: string | null;
     /** Relative weights of the callee's instances for `weighted` load balancing, listed in instance order. Each weight must be between 0.001 and 1,000. An instance without an entry in `weights` has weight 1. */
@@ -776,8 +991,12 @@ export type Scenario = {
     holds?: string | null;
     /** IDs of the metrics or pass/fail verdicts that must be better with the settings in `set` than with the baseline settings in `than`. Each comparison runs the changed design and the baseline with the same seed. An `improves` claim fails if a key metric, such as availability, goodput or p99 latency, gets clearly worse and is not listed as an accepted trade-off in `price`. */
     improves?: string[];
+    /** Alias of `ratio`. Default: `"100%"`. */
+    percentage?: string;
     /** Ids of the metrics that are allowed to get worse as the trade-off for the claimed improvement. */
     price?: string[];
+    /** Minimum percentage of runs, each with a different random seed, in which the claim must be true. Range: 0% to 100%. Default: `"100%"`. */
+    ratio?: string;
     /** The statement about the lab that this claim tests, as a plain-language sentence. */
     says: string;
     /** Number of runs, each with a different random seed, over which the claim is tested. Range: 1 to 10000. Default: `100`. */
@@ -831,6 +1050,8 @@ export type Scenario = {
   }[];
   /** Cool-down period: requests that start in this final part of the run are excluded from the metrics, because they may not finish in time. Range: 0s to 86400s. Default: `"1s"`. */
   cool_down?: string;
+  /** Alias of `cool_down`. Default: `"1s"`. */
+  cooldown?: string;
   /** Simulated duration of the run. Range: 1ms to 86400s. Default: `"30s"`. */
   duration?: string;
   /** The category under which the lab gallery lists this scenario. Default: `"own"`. */
@@ -839,8 +1060,11 @@ export type Scenario = {
   faults?: ({
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    duration?: string | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
+    /** Crashes processes or whole hosts. A crashed process loses all state that it has not written to disk. */
     fault: "crash";
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
@@ -857,6 +1081,7 @@ export type Scenario = {
     boot?: string;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
+    /** Restarts instances: each instance is unavailable until it has booted again. */
     fault: "restart";
     /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
     name?: string | null;
@@ -869,9 +1094,14 @@ export type Scenario = {
     boot?: string;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
+    /** Alias of `errors`. Default: `"0%"`. */
+    error_rate?: string;
     /** Error rate of the newly deployed version: the percentage of its requests that fail. Range: 0% to 100%. Default: `"0%"`. */
     errors?: string;
+    /** Rolling update: replaces instances a few at a time, while a minimum number of instances keep serving requests. */
     fault: "rollout";
+    /** Minimum number of instances that must keep serving during the rolling update. Range: 0 to 1000. Default: `1`. */
+    min_available?: number;
     /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
     name?: string | null;
     /** Minimum number of instances that must keep serving during the rolling update. Range: 0 to 1000. Default: `1`. */
@@ -885,6 +1115,7 @@ export type Scenario = {
     at: string;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
+    /** Removes all entries from a cache. */
     fault: "flush";
     /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
     name?: string | null;
@@ -893,8 +1124,11 @@ export type Scenario = {
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. When this fault ends, every instance that it has taken down recovers. Range: 0s to 86400s. */
+    duration?: string | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
+    /** Random outages: each instance fails and recovers independently. */
     fault: "outages";
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. When this fault ends, every instance that it has taken down recovers. Range: 0s to 86400s. */
     lasts?: string | null;
@@ -911,15 +1145,18 @@ export type Scenario = {
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. When the chaos test ends, every fault that it injected ends too. Range: 0s to 86400s. */
+    duration?: string | null;
     /** Mean duration of each random fault that chaos testing injects, exponentially distributed. Range: 1ms to 86400s. Default: `"1s"`. */
     each?: string;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     /** Mean time between the random faults that chaos testing injects into one instance, exponentially distributed. Range: 10ms to 86400s. Default: `"10s"`. */
     every?: string;
+    /** Chaos testing: injects random faults, such as crashes, pauses and network partitions. */
     fault: "chaos";
     /** The fault types from which chaos testing picks at random. */
-    kinds?: ("crash" | "host" | "pause" | "slow" | "errors" | "latency" | "cut")[];
+    kinds?: ("crash" | "host" | "pause" | "slow" | "errors" | "latency" | "cut" | "network-partition" | "partition")[];
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. When the chaos test ends, every fault that it injected ends too. Range: 0s to 86400s. */
     lasts?: string | null;
     /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
@@ -931,8 +1168,11 @@ export type Scenario = {
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    duration?: string | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
+    /** Pauses processes, as in a garbage collection (GC) pause. A paused process keeps its state and handles waiting requests when it resumes. */
     fault: "pause";
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
@@ -943,10 +1183,13 @@ export type Scenario = {
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    duration?: string | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     /** Slowdown factor: how many times longer the instances take to process work that starts during the fault. Range: 0.01 to 10000. Default: `10.0`. */
     factor?: number;
+    /** Slows instances down by multiplying their processing time by a factor. */
     fault: "slow";
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
@@ -957,8 +1200,11 @@ export type Scenario = {
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    duration?: string | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
+    /** Network partition: blocks messages between two groups of nodes. */
     fault: "cut";
     /** The nodes, instances, zones or regions on one side of the network partition. The target `leader:db+1` selects two replicas of the node `db`: the current leader and the replica after it in replica order. */
     from: string[];
@@ -975,8 +1221,11 @@ export type Scenario = {
     add?: string;
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    duration?: string | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
+    /** Adds network latency to links. */
     fault: "latency";
     /** The nodes, instances, zones or regions at one end of the links that get extra latency. By default, the latency is added to the links of all nodes. */
     from?: string[] | null;
@@ -989,8 +1238,11 @@ export type Scenario = {
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    duration?: string | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
+    /** Increases the packet loss rate of network links. */
     fault: "loss";
     /** The nodes, instances, zones or regions at one end of the links that lose packets. By default, the packet loss affects the links of all nodes. */
     from?: string[] | null;
@@ -1000,6 +1252,12 @@ export type Scenario = {
     name?: string | null;
     /** Applies the packet loss in one direction only: to messages sent from the `from` side to the `to` side. Default: `false`. */
     one_way?: boolean;
+    /** Alias of `ratio`. Default: `"10%"`. */
+    percentage?: string;
+    /** Alias of `ratio`. Default: `"10%"`. */
+    rate?: string;
+    /** Packet loss rate during the fault. A link whose packet loss rate is already higher than `share` keeps its higher rate. Range: 0% to 100%. Default: `"10%"`. */
+    ratio?: string;
     /** Packet loss rate during the fault. A link whose packet loss rate is already higher than `share` keeps its higher rate. Range: 0% to 100%. Default: `"10%"`. */
     share?: string;
     /** The nodes, instances, zones or regions at the other end of the links that lose packets. By default, packets are lost between the `from` nodes and all other nodes. */
@@ -1007,13 +1265,22 @@ export type Scenario = {
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
     at: string;
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    duration?: string | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
+    /** Makes instances fail a percentage of requests with an error. */
     fault: "errors";
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
     /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
     name?: string | null;
+    /** Alias of `ratio`. Default: `"10%"`. */
+    percentage?: string;
+    /** Alias of `ratio`. Default: `"10%"`. */
+    rate?: string;
+    /** Error rate: the percentage of requests that fail. Range: 0% to 100%. Default: `"10%"`. */
+    ratio?: string;
     /** Error rate: the percentage of requests that fail. Range: 0% to 100%. Default: `"10%"`. */
     share?: string;
     /** The instances that return errors. */
@@ -1023,8 +1290,11 @@ export type Scenario = {
     at: string;
     /** If true, the skewed clock is behind the true time by `offset` instead of ahead of it. Default: `false`. */
     behind?: boolean;
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    duration?: string | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
+    /** Clock skew: shifts a host's clock or makes it run fast or slow. A clock that runs fast or slow also makes the host's timers fire early or late. */
     fault: "clock";
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
@@ -1041,15 +1311,57 @@ export type Scenario = {
     at: string;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
+    /** Changes a parameter during the run. */
     fault: "set";
     /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
     name?: string | null;
     /** Path of the parameter that the fault changes, such as `nodes.app.concurrency`. */
     path: string;
+    /** The new value of the parameter. */
     value: unknown;
+  } | {
+    /** Simulated time at which the fault starts. Range: 0s to 86400s. */
+    at: string;
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    duration?: string | null;
+    /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
+    enabled?: boolean;
+    /** Network partition: blocks messages between two groups of nodes. */
+    fault: "network-partition";
+    /** The nodes, instances, zones or regions on one side of the network partition. The target `leader:db+1` selects two replicas of the node `db`: the current leader and the replica after it in replica order. */
+    from: string[];
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    lasts?: string | null;
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
+    name?: string | null;
+    /** Makes the partition asymmetric: only messages sent from the `from` side to the `to` side are blocked. Default: `false`. */
+    one_way?: boolean;
+    /** The second side of the network partition: the nodes, instances, zones or regions that are cut off from those in `from`. By default, the `from` side is partitioned from all other nodes. */
+    to?: string[] | null;
+  } | {
+    /** Simulated time at which the fault starts. Range: 0s to 86400s. */
+    at: string;
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    duration?: string | null;
+    /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
+    enabled?: boolean;
+    /** Network partition: blocks messages between two groups of nodes. */
+    fault: "partition";
+    /** The nodes, instances, zones or regions on one side of the network partition. The target `leader:db+1` selects two replicas of the node `db`: the current leader and the replica after it in replica order. */
+    from: string[];
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    lasts?: string | null;
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
+    name?: string | null;
+    /** Makes the partition asymmetric: only messages sent from the `from` side to the `to` side are blocked. Default: `false`. */
+    one_way?: boolean;
+    /** The second side of the network partition: the nodes, instances, zones or regions that are cut off from those in `from`. By default, the `from` side is partitioned from all other nodes. */
+    to?: string[] | null;
   })[];
   /** Latency, packet loss, errors and load that apply to the whole system. */
   global?: {
+    /** Alias of `errors`. Default: `"0%"`. */
+    error_rate?: string;
     /** Probability that a request fails with an error, at every service and store. Range: 0% to 100%. Default: `"0%"`. */
     errors?: string;
     /** One-way latency added to every message on every link. Range: 0s to 60s. Default: `"0s"`. */
@@ -1058,6 +1370,8 @@ export type Scenario = {
     load?: number;
     /** Packet loss rate on every network link. A stream (TCP-like) link retransmits a lost message after a delay. Range: 0% to 100%. Default: `"0%"`. */
     loss?: string;
+    /** Alias of `loss`. Default: `"0%"`. */
+    packet_loss?: string;
   };
   /** The lab's id, if this scenario is a lab. */
   id?: string | null;
@@ -1079,11 +1393,15 @@ export type Scenario = {
       latency?: string | null;
       /** Packet loss rate of this link. Defaults to `network.loss`. Range: 0% to 100%. */
       loss?: string | null;
+      /** Alias of `loss`. */
+      packet_loss?: string | null;
       /** Whether messages use a stream (like TCP) or datagrams (like UDP). Default: `"stream"`. */
       transport?: "stream" | "datagram";
     }>;
     /** Packet loss rate. A stream (TCP-like) link retransmits a lost message. On a datagram (UDP-like) link, a lost message never arrives. Range: 0% to 100%. Default: `"0%"`. */
     loss?: string;
+    /** Alias of `loss`. Default: `"0%"`. */
+    packet_loss?: string;
     /** One-way latency between specific pairs of regions, keyed by a region pair such as `eu~us`. */
     regions?: Record<string, string>;
     /** Percentage of messages on datagram (UDP-like) links that are delayed so that they arrive out of order. Range: 0% to 100%. Default: `"0%"`. */
@@ -1099,6 +1417,7 @@ export type Scenario = {
   };
   /** The nodes of the system, such as clients, services and stores, keyed by name. */
   nodes: Record<string, {
+    /** A client that generates requests. */
     kind: "client";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
@@ -1111,14 +1430,23 @@ export type Scenario = {
     } | null;
     /** The client's availability zone, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
+    /** A list of one availability zone, in place of `zone`. */
+    zones?: string[];
   } | {
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
+      max?: number;
+      /** Alias of `max`. Default: `100`. */
+      max_connections?: number;
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
+    /** Alias of `replicas`. Default: `1`. */
+    instances?: number;
+    /** A load balancer that forwards each request to one instance of its backend. */
     kind: "balancer";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
@@ -1135,6 +1463,8 @@ export type Scenario = {
     replicas?: number;
     /** Weighted traffic splitting: the backend pools and their relative weights, such as `{"blue": 90, "green": 10}`. Each request goes to a randomly chosen backend pool, with a probability proportional to the pool's weight. If `to` is omitted, the load balancer forwards every request to the single backend listed in `calls`. */
     to?: Record<string, number>;
+    /** A single availability zone, in place of `zones`. */
+    zone?: string;
     /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
@@ -1180,8 +1510,12 @@ export type Scenario = {
       } | null;
       /** Maximum number of replicas that the autoscaler may run. Range: 1 to 1000. Default: `10`. */
       max?: number;
+      /** Alias of `max`. Default: `10`. */
+      max_replicas?: number;
       /** Minimum number of replicas that the autoscaler keeps. Range: 1 to 1000. Default: `1`. */
       min?: number;
+      /** Alias of `min`. Default: `1`. */
+      min_replicas?: number;
       /** Interval between the autoscaler's scaling decisions. Each scaling decision uses the mean utilisation since the previous decision. Range: 100ms to 3600s. Default: `"15s"`. */
       period?: string;
       /** The autoscaler's target utilisation, measured as CPU usage relative to `cpu.request`. For a service without `cpu` settings, utilisation is the percentage of busy threads. Range: 1% to 10000%. Default: `"80%"`. */
@@ -1191,12 +1525,25 @@ export type Scenario = {
     } | null;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. A request keeps its thread while it waits for a downstream call to return. Range: 1 to 100000. Default: `16`. */
     concurrency?: number;
+    /** Alias of `concurrency`. Default: `16`. */
+    concurrency_limit?: number;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
+      max?: number;
+      /** Alias of `max`. Default: `100`. */
+      max_connections?: number;
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
+    } | null;
+    /** Contention: a replica's processing time per request grows with the number of concurrent requests. Off if omitted. */
+    contention?: {
+      /** Linear slowdown: the fraction by which each additional concurrent request increases a replica's processing time. Range: 0 to 100. Default: `0.02`. */
+      linear?: number;
+      /** Quadratic slowdown (coherence cost): with n other concurrent requests, a request's processing time grows by the fraction `quadratic` × n². Range: 0 to 100. Default: `0.0`. */
+      quadratic?: number;
     } | null;
     /** The CPU cores and CPU limit of each replica, shared by all its threads. Without `cpu` settings, every thread has its own core. */
     cpu?: {
@@ -1211,22 +1558,31 @@ export type Scenario = {
     } | null;
     /** The service's request handlers, each a named list of steps. A request runs the first handler that exists, in this order: the handler for its request type, the handler for its operation (`read` or `write`), the handler `any`. An event runs the handler named after its topic; if no such handler exists, the event runs the handler for write requests. A call that sets `endpoint` runs the handler with that name. */
     handlers?: Record<string, ({
+      /** Processing time, as a constant or a distribution. It occupies a thread. */
       work: string;
     } | {
+      /** Calls this node and waits for the response. The handler fails if the call fails. */
       call: string;
     } | {
+      /** Calls these nodes concurrently. Every call must succeed. */
       parallel: string[];
     } | {
+      /** Calls these nodes without waiting for their responses. */
       async: string[];
     } | {
+      /** Reads the request's key from this store, even if the request is a write. */
       read: string;
     } | {
+      /** Writes the key to this store if it is unchanged since the preceding `read`; otherwise the handler fails with a conflict. */
       compare_and_set: string;
     } | {
+      /** Fails the request at random: a map from HTTP status to probability. */
       fail: Record<string, string>;
     } | {
+      /** A delay that holds the thread and uses no CPU, as a constant or a distribution. */
       wait: string;
     } | {
+      /** Runs one of several lists of steps, chosen at random by weight. */
       branch: {
         /** The steps to run if the handler takes this branch. */
         do: Step[];
@@ -1234,6 +1590,7 @@ export type Scenario = {
         weight?: number;
       }[];
     } | {
+      /** Poison requests: this percentage of client requests crashes the replica. */
       poison: string;
     } | {
       /** Whether a response from the `else` steps counts as degraded (a fallback), which excludes it from goodput. Set `degraded` to false if the `else` steps return a complete response, for example by failing over to another region. Default: `true`. */
@@ -1308,6 +1665,9 @@ export type Scenario = {
       /** Time for which this step holds the thread without using the CPU. */
       wait: string;
     })[]>;
+    /** Alias of `replicas`. Default: `1`. */
+    instances?: number;
+    /** A service that handles requests and may call other nodes. */
     kind: "service";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
@@ -1344,6 +1704,8 @@ export type Scenario = {
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
+    /** Alias of `queue`. */
+    queue_size?: number | null;
     /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
@@ -1354,7 +1716,7 @@ export type Scenario = {
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
     };
     /** Readiness probe: callers send no requests to a replica that is not ready. Off if omitted. */
     readiness?: {
@@ -1395,12 +1757,12 @@ export type Scenario = {
         /** Minimum number of requests, including retries, that the new version must receive before its error rate is checked. If the new version has received too few requests, the check is postponed by one interval. Range: 1 to 1000000. Default: `1`. */
         min_requests?: number;
       } | null;
-      /** Number of canary replicas: the replicas that get the new version first, so that its error rate can be checked before the rollout continues. Defaults to 1. Range: 1 to 1000. */
-      canary?: number | null;
-      /** Maximum number of extra replicas during a rolling update or canary release (`maxSurge` in Kubernetes). By default, `max_surge` is 25% of the replica count, rounded up. Range: 0 to 1000. */
-      max_surge?: number | null;
-      /** Maximum number of replicas that may be unavailable during a rolling update or canary release (`maxUnavailable` in Kubernetes). By default, 25% of the replicas, rounded down, may be unavailable. Range: 0 to 1000. */
-      max_unavailable?: number | null;
+      /** Number of canary replicas: the replicas that get the new version first, so that its error rate can be checked before the rollout continues. A percentage of the replicas is rounded up. Defaults to 1. Range: 1 to 1000. */
+      canary?: number | null | string;
+      /** Maximum number of extra replicas during a rolling update or canary release (`maxSurge` in Kubernetes): a count, or a percentage of the replicas, rounded up. Defaults to 25%. Range: 0 to 1000. */
+      max_surge?: number | null | string;
+      /** Maximum number of replicas that may be unavailable during a rolling update or canary release (`maxUnavailable` in Kubernetes): a count, or a percentage of the replicas, rounded down. Defaults to 25%. Range: 0 to 1000. */
+      max_unavailable?: number | null | string;
       /** Deployment strategy. Default: `"rolling"`. */
       strategy?: "rolling" | "recreate" | "blue-green" | "canary";
     } | null;
@@ -1415,12 +1777,16 @@ export type Scenario = {
     startup?: {
       /** Initial restart backoff (`CrashLoopBackOff` in Kubernetes): the delay before a failing replica's second restart; the first restart is immediate. The restart delay doubles with each further restart. Range: 0s to 3600s. Default: `"10s"`. */
       back_off?: string;
+      /** Initial restart backoff (`CrashLoopBackOff` in Kubernetes): the delay before a failing replica's second restart; the first restart is immediate. The restart delay doubles with each further restart. Range: 0s to 3600s. Default: `"10s"`. */
+      backoff?: string;
       /** Initial delay: the time between a replica finishing its boot and its first startup probe. Range: 0s to 3600s. Default: `"0s"`. */
       delay?: string;
       /** Failure threshold: the number of failed startup probes after which a replica is restarted. Range: 1 to 10000. Default: `3`. */
       failures?: number;
       /** Maximum restart backoff: the longest delay before a failing replica is restarted. Range: 0s to 86400s. Default: `"300s"`. */
       longest?: string;
+      /** Maximum restart backoff: the longest delay before a failing replica is restarted. Range: 0s to 86400s. Default: `"300s"`. */
+      max_backoff?: string;
       /** Interval between startup probes. Range: 1ms to 3600s. Default: `"10s"`. */
       period?: string;
       /** Boot time of a replica. A replica opens its pooled connections only after it has booted. Default: `"2s"`. */
@@ -1433,13 +1799,30 @@ export type Scenario = {
       /** Quadratic slowdown (coherence cost): with n other concurrent requests, a request's processing time grows by the fraction `quadratic` × n². Range: 0 to 100. Default: `0.0`. */
       quadratic?: number;
     } | null;
+    /** Alias of `concurrency`. Default: `16`. */
+    threads?: number;
     /** Warm-up: a newly started replica processes requests more slowly at first, for example because its caches are cold. Off if omitted. */
     warm_up?: {
+      /** Duration of the warm-up, during which a newly started replica is slower than normal. Range: 1ms to 3600s. Default: `"10s"`. */
+      duration?: string;
       /** Slowdown factor: how many times longer a replica takes to process a request at the start of its warm-up. Range: 1 to 1000. Default: `3.0`. */
       factor?: number;
       /** Duration of the warm-up, during which a newly started replica is slower than normal. Range: 1ms to 3600s. Default: `"10s"`. */
       lasts?: string;
     } | null;
+    /** Alias of `warm_up`. */
+    warmup?: {
+      /** Duration of the warm-up, during which a newly started replica is slower than normal. Range: 1ms to 3600s. Default: `"10s"`. */
+      duration?: string;
+      /** Slowdown factor: how many times longer a replica takes to process a request at the start of its warm-up. Range: 1 to 1000. Default: `3.0`. */
+      factor?: number;
+      /** Duration of the warm-up, during which a newly started replica is slower than normal. Range: 1ms to 3600s. Default: `"10s"`. */
+      lasts?: string;
+    } | null;
+    /** Alias of `concurrency`. Default: `16`. */
+    workers?: number;
+    /** A single availability zone, in place of `zones`. */
+    zone?: string;
     /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
@@ -1447,8 +1830,14 @@ export type Scenario = {
     apply?: string | null;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
+    /** Alias of `concurrency`. Default: `32`. */
+    concurrency_limit?: number;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
+      max?: number;
+      /** Alias of `max`. Default: `100`. */
+      max_connections?: number;
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
@@ -1456,6 +1845,7 @@ export type Scenario = {
     } | null;
     /** Duration of an fsync: the time that the disk takes to make writes durable. Default: `"1ms"`. */
     fsync?: string;
+    /** A key-value store, optionally replicated. */
     kind: "store";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
@@ -1470,6 +1860,8 @@ export type Scenario = {
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
+    /** Alias of `queue`. */
+    queue_size?: number | null;
     /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
@@ -1480,7 +1872,7 @@ export type Scenario = {
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
     };
     /** Time that the store takes to process one read. Default: `"1ms"`. */
     read?: string;
@@ -1495,10 +1887,15 @@ export type Scenario = {
         /** Stores each idempotency key on disk, atomically with its write. If `durable` is false, idempotency keys are held only in memory and are lost in a crash. Default: `true`. */
         durable?: boolean;
         /** Retention: how long the store keeps an idempotency key after responding to the write. Range: 1ms to 31536000s. Default: `"86400s"`. */
+        duration?: string;
+        /** Retention: how long the store keeps an idempotency key after responding to the write. Range: 1ms to 31536000s. Default: `"86400s"`. */
         lasts?: string;
         /** How the store handles a retry that arrives while an earlier attempt with the same idempotency key is still committing. Default: `"wait"`. */
         overlap?: "wait" | "refuse" | "ignore";
+        /** Alias of `duration`. Default: `"86400s"`. */
+        ttl?: string;
       } | null;
+      /** A single instance without replication. */
       mode: "single";
     } | {
       /** Maximum number of log entries per message. Range: 1 to 10000. Default: `64`. */
@@ -1519,6 +1916,7 @@ export type Scenario = {
       learners?: boolean;
       /** The replicas that are voting members of the Raft cluster, listed by number. By default, every replica is a voting member. Changing `members` during a run starts a Raft membership change. */
       members?: ("1" | "2" | "3" | "4" | "5" | "6" | "7" | "8" | "9")[];
+      /** A replicated log with Raft consensus. */
       mode: "raft";
       /** Pre-vote: a Raft replica starts an election only after checking that a majority would vote for it. Pre-vote keeps a replica that returns from a network partition from deposing a healthy leader. Default: `false`. */
       pre_vote?: boolean;
@@ -1529,7 +1927,7 @@ export type Scenario = {
       /** Log compaction: the number of log entries between snapshots. If the store has more keys than `snapshot_after`, the number of keys is used as the snapshot interval, because larger snapshots cost more. If `snapshot_after` is omitted, Raft takes no snapshots. Range: 10 to 1000000. */
       snapshot_after?: number | null;
       /** How Raft changes its membership: by joint consensus, by single-server changes, or by an unsafe direct switch to the new members. Default: `"joint"`. */
-      transition?: "joint" | "one-by-one" | "direct";
+      transition?: "joint" | "one-by-one" | "direct" | "joint-consensus" | "single-server-changes";
     } | {
       /** Anti-entropy: the interval at which a replica compares its data with another replica and fetches missing writes. Off if omitted. Range: 1ms to 3600s. */
       anti_entropy?: string | null;
@@ -1539,8 +1937,11 @@ export type Scenario = {
       dependencies?: boolean;
       /** Hinted handoff interval: how often a spare node tries to forward hinted writes to the replica that was unreachable when they were made. If `handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. Default: `"1s"`. */
       handoff?: string | null;
+      /** Hinted handoff interval: how often a spare node tries to forward hinted writes to the replica that was unreachable when they were made. If `handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. Default: `"1s"`. */
+      hinted_handoff?: string | null;
       /** Local quorums (`LOCAL_QUORUM`): only replicas in the coordinator's region count towards the write and read quorums. With local quorums, requests never wait for another region, but reads can miss recent writes from other regions. Default: `false`. */
       local?: boolean;
+      /** Leaderless replication: a write must be acknowledged by W replicas, and a read needs responses from R replicas. */
       mode: "quorum";
       /** Replica timeout: how long the coordinator of a sloppy quorum waits for a replica before it uses a spare node instead. Range: 10us to 60s. Default: `"100ms"`. */
       patience?: string;
@@ -1550,6 +1951,8 @@ export type Scenario = {
       read_before_write?: boolean;
       /** Read repair: after a read, the coordinator sends the newest version to the replicas that returned an older version. Default: `true`. */
       read_repair?: boolean;
+      /** Replica timeout: how long the coordinator of a sloppy quorum waits for a replica before it uses a spare node instead. Range: 10us to 60s. Default: `"100ms"`. */
+      replica_timeout?: string;
       /** Replication factor (N): the number of replicas that store each key. Range: 1 to 9. Default: `3`. */
       replicas?: number;
       /** Session guarantees (read-your-writes and monotonic reads): a read waits for a replica that has the latest version seen by the user. Session guarantees hold even if the read and write quorums do not overlap (W + R ≤ N). Default: `false`. */
@@ -1573,9 +1976,10 @@ export type Scenario = {
       heartbeat?: string;
       /** Replication lag: how long the leader holds a log entry before sending it to the followers. If the leader fails, any log entries that it has not yet sent to a follower are lost in the failover. Range: 0s to 3600s. Default: `"0s"`. */
       lag?: string;
+      /** Leader-follower replication: one leader accepts all writes and replicates its log to the followers. */
       mode: "leader-follower";
       /** Which replicas may serve reads. If the read mode does not allow a follower to serve a read, the follower redirects the read to the leader. Default: `"leader"`. */
-      reads?: "leader" | "any" | "own-writes" | "causal" | "bounded";
+      reads?: "leader" | "any" | "own-writes" | "causal" | "bounded" | "read-your-writes" | "bounded-staleness";
       /** The number of replicas, including the leader. Range: 1 to 9. Default: `3`. */
       replicas?: number;
       /** Failover timeout: how long the leader may be unresponsive before the failover monitor replaces it. A failover promotes the reachable follower with the longest log. Range: 2ms to 3600s. Default: `"2s"`. */
@@ -1585,6 +1989,8 @@ export type Scenario = {
       /** How long a lagging follower waits to catch up before it redirects an `own-writes` or `causal` read to the leader. Range: 0s to 60s. Default: `"0s"`. */
       wait?: string;
     } | {
+      /** Anti-entropy interval: how often replicas compare which writes they have and fetch the writes that they are missing. Range: 1ms to 3600s. Default: `"1s"`. */
+      anti_entropy?: string;
       /** Causal delivery: a replica makes a write visible only after all writes that causally precede it are visible. A write's dependencies are all the writes that were visible at the accepting replica when the write arrived. Default: `false`. */
       causal?: boolean;
       /** The conflict resolution strategy for concurrent writes to the same key. Two writes are concurrent if each was accepted by a replica that had not yet seen the other write. Default: `"last-write-wins"`. */
@@ -1599,6 +2005,7 @@ export type Scenario = {
       hybrid_clock?: boolean;
       /** Replication lag: how long a replica holds a write before sending it to the other replicas. Range: 0s to 3600s. Default: `"0s"`. */
       lag?: string;
+      /** Multi-leader replication: every replica accepts writes and replicates them asynchronously. */
       mode: "multi-leader";
       /** Number of replicas, each of which is a leader that accepts writes. Range: 1 to 9. Default: `3`. */
       replicas?: number;
@@ -1611,6 +2018,7 @@ export type Scenario = {
       backoff?: string;
       /** Maximum number of client requests that a proposer batches into one log entry. Range: 1 to 10000. Default: `64`. */
       batch?: number;
+      /** Leaderless Paxos: the replicas run a separate round of Paxos consensus for each log entry. */
       mode: "paxos";
       /** Number of dedicated Paxos proposers, which do not vote. If `proposers` is 0, the Paxos acceptors also act as proposers. Availability zones (`zones`) are assigned in list order, first to the Paxos acceptors and then to the proposers. Range: 0 to 9. Default: `0`. */
       proposers?: number;
@@ -1631,14 +2039,21 @@ export type Scenario = {
       election_timeout?: string;
       /** Interval between the leader's heartbeats. Range: 100us to 60s. Default: `"50ms"`. */
       heartbeat?: string;
+      /** Multi-Paxos consensus: a stable leader replicates a log, with configurable quorum sizes (Flexible Paxos). */
       mode: "multi-paxos";
       /** Read mode: which replicas serve reads. Default: `"leader"`. */
       reads?: "leader" | "causal";
       /** Number of replicas. Range: 1 to 9. Default: `3`. */
       replicas?: number;
     };
+    /** Alias of `concurrency`. Default: `32`. */
+    threads?: number;
+    /** Alias of `concurrency`. Default: `32`. */
+    workers?: number;
     /** Time that the store takes to process one write, excluding the disk flush (fsync). Default: `"1ms"`. */
     write?: string;
+    /** A single availability zone, in place of `zones`. */
+    zone?: string;
     /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. The failover monitor promotes a follower when the leader fails; by default, the monitor itself fails only if a majority of the replicas' zones fail. To run the failover monitor in its own zone, list one zone per replica and then one extra zone. */
     zones?: string[];
   } | {
@@ -1651,27 +2066,40 @@ export type Scenario = {
     /** Consistent hashing with bounded loads: the maximum number of keys on one shard, as a multiple of the mean per shard. Unbounded if omitted. Range: 1 to 100. */
     bound?: number | null;
     /** Partitioning strategy: how keys are assigned to shards. Default: `"ring"`. */
-    by?: "modulo" | "ring" | "range" | "region";
+    by?: "modulo" | "ring" | "range" | "region" | "modulo-hashing" | "consistent-hashing" | "range-partitioning" | "geo-partitioning";
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
+      max?: number;
+      /** Alias of `max`. Default: `100`. */
+      max_connections?: number;
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
+    /** Alias of `cross_shard_transactions`. */
+    cross_shard_transaction?: string[];
+    /** Cross-shard transactions: request types that read or write two keys atomically. Set a timeout on the router's calls, because a cross-shard transaction keeps both keys locked until the shards respond. For cross-shard transactions, every shard must support compare-and-set and must have no caller other than this router. */
+    cross_shard_transactions?: string[];
     /** Distance between the two keys of a cross-shard transaction: the second key is the first key plus `distance`, modulo `keys`. The default distance is half the number of keys. Range: 1 to 99999. */
     distance?: number | null;
     /** Scatter-gather: the request types, such as searches, that the router sends to every shard that holds keys. */
     everywhere?: string[];
     /** Time that the router takes to flush a key migration record or a commit record to its on-disk log (fsync). Default: `"1ms"`. */
     fsync?: string;
+    /** Alias of `replicas`. Default: `1`. */
+    instances?: number;
     /** Size of the data stored under one key. Migrating a key takes `key_size` divided by `bandwidth`, and requests for that key wait meanwhile. Range: 1B to 10GB. Default: `"1MB"`. */
     key_size?: string;
     /** Number of keys that the router distributes over its shards. Keys are numbered from 0, and a request for a key outside the router's key range fails as not found. Range: 1 to 100000. Default: `1000`. */
     keys?: number;
+    /** A shard router that partitions keys across stores and forwards each request to the right shard. */
     kind: "router";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
+    /** Migration rate: the number of key migrations that the router starts per second during resharding. A `bandwidth` limit can keep resharding below the configured migration rate. Range: 0.1/s to 100000/s. Default: `"100/s"`. */
+    migration_rate?: string;
     /** Range scans: request types that read adjacent keys. A range scan queries one shard under range partitioning, and every shard under any other partitioning strategy. */
     neighbours?: string[];
     /** Migration rate: the number of key migrations that the router starts per second during resharding. A `bandwidth` limit can keep resharding below the configured migration rate. Range: 0.1/s to 100000/s. Default: `"100/s"`. */
@@ -1689,10 +2117,22 @@ export type Scenario = {
     points?: number;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$50"`. */
     price?: string;
+    /** Alias of `range_scans`. */
+    range_scan?: string[];
+    /** Range scans: request types that read adjacent keys. A range scan queries one shard under range partitioning, and every shard under any other partitioning strategy. */
+    range_scans?: string[];
     /** Number of router replicas. All router replicas forward requests using one shared routing table. Only the first router replica migrates keys between shards. Resharding pauses while any router replica is unreachable. Range: 1 to 50. Default: `1`. */
     replicas?: number;
+    /** Scatter-gather: the request types, such as searches, that the router sends to every shard that holds keys. */
+    scatter_gather?: string[];
     /** The ordered list of stores or databases that the router uses as shards. */
     shards: string[];
+    /** Split points for range partitioning: the keys at which one shard's range ends and the next shard's range begins. Without split points, the router divides the keys into ranges of equal size. */
+    split_points?: number[];
+    /** Virtual nodes per shard on the hash ring. More virtual nodes spread the keys more evenly over the shards. Range: 1 to 1000. Default: `100`. */
+    virtual_nodes?: number;
+    /** Alias of `virtual_nodes`. Default: `100`. */
+    vnodes?: number;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
@@ -1704,8 +2144,14 @@ export type Scenario = {
     coalesce?: boolean;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
+    /** Alias of `concurrency`. Default: `64`. */
+    concurrency_limit?: number;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
+      max?: number;
+      /** Alias of `max`. Default: `100`. */
+      max_connections?: number;
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
@@ -1715,10 +2161,15 @@ export type Scenario = {
     delay?: string;
     /** Early refresh: how early a popular value is reloaded before it expires (beta in the XFetch algorithm). A higher `eagerness` refreshes cache entries earlier. An `eagerness` of 0 disables early refresh; a typical value is 1. Range: 0 to 100. Default: `0.0`. */
     eagerness?: number;
+    /** Early refresh: how early a popular value is reloaded before it expires (beta in the XFetch algorithm). A higher `eagerness` refreshes cache entries earlier. An `eagerness` of 0 disables early refresh; a typical value is 1. Range: 0 to 100. Default: `0.0`. */
+    early_refresh?: number;
     /** In-process cache: each replica of the calling service keeps its own cache in local memory. Lookups in an in-process cache do not use the network. A replica loses its in-process cache when it restarts. An in-process cache cannot have a backing `store`. Default: `false`. */
     in_process?: boolean;
+    /** Alias of `replicas`. Default: `1`. */
+    instances?: number;
     /** TTL jitter: shortens each TTL by a random amount up to this percentage, so that entries expire at different times. Range: 0% to 100%. Default: `"0%"`. */
     jitter?: string;
+    /** A cache that holds recently used values for a limited time. */
     kind: "cache";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
@@ -1735,6 +2186,8 @@ export type Scenario = {
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
+    /** Alias of `queue`. */
+    queue_size?: number | null;
     /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
@@ -1745,22 +2198,28 @@ export type Scenario = {
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
     };
     /** Number of cache instances. Range: 1 to 200. Default: `1`. */
     replicas?: number;
+    /** Alias of `coalesce`. Default: `false`. */
+    request_coalescing?: boolean;
     /** Shards the cache by consistent hashing, so that each key is cached on only one instance. Without sharding, each instance is an independent cache, as in a CDN. In an unsharded cache, a write or invalidation reaches only one instance, so the other instances can serve stale values. Default: `true`. */
     sharded?: boolean;
     /** The backing store, from which the cache loads missing values (read-through) and to which it forwards writes. Without a backing store, callers load missing values themselves with the `cached` step (cache-aside). */
     store?: string | null;
+    /** Alias of `concurrency`. Default: `64`. */
+    threads?: number;
     /** Time to live (TTL) of a cache entry. If the TTL is `null`, cache entries never expire. Range: 100us to 86400s. Default: `"60s"`. */
     ttl?: string | null;
     /** Cache warming: the run starts with the most popular keys cached, each with a random remaining TTL. The cache is not warmed again after a restart or a flush. Default: `false`. */
     warm?: boolean;
     /** Service time of a cache lookup or write. Default: `"200us"`. */
     work?: string;
+    /** Alias of `concurrency`. Default: `64`. */
+    workers?: number;
     /** How the cache passes writes to its backing store: write-through, write-behind or write-around. Default: `"through"`. */
-    write?: "through" | "behind" | "around";
+    write?: "through" | "behind" | "around" | "write-through" | "write-behind" | "write-around";
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
@@ -1768,8 +2227,14 @@ export type Scenario = {
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Only publish requests occupy a broker thread; deliveries to subscribers do not. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
+    /** Alias of `concurrency`. Default: `64`. */
+    concurrency_limit?: number;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
+      max?: number;
+      /** Alias of `max`. Default: `100`. */
+      max_connections?: number;
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
@@ -1781,6 +2246,7 @@ export type Scenario = {
     idempotent?: boolean;
     /** Where the broker stores unconsumed events. Default: `"disk"`. */
     keeps?: "disk" | "memory";
+    /** A message broker that delivers events to subscribers. */
     kind: "broker";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
@@ -1795,6 +2261,8 @@ export type Scenario = {
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
+    /** Alias of `queue`. */
+    queue_size?: number | null;
     /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
@@ -1805,7 +2273,7 @@ export type Scenario = {
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
     };
     /** Replicates the broker's log from a leader to followers. Without replication, the broker is a single instance. */
     replicated?: {
@@ -1816,6 +2284,12 @@ export type Scenario = {
       /** Maximum replication lag: a follower that stays behind for longer than this is removed from the in-sync replicas (ISR). The leader checks for lagging followers twice per `lag` period. Range: 10ms to 3600s. Default: `"30s"`. */
       lag?: string;
       /** Min in-sync replicas: with `acknowledge: all`, the broker rejects events while the number of in-sync replicas is below this value. Range: 1 to 7. Default: `2`. */
+      min_in_sync_replicas?: number;
+      /** Alias of `min_in_sync_replicas`. Default: `2`. */
+      min_insync_replicas?: number;
+      /** Alias of `min_in_sync_replicas`. Default: `2`. */
+      min_isr?: number;
+      /** Min in-sync replicas: with `acknowledge: all`, the broker rejects events while the number of in-sync replicas is below this value. Range: 1 to 7. Default: `2`. */
       minimum?: number;
       /** Replication factor: the number of broker replicas, including the leader. A separate controller process elects the leader replica. Range: 2 to 7. Default: `3`. */
       replicas?: number;
@@ -1823,13 +2297,30 @@ export type Scenario = {
       timeout?: string;
       /** Unclean leader election: an out-of-sync replica may become leader if no in-sync replica is available. An unclean election loses the events that the new leader had not yet received. Default: `false`. */
       unclean?: boolean;
+      /** A single availability zone, in place of `zones`. */
+      zone?: string;
       /** Availability zones of the broker's replicas, each written `region/zone` and assigned round-robin. By default, all replicas run in the broker's `zone`. To run the broker's controller in its own zone, list one zone per replica and then one extra zone. By default, the broker's controller fails only if a majority of the replicas' zones fail. */
       zones?: string[];
     } | null;
+    /** Alias of `concurrency`. Default: `64`. */
+    threads?: number;
     /** The broker's topics, keyed by name. Two brokers cannot use the same topic name. */
     topics: Record<string, {
       /** Delivery guarantee: whether an event is acknowledged before or after it is processed. Default: `"after"`. */
-      acknowledge?: "before" | "after";
+      acknowledge?: "before" | "after" | "at-most-once" | "at-least-once";
+      /** Consumer group: each partition is assigned to one instance of the subscriber. To join the consumer group, the subscribing service must name this broker in its `registers` setting. Without a consumer group, the broker may deliver any event to any instance of the subscriber. */
+      consumer_group?: {
+        /** Maximum poll interval (`max.poll.interval.ms`): the longest time that a consumer may spend on one event before it is removed from its consumer group. When a consumer is removed from its group, the broker redelivers that consumer's unacknowledged events. A consumer that exceeded the maximum poll interval rejoins its group when it finishes processing. Unlimited if omitted. Range: 1ms to 86400s. */
+        max_poll_interval?: string | null;
+        /** Rebalance protocol: which partitions pause during a rebalance. Default: `"all"`. */
+        rebalance?: "all" | "moved" | "eager" | "cooperative";
+        /** Whether consumers fetch events by long polling or short polling. Default: `"at once"`. */
+        sends?: "at once" | "when asked" | "push" | "at-once" | "pull" | "when-asked";
+        /** Session timeout: how long the broker waits for a consumer's heartbeat before it reassigns that consumer's partitions. Range: 1ms to 86400s. Default: `"10s"`. */
+        session?: string;
+        /** Static membership (`group.instance.id`): a consumer that restarts within the session timeout keeps its partitions. Without static membership, a consumer restart causes a rebalance that waits for the consumer's old session to expire. Default: `false`. */
+        static_membership?: boolean;
+      } | null;
       /** Maximum number of delivery attempts before an event moves to the dead-letter queue. Unlimited if omitted. Range: 1 to 10000. */
       deliveries?: number | null;
       /** Whether the topic is a partitioned log, which keeps each key's events in order, or an unordered queue. Default: `"log"`. */
@@ -1839,16 +2330,20 @@ export type Scenario = {
         /** Maximum poll interval (`max.poll.interval.ms`): the longest time that a consumer may spend on one event before it is removed from its consumer group. When a consumer is removed from its group, the broker redelivers that consumer's unacknowledged events. A consumer that exceeded the maximum poll interval rejoins its group when it finishes processing. Unlimited if omitted. Range: 1ms to 86400s. */
         max_poll_interval?: string | null;
         /** Rebalance protocol: which partitions pause during a rebalance. Default: `"all"`. */
-        rebalance?: "all" | "moved";
+        rebalance?: "all" | "moved" | "eager" | "cooperative";
         /** Whether consumers fetch events by long polling or short polling. Default: `"at once"`. */
-        sends?: "at once" | "when asked";
+        sends?: "at once" | "when asked" | "push" | "at-once" | "pull" | "when-asked";
         /** Session timeout: how long the broker waits for a consumer's heartbeat before it reassigns that consumer's partitions. Range: 1ms to 86400s. Default: `"10s"`. */
         session?: string;
         /** Static membership (`group.instance.id`): a consumer that restarts within the session timeout keeps its partitions. Without static membership, a consumer restart causes a rebalance that waits for the consumer's old session to expire. Default: `false`. */
         static_membership?: boolean;
       } | null;
+      /** Maximum number of delivery attempts before an event moves to the dead-letter queue. Unlimited if omitted. Range: 1 to 10000. */
+      max_deliveries?: number | null;
       /** Number of partitions, if the topic is a partitioned log. For a queue topic, `parallel` is the maximum number of unacknowledged messages per subscriber. Range: 1 to 10000. Default: `8`. */
       parallel?: number;
+      /** Number of partitions, if the topic is a partitioned log. For a queue topic, `parallel` is the maximum number of unacknowledged messages per subscriber. Range: 1 to 10000. Default: `8`. */
+      partitions?: number;
       /** Time that the broker waits before it redelivers an unacknowledged event. Range: 100us to 3600s. Default: `"1s"`. */
       pause?: string;
       /** Retention period: the age at which the broker deletes an event, even if it was never consumed. Unlimited if omitted. Range: 1ms to 31536000s. */
@@ -1858,6 +2353,8 @@ export type Scenario = {
     }>;
     /** Time that the broker takes to process one published event. Default: `"100us"`. */
     work?: string;
+    /** Alias of `concurrency`. Default: `64`. */
+    workers?: number;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
@@ -1865,8 +2362,11 @@ export type Scenario = {
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
+    /** Alias of `concurrency`. Default: `32`. */
+    concurrency_limit?: number;
     /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
     fsync?: string;
+    /** A database table with an optional transactional outbox. */
     kind: "table";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
@@ -1874,6 +2374,16 @@ export type Scenario = {
     outbox?: {
       /** Change data capture (CDC): the outbox relay reads new events from the database's write-ahead log. Without CDC, the outbox relay polls the outbox table. */
       capture?: {
+        /** Checkpoint interval: the number of events that the change data capture (CDC) relay publishes between saves of its log position. After a crash, the CDC relay republishes every event since its last checkpoint. Range: 1 to 1000000. Default: `100`. */
+        checkpoint?: number;
+      } | null;
+      /** Change data capture (CDC): the outbox relay reads new events from the database's write-ahead log. Without CDC, the outbox relay polls the outbox table. */
+      cdc?: {
+        /** Checkpoint interval: the number of events that the change data capture (CDC) relay publishes between saves of its log position. After a crash, the CDC relay republishes every event since its last checkpoint. Range: 1 to 1000000. Default: `100`. */
+        checkpoint?: number;
+      } | null;
+      /** Alias of `cdc`. */
+      change_data_capture?: {
         /** Checkpoint interval: the number of events that the change data capture (CDC) relay publishes between saves of its log position. After a crash, the CDC relay republishes every event since its last checkpoint. Range: 1 to 1000000. Default: `100`. */
         checkpoint?: number;
       } | null;
@@ -1895,6 +2405,8 @@ export type Scenario = {
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
+    /** Alias of `queue`. */
+    queue_size?: number | null;
     /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
@@ -1905,10 +2417,14 @@ export type Scenario = {
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
     };
     /** Time that the table takes to process one read. Default: `"1ms"`. */
     read?: string;
+    /** Alias of `concurrency`. Default: `32`. */
+    threads?: number;
+    /** Alias of `concurrency`. Default: `32`. */
+    workers?: number;
     /** Time that the table takes to process one write, excluding the disk flush (fsync). Default: `"1ms"`. */
     write?: string;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
@@ -1918,10 +2434,16 @@ export type Scenario = {
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
+    /** Alias of `concurrency`. Default: `32`. */
+    concurrency_limit?: number;
     /** A topic that confirms orders, such as payment approvals. The ledger reserves stock or funds only after it has received both the order's event (`takes`) and its confirmation. The ledger waits for the confirmation event only in state machine mode (`rule: state`). */
     confirms?: string | null;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
+      max?: number;
+      /** Alias of `max`. Default: `100`. */
+      max_connections?: number;
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
@@ -1929,6 +2451,7 @@ export type Scenario = {
     } | null;
     /** Time to flush the ledger's changes to disk (fsync). Changes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
     fsync?: string;
+    /** An event consumer that reserves stock or funds for each order, and releases them if the order fails. */
     kind: "ledger";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
@@ -1943,6 +2466,8 @@ export type Scenario = {
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
+    /** Alias of `queue`. */
+    queue_size?: number | null;
     /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
@@ -1953,7 +2478,7 @@ export type Scenario = {
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
     };
     /** Percentage of orders that the ledger rejects, for example because an item is out of stock. Range: 0% to 100%. Default: `"0%"`. */
     refuse?: string;
@@ -1978,6 +2503,8 @@ export type Scenario = {
       /** The broker to which the ledger publishes its events. */
       to: string;
     } | null;
+    /** Alias of `concurrency`. Default: `32`. */
+    threads?: number;
     /** The state transitions of an order, each triggered by an event. */
     transitions?: {
       /** Whether this state transition reserves stock or funds, releases them, or does neither. Default: `"nothing"`. */
@@ -1991,6 +2518,8 @@ export type Scenario = {
     }[];
     /** Time that the ledger takes to process one event. Default: `"5ms"`. */
     work?: string;
+    /** Alias of `concurrency`. Default: `32`. */
+    workers?: number;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
@@ -1998,13 +2527,20 @@ export type Scenario = {
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
+    /** Alias of `concurrency`. Default: `64`. */
+    concurrency_limit?: number;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
+      max?: number;
+      /** Alias of `max`. Default: `100`. */
+      max_connections?: number;
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
+    /** A rate limiter that other nodes share and call to decide whether to admit a request. */
     kind: "limiter";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
@@ -2012,36 +2548,42 @@ export type Scenario = {
     limit?: {
       /** Token bucket size: the largest burst of requests that is admitted after an idle period. Range: 1 to 1000000. Default: `10`. */
       burst?: number;
+      /** Token bucket: admits requests at a steady rate and allows a burst after an idle period. */
       by: "token-bucket";
       /** Rate at which the token bucket refills, in requests per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
       rate?: string;
       /** Maximum time that a request waits for a token from the rate limiter. The rate limiter immediately rejects a request that would have to wait longer than `wait`. Range: 0s to 3600s. Default: `"0s"`. */
       wait?: string;
     } | {
+      /** Leaky bucket: releases requests at even intervals and queues requests that arrive early. */
       by: "leaky-bucket";
       /** Maximum number of requests that can wait in the leaky bucket. A full leaky bucket rejects new requests. Range: 0 to 1000000. Default: `100`. */
       queue?: number;
       /** Rate at which the leaky bucket releases requests, per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
       rate?: string;
     } | {
+      /** Fixed window: admits a set number of requests in each time window, and resets the count when the next window begins. */
       by: "fixed-window";
       /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
       /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
       window?: string;
     } | {
+      /** Sliding log: records the time of every request, and admits at most a set number in any time window. */
       by: "sliding-log";
       /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
       /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
       window?: string;
     } | {
+      /** Sliding window counter: estimates the recent request count as the current window's count plus a weighted share of the previous window's count. */
       by: "sliding-window";
       /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
       /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
       window?: string;
     } | {
+      /** Adaptive concurrency limit with additive increase and multiplicative decrease (AIMD). The AIMD limit rises by 1 after a fast response and falls by 10% after a slow or failed call. */
       by: "aimd";
       /** Initial concurrency limit. Range: 1 to 100000. Default: `20`. */
       initial?: number;
@@ -2052,6 +2594,7 @@ export type Scenario = {
       /** Latency threshold: the adaptive concurrency limiter treats a call that takes longer than this as a failure. Range: 10us to 3600s. Default: `"5s"`. */
       slow?: string;
     } | {
+      /** Gradient-based adaptive concurrency limit: the limit falls when recent latency rises above its long-term average. */
       by: "gradient";
       /** Initial concurrency limit. Range: 1 to 100000. Default: `20`. */
       initial?: number;
@@ -2062,6 +2605,7 @@ export type Scenario = {
       /** Latency threshold: the adaptive concurrency limiter treats a call that takes longer than this as a failure. Range: 10us to 3600s. Default: `"5s"`. */
       slow?: string;
     } | {
+      /** Client-side adaptive throttling: the more requests the callee rejects, the more requests the caller drops without sending them. */
       by: "throttle";
       /** The caller starts to drop requests locally when its total request count exceeds this multiplier times the number that the callee accepted. Range: 1 to 100. Default: `2.0`. */
       multiplier?: number;
@@ -2081,6 +2625,8 @@ export type Scenario = {
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
+    /** Alias of `queue`. */
+    queue_size?: number | null;
     /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
@@ -2091,10 +2637,14 @@ export type Scenario = {
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
     };
+    /** Alias of `concurrency`. Default: `64`. */
+    threads?: number;
     /** Time that the rate limiter takes to process one request. Default: `"200us"`. */
     work?: string;
+    /** Alias of `concurrency`. Default: `64`. */
+    workers?: number;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
@@ -2110,8 +2660,14 @@ export type Scenario = {
     compensations?: number | null;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Each request occupies one orchestrator thread until its saga or transaction ends. Range: 1 to 100000. Default: `256`. */
     concurrency?: number;
+    /** Alias of `concurrency`. Default: `256`. */
+    concurrency_limit?: number;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
+      max?: number;
+      /** Alias of `max`. Default: `100`. */
+      max_connections?: number;
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
@@ -2121,6 +2677,9 @@ export type Scenario = {
     copies?: number;
     /** Time to flush the transaction log to disk. Default: `"1ms"`. */
     fsync?: string;
+    /** Alias of `replicas`. */
+    instances?: number | null;
+    /** A saga orchestrator or two-phase commit (2PC) coordinator. */
     kind: "orchestrator";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
@@ -2128,6 +2687,10 @@ export type Scenario = {
     limit?: string | null;
     /** Upper limit on the timeout for one attempt at a transaction step. The step timeout doubles with each retry (exponential backoff) until it reaches `longest`. Range: 1ms to 3600s. Default: `"30s"`. */
     longest?: string;
+    /** Alias of `attempts`. Default: `5`. */
+    max_attempts?: number;
+    /** Upper limit on the timeout for one attempt at a transaction step. The step timeout doubles with each retry (exponential backoff) until it reaches `longest`. Range: 1ms to 3600s. Default: `"30s"`. */
+    max_timeout?: string;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
       /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
@@ -2138,9 +2701,11 @@ export type Scenario = {
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$50"`. */
     price?: string;
     /** The distributed transaction protocol: a saga, or a variant of two-phase commit (2PC). Default: `"saga"`. */
-    protocol?: "saga" | "two-phase" | "three-phase" | "cooperative";
+    protocol?: "saga" | "two-phase" | "three-phase" | "cooperative" | "2pc" | "3pc" | "cooperative-2pc";
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
+    /** Alias of `queue`. */
+    queue_size?: number | null;
     /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
@@ -2151,7 +2716,7 @@ export type Scenario = {
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
     };
     /** Number of replicas of a saga orchestrator or 2PC coordinator. The replicas share a Raft log, so a new leader resumes all open transactions after a failover. Defaults to `copies`. Range: 1 to 7. */
     replicas?: number | null;
@@ -2159,10 +2724,13 @@ export type Scenario = {
     shards?: string[];
     /** The steps of each distributed transaction, in order. The steps `{"debit": node}` and `{"credit": node}` withdraw and deposit money at a participant node. The step `{"action": node}` runs at a participant node but moves no money. The step `{"call": node}` calls a service, and `{"transaction": name, "at": node}` runs a database transaction. */
     steps: ({
+      /** Debits the amount from an account of this participant. */
       debit: string;
     } | {
+      /** Credits the amount to an account of this participant. */
       credit: string;
     } | {
+      /** Runs a step that moves no money, such as a reservation, at this participant. */
       action: string;
     } | {
       /** The service that performs this saga step, or a load balancer in front of that service. */
@@ -2185,10 +2753,14 @@ export type Scenario = {
       /** The name of the database transaction that performs the step. */
       transaction: string;
     })[];
+    /** Alias of `concurrency`. Default: `256`. */
+    threads?: number;
     /** How long the orchestrator waits for the response to its first attempt at a transaction step. The step timeout doubles with each retry, and jitter lengthens each timeout by up to 50 %. A `timeout` or `deadline` on the orchestrator's call overrides the step timeout. Range: 1ms to 3600s. Default: `"1s"`. */
     timeout?: string;
     /** The orchestrator's processing time before each transaction starts. Default: `"1ms"`. */
     work?: string;
+    /** Alias of `concurrency`. Default: `256`. */
+    workers?: number;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
@@ -2202,6 +2774,7 @@ export type Scenario = {
     call?: string | null;
     /** Time that a transaction participant takes to flush its log to its local disk (fsync). A participant that keeps its log in a remote `store` ignores `fsync`. Default: `"1ms"`. */
     fsync?: string;
+    /** A service that holds account balances and takes part in sagas or two-phase commit (2PC). */
     kind: "participant";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
@@ -2231,8 +2804,14 @@ export type Scenario = {
     at_rest?: string[];
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. A transaction occupies its database thread even while it waits for a lock. Range: 1 to 100000. Default: `100`. */
     concurrency?: number;
+    /** Alias of `concurrency`. Default: `100`. */
+    concurrency_limit?: number;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
+      max?: number;
+      /** Alias of `max`. Default: `100`. */
+      max_connections?: number;
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
@@ -2251,12 +2830,19 @@ export type Scenario = {
       /** Stores each idempotency key on disk, atomically with its write. If `durable` is false, idempotency keys are held only in memory and are lost in a crash. Default: `true`. */
       durable?: boolean;
       /** Retention: how long the store keeps an idempotency key after responding to the write. Range: 1ms to 31536000s. Default: `"86400s"`. */
+      duration?: string;
+      /** Retention: how long the store keeps an idempotency key after responding to the write. Range: 1ms to 31536000s. Default: `"86400s"`. */
       lasts?: string;
       /** How the store handles a retry that arrives while an earlier attempt with the same idempotency key is still committing. Default: `"wait"`. */
       overlap?: "wait" | "refuse" | "ignore";
+      /** Alias of `duration`. Default: `"86400s"`. */
+      ttl?: string;
     } | null;
+    /** Invariants that every row must satisfy after each commit, such as `a + b >= 0`. The simulator reports invariant violations, but the database does not prevent them. */
+    invariants?: string[];
     /** Transaction isolation level. Default: `"serializable"`. */
     isolation?: "read-committed" | "snapshot" | "serializable" | "serializable-snapshot";
+    /** A transactional database with integer columns and a configurable isolation level. */
     kind: "database";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
@@ -2264,6 +2850,16 @@ export type Scenario = {
     outbox?: {
       /** Change data capture (CDC): the outbox relay reads new events from the database's write-ahead log. Without CDC, the outbox relay polls the outbox table. */
       capture?: {
+        /** Checkpoint interval: the number of events that the change data capture (CDC) relay publishes between saves of its log position. After a crash, the CDC relay republishes every event since its last checkpoint. Range: 1 to 1000000. Default: `100`. */
+        checkpoint?: number;
+      } | null;
+      /** Change data capture (CDC): the outbox relay reads new events from the database's write-ahead log. Without CDC, the outbox relay polls the outbox table. */
+      cdc?: {
+        /** Checkpoint interval: the number of events that the change data capture (CDC) relay publishes between saves of its log position. After a crash, the CDC relay republishes every event since its last checkpoint. Range: 1 to 1000000. Default: `100`. */
+        checkpoint?: number;
+      } | null;
+      /** Alias of `cdc`. */
+      change_data_capture?: {
         /** Checkpoint interval: the number of events that the change data capture (CDC) relay publishes between saves of its log position. After a crash, the CDC relay republishes every event since its last checkpoint. Range: 1 to 1000000. Default: `100`. */
         checkpoint?: number;
       } | null;
@@ -2285,6 +2881,8 @@ export type Scenario = {
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
+    /** Alias of `queue`. */
+    queue_size?: number | null;
     /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
@@ -2295,7 +2893,7 @@ export type Scenario = {
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
     };
     /** Service time of a key-value read outside a transaction. Default: `"1ms"`. */
     read?: string;
@@ -2310,10 +2908,15 @@ export type Scenario = {
         /** Stores each idempotency key on disk, atomically with its write. If `durable` is false, idempotency keys are held only in memory and are lost in a crash. Default: `true`. */
         durable?: boolean;
         /** Retention: how long the store keeps an idempotency key after responding to the write. Range: 1ms to 31536000s. Default: `"86400s"`. */
+        duration?: string;
+        /** Retention: how long the store keeps an idempotency key after responding to the write. Range: 1ms to 31536000s. Default: `"86400s"`. */
         lasts?: string;
         /** How the store handles a retry that arrives while an earlier attempt with the same idempotency key is still committing. Default: `"wait"`. */
         overlap?: "wait" | "refuse" | "ignore";
+        /** Alias of `duration`. Default: `"86400s"`. */
+        ttl?: string;
       } | null;
+      /** A single instance without replication. */
       mode: "single";
     } | {
       /** Maximum number of log entries per message. Range: 1 to 10000. Default: `64`. */
@@ -2334,6 +2937,7 @@ export type Scenario = {
       learners?: boolean;
       /** The replicas that are voting members of the Raft cluster, listed by number. By default, every replica is a voting member. Changing `members` during a run starts a Raft membership change. */
       members?: ("1" | "2" | "3" | "4" | "5" | "6" | "7" | "8" | "9")[];
+      /** A replicated log with Raft consensus. */
       mode: "raft";
       /** Pre-vote: a Raft replica starts an election only after checking that a majority would vote for it. Pre-vote keeps a replica that returns from a network partition from deposing a healthy leader. Default: `false`. */
       pre_vote?: boolean;
@@ -2344,7 +2948,7 @@ export type Scenario = {
       /** Log compaction: the number of log entries between snapshots. If the store has more keys than `snapshot_after`, the number of keys is used as the snapshot interval, because larger snapshots cost more. If `snapshot_after` is omitted, Raft takes no snapshots. Range: 10 to 1000000. */
       snapshot_after?: number | null;
       /** How Raft changes its membership: by joint consensus, by single-server changes, or by an unsafe direct switch to the new members. Default: `"joint"`. */
-      transition?: "joint" | "one-by-one" | "direct";
+      transition?: "joint" | "one-by-one" | "direct" | "joint-consensus" | "single-server-changes";
     } | {
       /** Anti-entropy: the interval at which a replica compares its data with another replica and fetches missing writes. Off if omitted. Range: 1ms to 3600s. */
       anti_entropy?: string | null;
@@ -2354,8 +2958,11 @@ export type Scenario = {
       dependencies?: boolean;
       /** Hinted handoff interval: how often a spare node tries to forward hinted writes to the replica that was unreachable when they were made. If `handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. Default: `"1s"`. */
       handoff?: string | null;
+      /** Hinted handoff interval: how often a spare node tries to forward hinted writes to the replica that was unreachable when they were made. If `handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. Default: `"1s"`. */
+      hinted_handoff?: string | null;
       /** Local quorums (`LOCAL_QUORUM`): only replicas in the coordinator's region count towards the write and read quorums. With local quorums, requests never wait for another region, but reads can miss recent writes from other regions. Default: `false`. */
       local?: boolean;
+      /** Leaderless replication: a write must be acknowledged by W replicas, and a read needs responses from R replicas. */
       mode: "quorum";
       /** Replica timeout: how long the coordinator of a sloppy quorum waits for a replica before it uses a spare node instead. Range: 10us to 60s. Default: `"100ms"`. */
       patience?: string;
@@ -2365,6 +2972,8 @@ export type Scenario = {
       read_before_write?: boolean;
       /** Read repair: after a read, the coordinator sends the newest version to the replicas that returned an older version. Default: `true`. */
       read_repair?: boolean;
+      /** Replica timeout: how long the coordinator of a sloppy quorum waits for a replica before it uses a spare node instead. Range: 10us to 60s. Default: `"100ms"`. */
+      replica_timeout?: string;
       /** Replication factor (N): the number of replicas that store each key. Range: 1 to 9. Default: `3`. */
       replicas?: number;
       /** Session guarantees (read-your-writes and monotonic reads): a read waits for a replica that has the latest version seen by the user. Session guarantees hold even if the read and write quorums do not overlap (W + R ≤ N). Default: `false`. */
@@ -2388,9 +2997,10 @@ export type Scenario = {
       heartbeat?: string;
       /** Replication lag: how long the leader holds a log entry before sending it to the followers. If the leader fails, any log entries that it has not yet sent to a follower are lost in the failover. Range: 0s to 3600s. Default: `"0s"`. */
       lag?: string;
+      /** Leader-follower replication: one leader accepts all writes and replicates its log to the followers. */
       mode: "leader-follower";
       /** Which replicas may serve reads. If the read mode does not allow a follower to serve a read, the follower redirects the read to the leader. Default: `"leader"`. */
-      reads?: "leader" | "any" | "own-writes" | "causal" | "bounded";
+      reads?: "leader" | "any" | "own-writes" | "causal" | "bounded" | "read-your-writes" | "bounded-staleness";
       /** The number of replicas, including the leader. Range: 1 to 9. Default: `3`. */
       replicas?: number;
       /** Failover timeout: how long the leader may be unresponsive before the failover monitor replaces it. A failover promotes the reachable follower with the longest log. Range: 2ms to 3600s. Default: `"2s"`. */
@@ -2400,6 +3010,8 @@ export type Scenario = {
       /** How long a lagging follower waits to catch up before it redirects an `own-writes` or `causal` read to the leader. Range: 0s to 60s. Default: `"0s"`. */
       wait?: string;
     } | {
+      /** Anti-entropy interval: how often replicas compare which writes they have and fetch the writes that they are missing. Range: 1ms to 3600s. Default: `"1s"`. */
+      anti_entropy?: string;
       /** Causal delivery: a replica makes a write visible only after all writes that causally precede it are visible. A write's dependencies are all the writes that were visible at the accepting replica when the write arrived. Default: `false`. */
       causal?: boolean;
       /** The conflict resolution strategy for concurrent writes to the same key. Two writes are concurrent if each was accepted by a replica that had not yet seen the other write. Default: `"last-write-wins"`. */
@@ -2414,6 +3026,7 @@ export type Scenario = {
       hybrid_clock?: boolean;
       /** Replication lag: how long a replica holds a write before sending it to the other replicas. Range: 0s to 3600s. Default: `"0s"`. */
       lag?: string;
+      /** Multi-leader replication: every replica accepts writes and replicates them asynchronously. */
       mode: "multi-leader";
       /** Number of replicas, each of which is a leader that accepts writes. Range: 1 to 9. Default: `3`. */
       replicas?: number;
@@ -2426,6 +3039,7 @@ export type Scenario = {
       backoff?: string;
       /** Maximum number of client requests that a proposer batches into one log entry. Range: 1 to 10000. Default: `64`. */
       batch?: number;
+      /** Leaderless Paxos: the replicas run a separate round of Paxos consensus for each log entry. */
       mode: "paxos";
       /** Number of dedicated Paxos proposers, which do not vote. If `proposers` is 0, the Paxos acceptors also act as proposers. Availability zones (`zones`) are assigned in list order, first to the Paxos acceptors and then to the proposers. Range: 0 to 9. Default: `0`. */
       proposers?: number;
@@ -2446,6 +3060,7 @@ export type Scenario = {
       election_timeout?: string;
       /** Interval between the leader's heartbeats. Range: 100us to 60s. Default: `"50ms"`. */
       heartbeat?: string;
+      /** Multi-Paxos consensus: a stable leader replicates a log, with configurable quorum sizes (Flexible Paxos). */
       mode: "multi-paxos";
       /** Read mode: which replicas serve reads. Default: `"leader"`. */
       reads?: "leader" | "causal";
@@ -2458,12 +3073,17 @@ export type Scenario = {
     rules?: string[];
     /** Service time of one statement in a transaction. Default: `"200us"`. */
     statement?: string;
+    /** Alias of `concurrency`. Default: `100`. */
+    threads?: number;
     /** The transactions that the database can run, each defined by a name and a list of statements. */
     transactions?: Record<string, ({
+      /** Reads these columns. Other columns are read on first use. */
       read: string[];
     } | {
+      /** Rolls back the transaction unless this condition is true. */
       require: string;
     } | {
+      /** Sets each column to the value of its expression. */
       write: Record<string, string>;
     } | {
       /** Time that the application spends between statements while the transaction stays open. */
@@ -2471,6 +3091,8 @@ export type Scenario = {
     })[]>;
     /** The columns of each database row, with their initial integer values. */
     values?: Record<string, number>;
+    /** Alias of `concurrency`. Default: `100`. */
+    workers?: number;
     /** Service time of a key-value write outside a transaction, excluding the fsync. Default: `"1ms"`. */
     write?: string;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
@@ -2480,8 +3102,14 @@ export type Scenario = {
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. A request does not occupy a thread while it waits for a lock. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
+    /** Alias of `concurrency`. Default: `64`. */
+    concurrency_limit?: number;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
+      max?: number;
+      /** Alias of `max`. Default: `100`. */
+      max_connections?: number;
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
@@ -2489,6 +3117,9 @@ export type Scenario = {
     } | null;
     /** Time that a lock service replica takes to write a granted lock to disk (fsync). A lock service with one replica keeps its locks in memory and never writes to disk. Default: `"1ms"`. */
     fsync?: string;
+    /** Alias of `replicas`. Default: `1`. */
+    instances?: number;
+    /** A distributed lock service. */
     kind: "locks";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
@@ -2505,6 +3136,8 @@ export type Scenario = {
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
+    /** Alias of `queue`. */
+    queue_size?: number | null;
     /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
@@ -2515,12 +3148,16 @@ export type Scenario = {
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
     };
     /** Number of replicas of the lock service. A replicated lock service uses Raft, and grants a lock only after a majority of its replicas have logged the grant. After a failover, every lock stays with its holder, and its lease is renewed for the full lease duration. Range: 1 to 9. Default: `1`. */
     replicas?: number;
+    /** Alias of `concurrency`. Default: `64`. */
+    threads?: number;
     /** Time that the lock service takes to process one request. Default: `"200us"`. */
     work?: string;
+    /** Alias of `concurrency`. Default: `64`. */
+    workers?: number;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
@@ -2530,8 +3167,14 @@ export type Scenario = {
     bug?: string;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
+    /** Alias of `concurrency`. Default: `32`. */
+    concurrency_limit?: number;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
+      max?: number;
+      /** Alias of `max`. Default: `100`. */
+      max_connections?: number;
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
@@ -2539,6 +3182,7 @@ export type Scenario = {
     } | null;
     /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
     fsync?: string;
+    /** An event store that records every change to its entities as an event (event sourcing). */
     kind: "event-store";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
@@ -2553,6 +3197,8 @@ export type Scenario = {
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
+    /** Alias of `queue`. */
+    queue_size?: number | null;
     /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
@@ -2563,7 +3209,7 @@ export type Scenario = {
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
     };
     /** Time that the event store takes to process one read. Default: `"1ms"`. */
     read?: string;
@@ -2573,8 +3219,12 @@ export type Scenario = {
     save?: string;
     /** Number of events between snapshots of the event store. A snapshot holds the current state of every entity in the event store. If `snapshots` is omitted, the event store writes no snapshots. Range: 1 to 1000000. */
     snapshots?: number | null;
+    /** Alias of `concurrency`. Default: `32`. */
+    threads?: number;
     /** Which snapshots the event store may load after a restart. Default: `"same-code"`. */
     trusts?: "same-code" | "any";
+    /** Alias of `concurrency`. Default: `32`. */
+    workers?: number;
     /** Time that the event store takes to process one write, excluding the disk flush (fsync). Default: `"1ms"`. */
     write?: string;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
@@ -2590,8 +3240,14 @@ export type Scenario = {
     checkpoint?: string | null;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
+    /** Alias of `concurrency`. Default: `32`. */
+    concurrency_limit?: number;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
+      max?: number;
+      /** Alias of `max`. Default: `100`. */
+      max_connections?: number;
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
@@ -2599,8 +3255,11 @@ export type Scenario = {
     } | null;
     /** The event store whose events the projection applies. */
     follows: string;
+    /** Alias of `replicas`. Default: `1`. */
+    instances?: number;
     /** Where the projection stores its state. Default: `"disk"`. */
     keeps?: "disk" | "memory";
+    /** A read model that is built from the events of an event store (CQRS). */
     kind: "projection";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
@@ -2617,6 +3276,8 @@ export type Scenario = {
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
+    /** Alias of `queue`. */
+    queue_size?: number | null;
     /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
@@ -2627,21 +3288,33 @@ export type Scenario = {
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
     };
     /** Time that the projection takes to process one read. Default: `"1ms"`. */
     read?: string;
     /** Number of projection instances. Each projection instance reads the event log independently. Range: 1 to 1000. Default: `1`. */
     replicas?: number;
+    /** Alias of `concurrency`. Default: `32`. */
+    threads?: number;
     /** How long the projection waits for the event store to respond before it polls again. Range: 100us to 3600s. Default: `"1s"`. */
     timeout?: string;
+    /** Alias of `concurrency`. Default: `32`. */
+    workers?: number;
+    /** A single availability zone, in place of `zones`. */
+    zone?: string;
     /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
+    /** Alias of `concurrency`. Default: `64`. */
+    concurrency_limit?: number;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
+      max?: number;
+      /** Alias of `max`. Default: `100`. */
+      max_connections?: number;
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
@@ -2649,10 +3322,12 @@ export type Scenario = {
     } | null;
     /** The failure detector with which the members monitor each other. */
     detector?: {
+      /** Fixed timeout: a cluster member is suspected of failure when its heartbeats stop for longer than `timeout`. */
       by: "timeout";
       /** Heartbeat timeout: the time without a heartbeat after which a member is suspected. Range: 1ms to 3600s. Default: `"3s"`. */
       timeout?: string;
     } | {
+      /** Phi accrual failure detector: adapts the heartbeat timeout to the observed intervals between a cluster member's heartbeats. */
       by: "phi";
       /** Lower bound on the failure detector's estimate of the standard deviation of heartbeat intervals. Range: 0s to 3600s. Default: `"100ms"`. */
       least_deviation?: string;
@@ -2661,6 +3336,7 @@ export type Scenario = {
       /** Sliding window size: the number of recent heartbeat intervals from which the detector estimates the interval distribution. Range: 2 to 10000. Default: `100`. */
       window?: number;
     } | {
+      /** Health checks: cluster members probe each other, and a member is suspected of failure after several consecutive failed probes. */
       by: "probe";
       /** Failure threshold: the number of consecutive failed probes after which a cluster member is suspected of failure. Range: 1 to 1000. Default: `3`. */
       failures?: number;
@@ -2669,6 +3345,7 @@ export type Scenario = {
       /** How long a cluster member waits for the response to a probe. The probe timeout must not exceed the probe interval. Range: 1ms to 3600s. Default: `"500ms"`. */
       timeout?: string;
     } | {
+      /** SWIM gossip protocol: in each interval, a cluster member pings one peer; if the peer does not respond, the member asks other members to ping that peer. */
       by: "swim";
       /** Number of cluster members that are asked to ping a peer that did not respond to a direct ping (indirect probing). Range: 0 to 100. Default: `3`. */
       helpers?: number;
@@ -2679,8 +3356,11 @@ export type Scenario = {
     };
     /** Suspicion timeout: how long a cluster member stays suspected before it is declared failed. A suspected member counts as healthy again as soon as a message from it arrives. Range: 0s to 3600s. Default: `"0s"`. */
     grace?: string;
+    /** Alias of `replicas`. Default: `5`. */
+    instances?: number;
     /** Interval between the heartbeats or probes that each cluster member sends. Range: 1ms to 3600s. Default: `"1s"`. */
     interval?: string;
+    /** A group of instances with failure detection and leader election. */
     kind: "cluster";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
@@ -2695,6 +3375,8 @@ export type Scenario = {
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
+    /** Alias of `queue`. */
+    queue_size?: number | null;
     /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
@@ -2705,26 +3387,39 @@ export type Scenario = {
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
     };
     /** Number of cluster members. Range: 2 to 100. Default: `5`. */
     replicas?: number;
+    /** Alias of `concurrency`. Default: `64`. */
+    threads?: number;
     /** Aligns the timers of cluster members that start together, so that they send heartbeats and probes at the same time. Without synchronization, each member's heartbeat timer starts at a random offset. Default: `false`. */
     together?: boolean;
     /** Service time of a request at the cluster's leader. Default: `"1ms"`. */
     work?: string;
+    /** Alias of `concurrency`. Default: `64`. */
+    workers?: number;
+    /** A single availability zone, in place of `zones`. */
+    zone?: string;
     /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
+    /** Alias of `concurrency`. Default: `64`. */
+    concurrency_limit?: number;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
     connections?: {
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
+      max?: number;
+      /** Alias of `max`. Default: `100`. */
+      max_connections?: number;
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
+    /** A service registry that lists instances for service discovery. */
     kind: "registry";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
@@ -2739,6 +3434,8 @@ export type Scenario = {
     price?: string;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
+    /** Alias of `queue`. */
+    queue_size?: number | null;
     /** How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding). */
     queueing?: {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
@@ -2749,15 +3446,54 @@ export type Scenario = {
         target?: string;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
     };
+    /** Alias of `concurrency`. Default: `64`. */
+    threads?: number;
     /** Time to live (TTL): how long a service instance stays in the registry after its last heartbeat. Range: 1ms to 86400s. Default: `"10s"`. */
     ttl?: string;
     /** Time that the service registry takes to process one request. Default: `"200us"`. */
     work?: string;
+    /** Alias of `concurrency`. Default: `64`. */
+    workers?: number;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
+    zones?: string[];
+  } | {
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
+    connections?: {
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
+      max?: number;
+      /** Alias of `max`. Default: `100`. */
+      max_connections?: number;
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
+      most?: number;
+      /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
+      work?: string;
+    } | null;
+    /** Alias of `replicas`. Default: `1`. */
+    instances?: number;
+    /** A load balancer that forwards each request to one instance of its backend. */
+    kind: "load-balancer";
+    /** The node's label in the architecture diagram. The label defaults to the node's name. */
+    label?: string | null;
+    /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
+    place?: {
+      /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
+      x: number;
+      /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
+      y: number;
+    } | null;
+    /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$20"`. */
+    price?: string;
+    /** Number of load balancer replicas. Range: 1 to 200. Default: `1`. */
+    replicas?: number;
+    /** Weighted traffic splitting: the backend pools and their relative weights, such as `{"blue": 90, "green": 10}`. Each request goes to a randomly chosen backend pool, with a probability proportional to the pool's weight. If `to` is omitted, the load balancer forwards every request to the single backend listed in `calls`. */
+    to?: Record<string, number>;
+    /** A single availability zone, in place of `zones`. */
+    zone?: string;
+    /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   }>;
   /** SLOs (service level objectives) that the run must meet. */
@@ -2785,7 +3521,14 @@ export type Scenario = {
     skew?: number;
     /** Cost in dollars of one stale read, such as a refund to a customer who was charged an outdated price. Range: $0 to $1000000. Default: `"$0"`. */
     stale_cost?: string;
+    /** Relative weight of this request type in a client's traffic. Range: 0 to 1000000. Default: `1.0`. */
+    weight?: number;
   }>;
+  /** SLOs (service level objectives) that the run must meet. */
+  slos?: {
+    /** The SLO to check, such as `availability >= 99.9%`, `p99 <= 250ms` or the id of a correctness check (verdict). */
+    want: string;
+  }[];
   /** The explanation that the page shows with the lab. */
   story?: {
     /** The lab's introduction, which explains the pattern, the failure that the lab demonstrates and where to look. Default: `""`. */
@@ -2794,6 +3537,8 @@ export type Scenario = {
     cues?: {
       /** Simulated time at which this event is marked on the timeline. Range: 0s to 86400s. */
       at: string;
+      /** Duration of the event that is marked on the timeline. Playback slows down during a short timeline event, so that the event stays on screen for a few seconds. Range: 0s to 86400s. */
+      duration?: string | null;
       /** Duration of the event that is marked on the timeline. Playback slows down during a short timeline event, so that the event stays on screen for a few seconds. Range: 0s to 86400s. */
       lasts?: string | null;
       /** The caption that the timeline shows for this event. */
@@ -2848,12 +3593,16 @@ export type Scenario = {
       set?: Record<string, unknown>;
       /** The parts of the page, such as metrics or tabs, that this experiment opens or highlights. The experiment must change the value of every metric listed in `shows`. If `shows` lists a correctness check (verdict), the experiment must change that check's result or produce evidence for it. */
       shows?: ({
+        /** The metric whose tile is shown. */
         metric: string;
       } | {
+        /** The verdict whose evidence is shown. */
         verdict: string;
       } | {
+        /** The tab that opens below the diagram. */
         tab: "charts" | "latencies" | "operations" | "space-time" | "log";
       } | {
+        /** The node, instance or call that opens in the inspector. */
         select: string;
       })[];
     })[];
@@ -2866,10 +3615,13 @@ export type Scenario = {
   v: number;
   /** Warm-up period: requests made during this initial part of the run are excluded from the metrics. Range: 0s to 86400s. Default: `"0s"`. */
   warm_up?: string;
+  /** Alias of `warm_up`. Default: `"0s"`. */
+  warmup?: string;
   /** The traffic that each client sends, keyed by client name. */
   workload: Record<string, {
     /** The arrival process: whether requests arrive at even intervals or at random (Poisson). Default: `"poisson"`. */
     arrivals?: "constant" | "poisson";
+    /** Open loop: requests arrive at a given rate, regardless of responses. */
     loop: "open";
     /** The workload's request mix: its request types, read/write ratio and key distribution. */
     mix?: {
@@ -2900,6 +3652,8 @@ export type Scenario = {
       /** Time at which the traffic spike starts. Range: 0s to 86400s. Default: `"10s"`. */
       at?: string;
       /** Duration of the traffic spike. Range: 1ms to 86400s. Default: `"5s"`. */
+      duration?: string;
+      /** Duration of the traffic spike. Range: 1ms to 86400s. Default: `"5s"`. */
       lasts?: string;
       /** Request rate during the traffic spike. Range: 0.001/s to 1000000/s. Default: `"500/s"`. */
       rate?: string;
@@ -2911,6 +3665,7 @@ export type Scenario = {
   } | {
     /** A user journey: the sequence of reads and writes that each user repeats. Without a journey, each user picks operations at random according to `mix`. */
     journey?: ("read" | "write")[];
+    /** Closed loop: each user sends a request, waits for the response, pauses and repeats. */
     loop: "closed";
     /** The workload's request mix: its request types, read/write ratio and key distribution. */
     mix?: {
@@ -2929,6 +3684,8 @@ export type Scenario = {
     requests?: number | null;
     /** Think time: the pause between a response and the user's next request. Default: `"100ms"`. */
     think?: string;
+    /** Think time: the pause between a response and the user's next request. Default: `"100ms"`. */
+    think_time?: string;
     /** The node to which this client sends its requests. */
     to: string;
     /** Read-your-writes tokens: each read carries a token that identifies the user's last acknowledged write. A projection (read model) delays a read until the projection has applied the write that the read's token identifies. Only projections honour read-your-writes tokens; all other nodes ignore them. Default: `false`. */
@@ -2940,22 +3697,31 @@ export type Scenario = {
 
 /** One step of a handler. */
 export type Step = {
+  /** Processing time, as a constant or a distribution. It occupies a thread. */
   work: string;
 } | {
+  /** Calls this node and waits for the response. The handler fails if the call fails. */
   call: string;
 } | {
+  /** Calls these nodes concurrently. Every call must succeed. */
   parallel: string[];
 } | {
+  /** Calls these nodes without waiting for their responses. */
   async: string[];
 } | {
+  /** Reads the request's key from this store, even if the request is a write. */
   read: string;
 } | {
+  /** Writes the key to this store if it is unchanged since the preceding `read`; otherwise the handler fails with a conflict. */
   compare_and_set: string;
 } | {
+  /** Fails the request at random: a map from HTTP status to probability. */
   fail: Record<string, string>;
 } | {
+  /** A delay that holds the thread and uses no CPU, as a constant or a distribution. */
   wait: string;
 } | {
+  /** Runs one of several lists of steps, chosen at random by weight. */
   branch: {
     /** The steps to run if the handler takes this branch. */
     do: Step[];
@@ -2963,6 +3729,7 @@ export type Step = {
     weight?: number;
   }[];
 } | {
+  /** Poison requests: this percentage of client requests crashes the replica. */
   poison: string;
 } | {
   /** Whether a response from the `else` steps counts as degraded (a fallback), which excludes it from goodput. Set `degraded` to false if the `else` steps return a complete response, for example by failing over to another region. Default: `true`. */

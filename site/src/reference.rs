@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use netsplit_core::params::STANDARD_TERMS;
 use netsplit_core::scenario;
 use serde_json::Value;
 
@@ -21,7 +20,7 @@ const INTRODUCTION: &str = r#"    <p>For completion and validation in your edito
 
 /// The page.
 pub(crate) fn page() -> String {
-    let schema = scenario::schema();
+    let schema = scenario::annotated_schema();
     let parts = properties(&schema).filter(|(name, _)| !name.starts_with('$'));
     let sections: String = parts.map(|(name, part)| section(name, part)).collect();
     let step = section("step", &schema["$defs"]["step"]);
@@ -41,7 +40,8 @@ fn with_unique_anchors(html: &str) -> String {
 
 fn section(name: &str, part: &Value) -> String {
     let body = format!("<p>{}</p>{}", said(part), inside(part, name));
-    format!("    <h2 id=\"{name}\">{name}</h2>\n    {body}\n")
+    let (title, others) = spellings(name, part);
+    format!("    <h2 id=\"{name}\">{title}{others}</h2>\n    {body}\n")
 }
 
 fn properties(schema: &Value) -> impl Iterator<Item = (&String, &Value)> {
@@ -134,39 +134,49 @@ fn entry(name: &str, field: &Value, path: &str) -> String {
     } else {
         format!("<details><summary>Details</summary>{inside}</details>")
     };
-    let term = standard_term(name, field);
-    let term = term.map_or_else(String::new, |term| format!(" ({term})"));
+    let (name, others) = spellings(name, field);
     format!(
-        "<dt id=\"{path}\"><code>{name}</code>{term}</dt><dd>{}{more}</dd>",
+        "<dt id=\"{path}\"><code>{name}</code>{others}</dt><dd>{}{more}</dd>",
         said(field)
     )
 }
 
-/// The standard term for a key. A key can mean different things in different places, so its description must agree.
-fn standard_term(key: &str, field: &Value) -> Option<&'static str> {
-    let description = field["description"].as_str()?.to_lowercase();
-    let terms = STANDARD_TERMS.iter().filter(|(own, _)| *own == key);
-    let mut terms = terms.map(|(_, term)| *term);
-    terms.find(|term| description.contains(&term.to_lowercase()))
+/// The preferred spelling of a key or option, and the others as markup.
+fn spellings<'a>(canonical: &'a str, part: &'a Value) -> (&'a str, String) {
+    let mut all = part["spellings"]
+        .as_array()
+        .into_iter()
+        .flatten()
+        .filter_map(Value::as_str);
+    let Some(preferred) = all.next() else {
+        return (canonical, String::new());
+    };
+    let others = all.collect::<Vec<_>>().join("</code>, <code>");
+    (
+        preferred,
+        format!(" <small>(or <code>{others}</code>)</small>"),
+    )
 }
 
 /// One of several words, or of several objects that a field tells apart.
 fn one_of(choice: &Value, path: &str) -> String {
     let says = description(choice);
     if let Some(word) = choice["const"].as_str() {
-        return format!("<p class=\"choice\"><code>{word}</code> {says}</p>");
+        let (word, others) = spellings(word, choice);
+        return format!("<p class=\"choice\"><code>{word}</code>{others} {says}</p>");
     }
     let tag = properties(choice).find_map(|(name, field)| {
         let word = field["const"].as_str()?;
-        Some((format!("\"{name}\": \"{word}\""), word))
+        let (preferred, others) = spellings(word, field);
+        Some((format!("\"{name}\": \"{preferred}\""), word, others))
     });
-    let Some((title, word)) = tag else {
+    let Some((title, word, others)) = tag else {
         return entry_alone(choice, path, &says);
     };
     let path = format!("{path}.{word}");
     let (title, inside) = (escaped(&title), inside(choice, &path));
     format!(
-        "<details id=\"{path}\"><summary><code>{title}</code> {says}</summary>{inside}</details>"
+        "<details id=\"{path}\"><summary><code>{title}</code>{others} {says}</summary>{inside}</details>"
     )
 }
 
@@ -175,7 +185,12 @@ fn entry_alone(choice: &Value, path: &str, says: &str) -> String {
     let name = choice["required"][0].as_str().unwrap_or_default();
     let path = format!("{path}.{name}");
     let held = &choice["properties"][name];
-    let is_all = properties(choice).count() == 1 && held["description"].is_null();
+    let is_all = properties(choice).count() == 1 && !says.is_empty();
+    let says = if is_all {
+        format!("{says} {}", description(held))
+    } else {
+        says.to_owned()
+    };
     let inside = inside(if is_all { held } else { choice }, &path);
     format!("<div class=\"choice\" id=\"{path}\"><code>{name}</code> {says}{inside}</div>")
 }
@@ -197,6 +212,7 @@ mod tests {
             let count = page.matches(&format!("id=\"{id}\"")).count();
             assert_eq!(count, 1, "{id}");
         }
+        assert!(page.contains("<code>partitions</code> <small>(or <code>parallel</code>)"));
         assert!(
             page.contains("Simulated duration of the run. Range: 1ms to 86400s."),
             "{page}"
