@@ -72,7 +72,7 @@ impl Matrix {
     fn new() -> Self {
         Self {
             data: serde_json::from_str(include_str!("composition.json")).expect("valid JSON"),
-            schema: scenario::schema(),
+            schema: scenario::annotated_schema(),
         }
     }
 

@@ -84,7 +84,7 @@ fn refused() -> [Case; 7] {
             "nodes.bank.steps",
             json!([{ "debit": "here" }, { "credit": "nowhere" }]),
             "nodes.bank.steps.1",
-            "expected a participant (here, there), found \"nowhere\"",
+            "found the unknown participant \"nowhere\"; did you mean `here`?",
         ),
         (
             "nodes.accounts.snapshots",

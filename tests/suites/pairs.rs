@@ -114,7 +114,7 @@ fn transactions_that_cannot_be_are_refused() {
         (
             "nodes.router.pairs",
             json!(["swap"]),
-            "pairs: expected a request type from `requests` (audit, gift, look, post, search), found \"swap\"",
+            "pairs: found the unknown request type \"swap\"; expected one of audit, gift, look, post, search",
         ),
         (
             "nodes.router.pairs",

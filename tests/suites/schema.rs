@@ -61,6 +61,63 @@ fn the_schema_accepts_random_architectures() {
     }
 }
 
+#[test]
+fn the_schema_and_the_engine_agree_on_aliases() {
+    let validator = validator();
+    let node = |node: Value| json!({ "nodes": { "a": node } });
+    let spike = |spike: Value| json!({ "workload": { "a": { "loop": "open", "to": "b", "spike": spike } } });
+    for (mut value, is_valid) in [
+        (json!({ "slos": [] }), true),
+        (json!({ "slos": [], "objectives": [] }), false),
+        (
+            json!({ "calls": { "a->b": { "outlier_detection": { "max": "5%", "on": ["bad-gateway"] } } } }),
+            true,
+        ),
+        (
+            json!({ "faults": [{ "fault": "partition", "at": "1m", "duration": "1s", "from": ["a"] }] }),
+            true,
+        ),
+        (
+            node(json!({ "kind": "load-balancer", "to": {}, "zone": "eu/a" })),
+            true,
+        ),
+        (
+            node(json!({ "kind": "store", "zone": "eu/a", "zones": ["eu/a"] })),
+            false,
+        ),
+        (node(json!({ "kind": "client", "zones": ["eu/a"] })), true),
+        (
+            node(json!({ "kind": "client", "zones": ["eu/a", "eu/b"] })),
+            false,
+        ),
+        (node(json!({ "kind": "client", "threads": 2 })), false),
+        (
+            node(json!({ "kind": "service", "handlers": {}, "rollout": { "max_surge": "25%" } })),
+            true,
+        ),
+        (
+            node(json!({ "kind": "service", "handlers": {}, "rollout": { "max_surge": "25" } })),
+            false,
+        ),
+        (
+            spike(json!({ "at": "1s", "rate": "9/s", "duration": "1s" })),
+            true,
+        ),
+        (spike(json!({ "duration": "1s", "lasts": "1s" })), false),
+    ] {
+        value["v"] = 1.into();
+        for key in ["nodes", "workload"] {
+            value[key] = value.get(key).cloned().unwrap_or_else(|| json!({}));
+        }
+        assert_eq!(
+            scenario::Scenario::read_value(&value).is_ok(),
+            is_valid,
+            "engine: {value}"
+        );
+        assert_eq!(validator.is_valid(&value), is_valid, "schema: {value}");
+    }
+}
+
 /// A schema that accepts everything would pass the tests above.
 #[test]
 fn the_schema_refuses_what_the_engine_refuses() {

@@ -39,7 +39,7 @@ fn all_keys(schema: &Value) -> Vec<(String, &Value)> {
 
 #[test]
 fn every_optional_parameter_says_what_none_means() {
-    let schema = scenario::schema();
+    let schema = scenario::annotated_schema();
     let mut optional = all_keys(&schema);
     optional.retain(|(_, own)| own["anyOf"][1]["type"] == "null");
     assert!(optional.len() > 100, "{}", optional.len());
@@ -50,7 +50,7 @@ fn every_optional_parameter_says_what_none_means() {
 
 #[test]
 fn every_term_stands_for_a_key_or_a_value_of_the_schema() {
-    let schema = scenario::schema();
+    let schema = scenario::annotated_schema();
     let all = all_keys(&schema);
     let named = |key: &'static str| {
         all.iter()
@@ -73,13 +73,13 @@ fn lab(id: &str) -> Document {
 }
 
 #[test]
-fn a_standard_term_gets_a_suggestion_of_the_key() {
+fn an_unknown_key_gets_the_nearest_key_or_alias() {
     for (path, key) in [
-        ("slos", "objectives"),
-        ("nodes.app.threads", "concurrency"),
+        ("slo", "slos"),
+        ("nodes.app.treads", "threads"),
+        ("nodes.app.replcias", "replicas"),
         ("calls.users->lb.retries", "retry"),
-        ("calls.users->lb.circuit_breaker", "breaker"),
-        ("calls.users->lb.outlier_detection", "eject"),
+        ("calls.users->lb.outlierDetection", "outlier_detection"),
     ] {
         let fix = format!("did you mean `{key}`?");
         let mut document = lab("start");
@@ -95,11 +95,11 @@ fn a_standard_term_gets_a_suggestion_of_the_key() {
 
 #[test]
 fn an_error_in_a_file_has_its_line_and_column() {
-    let text = "{ \"v\": 1, \"workload\": {},\n  \"nodes\": { \"r\": { \"kind\": \"router\", \"shards\": [], \"virtual_nodes\": 8 } } }";
+    let text = "{ \"v\": 1, \"workload\": {},\n  \"nodes\": { \"r\": { \"kind\": \"router\", \"shards\": [], \"virtual_node\": 8 } } }";
     let issues = Document::parse(text).and_then(|document| document.scenario());
     let said = located(text, issues.expect_err("it is no key")).to_string();
     assert!(
-        said.ends_with("did you mean `points`? (line 2, column 53)"),
+        said.ends_with("did you mean `virtual_nodes`? (line 2, column 53)"),
         "{said}"
     );
 }
@@ -157,7 +157,7 @@ fn an_slo_is_set_by_its_path_and_checked() {
             "p99 <= soon",
             "a threshold for p99 such as 250ms, found \"soon\"",
         ),
-        ("speed >= 3", "found \"speed\""),
+        ("speed >= 3", "found the unknown metric \"speed\""),
     ] {
         let refused = apply(&mut document, "objectives.0.want", want).expect_err("it is no SLO");
         assert!(refused.problem.contains(words), "{refused}");

@@ -172,7 +172,7 @@ fn a_try_that_cannot_be_done_is_refused_with_its_path() {
         (
             json!({ "set": { "colour": "red" } }),
             "set",
-            "expected a control",
+            "found the unknown control",
         ),
         (json!({ "set": { "rate": "1ms" } }), "set", "a rate such as"),
         (json!({ "at": "31s" }), "at", "within the run (at most 30s)"),

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use netsplit_core::params::Field;
-use netsplit_core::scenario::{Scenario, Step};
+use netsplit_core::scenario::{self, Step};
 use netsplit_tests::typescript::{alias, interfaces};
 use serde_json::json;
 
@@ -26,7 +26,7 @@ const SOURCES: [&str; 5] = [
 fn the_types_are_those_of_the_core() {
     let about = "A scenario: a system with its workload, faults and SLOs.";
     let made = interfaces(&SOURCES, &["Summary", "Issue"])
-        + &alias("Scenario", about, &Scenario::schema())
+        + &alias("Scenario", about, &scenario::schema())
         + &alias("Step", "One step of a handler.", &Step::schema());
     let text = std::fs::read_to_string(FILE).expect("the types are there");
     let (own, frozen) = text

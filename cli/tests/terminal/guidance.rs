@@ -22,7 +22,9 @@ fn answers_lead_to_decisions_with_reasons_and_labs() {
     let wrong = netsplit(&["guide", "data=gold"]);
     assert_eq!(wrong.code, 2);
     assert!(
-        wrong.err.starts_with("data: expected one of "),
+        wrong
+            .err
+            .starts_with("data: found the unknown answer \"gold\"; "),
         "{}",
         wrong.err
     );

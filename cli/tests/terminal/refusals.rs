@@ -63,7 +63,10 @@ fn settings_that_are_not_allowed() {
     for (setting, part) in [
         ("rate", "NAME=VALUE"),
         ("=5", "NAME=VALUE"),
-        ("colour=red", "colour: expected a control (rate, "),
+        (
+            "colour=red",
+            "colour: found the unknown control or path \"colour\"; expected rate, ",
+        ),
         (
             "rate=9999999/s",
             "rate: expected 0.001/s to 1000000/s, found 9999999/s",
@@ -154,7 +157,7 @@ fn scenarios_that_cannot_be() {
         ),
         (
             changed("/nodes/app", calls("nowhere")),
-            "found a call to \"nowhere\"",
+            "found the unknown node \"nowhere\"",
         ),
         (
             with("/nodes", "kv", quorum),
@@ -170,7 +173,7 @@ fn scenarios_that_cannot_be() {
                 "faults",
                 json!([{ "fault": "crash", "at": "1s", "target": "moon" }]),
             ),
-            "faults.0.target: expected a node (app, users), an instance such as app/1, zone:REGION/ZONE, region:REGION, leader:STORE or leader:STORE+1, found \"moon\"",
+            "faults.0.target: found the unknown target \"moon\"; expected one of app, users (a target is a node, an instance such as app/1, zone:REGION/ZONE, region:REGION, leader:STORE or leader:STORE+1)",
         ),
     ] {
         let said = with_input(&["lint", "-"], text.as_bytes());
@@ -197,7 +200,10 @@ fn links_that_are_not_whole() {
         ("#s1=%%%".to_owned(), "damaged or truncated"),
         ("?lab=start&e=999".to_owned(), "a newer Netsplit"),
         ("?lab=start&x=AAAA".to_owned(), "damaged or truncated"),
-        ("?lab=nowhere".to_owned(), "lab: expected a lab (start, "),
+        (
+            "?lab=nowhere".to_owned(),
+            "lab: found the unknown lab \"nowhere\"; expected start, ",
+        ),
     ] {
         assert_refused(&netsplit(&["run", &link]), part);
     }

@@ -82,7 +82,10 @@ fn a_failure_by_design_was_inevitable_from_the_start() {
 fn what_cannot_be_searched_is_refused() {
     for (arguments, part) in [
         (["search", "--faults", "3..1"], "an ascending range"),
-        (["search", "--for", "happiness"], "expected an SLO such as"),
+        (
+            ["search", "--for", "happiness"],
+            "found the unknown verdict \"happiness\"",
+        ),
         (["search", "--runs", "0"], "from 1 to"),
         (
             ["inevitable", "--for", "conservation"],

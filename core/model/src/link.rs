@@ -495,7 +495,7 @@ mod tests {
                 "",
                 "expected 0.001/s to 1000000/s",
             ),
-            ("lab=start&colour=red", "", "expected a control (rate"),
+            ("lab=start&colour=red", "", "\"colour\"; expected rate"),
             ("lab=start&seed=-1", "", "whole number"),
             ("lab=start&t=soon", "", "a time such as"),
             ("lab=start&e=999", "", "a newer Netsplit"),

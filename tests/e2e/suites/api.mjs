@@ -142,13 +142,13 @@ export const tests = {
     const page = await elsewhere(world);
     const cases = [
       [["parse", "?lab=start&rate=fast"], "rate", 'expected a rate such as 100/s, 6/min or 3600/h, found "fast"'],
-      [["parse", "?lab=nowhere"], "lab", "expected a lab (start, ", 'found "nowhere"'],
+      [["parse", "?lab=nowhere"], "lab", 'found the unknown lab "nowhere"', "expected start, "],
       [["parse", "#s1=AAAA"], "s1", "damaged or truncated"],
       [["parse", 7], "link", 'expected a string such as "?lab=start&seed=7", found number'],
-      [["run", "nowhere"], "", "expected a lab (start, ", 'found "nowhere"'],
+      [["run", "nowhere"], "", 'found the unknown lab "nowhere"', "expected start, "],
       [["run", {}], "v", "expected a format version, found no version"],
       [["run", "{"], "", "invalid JSON"],
-      [["run", { v: 1, nodes: { a: { kind: "shop" } }, workload: {} }], "nodes.a.kind", "expected one of client", 'found "shop"'],
+      [["run", { v: 1, nodes: { a: { kind: "shop" } }, workload: {} }], "nodes.a.kind", 'found the unknown kind "shop"', "expected client, "],
       [["run", "start", { sed: 1 }], "options", 'expected the key seed, set or sample, found "sed"'],
       [["run", "start", { sample: 0 }], "options.sample", "expected an unsigned 32-bit integer of at least 1"],
       [["run", "start", { seed: -1 }], "options.seed", "expected an unsigned 32-bit integer, found"],

@@ -23,7 +23,7 @@ const FILES = {
   "another version": [() => scenario((it) => (it.v = 2)), /v: expected version 1, found version 2; .* newer Netsplit/],
   "deep nesting": [() => nesting(100_000), /invalid JSON: recursion limit exceeded/],
   "nesting just below the limit": [() => nesting(100), /nodes: expected an object .*, found a list/],
-  "an unknown field": [() => scenario((it) => (it.nodes.app.colour = 1)), /nodes\.app\.colour: expected one of kind, .*, found the unknown key "colour"/],
+  "an unknown field": [() => scenario((it) => (it.nodes.app.colour = 1)), /nodes\.app\.colour: found the unknown key "colour"; expected kind, /],
   "a wrong unit": [() => scenario((it) => (it.workload.users.rate = "5ms")), /workload\.users\.rate: expected a rate .*, found "5ms"/],
   "a number out of range": [() => scenario((it) => (it.nodes.app.replicas = 0)), /nodes\.app\.replicas: expected 1 to 1000, found 0/],
   "a million replicas": [() => scenario((it) => (it.nodes.app.replicas = 1e6)), /nodes\.app\.replicas: expected 1 to 1000, found 1000000/],
@@ -32,14 +32,14 @@ const FILES = {
     /nodes: expected 1 to 200 nodes, found 60003/,
   ],
   "a quorum larger than N": [() => scenario((it) => (it.nodes.db = quorum({ write: 5, read: 1 }))), /nodes\.db\.replication\.write: expected a value from 1 to 3 .*, found 5/],
-  "a call to nowhere": [() => scenario((it) => (it.nodes.app = calling("nowhere"))), /nodes\.app\.handlers\.any\.0: expected a node .*, found a call to "nowhere"/],
+  "a call to nowhere": [() => scenario((it) => (it.nodes.app = calling("nowhere"))), /nodes\.app\.handlers\.any\.0: found the unknown node "nowhere"; expected /],
   "a circle of calls": [
     () => scenario((it) => Object.assign(it.nodes, { app: calling("b"), b: calling("app") })),
     /nodes\.(app|b): expected an acyclic call graph, found the cycle app -> b -> app/,
   ],
   "a fault that hits nothing": [
     () => scenario((it) => (it.faults = [{ fault: "crash", at: "1s", target: "moon" }])),
-    /faults\.0\.target: expected a node .*, found "moon"/,
+    /faults\.0\.target: found the unknown target "moon"; expected /,
   ],
   "a name of markup and control characters": [
     () => scenario((it) => (it.nodes["<img src=x onerror='document.title=1'>\u0007\u001b[31m"] = { kind: "store" })),

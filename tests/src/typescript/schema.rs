@@ -46,6 +46,7 @@ fn written(schema: &Value, level: usize) -> String {
             level,
         )),
         Some("object") => object(schema, level),
+        None if schema.keys().all(|keyword| keyword == "description") => "unknown".to_owned(),
         other => panic!("a schema of type {other:?} is not known here"),
     }
 }

@@ -79,7 +79,7 @@ fn a_link_that_fits_no_revision_reports_the_current_lab() {
         let link = open(&settings);
         assert_eq!((&link.document, link.revision()), (&lab("current"), None));
         assert!(
-            link.problems[0].problem.contains("a control (current"),
+            link.problems[0].problem.contains("expected current, "),
             "{settings}"
         );
     }

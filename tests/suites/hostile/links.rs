@@ -28,8 +28,12 @@ fn open(query: &str, fragment: &str) -> Link {
 
 /// Links with one broken part: the query, the part that the problem names, and words of its sentence.
 const BROKEN: &[(&str, &str, &[&str])] = &[
-    ("lab=nowhere", "lab", &["found \"nowhere\"", "a lab (start"]),
-    ("lab=%3Cscript%3E", "lab", &["a lab (start"]),
+    (
+        "lab=nowhere",
+        "lab",
+        &["unknown lab \"nowhere\"", "expected start"],
+    ),
+    ("lab=%3Cscript%3E", "lab", &["expected start"]),
     (
         "lab=start&rate=fast",
         "rate",
@@ -98,7 +102,7 @@ const BROKEN: &[(&str, &str, &[&str])] = &[
     (
         "lab=load-balancing&balance=fair",
         "balance",
-        &["found \"fair\"", "random, round-robin"],
+        &["unknown option \"fair\"", "random, round-robin"],
     ),
 ];
 

@@ -184,12 +184,12 @@ fn what_cannot_be_read_is_refused_with_path_and_sentence() {
         (
             "/references/0/figures/0/tolerance",
             json!({ "nearly": 1 }),
-            "tolerance: expected one of {\"errors\": 4}",
+            "tolerance: found the unknown key \"nearly\"; expected one of errors",
         ),
         (
             "/references/0/figures/0/statistic",
             json!("mode"),
-            "expected one of mean, median, least, most, found \"mode\"",
+            "found the unknown option \"mode\"; expected one of mean, median, least, most",
         ),
         (
             "/references/0/seeds",

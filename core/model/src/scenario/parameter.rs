@@ -288,15 +288,13 @@ pub(crate) fn unknown_path(scenario: &Scenario, path: &str) -> String {
         let path = || all.iter().map(|(path, _)| path).find(|path| ends_so(path));
         control.map(|control| &control.name).or_else(path)
     });
-    match meant.next() {
-        Some(name) => format!(
-            "found the unknown control or path \"{}\"; did you mean `{name}`?",
-            shorten(path)
-        ),
-        None if path.contains('.') => {
-            unknown_key(path.split('.').next().unwrap_or_default(), &keys(""))
-        }
-        None => params::unknown("control or path", path, controls.iter().map(String::as_str)),
+    if let Some(name) = meant.next() {
+        let found = shorten(path);
+        return format!("found the unknown control or path \"{found}\"; did you mean `{name}`?");
+    }
+    match path.split_once('.') {
+        Some((first, _)) if !keys("").contains(&first) => unknown_key(first, &keys("")),
+        _ => params::unknown("control or path", path, controls.iter().map(String::as_str)),
     }
 }
 

@@ -63,10 +63,7 @@ fn each_type_has_its_handler_its_share_and_its_numbers() {
 fn what_is_no_type_is_refused() {
     let fine = "p99 <= 1s";
     let said = refused(fine, &json!(["quick", "quik"]));
-    assert!(
-        said.contains("expected a request type defined in `requests`"),
-        "{said}"
-    );
+    assert!(said.contains("found the unknown request type"), "{said}");
     let said = refused(fine, &json!(["never"]));
     assert!(
         said.contains("with a `share` above 0, found none"),
@@ -74,9 +71,9 @@ fn what_is_no_type_is_refused() {
     );
     let said = refused("p99 of quik <= 1s", &json!(["quick"]));
     assert!(
-        said.contains("`requests` (never, quick, slow), found \"quik\""),
+        said.contains("request type \"quik\"; did you mean `quick`?"),
         "{said}"
     );
     let said = refused("cost of quick <= 1", &json!(["quick"]));
-    assert!(said.contains("expected a metric"), "{said}");
+    assert!(said.contains("found the unknown metric"), "{said}");
 }

@@ -159,7 +159,7 @@ fn statements_that_make_no_sense_are_refused_at_their_place() {
             format!("{at}.0"),
             json!({ "require": "carl >= 100" }),
             "0.require",
-            "expected a column (ann, bob, checking, savings), found \"carl\"",
+            "found the unknown column \"carl\"; expected one of ann, bob, checking, savings",
         ),
         (
             format!("{at}.2"),
@@ -171,7 +171,7 @@ fn statements_that_make_no_sense_are_refused_at_their_place() {
             format!("{at}.2"),
             json!({ "write": { "carl": "ann" } }),
             "2.write.carl",
-            "savings), found \"carl\"",
+            "found the unknown column \"carl\"",
         ),
     ]);
 }
@@ -195,7 +195,7 @@ fn what_a_database_does_not_have_is_refused_where_it_is_wanted() {
             "nodes.app.handlers.any".to_owned(),
             json!([{ "transaction": "steal", "at": "bank" }]),
             "any.0.transaction",
-            "of bank (ann-deposits, ann-withdraws, bob-deposits, bob-withdraws), found \"steal\"",
+            "transaction \"steal\"; expected one of ann-deposits, ann-withdraws, bob-deposits, bob-withdraws",
         ),
         (
             "nodes.app.handlers.any".to_owned(),
@@ -207,7 +207,7 @@ fn what_a_database_does_not_have_is_refused_where_it_is_wanted() {
             "nodes.app.handlers.any".to_owned(),
             json!([{ "transaction": "steal", "at": "vault" }]),
             "any.0.at",
-            "found a call to \"vault\"",
+            "found the unknown node \"vault\"",
         ),
     ]);
 }

@@ -185,7 +185,10 @@ fn what_no_projection_can_follow_is_refused() {
         refused.unwrap_err().to_string()
     };
     let says = refused(json!({ "kind": "projection", "follows": "db" }), json!({}));
-    assert!(says.contains("expected an event store (orders)"), "{says}");
+    assert!(
+        says.contains("unknown event store") && says.contains("; expected orders"),
+        "{says}"
+    );
     let retries = json!({ "view->orders": { "timeout": "1s" } });
     let says = refused(
         json!({ "kind": "projection", "follows": "orders" }),

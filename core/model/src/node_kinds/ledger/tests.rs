@@ -155,14 +155,18 @@ fn a_state_machine_that_cannot_work_is_refused_at_its_place() {
         (
             "transitions.1.from",
             json!(["x"]),
-            "from: expected a known state",
+            "from: found the unknown state",
         ),
         (
             "transitions.1.into",
             json!("x"),
-            "into: expected a known state",
+            "into: found the unknown state",
         ),
-        ("transitions.1.on", json!("x"), "on: expected a known topic"),
+        (
+            "transitions.1.on",
+            json!("x"),
+            "on: found the unknown topic",
+        ),
         (
             "transitions.1",
             again,

@@ -132,7 +132,10 @@ fn only_lock_services_grant_locks_and_one_at_a_time() {
             locked("bank", json!([])),
             "a node of kind `locks`), found bank",
         ),
-        (locked("nowhere", json!([])), "found a call to \"nowhere\""),
+        (
+            locked("nowhere", json!([])),
+            "found the unknown node \"nowhere\"",
+        ),
         (
             locked("locks", locked("locks", json!([]))),
             "nested locks are not supported",

@@ -180,7 +180,7 @@ fn what_makes_no_sense_is_refused_where_it_stands() {
         (
             "nodes.router.everywhere",
             json!(["find"]),
-            "), found \"find\"",
+            "found the unknown request type \"find\"",
         ),
     ] {
         // Only ranges have borders.

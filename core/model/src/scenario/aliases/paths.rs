@@ -62,10 +62,11 @@ fn path_map(scenario: &Value, section: &str, map: &mut Value, issues: &mut Issue
     let mut normalized = Map::new();
     for (name, value) in entries {
         let (mut path, mut value) = (name.clone(), value.clone());
-        let mut controls = scenario["controls"].as_array().into_iter().flatten();
+        // A name without a dot may be a control. `apply` resolves it when the setting is used.
+        let is_path = section == "controls" || name.contains('.');
         if section == "provenance" {
             path = context.path(name);
-        } else if !controls.any(|control| control["name"] == *name) {
+        } else if is_path {
             path = context.path(name);
             context.value(&path, &mut value);
         }

@@ -116,16 +116,4 @@ fn add_key_aliases(object: &mut Value, key: &str) {
             object["dependentSchemas"][spelling]["properties"][other] = false.into();
         }
     }
-    if let Some(required) = object["required"].as_array_mut()
-        && let Some(index) = required.iter().position(|own| own == key)
-    {
-        required.remove(index);
-        let any: Value = spellings
-            .iter()
-            .map(|own| json!({ "required": [own] }))
-            .collect();
-        let mut all = object["allOf"].as_array().cloned().unwrap_or_default();
-        all.push(json!({ "anyOf": any }));
-        object["allOf"] = all.into();
-    }
 }

@@ -32,7 +32,7 @@ const fn also(canonical: &'static str, aliases: &'static [&'static str]) -> Key 
 /// The aliased keys of each object. Patterns use canonical keys, so an object comes before the objects inside it.
 #[rustfmt::skip]
 pub(super) static KEYS: &[(Pattern, &[Key])] = &[
-    (&[], &[renamed("objectives", &["slos"])]),
+    (&[], &[renamed("objectives", &["slos"]), also("warm_up", &["warmup"]), also("cool_down", &["cooldown"])]),
     (&["global"], &[
         also("loss", &["packet_loss"]),
         also("errors", &["error_rate"]),
@@ -72,7 +72,7 @@ pub(super) static KEYS: &[(Pattern, &[Key])] = &[
     (&["nodes", "*", "kind=balancer|service|router|cache|orchestrator|locks|projection|cluster"], &[also("replicas", &["instances"])]),
     (&["nodes", "*", "kind=balancer|service|store|projection|cluster"], &[also("zones", &["zone"])]),
     (&["nodes", "*", "kind=client"], &[also("zone", &["zones"])]),
-    (&["nodes", "*", "kind=service"], &[renamed("strain", &["contention"])]),
+    (&["nodes", "*", "kind=service"], &[renamed("strain", &["contention"]), also("warm_up", &["warmup"])]),
     (&["nodes", "*", "kind=router"], &[
         renamed("points", &["virtual_nodes", "vnodes"]),
         renamed("everywhere", &["scatter_gather"]),
@@ -90,6 +90,7 @@ pub(super) static KEYS: &[(Pattern, &[Key])] = &[
         renamed("longest", &["max_timeout"]),
         also("attempts", &["max_attempts"]),
     ]),
+    (&["nodes", "*", "autoscale"], &[also("min", &["min_replicas"]), also("max", &["max_replicas"])]),
     (&["nodes", "*", "connections"], &[renamed("most", &["max", "max_connections"])]),
     (&["nodes", "*", "warm_up"], &[renamed("lasts", &["duration"])]),
     (&["nodes", "*", "startup"], &[
@@ -114,7 +115,7 @@ pub(super) static KEYS: &[(Pattern, &[Key])] = &[
     ]),
     (&["nodes", "*", "replication", "mode=multi-leader"], &[renamed("exchange", &["anti_entropy"])]),
     (&["faults", "*", "fault=!restart|rollout|flush|set"], &[renamed("lasts", &["duration"])]),
-    (&["faults", "*", "fault=loss|errors"], &[renamed("share", &["ratio", "percentage"])]),
+    (&["faults", "*", "fault=loss|errors"], &[renamed("share", &["ratio", "percentage", "rate"])]),
     (&["faults", "*", "fault=rollout"], &[
         renamed("serve", &["min_available"]),
         also("errors", &["error_rate"]),

@@ -21,6 +21,13 @@ fn every_alias_names_a_declared_key_and_hides_none() {
             count += 1;
             let has = |key: &str| object["properties"].get(key).is_some();
             for key in *keys {
+                // The schema would demand the canonical spelling of a required key.
+                assert!(
+                    !object["required"]
+                        .as_array()
+                        .unwrap()
+                        .contains(&key.canonical.into())
+                );
                 assert!(has(key.canonical), "{owner:?} {}", key.canonical);
                 assert!(
                     !key.aliases.iter().any(|alias| has(alias)),
@@ -182,7 +189,7 @@ fn two_spellings_of_a_key_are_refused() {
         );
     }
     assert!(
-        normalized(json!({ "claims": [{ "set": { "slos": [], "objectives": [] } }] })).is_err()
+        normalized(json!({ "claims": [{ "set": { "slos.0": {}, "objectives.0": {} } }] })).is_err()
     );
 }
 

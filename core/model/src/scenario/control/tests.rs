@@ -72,7 +72,7 @@ fn what_is_not_allowed_is_refused_and_changes_nothing() {
         ("latency", "1h", "at most 1h"),
         ("queue", "33", "expected 0 to 32"),
         ("disk", "slow", "expected one of safe, fast"),
-        ("colour", "red", "expected a control"),
+        ("colour", "red", "found the unknown control"),
     ] {
         let mut changed = document();
         let problem = apply(&mut changed, name, text).unwrap_err().to_string();

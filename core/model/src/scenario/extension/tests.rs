@@ -113,13 +113,19 @@ fn plan(scenario: &Scenario) -> Result<Plan, String> {
 fn every_extension_has_an_owner_and_keys_of_its_own() {
     let mut schema = Scenario::declared_schema();
     for extension in EXTENSIONS {
-        let owners = owners::properties(&mut schema, extension.owner());
-        assert!(!owners.is_empty(), "{:?}", extension.owner());
-        for properties in owners {
+        let mut owners = 0;
+        scenario::pattern::each_schema(&mut schema, extension.owner(), &mut |owner| {
+            owners += 1;
             for (key, _) in extension.defaults() {
-                assert_eq!(properties.insert(key.clone(), Value::Null), None, "{key}");
+                let released = std::mem::replace(&mut owner["properties"][&key], json!({}));
+                if extension.is_percentages() {
+                    assert_eq!(released["anyOf"][0]["type"], "integer", "{key}");
+                } else {
+                    assert_eq!(released, Value::Null, "{key}");
+                }
             }
-        }
+        });
+        assert!(owners > 0, "{:?}", extension.owner());
     }
 }
 

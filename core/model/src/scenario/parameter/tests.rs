@@ -109,7 +109,7 @@ fn groups_are_added_with_their_defaults_or_as_json() {
 fn what_is_refused_says_what_is_allowed_and_changes_nothing() {
     for (name, text, part) in [
         ("nodes.s.concurrency", "0", "expected 1 to 100000"),
-        ("nodes.s.kind", "robot", "expected one of client"),
+        ("nodes.s.kind", "robot", "\"robot\"; expected client"),
         ("nodes.s.replication", "single", "expected default or JSON"),
         ("calls.a->s.breaker", "on", "expected default, none or JSON"),
         ("calls.a->s.breaker", "{", "invalid JSON"),
@@ -118,13 +118,17 @@ fn what_is_refused_says_what_is_allowed_and_changes_nothing() {
             r#"{ "failures": "x" }"#,
             "breaker.failures: expected",
         ),
-        ("calls.a->s.retry.on", "sadness", "expected one of error"),
+        (
+            "calls.a->s.retry.on",
+            "sadness",
+            "\"sadness\"; expected error",
+        ),
         (
             "calls.a->s.retry.bugdet.ratio",
             "2%",
-            "expected one of attempts, backoff",
+            "did you mean `budget`?",
         ),
-        ("calls.a->x.timeout", "2s", "expected a control"),
+        ("calls.a->x.timeout", "2s", "found the unknown control"),
         ("nodes.x.queue", "2", "expected one of a, s"),
         ("nodes.s.place.x", "2", "expected the path of a parameter"),
     ] {

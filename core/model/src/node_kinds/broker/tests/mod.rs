@@ -296,7 +296,7 @@ fn topics_that_lead_nowhere_are_refused() {
         (
             "nodes.shop.handlers.any",
             json!([{ "publish": "news", "to": "events" }]),
-            "expected a topic of the broker (jobs), found \"news\"",
+            "found the unknown topic \"news\"; expected jobs",
         ),
         (
             "nodes.shop.handlers.any",
@@ -311,7 +311,7 @@ fn topics_that_lead_nowhere_are_refused() {
         (
             "nodes.worker.handlers.news",
             json!([]),
-            "(read, write, any, jobs) or after the `endpoint` of a call, found \"news\"",
+            "handler name \"news\"; expected one of read, write, any, jobs",
         ),
         (
             "requests",

@@ -139,7 +139,7 @@ fn what_a_participant_cannot_stand_on_is_refused() {
     for (path, name, says) in [
         ("nodes.a.store", "db", "found db, which b also calls"),
         ("nodes.a.store", "b", "expected a store (db)"),
-        ("nodes.a.call", "x", "a service (the scenario has none)"),
+        ("nodes.a.call", "x", "service \"x\"; none is defined"),
     ] {
         let refused = stored("1/s", &single(), &[(path, json!(name))]).unwrap_err();
         assert!(refused.contains(says), "{refused}");
