@@ -26,11 +26,7 @@ impl Design {
             let new = self.new_control(path, &names)?;
             all.push(new);
         }
-        if all.is_empty() {
-            design.remove_section("controls");
-        } else {
-            design.value["controls"] = all.into();
-        }
+        design.value["controls"] = all.into();
         design.tried()
     }
 

@@ -25,8 +25,12 @@ impl Design {
         let earlier = OnceCell::new();
         loop {
             let document = self.document()?;
-            let Err(issues) = experiment::plan(&document) else {
-                return Ok(self);
+            let issues = match experiment::plan(&document) {
+                Ok(plan) => {
+                    self.plan = Some(plan.into());
+                    return Ok(self);
+                }
+                Err(issues) => issues,
             };
             let earlier =
                 earlier.get_or_init(|| experiment::plan(&self.original).err().unwrap_or_default());

@@ -20,13 +20,15 @@ pub use zones::Zones;
 
 use std::cell::RefCell;
 use std::rc::Rc;
+use std::sync::Arc;
 
 use netsplit_base::params::{Issue, Issues, shorten};
+use netsplit_engine::plan::Plan;
 use netsplit_model::node_kinds;
 use netsplit_model::node_kinds::contract::Site;
 use netsplit_model::scenario::{Document, POSITIONS};
 use serde::{Deserialize, Serialize};
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 /// A change of a diagram. Nodes have their names in the scenario, calls `caller->callee`.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -78,6 +80,14 @@ pub struct Edited {
 /// # Errors
 /// If there is no such part, or the plan refuses what would come of it.
 pub fn edit(document: &Document, edit: &Edit) -> Result<Edited, Issues> {
+    edit_and_plan(document, edit).map(|(edited, _)| edited)
+}
+
+/// The same, with the plan of the edited document if validating the edit has produced it.
+pub(crate) fn edit_and_plan(
+    document: &Document,
+    edit: &Edit,
+) -> Result<(Edited, Option<Arc<Plan>>), Issues> {
     let design = Design::of(document)?;
     let (design, new) = match edit {
         Edit::Add { kind, at } => design.add(kind, at.as_deref())?,
@@ -88,13 +98,22 @@ pub fn edit(document: &Document, edit: &Edit) -> Result<Edited, Issues> {
         Edit::Tidy => (design.tidy(), None),
         Edit::Zone { node, zone } => (design.zone(node, zone)?, None),
     };
-    let mut edited = Rc::unwrap_or_clone(design.document()?);
+    let validated = design.document()?;
+    let mut edited = Document::clone(&validated);
+    for key in ["calls", "controls", POSITIONS] {
+        let is_empty = |section: &Value| *section == json!({}) || *section == json!([]);
+        if edited.get(key).is_some_and(is_empty) && edited.get(key) != document.get(key) {
+            edited.set(key, Value::Null)?;
+        }
+    }
     track_changes(document.value(), &mut edited);
-    Ok(Edited {
+    let plan = design.plan.filter(|_| edited == *validated);
+    let edited = Edited {
         document: edited,
         new,
         dropped: design.dropped,
-    })
+    };
+    Ok((edited, plan))
 }
 
 /// A document that is being changed.
@@ -105,6 +124,8 @@ struct Design {
     original: Rc<Document>,
     /// The last document that was made of `value`. It keeps its parsed scenario.
     parsed: RefCell<Rc<Document>>,
+    /// The plan from the last validation, with which every edit of the system ends.
+    plan: Option<Arc<Plan>>,
     palette: Rc<Palette>,
     /// Parts that no longer fitted, in words.
     dropped: Vec<String>,
@@ -118,6 +139,7 @@ impl Design {
             value: document.value().clone(),
             parsed: RefCell::new(Rc::clone(&original)),
             original,
+            plan: None,
             palette: Rc::new(palette()),
             dropped: Vec::new(),
         })
@@ -131,12 +153,8 @@ impl Design {
         Ok(Rc::clone(&parsed))
     }
 
-    fn remove_section(&mut self, key: &str) {
-        self.value.as_object_mut().map(|all| all.remove(key));
-    }
-
     fn tidy(mut self) -> Self {
-        self.remove_section(POSITIONS);
+        self.value.as_object_mut().map(|all| all.remove(POSITIONS));
         for (_, node) in self.value["nodes"].as_object_mut().into_iter().flatten() {
             node.as_object_mut().map(|node| node.remove("place"));
         }
@@ -264,6 +282,13 @@ impl Design {
             let mut anew = self.clone();
             anew.wire(new, to)?;
             anew.cut(from, to);
+            let call = format!("{from}->{to}");
+            if self.value["calls"]
+                .get(&call)
+                .is_some_and(|policies| *policies != json!({}))
+            {
+                anew.dropped.push(format!("call policies of {call}"));
+            }
             anew.connect(from, new).map_err(|_| refused)
         })
     }
@@ -338,16 +363,10 @@ impl Design {
                 _ => design.cut(&caller, part),
             }
         }
-        for all in ["nodes", "workload"] {
-            design.value[all]
-                .as_object_mut()
-                .map(|all| all.remove(part));
-        }
-        if let Some(Value::Object(positions)) = design.value.get_mut(POSITIONS)
-            && positions.remove(part).is_some()
-            && positions.is_empty()
-        {
-            design.remove_section(POSITIONS);
+        for key in ["nodes", "workload", POSITIONS] {
+            if let Some(Value::Object(section)) = design.value.get_mut(key) {
+                section.remove(part);
+            }
         }
         design.drop_policies(part);
         design.tried()

@@ -44,7 +44,11 @@ impl PartialEq for Design {
 
 impl Design {
     /// A link may hold values that do not fit together: then the words are those of the original, and the run is refused.
-    pub(super) fn of(document: &Document, original: &Document) -> Result<Arc<Self>, Issues> {
+    pub(super) fn of(
+        document: &Document,
+        text: String,
+        original: &Document,
+    ) -> Result<Arc<Self>, Issues> {
         let scenario = document.scenario().or_else(|_| original.scenario())?;
         let nodes = document.get("nodes").and_then(Value::as_object);
         let nodes = || nodes.into_iter().flatten();
@@ -59,7 +63,7 @@ impl Design {
         );
         let positions = document.positions();
         Ok(Arc::new(Self {
-            text: document.text(),
+            text,
             outline: Arc::new(Outline::of(&scenario)),
             standard: standard_among(&controls, &global),
             controls,
@@ -206,7 +210,7 @@ impl Opened {
     /// # Errors
     /// If its original is no scenario.
     pub fn of(link: &Link) -> Result<Self, Issues> {
-        let design = |document| Design::of(document, &link.original);
+        let design = |document: &Document| Design::of(document, document.text(), &link.original);
         let own = (design(&link.document)?, link.seed);
         let baseline = link.baseline();
         let (first, second) = match &baseline {

@@ -3,7 +3,9 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
+use netsplit_analysis::experiment;
 use netsplit_base::params::Issues;
+use netsplit_engine::plan::Plan;
 use netsplit_model::scenario::Document;
 
 /// The original, A, and the scenario before and after a change.
@@ -11,7 +13,15 @@ const KEPT: usize = 4;
 
 /// The documents of the last few texts, the latest first.
 #[derive(Default, Debug)]
-pub struct Documents(RefCell<Vec<(String, Arc<Document>)>>);
+pub struct Documents(RefCell<Vec<Entry>>);
+
+#[derive(Debug)]
+struct Entry {
+    text: String,
+    document: Arc<Document>,
+    /// The plan from its validation, until a run takes it.
+    plan: Option<Arc<Plan>>,
+}
 
 impl Documents {
     /// The document of a text, which is parsed only if it is none of the last.
@@ -20,13 +30,41 @@ impl Documents {
     /// Those of [`Document::parse`].
     pub fn read(&self, text: &str) -> Result<Arc<Document>, Issues> {
         let mut kept = self.0.borrow_mut();
-        let latest = match kept.iter().position(|(known, _)| known == text) {
+        let latest = match kept.iter().position(|entry| entry.text == text) {
             Some(place) => kept.remove(place),
-            None => (text.to_owned(), Arc::new(Document::parse(text)?)),
+            None => Entry {
+                text: text.to_owned(),
+                document: Arc::new(Document::parse(text)?),
+                plan: None,
+            },
         };
         kept.insert(0, latest);
         kept.truncate(KEPT);
-        Ok(Arc::clone(&kept[0].1))
+        Ok(Arc::clone(&kept[0].document))
+    }
+
+    /// Reads `text`, the text of a changed document, without repeating the validation and planning of that document.
+    pub(super) fn keep(
+        &self,
+        text: &str,
+        document: Document,
+        plan: Option<Arc<Plan>>,
+    ) -> Result<Arc<Document>, Issues> {
+        // The page hands the text back, and a float may read back differently.
+        let read = self.read(text)?;
+        if *read != document {
+            return Ok(read);
+        }
+        let latest = &mut self.0.borrow_mut()[0];
+        (latest.document, latest.plan) = (Arc::new(document), plan);
+        Ok(Arc::clone(&latest.document))
+    }
+
+    /// The plan of a text.
+    pub(super) fn plan(&self, text: &str) -> Result<Arc<Plan>, Issues> {
+        let document = self.read(text)?;
+        let kept = self.0.borrow_mut()[0].plan.take();
+        kept.map_or_else(|| experiment::plan(&document).map(Arc::new), Ok)
     }
 }
 

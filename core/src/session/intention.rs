@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use netsplit_analysis::experiment;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::time::Span;
 use netsplit_model::scenario::{Document, POSITIONS, change, changed, read_json};
@@ -68,13 +69,14 @@ impl Intention {
         documents: &Documents,
     ) -> Result<Amended, Issues> {
         let (now, then) = (|| documents.read(scenario), || documents.read(original));
-        let design = |document: Document| {
-            // The page hands the text back, so that is what counts.
-            let document = documents.read(&document.text())?;
+        let planned = |document: Document, plan| {
+            let text = document.text();
+            let document = documents.keep(&text, document, plan)?;
             // A value may be fine by itself and still not fit the rest.
             document.scenario()?;
-            Design::of(&document, &*then()?)
+            Design::of(&document, text, &*then()?)
         };
+        let design = |document| planned(document, None);
         match self {
             Self::Open(source) => Ok(Amended::Opened(Box::new(source.open()?))),
             Self::Set(..) | Self::Change(_) | Self::Intervene(..) | Self::Remove(_) => {
@@ -84,11 +86,15 @@ impl Intention {
                 let act = |document: &mut Document| try_out(document, &*then()?, *place);
                 design(amend(&*now()?, act)?).map(Amended::Changed)
             }
-            Self::Write(text) => design(runnable(text)?).map(Amended::Changed),
+            Self::Write(text) => {
+                let document = Document::parse(text)?;
+                let plan = experiment::plan(&document)?;
+                planned(document, Some(plan.into())).map(Amended::Changed)
+            }
             Self::Edit(edit) => {
-                let edited = editor::edit(&*now()?, edit)?;
+                let (edited, plan) = editor::edit_and_plan(&*now()?, edit)?;
                 Ok(Amended::Edited {
-                    design: design(edited.document)?,
+                    design: planned(edited.document, plan)?,
                     new: edited.new,
                     dropped: edited.dropped,
                 })

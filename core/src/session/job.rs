@@ -3,9 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use netsplit_analysis::experiment;
 use netsplit_base::luck::Seed;
-use netsplit_base::params::Issues;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
@@ -84,17 +82,16 @@ pub(super) struct Job {
 }
 
 impl Job {
-    /// Plans a run. `document` is the parsed scenario of the key.
-    pub(super) fn start(key: RunKey, document: &Document) -> Result<Self, Issues> {
-        let plan = Arc::new(experiment::plan(document)?);
+    /// Starts a run. `plan` is that of the key's scenario.
+    pub(super) fn start(key: RunKey, plan: Arc<Plan>) -> Self {
         let simulation = Simulation::new(Arc::clone(&plan), Seed(u64::from(key.seed)));
-        Ok(Self {
+        Self {
             simulation: Some(Box::new(simulation)),
             key,
             plan,
             events: 0,
             recording: None,
-        })
+        }
     }
 
     /// A job whose recording exists already.

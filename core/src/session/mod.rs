@@ -247,8 +247,8 @@ impl Session {
         if let Some(job) = self.past.reuse(&key).or(started) {
             return Ok(job);
         }
-        let document = self.documents.read(&key.scenario)?;
-        Job::start(key, &document)
+        let plan = self.documents.plan(&key.scenario)?;
+        Ok(Job::start(key, plan))
     }
 
     /// Answers a run request from the cache, starts the run, or refuses it.

@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use netsplit_analysis::experiment;
 use netsplit_model::scenario::Document;
 use serde::{Deserialize, Serialize};
 
@@ -101,7 +102,7 @@ impl Prefetcher {
         self.take(&key).or_else(|| {
             // Parsed here, so that speculation does not evict the documents that requests use.
             let document = Document::parse(&key.scenario).ok()?;
-            Job::start(key, &document).ok()
+            Some(Job::start(key, experiment::plan(&document).ok()?.into()))
         })
     }
 }

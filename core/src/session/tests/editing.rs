@@ -203,6 +203,7 @@ fn an_edit_drops_only_the_parts_that_it_invalidates() {
         "calls.app->mail",
         json!({ "timeout": "1s", "discovery": { "registry": "names" } }),
     );
+    before["nodes"]["mail"]["registers"] = json!({ "at": "names" });
     before["nodes"]["names"] = json!({ "kind": "registry" });
     assert_eq!(
         after(&before, &insert)["calls"]["app->balancer"],
