@@ -1,9 +1,7 @@
 //! Smooth curves through points, and what lies on them.
 
-use std::fmt::Write as _;
-
 use crate::geometry::Point;
-use crate::number::print;
+use crate::number::append;
 
 /// Straight pieces that a cubic piece is measured by.
 const PIECES: usize = 20;
@@ -20,7 +18,7 @@ pub(crate) struct Curve {
 impl Curve {
     /// The curve of these pieces.
     pub(crate) fn new(pieces: Vec<[Point; 4]>) -> Self {
-        let mut marks: Vec<(f64, Point)> = Vec::new();
+        let mut marks: Vec<(f64, Point)> = Vec::with_capacity(pieces.len() * (PIECES + 1));
         for piece in &pieces {
             for step in 0..=PIECES {
                 let point = bezier(piece, step as f64 / PIECES as f64);
@@ -87,19 +85,23 @@ impl Curve {
     /// Its path data.
     pub(crate) fn data(&self) -> String {
         let mut data = String::new();
-        for [start, first, second, end] in &self.pieces {
-            if data.is_empty() {
-                let _ = write!(data, "M{} {}", print(start.x), print(start.y));
+        let mut push = |before: char, point: &Point| {
+            data.push(before);
+            append(&mut data, point.x);
+            data.push(' ');
+            append(&mut data, point.y);
+        };
+        for (index, [start, first, second, end]) in self.pieces.iter().enumerate() {
+            if index == 0 {
+                push('M', start);
             }
-            let straight = start == first && second == end;
-            data.push(if straight { 'L' } else { 'C' });
-            let points = [first, second, end];
-            let used = if straight { &points[2..] } else { &points[..] };
-            let words: Vec<String> = used
-                .iter()
-                .map(|point| format!("{} {}", print(point.x), print(point.y)))
-                .collect();
-            data.push_str(&words.join(" "));
+            if start == first && second == end {
+                push('L', end);
+            } else {
+                push('C', first);
+                push(' ', second);
+                push(' ', end);
+            }
         }
         data
     }

@@ -90,6 +90,9 @@ pub fn name(text: &str) -> String {
 
 /// A text as it may be shown: one line, nothing invisible, at most `limit` characters.
 pub fn shown(text: &str, limit: usize) -> String {
+    if text.len() <= limit && text.bytes().all(|byte| byte.is_ascii_graphic()) {
+        return text.to_owned();
+    }
     // A hostile text may be long: what lies beyond any limit is never looked at.
     let mut kept: Vec<char> = Vec::new();
     let mut marks = 0;

@@ -66,10 +66,14 @@ impl Room {
     pub(super) fn curves_near(&self, rect: &Rect, margin: f64) -> Vec<(usize, f64)> {
         let near = rect.grown(margin);
         let points = self.cells(&near).flat_map(|cell| &cell.points);
-        let mut found: Vec<(usize, f64)> = points
-            .filter(|(_, point)| near.holds(*point))
-            .map(|(curve, point)| (*curve, rect.distance(*point)))
-            .collect();
+        let mut found: Vec<(usize, f64)> = Vec::new();
+        for (curve, point) in points.filter(|(_, point)| near.holds(*point)) {
+            // The points of a curve are adjacent within a cell, which leaves little to sort.
+            match found.last_mut() {
+                Some((last, least)) if last == curve => *least = least.min(rect.distance(*point)),
+                _ => found.push((*curve, rect.distance(*point))),
+            }
+        }
         sort::by(&mut found, |a, b| a.0.cmp(&b.0).then(a.1.total_cmp(&b.1)));
         found.dedup_by_key(|(curve, _)| *curve);
         found.retain(|(_, distance)| *distance < margin);
