@@ -54,7 +54,9 @@ impl<T: Field> Held for T {
 impl Declaration {
     /// Name in the scenario.
     pub fn name(&self) -> &'static str {
-        self.identifier.trim_start_matches("r#")
+        self.identifier
+            .strip_prefix("r#")
+            .unwrap_or(self.identifier)
     }
 
     /// True if a magnitude is within the range; otherwise an issue says which values are allowed.

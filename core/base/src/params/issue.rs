@@ -37,7 +37,7 @@ impl Path {
         if self.0.is_empty() {
             Self(name)
         } else {
-            Self(format!("{}.{name}", self.0))
+            Self([self.0.as_str(), &name].join("."))
         }
     }
 

@@ -163,9 +163,19 @@ fn of_slots(
     let line = |(index, node, capacity): (usize, &NodeShape, Capacity)| {
         let own = node.first as usize..(node.first + node.replicas) as usize;
         let processes = &facts.recording.processes[own];
+        let mut areas = vec![0; course.bins()];
+        for series in processes {
+            for (sum, bin) in areas.iter_mut().zip(&series.bins) {
+                *sum += area(bin);
+            }
+        }
         let at = |moment| {
-            let of_bin = |bin| processes.iter().map(|series| area(&series.bins[bin])).sum();
-            value(index, &capacity, course.sum(moment, of_bin), moment)
+            value(
+                index,
+                &capacity,
+                course.sum(moment, |bin| areas[bin]),
+                moment,
+            )
         };
         Line::new(&*node.label, course.moments().map(at).collect())
     };

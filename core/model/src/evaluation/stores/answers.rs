@@ -64,21 +64,32 @@ fn as_store_calls(facts: &Facts<'_>) -> Vec<StoreCall> {
             stores.push(path);
         }
     }
-    let mut calls = Vec::new();
-    for (request, own) in requests() {
-        let path = &paths[&source(recording, request)];
-        let concerns = |store: &DataPath| match own.kind {
-            Verb::Read => store == path,
-            Verb::Write | Verb::CompareAndSet | Verb::Event => !path.is_unrelated_to(store),
+    // By source: the stores that it concerns, and whether its path has values.
+    let mut targets = BTreeMap::new();
+    for (source @ (.., writes), path) in &paths {
+        let concerns = |store: &DataPath| {
+            if *writes {
+                !path.is_unrelated_to(store)
+            } else {
+                store == path
+            }
         };
-        let stores = (0..).zip(&stores).filter(|(_, store)| concerns(store));
-        calls.extend(stores.map(|(store, _)| store_call(store, request, own, path)));
+        let concerned = (0..).zip(&stores).filter(|(_, store)| concerns(store));
+        let concerned: Vec<u16> = concerned.map(|(store, _)| store).collect();
+        targets.insert(*source, (concerned, path.has_values()));
+    }
+    let mut calls = Vec::with_capacity(recording.operations.len());
+    for (request, own) in requests() {
+        let (stores, has_values) = &targets[&source(recording, request)];
+        for store in stores {
+            calls.push(store_call(*store, request, own, *has_values));
+        }
     }
     calls
 }
 
-fn store_call(store: u16, request: u32, own: &ClientRequest, path: &DataPath) -> StoreCall {
-    let is_from_backend = own.value == 0 && !path.has_values();
+fn store_call(store: u16, request: u32, own: &ClientRequest, has_values: bool) -> StoreCall {
+    let is_from_backend = own.value == 0 && !has_values;
     StoreCall {
         store,
         value: if is_from_backend {

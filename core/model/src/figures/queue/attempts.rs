@@ -202,6 +202,7 @@ impl Fold<'_> {
     }
 
     /// The oldest of the recent attempts with this key that meets a condition.
+    #[inline]
     fn find(&self, key: Key, wanted: impl Fn(&Attempt) -> bool) -> Option<usize> {
         let (mut next, mut oldest) = (self.latest.get(key), None);
         for _ in 0..TWINS {
@@ -310,6 +311,9 @@ impl Fold<'_> {
 
     /// Starts requests until the queue has the recorded length.
     fn dequeue(&mut self, now: Instant, process: u32, length: u32) {
+        if self.queues[process as usize].length <= length {
+            return;
+        }
         let order = self.order(process);
         let queue = &mut self.queues[process as usize];
         let is_standing = now - queue.since >= STANDING;

@@ -11,6 +11,7 @@ use netsplit_engine::recording::{Recording, What};
 use netsplit_engine::vocabulary::{MessageKind, Observed, ReportName};
 
 use super::attempts::Attempts;
+use super::latest::Latest;
 use super::{Gate, GateState};
 use crate::node_kinds::cache::cache_of;
 
@@ -77,22 +78,30 @@ fn operations(
     };
     let cleared = recording.entries.iter().filter(|entry| entry.what == empty);
     all.extend(cleared.map(|entry| (entry.at, 0, Change::Cleared)));
-    sort::by_key(&mut all, |own| own.0);
-    all
+    // The reads are most of the list and already in reverse order, so the sort only has to merge them in.
+    let (mut order, others): (Vec<_>, Vec<_>) =
+        (0..all.len()).partition(|index| all[*index].2 == Change::Read);
+    order.extend(others);
+    sort::by_key(&mut order, |index| (all[*index].0, *index));
+    order.into_iter().map(|index| all[index]).collect()
 }
 
 /// The changes of each key, with the evictions that LRU order implies.
 fn histories(all: &[(Instant, u32, Change)], capacity: u32) -> Vec<(u32, Vec<(Instant, Change)>)> {
-    let mut keys: Vec<_> = all.iter().map(|own| own.1).collect();
-    sort::ascending(&mut keys);
-    keys.dedup();
-    let slot = |key: u32| keys.partition_point(|own| *own < key);
-    let mut histories: Vec<_> = keys.iter().map(|key| (*key, Vec::new())).collect();
+    let (mut histories, mut known) = (Vec::new(), Latest::with_capacity(all.len()));
+    let slot = |&(_, key, _): &(Instant, u32, Change)| {
+        known.get((0, key, 0)).unwrap_or_else(|| {
+            known.insert((0, key, 0), histories.len());
+            histories.push((key, Vec::new()));
+            histories.len() - 1
+        })
+    };
+    let slots: Vec<_> = all.iter().map(slot).collect();
     // For each cached key, the position of its last use.
-    let mut used = vec![None; keys.len()];
+    let mut used = vec![None; histories.len()];
     let (mut size, mut oldest) = (0, 0);
-    for (position, &(at, key, change)) in all.iter().enumerate() {
-        let own = slot(key);
+    for (position, &(at, _, change)) in all.iter().enumerate() {
+        let own = slots[position];
         histories[own].1.push((at, change));
         size -= u32::from(used[own].is_some());
         used[own] = match change {
@@ -107,7 +116,7 @@ fn histories(all: &[(Instant, u32, Change)], capacity: u32) -> Vec<(u32, Vec<(In
             capacity
         };
         while size > room {
-            let victim = slot(all[oldest].1);
+            let victim = slots[oldest];
             if used[victim].take_if(|last| *last == oldest).is_some() {
                 size -= 1;
                 let why = if room == 0 { change } else { Change::Evicted };
@@ -116,7 +125,7 @@ fn histories(all: &[(Instant, u32, Change)], capacity: u32) -> Vec<(u32, Vec<(In
             oldest += 1;
         }
     }
-    sort::by_key(&mut histories, |own| u32::MAX - own.1.len() as u32);
+    sort::by_key(&mut histories, |own| (u32::MAX - own.1.len() as u32, own.0));
     histories.truncate(KEYS);
     for (_, changes) in &mut histories {
         changes.retain(|own| own.1 != Change::Read);

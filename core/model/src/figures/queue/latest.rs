@@ -3,8 +3,6 @@
 //! The trace of a lab has up to a million messages, and each needs a lookup. A `BTreeMap` took as long for them as the simulation.
 //! The table cannot be iterated, so its order affects nothing.
 
-use netsplit_base::luck::mixed;
-
 /// The link of the request, the client's request and the attempt number.
 pub(super) type Key = (u32, u32, u16);
 
@@ -30,12 +28,14 @@ impl Latest {
         Self(vec![vacant; (keys + keys / 2 + 1).next_power_of_two()])
     }
 
+    #[inline]
     pub(super) fn get(&self, key: Key) -> Option<usize> {
         let index = self.0[self.position(key)].index;
         (index != VACANT).then_some(index as usize)
     }
 
     /// Returns the index that it replaces.
+    #[inline]
     pub(super) fn insert(&mut self, key: Key, index: usize) -> Option<usize> {
         let position = self.position(key);
         let index = index as u32;
@@ -44,11 +44,14 @@ impl Latest {
     }
 
     /// The slot that has the key, or else the vacant one where it belongs.
+    #[inline]
     fn position(&self, key: Key) -> usize {
         let (link, request, attempt) = key;
         let mask = self.0.len() - 1;
         let word = u64::from(link) << 40 ^ u64::from(attempt) << 32 ^ u64::from(request);
-        let mut position = mixed(word) as usize & mask;
+        // Fibonacci hashing spreads consecutive request numbers evenly, so collisions are rare.
+        let hash = word.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32;
+        let mut position = ((hash * self.0.len() as u64) >> 32) as usize;
         while self.0[position].index != VACANT && self.0[position].key != key {
             position = (position + 1) & mask;
         }

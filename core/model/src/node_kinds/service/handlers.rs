@@ -38,7 +38,9 @@ pub(super) fn check(service: &Service, site: Site<'_>, path: &Path, issues: &mut
     for (operation, steps) in &service.handlers {
         let path = path.child("handlers").child(operation);
         let types = site.scenario.requests.keys().map(String::as_str);
-        let known = OPERATIONS.into_iter().chain(types).chain(site.topics());
+        // Listing the topics visits every node.
+        let topics = std::iter::once_with(|| site.topics()).flatten();
+        let known = OPERATIONS.into_iter().chain(types).chain(topics);
         if !known.clone().any(|known| known == operation) && !*has_endpoints {
             let problem = unknown("handler name", operation, known);
             let rule =
@@ -85,7 +87,7 @@ pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Not
     // Finding the endpoints walks every step of the scenario.
     let (called, topics) = (
         LazyCell::new(|| endpoints::names(site.scenario)),
-        site.topics(),
+        LazyCell::new(|| site.topics()),
     );
     let unused = service.handlers.keys().filter(|name| {
         !(OPERATIONS.contains(&name.as_str())
