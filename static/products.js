@@ -1,7 +1,7 @@
 // The policies of a call as configuration of products. The page loads this when a call is selected, for a node's product defaults,
 // when latencies are imported, and for a scenario in YAML.
 // publish.mjs writes the name of the tools binary, which changes with each build.
-import load, { convertScenario, decodeText, defaults, exported, formats, importFormats, nodeDefaults, readConfiguration, readLatencies } from "./TOOLS.js";
+import load, { convertScenario, decodeFile, defaults, exported, formats, importFormats, nodeDefaults, readConfiguration, readLatencies } from "./TOOLS.js";
 import { ImportForm, element } from "./import-form.js?TOOLS";
 
 export * as tools from "./TOOLS.js";
@@ -151,5 +151,5 @@ export async function scenarioJson(source) {
  */
 export async function scenarioText(source) {
   await loadTools();
-  return decodeText(new Uint8Array(await new Blob([source]).arrayBuffer()));
+  return decodeFile(new Uint8Array(await new Blob([source]).arrayBuffer()));
 }

@@ -26,8 +26,8 @@ pub fn convert_scenario(bytes: &[u8]) -> Result<String, String> {
 ///
 /// # Errors
 /// A sentence, if the file is not text.
-#[wasm_bindgen(js_name = decodeText, skip_typescript)]
-pub fn decode_text(bytes: &[u8]) -> Result<String, String> {
+#[wasm_bindgen(js_name = decodeFile, skip_typescript)]
+pub fn decode_file(bytes: &[u8]) -> Result<String, String> {
     input::decode(bytes).map_err(|refusal| refusal.problem)
 }
 
