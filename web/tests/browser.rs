@@ -4,8 +4,8 @@
 
 use netsplit_core::link::Link;
 use netsplit_core::session::Opened;
-use netsplit_web::store::State;
 use netsplit_web::browser::{self, address};
+use netsplit_web::store::State;
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
 
 wasm_bindgen_test_configure!(run_in_browser);

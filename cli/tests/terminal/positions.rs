@@ -58,12 +58,16 @@ fn an_error_in_a_file_has_the_position_of_its_key() {
 fn an_error_caused_by_set_has_no_position() {
     let name = file("positions-valid.json", SCENARIO.as_bytes());
     assert_eq!(netsplit(&["run", &name]).code, 0);
-    for (path, value) in [
-        ("nodes.app.replicas", "two"),
-        ("workload.users.to", "nowhere"),
+    for (path, value, fix) in [
+        ("nodes.app.replicas", "two", ""),
+        (
+            "workload.users.to",
+            "nowhere",
+            "; expected one of app, users",
+        ),
     ] {
         let said = netsplit(&["run", &name, "--set", &format!("{path}={value}")]);
-        assert_error(&said, path, &format!("\"{value}\""));
+        assert_error(&said, path, &format!("\"{value}\"{fix}"));
     }
 }
 
@@ -75,7 +79,11 @@ fn a_wrong_value_that_set_replaces_lends_it_no_position() {
     );
     let arguments = ["run", "-", "--set", "workload.users.to=elsewhere"];
     let said = with_input(&arguments, text.as_bytes());
-    assert_error(&said, "workload.users.to", "\"elsewhere\"");
+    assert_error(
+        &said,
+        "workload.users.to",
+        "\"elsewhere\"; expected one of app, users",
+    );
 }
 
 const YAML: &str = "\

@@ -488,7 +488,7 @@ mod tests {
     #[test]
     fn broken_links_say_what_is_wrong_and_load_the_rest() {
         for (query, fragment, part) in [
-            ("lab=nowhere", "", "expected a lab (start"),
+            ("lab=nowhere", "", "unknown lab \"nowhere\"; expected start"),
             ("lab=start&rate=fast", "", "expected a rate"),
             (
                 "lab=start&rate=9999999/s",
