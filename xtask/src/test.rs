@@ -4,7 +4,7 @@ use crate::build::{self, Optimised};
 use crate::run::{check_all, command, printed, step};
 use crate::setup::{self, Browser, FLAGS};
 use crate::toolchain::{self, WASM};
-use crate::{Outcome, fuzz, package, places, python, size};
+use crate::{Outcome, fuzz, lint, package, places, python, size};
 use clap::{Args, ValueEnum};
 use serde_json::json;
 use std::path::PathBuf;
@@ -31,6 +31,8 @@ pub(crate) struct Options {
 /// A stage of the tests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Stage {
+    /// The checks of `cargo xtask lint`. The site builds meanwhile.
+    Lint,
     /// The Rust tests that run without a browser.
     Native,
     /// The Python package, with the extension module of the native tests' build.
@@ -139,6 +141,7 @@ impl Run<'_> {
     fn stage(&self, stage: Stage) -> Outcome {
         let browser = self.options.browser;
         match stage {
+            Stage::Lint => lint::lint(),
             Stage::Native => native(self.options.full),
             Stage::Python => python::test(),
             Stage::Journeys => self.end_to_end(Optimised::Engine, "journeys", browser),
