@@ -3,7 +3,8 @@
 use netsplit_core::config_import::{ImportOptions, detect, import_with};
 use netsplit_core::input::Refusal;
 use netsplit_core::params::{Issue, Issues, listed};
-use netsplit_core::scenario::change;
+use netsplit_core::scenario::{change, read_json};
+use netsplit_core::session::drop_defaults;
 use serde_json::json;
 
 use crate::arguments::Import;
@@ -31,11 +32,23 @@ pub(super) fn import(import: &Import) -> Result<bool, Issues> {
         None => output::print_json(&json!(read.policies))?,
         Some((scenario, call)) => {
             let (link, original) = source::open_with_text(scenario)?;
-            let mut document = link.document;
+            let mut document = link.document.clone();
             let existing = document.scenario()?.calls.get(call).cloned();
             let existing = existing.unwrap_or_default();
             let merge = read.merge(format, call, &existing).map_err(refuse)?;
             change(&mut document, &merge.settings)?;
+            // Programs read the output for plain JSON, so that keeps every field.
+            if original
+                .as_ref()
+                .is_some_and(|text| read_json(text.as_bytes()).is_err())
+            {
+                let paths: Vec<_> = merge
+                    .settings
+                    .iter()
+                    .map(|(path, _)| path.as_str())
+                    .collect();
+                drop_defaults(&link.document, &mut document, &paths);
+            }
             merge_notes = merge.notes;
             netsplit_core::experiment::plan(&document)?;
             output::print_edited(original.as_deref(), &document)?

@@ -29,6 +29,7 @@ pub use intention::{Amended, Intention};
 pub use outline::{Offer, Outline};
 pub use prefetch::Hint;
 pub use request::{EarlyFrame, Reading, Request, Response};
+pub use settings::drop_defaults;
 
 use netsplit_analysis::experiment::Inquiry;
 use netsplit_analysis::views::{Explanation, WantedRequests};

@@ -32,7 +32,7 @@ fn set_slo(document: &mut Document, path: &str, text: &str) -> Result<(), Issues
 }
 
 /// Removes the defaults that [`apply`] wrote out beside these settings, unless the scenario depends on them.
-pub(super) fn drop_defaults(before: &Document, after: &mut Document, names: &[&str]) {
+pub fn drop_defaults(before: &Document, after: &mut Document, names: &[&str]) {
     let Ok(scenario) = before.scenario() else {
         return;
     };

@@ -122,6 +122,17 @@ mod tests {
     }
 
     #[test]
+    fn a_missing_colon_is_reported_at_its_own_line() {
+        for text in ["v: 1\ntitle", "v: 1\ntitle # x\n\nnodes: {}\n"] {
+            let error = convert_scenario(text.as_bytes()).unwrap_err();
+            assert!(
+                error.contains("colon") && error.contains("line 2, column 6"),
+                "{error}"
+            );
+        }
+    }
+
+    #[test]
     fn the_product_is_detected_and_an_ambiguous_method_is_a_choice() {
         let config = br#"{"methodConfig": [
             {"name": [{"service": "shop.Cart", "method": "Get"}], "timeout": "2s"},

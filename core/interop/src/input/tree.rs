@@ -215,8 +215,27 @@ fn syntax_error(text: &str, error: &ScanError) -> String {
         .enumerate()
         .skip(reported.line.saturating_sub(2))
         .take(3);
-    let (cause, position) = nearby.find_map(culprit).unwrap_or((error.info(), reported));
+    let (cause, position) = nearby
+        .find_map(culprit)
+        .or_else(|| missing_colon(text, error))
+        .unwrap_or((error.info(), reported));
     format!("invalid YAML: {cause} at {position}")
+}
+
+/// The parser notices a key without a colon only at the next token, which may be lines later.
+fn missing_colon(text: &str, error: &ScanError) -> Option<(&'static str, Position)> {
+    let code = text
+        .lines()
+        .map(|line| line.split('#').next().unwrap_or_default().trim_end());
+    let lacks_colon = |line: &str| !(line.is_empty() || line.contains(": ") || line.ends_with(':'));
+    let before = (1..=error.marker().line()).zip(code);
+    let (line, key) = before.filter(|(_, line)| lacks_colon(line)).last()?;
+    let column = key.chars().count() + 1;
+    let cause = "expected a colon and a space after the key, found the end of the line";
+    error
+        .info()
+        .starts_with("simple key")
+        .then_some((cause, Position { line, column }))
 }
 
 impl Builder {
