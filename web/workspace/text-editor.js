@@ -61,6 +61,8 @@ class TextEditor extends HTMLElement {
       [lineNumbers(), lintGutter(), history(), yaml(), syntaxHighlighting(classHighlighter), assistance(tools)],
       keymap.of([...KEYS, ...standardKeymap, ...historyKeymap]),
       EditorView.contentAttributes.of({ "aria-label": "The scenario as text", tabindex: "0" }),
+      // The list of errors must not cover the line that is being typed.
+      EditorView.scrollMargins.of(() => ({ bottom: 80 })),
       // The page opens dropped files.
       EditorView.domEventHandlers({ drop: (event) => Boolean(event.dataTransfer?.files.length) }),
       EditorView.updateListener.of(({ transactions, state }) => {

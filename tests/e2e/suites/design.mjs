@@ -95,7 +95,7 @@ export const tests = {
     const page = await world.open("?lab=own-architecture");
     await button(page, /^edit$/i).click();
     await node(page, "orders").click({ position: { x: 20, y: 12 } });
-    await editor(page).getByLabel("Name", { exact: true }).fill("Purchases");
+    await afterRun(page, () => editor(page).getByLabel("Name", { exact: true }).fill("Purchases"));
     await page.keyboard.press("Tab");
     await page.waitForFunction(() => document.querySelector('[data-node="orders"]').textContent.includes("Purchases"));
     await afterRun(page, () => add(page, "Duplicate").click());

@@ -22,12 +22,13 @@ pub(crate) struct ProductDefault {
 }
 
 impl ProductDefault {
-    /// The value of a parameter after choosing this default. A partial default keeps the other fields of a group in the same mode.
+    /// The value of a parameter after choosing this default. A partial default keeps `replicas`, and in the same mode all other fields.
     pub(crate) fn applied_to(&self, current: &str) -> String {
         let fields = |text: &str| serde_json::from_str::<Map<String, Value>>(text).ok();
         match fields(current).zip(fields(&self.text)) {
-            Some((before, own)) if self.partial && before.get("mode") == own.get("mode") => {
+            Some((before, own)) if self.partial => {
                 let mut after = before.clone();
+                after.retain(|key, _| key == "replicas" || before.get("mode") == own.get("mode"));
                 after.extend(own);
                 after.retain(|_, value| !value.is_null());
                 if after == before {
@@ -77,6 +78,10 @@ mod tests {
             r#"{"a":1,"b":5,"mode":"x"}"#
         );
         assert_eq!(applied(r#"{"b":5,"mode":"y"}"#), default.text);
+        assert_eq!(
+            applied(r#"{"mode":"y","replicas":5}"#),
+            r#"{"a":1,"mode":"x","replicas":5}"#
+        );
         assert_eq!(applied("none"), default.text);
     }
 }

@@ -29,7 +29,8 @@ pub(crate) fn use_link(state: &Handle, client: &SessionClient) {
 /// Synchronizes the URL with the view, and handles Back and Forward.
 #[hook]
 pub(crate) fn use_address(state: &Handle, embed: &Embed) {
-    use_effect_with(state.visited.clone(), |visited| {
+    // During the render, so that the entry exists before autosave attaches its version to it.
+    use_memo(state.visited.clone(), |visited| {
         if let Some(visited) = visited {
             address::push(visited);
         }
