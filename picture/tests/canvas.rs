@@ -48,7 +48,7 @@ fn assert_sound(system: &System, layout: &Layout) {
         for (node, share) in [(route.from, 0.0), (route.to, 1.0)] {
             let (rect, end) = (
                 layout.boxes[node as usize].rect,
-                wire.as_ref().unwrap().at(share),
+                wire.as_ref().expect("the call has a wire").at(share),
             );
             assert!(rect.grown(0.1).holds(end) && !rect.grown(-0.1).holds(end));
         }

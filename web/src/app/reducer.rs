@@ -17,7 +17,7 @@ impl Reducible for State {
         let mut state = (*self).clone();
         match action {
             Action::Open(source, mode) => {
-                state.enqueue(PendingChange::Amend(Intention::Open(source), mode))
+                state.enqueue(PendingChange::Amend(Intention::Open(source), mode));
             }
             Action::LoadFailed(missing) => state.load_failed(missing),
             Action::Set {
@@ -34,11 +34,11 @@ impl Reducible for State {
             Action::Edit(edit) => state.request_change(Intention::Edit(edit)),
             Action::Write(text, json) => state.enqueue(PendingChange::Write(text, json)),
             Action::SetOwnership(ownership) => {
-                state.enqueue(PendingChange::SetOwnership(ownership))
+                state.enqueue(PendingChange::SetOwnership(ownership));
             }
             Action::Try(index) => state.request_change(Intention::Try(index)),
             Action::InjectFault(fault) => {
-                state.request_change(Intention::Intervene(fault, self.cursor))
+                state.request_change(Intention::Intervene(fault, self.cursor));
             }
             Action::RemoveFault(index) => state.request_change(Intention::Remove(index)),
             Action::Seed(seed) => state.enqueue(PendingChange::Seed(seed)),

@@ -78,7 +78,7 @@ fn failures(failures: &views::Failures, dispatch: &Dispatch) -> Html {
     let row = |cause: &views::FailureCause| {
         let (dispatch, example) = (dispatch.clone(), cause.example);
         let onclick = move |_: MouseEvent| {
-            dispatch.dispatch(Action::TraceRequests(WantedRequests::One(example)))
+            dispatch.dispatch(Action::TraceRequests(WantedRequests::One(example)));
         };
         html! {
             <tr>

@@ -131,7 +131,7 @@ fn key_button(props: &ViewProps) -> Html {
     let on = data.key.is_some();
     let dispatch = props.dispatch.clone();
     let toggle = move |_: MouseEvent| {
-        dispatch.dispatch(Action::Evidence(EvidenceAction::Key((!on).then_some(key))))
+        dispatch.dispatch(Action::Evidence(EvidenceAction::Key((!on).then_some(key))));
     };
     html! {
         <button type="button" class="none" aria-pressed={on.to_string()} onclick={toggle}>{ format!("Only key {key}") }</button>

@@ -22,7 +22,7 @@ impl State {
             EvidenceAction::AtCursor => self.evidence_view.window = Window::Around(self.cursor),
             EvidenceAction::Store(store) => self.evidence_view.store = store,
             EvidenceAction::Key(key) => {
-                (self.evidence_view.key, self.evidence_view.key_of) = (key, None)
+                (self.evidence_view.key, self.evidence_view.key_of) = (key, None);
             }
             EvidenceAction::Request(request) => self.evidence_view.request = request,
             EvidenceAction::Event(event) => self.evidence_view.event = event,

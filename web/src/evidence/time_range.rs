@@ -81,7 +81,7 @@ pub(crate) fn tools(stretch: Option<(f64, f64)>, dispatch: &Dispatch) -> Html {
     let send = |view_action: EvidenceAction| {
         let dispatch = dispatch.clone();
         Callback::from(move |_: MouseEvent| {
-            dispatch.dispatch(Action::Evidence(view_action.clone()))
+            dispatch.dispatch(Action::Evidence(view_action.clone()));
         })
     };
     let message = stretch.map(|(from, to)| {

@@ -232,7 +232,7 @@ fn draw(badge: &Badge<'_>, open: Option<&str>, props: &VerdictsProps) -> Html {
         };
         let proof = (!expanded).then_some(proof);
         move |_: MouseEvent| {
-            dispatch.dispatch(Action::Evidence(EvidenceAction::Verdict(proof.clone())))
+            dispatch.dispatch(Action::Evidence(EvidenceAction::Verdict(proof.clone())));
         }
     };
     html! {

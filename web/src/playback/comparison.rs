@@ -82,7 +82,7 @@ fn Pinned(props: &PinnedProps) -> Html {
         }
     });
     use_effect_with((cursor, rerun.is_done), move |_| {
-        rerun.request(vec![cursor])
+        rerun.request(vec![cursor]);
     });
     html! {
         <Diagram topology={baseline.summary.topology.clone()} evidence={crate::playback::diagram::evidence(&baseline.summary, frame.at)}

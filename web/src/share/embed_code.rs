@@ -148,7 +148,7 @@ fn choices(settings: &UseStateHandle<EmbedSettings>) -> Html {
     let heights = HEIGHTS.iter().map(|height| format!("{height} px"));
     let height = HEIGHTS.iter().position(|height| *height == settings.height);
     let plays = changed(settings, |settings, _: Event| {
-        settings.plays = !settings.plays
+        settings.plays = !settings.plays;
     });
     html! {
         <div class="tools">

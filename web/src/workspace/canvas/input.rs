@@ -25,6 +25,8 @@ pub(super) const ZOOM_STEP: f64 = 1.25;
 pub(super) struct Interaction {
     /// `None` while the camera fits the whole diagram.
     pub camera: Option<Camera>,
+    /// The fitted camera, if only moving a node has fixed it.
+    frozen: Option<Camera>,
     /// The positions of all nodes while one is dragged.
     pub dragged: Option<Positions>,
     /// The node that a drop would connect to.
@@ -68,6 +70,7 @@ impl Interaction {
         pointer::capture(event, ".viewport");
         (self.has_moved, self.pointers[index].1) = (true, to);
         let (dx, dy) = (to.x - from.x, to.y - from.y);
+        self.freeze(view);
         let camera = self.camera.get_or_insert(view.camera);
         if let [(_, one), (_, other)] = self.pointers[..] {
             let resting = if index == 0 { other } else { one };
@@ -100,6 +103,18 @@ impl Interaction {
             (Some(positions), None) => view.save(positions),
             (None, None) => {}
         }
+    }
+
+    /// Stops fitting, so that the diagram does not shift under a node that is moved.
+    fn freeze(&mut self, view: &View) {
+        if self.camera.is_none() {
+            (self.camera, self.frozen) = (Some(view.camera), Some(view.camera));
+        }
+    }
+
+    /// Fits the diagram again, unless the user has panned or zoomed.
+    pub(super) fn thaw(&mut self) {
+        self.camera.take_if(|camera| Some(*camera) == self.frozen);
     }
 
     pub(super) fn cancel(&mut self) {
@@ -151,7 +166,7 @@ impl Interaction {
             Some(node) => {
                 let mut positions = view.positions();
                 shift(&mut positions, node, dx, dy);
-                self.camera = Some(view.camera);
+                self.freeze(view);
                 view.save(positions);
             }
             None if is_on_part => move_focus(event, "[data-diagram] [role=button]"),

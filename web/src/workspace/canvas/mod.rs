@@ -93,6 +93,10 @@ fn Canvas(props: &CanvasProps) -> Html {
         .selection
         .as_ref()
         .and_then(|selection| view.index_of(selection));
+    let thaw = handlers.on(|own, _, (): &()| own.thaw());
+    use_effect_with((props.topology.nodes.len(), view.size), move |_| {
+        thaw.emit(());
+    });
     let reveal = handlers.on(|own, view, node| own.reveal(view, *node));
     use_effect_with((selected, view.size), move |_| reveal.emit(selected));
     let drag = handlers.on(Interaction::drag);

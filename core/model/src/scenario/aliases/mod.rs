@@ -176,10 +176,10 @@ impl<'a> Context<'a> {
             let mut respell = |option: &mut Value| respell(option, key, words);
             match path.split_last() {
                 Some((last, parent)) if last == key && self.matches(owner, parent) => {
-                    respell(value)
+                    respell(value);
                 }
                 _ => each(value, owner, &mut |object| {
-                    each_value(object, &[key], &mut respell)
+                    each_value(object, &[key], &mut respell);
                 }),
             }
         }

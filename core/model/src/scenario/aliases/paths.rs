@@ -19,12 +19,12 @@ pub(in crate::scenario) fn normalize_paths(scenario: &mut Value, only: Option<&s
         };
         for pattern in PATH_MAPS.iter().filter(|pattern| pattern[0] == name) {
             each_value(&mut section, &pattern[1..], &mut |map| {
-                path_map(scenario, name, map, &mut issues)
+                path_map(scenario, name, map, &mut issues);
             });
         }
         if matches!(name, "faults" | "controls") {
             each_value(&mut section, &["*"], &mut |item| {
-                normalize_targets(scenario, item)
+                normalize_targets(scenario, item);
             });
         }
         scenario[name] = section;
