@@ -1,4 +1,4 @@
-//! Output files. They never replace the input, and a failed write leaves the earlier file intact.
+//! Output files. They never replace the input, and are written atomically wherever a file can be replaced.
 
 use std::fs::{self, File, Metadata};
 use std::io::{self, ErrorKind, Write};

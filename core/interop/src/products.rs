@@ -53,8 +53,8 @@ pub fn node_defaults() -> Vec<NodeDefault> {
     read(NODE_DEFAULTS).unwrap_or_default()
 }
 
-/// Like [`change`], but a value from [`node_defaults`] sets only the fields that it lists. Products have no default for sizes
-/// such as `replicas`, so replacing the whole group would reset them.
+/// Like [`change`], but a value from [`node_defaults`], even with other numbers, sets only the fields that it lists.
+/// Products have no default for sizes such as `replicas`, so replacing the whole group would reset them.
 ///
 /// # Errors
 /// Those of [`change`].
@@ -79,8 +79,14 @@ fn field_settings(
     let path = canonical_path(document.value(), path);
     let (node, part) = path.strip_prefix("nodes.")?.split_once('.')?;
     let node = &document.value()["nodes"][node];
+    // With one or two keys, a match could be a coincidence.
+    let is_adjusted = |listed: &Value| {
+        let keys = listed.as_object().zip(value.as_object());
+        keys.is_some_and(|(listed, own)| own.len() > 2 && listed.keys().eq(own.keys()))
+    };
     let is_listed = |default: &NodeDefault| {
-        default.value == value && default.paths(node).iter().any(|own| own == part)
+        (default.value == value || is_adjusted(&default.value))
+            && default.paths(node).iter().any(|own| own == part)
     };
     // The mode decides which other fields exist.
     fields.sort_by_key(|(key, _)| *key != "mode");

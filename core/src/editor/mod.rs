@@ -219,8 +219,8 @@ impl Design {
                 &|| with(false).in_front(&name, &to),
                 &|| with(true).connect(&to, &entry),
             ]),
-            // A saga could call the selected service, but would get no requests there.
-            (Some(at), None) if kind == "orchestrator" => first(&[
+            // A saga or a broker could call the selected service, but would get no requests there.
+            (Some(at), None) if matches!(kind, "orchestrator" | "broker") => first(&[
                 &|| with(true).connect(at, &entry),
                 &|| with(false).in_front(&name, at),
             ]),
