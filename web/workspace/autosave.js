@@ -9,8 +9,11 @@ import { commit, newVersion, prune } from "./versions.js";
 /** Edits within this time share a version. */
 const VERSION_MS = 60_000;
 
-/** An edit that leaves less than this ratio of the design starts a new version, so that an accident can be reverted. */
+/** An edit that leaves less than this ratio of the design, its text or its comments starts a new version, so that an accident can be reverted. */
 const LARGE_DELETION = 0.7;
+
+/** Characters that can always be deleted without a new version. */
+const MIN_DELETION = 10;
 
 /**
  * The versions that this tab has opened, by id.
@@ -38,13 +41,25 @@ addEventListener("beforeunload", (event) => {
 export const describe = (error) =>
   error instanceof DOMException && error.name === "QuotaExceededError" ? "the browser's storage is full" : "the browser denied access to its storage";
 
-/** @type {(last: Version | undefined, content: Content) => Version} */
-function nextVersion(last, content) {
-  if (!last || opened.has(last.id)) return newVersion(content, last);
-  const shrinks = (/** @type {"text" | "scenario"} */ key) => (content[key]?.length ?? 0) < LARGE_DELETION * (last[key]?.length ?? 0) - 40;
+/** @type {(before: Content, after: Content) => boolean} */
+function deletesMuch(before, after) {
+  /** @param {Content} content */
+  const sizes = ({ scenario, text, draft }) => [scenario.length, (draft ?? text ?? "").length, text?.match(/(#|\/\/).*/g)?.join("").length ?? 0];
+  const left = sizes(after);
+  return sizes(before).some((size, index) => left[index] < LARGE_DELETION * size - MIN_DELETION);
+}
+
+/** @type {(last: Version | undefined, content: Content, keepsLast: boolean) => Version} */
+function nextVersion(last, content, keepsLast) {
   const now = Date.now();
-  if (now - last.createdAt > VERSION_MS || shrinks("text") || shrinks("scenario")) return newVersion(content, last);
+  if (!last || keepsLast || opened.has(last.id) || now - last.createdAt > VERSION_MS || deletesMuch(last, content)) return newVersion(content, last);
   return { ...last, ...content, revision: last.revision + 1, savedAt: now };
+}
+
+/** @param {Version} version */
+async function store(version) {
+  await commit([version]);
+  if (unsaved.get(version.id) === version) unsaved.delete(version.id);
 }
 
 /** Saves its attribute `design`, which web/src/workspace/designs.rs writes, and shows the outcome. */
@@ -53,6 +68,9 @@ export class Autosave extends HTMLElement {
 
   /** @type {Version | undefined} */
   version;
+  /** @type {Version | undefined} */
+  #deleted;
+  #checkpoints = 0;
 
   connectedCallback() {
     // This also opens the connection. The first save reports a failure.
@@ -62,31 +80,40 @@ export class Autosave extends HTMLElement {
   attributeChangedCallback() {
     const design = this.getAttribute("design");
     if (!design) return this.replaceChildren();
-    /** @type {{ opening: number, version: string | null, isEditing: boolean, content: Content }} */
-    const { opening, version, isEditing, content } = JSON.parse(design);
+    /** @type {{ opening: number, version: string | null, checkpoints: number, isEditing: boolean, content: Content }} */
+    const { opening, version, checkpoints, isEditing, content } = JSON.parse(design);
     const last = latest.get(opening) ?? opened.get(version ?? "");
-    const isSame = last?.scenario === content.scenario && last.text === content.text && last.isDraft === content.isDraft;
-    this.version = isSame ? last : nextVersion(last, content);
+    const isSame = last?.scenario === content.scenario && last.text === content.text && last.draft === content.draft;
+    this.version = isSame ? last : nextVersion(last, content, checkpoints !== this.#checkpoints);
     latest.set(opening, this.version);
-    if (!isSame) unsaved.set(this.version.id, this.version);
+    if (!isSame) {
+      this.#checkpoints = checkpoints;
+      unsaved.set(this.version.id, this.version);
+    }
     this.#save();
     this.dispatchEvent(new Event("save"));
     const { id } = this.version;
     if (history.state?.id !== id || history.state.isEditing !== isEditing) history.replaceState({ id, isEditing }, "");
   }
 
+  /** @type {(id: string, isDeleted: boolean) => void} */
+  markDeleted(id, isDeleted) {
+    if (id !== this.version?.id) return;
+    this.#deleted = isDeleted ? this.version : undefined;
+    this.#save();
+  }
+
   async #save() {
-    const versions = [...unsaved.values()];
     this.dataset.state = "saving";
     try {
-      await commit(versions);
+      // One transaction each, so that a version that does not fit blocks no other.
+      await Promise.all([...unsaved.values()].map(store));
     } catch (error) {
       return this.#fail(error);
     }
-    for (const version of versions) if (unsaved.get(version.id) === version) unsaved.delete(version.id);
     if (unsaved.size) return;
     this.dataset.state = "saved";
-    this.replaceChildren(element("span", { className: "saved" }, "Saved in this browser"));
+    this.replaceChildren(element("span", { className: "saved" }, this.version === this.#deleted ? "Deleted; an edit saves it again" : "Saved in this browser"));
   }
 
   /** @param {unknown} error */

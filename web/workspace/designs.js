@@ -3,17 +3,19 @@
 import { element } from "../../static/import-form.js";
 import { Autosave, describe, opened, unsaved } from "./autosave.js";
 import { download } from "./source.js";
-import { FORMAT, commit, designsOf, newVersion, prune, read, readAll } from "./versions.js";
+import { FORMAT, commit, designsOf, newVersion, prune, read, readAll, undelete } from "./versions.js";
 
 /** @import { Version } from "./versions.js" */
+
+const autosave = () => /** @type {Autosave | null} */ (document.querySelector("netsplit-autosave"));
 
 /** @param {Version} version */
 const nameOf = ({ title }) => title || "Untitled design";
 
 /** @param {Version} version */
-function summary({ id, savedAt, isDraft }) {
+function summary({ id, savedAt, draft }) {
   const time = new Date(savedAt).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "medium" });
-  return `${time}${isDraft ? ", draft" : ""}${unsaved.has(id) ? ", not saved" : ""}`;
+  return `${time}${draft === null ? "" : ", draft"}${unsaved.has(id) ? ", not saved" : ""}`;
 }
 
 /** @type {(version: Version, title: string) => Version} */
@@ -35,7 +37,7 @@ export async function resume({ id, isEditing }) {
 }
 
 /** @param {string} content */
-export const downloadJson = (content) => download(JSON.parse(content));
+export const downloadContent = (content) => download(JSON.parse(content));
 
 /** The list. With a `change` event, `command` asks the page to open a design, or to rename the open one. */
 class Designs extends HTMLElement {
@@ -81,10 +83,10 @@ class Designs extends HTMLElement {
     if (head.format !== FORMAT) return element("li", {}, `${nameOf(head)}: expected format ${FORMAT}, found ${head.format}. It needs a newer Netsplit.`);
     const name = button(nameOf(head), () => this.#send("open", handOver(head, true)), "do");
     const actions = [
-      button("Rename", () => this.#rename(head, name)),
+      Object.assign(button("Rename", () => this.#rename(head, name)), head.draft !== null && { disabled: true, title: "The name is part of the text. Open the draft to change it." }),
       button("Duplicate", () => this.#apply(commit([newVersion(titled(head, `${nameOf(head)} (copy)`))]))),
       button("Download", () => download(head)),
-      button("Delete", () => this.#apply(this.#delete(head))),
+      Object.assign(button("Delete", () => this.#apply(this.#delete(head))), { disabled: unsaved.has(head.id) }),
     ];
     const row = (/** @type {Version} */ version) => element("li", {}, `${summary(version)} `, button("Restore", () => this.#apply(this.#restore(version, head)), "link"));
     const history = element("details", {}, element("summary", {}, `Earlier versions (${older.length})`), element("ul", {}, ...older.map(row)));
@@ -98,9 +100,8 @@ class Designs extends HTMLElement {
     const form = element("form", { className: "row" }, input, element("button", {}, "Save"));
     form.onsubmit = (event) => {
       event.preventDefault();
-      const autosave = document.querySelector("netsplit-autosave");
-      if (autosave instanceof Autosave && autosave.version?.id === head.id) {
-        autosave.addEventListener("save", () => this.#refresh(), { once: true });
+      if (autosave()?.version?.id === head.id) {
+        autosave()?.addEventListener("save", () => this.#refresh(), { once: true });
         this.#send("rename", input.value);
       } else {
         this.#apply(commit([newVersion(titled(head, input.value), head)]));
@@ -114,8 +115,13 @@ class Designs extends HTMLElement {
   /** @param {Version} head */
   async #delete(head) {
     const deleted = await prune(head.id);
-    unsaved.delete(head.id);
-    const undo = button("Undo", () => this.#apply(commit([head, ...deleted]).then(() => notice.remove())), "link");
+    autosave()?.markDeleted(head.id, true);
+    const restore = async () => {
+      await undelete(deleted);
+      autosave()?.markDeleted(head.id, false);
+      notice.remove();
+    };
+    const undo = button("Undo", () => this.#apply(restore()), "link");
     const notice = element("p", { className: "caution" }, `Deleted "${nameOf(head)}". `, undo);
     this.#status.append(notice);
     undo.focus();

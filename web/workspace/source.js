@@ -20,10 +20,7 @@ export async function loadTools() {
 }
 
 /** @type {(content: Content, tools: Tools) => string} */
-export function textOf({ scenario, text, isDraft }, tools) {
-  if (text === null) return tools.printSource(scenario);
-  return isDraft ? text : tools.updateSource(text, scenario);
-}
+export const textOf = ({ scenario, text, draft }, tools) => draft ?? (text === null ? tools.printSource(scenario) : tools.updateSource(text, scenario));
 
 /** @param {string} text */
 export const isJson = (text) => /^\s*(\/[/*]|\{\s*["/}])/.test(text);
@@ -33,9 +30,9 @@ export const isJson = (text) => /^\s*(\/[/*]|\{\s*["/}])/.test(text);
  * @param {Content} content
  */
 export async function download(content) {
-  const { title, scenario, text, isDraft } = content;
+  const { title, scenario, text, draft } = content;
   const unpatched = () => [...(text === null ? [] : [text]), JSON.stringify(JSON.parse(scenario), null, 2)];
-  const files = isDraft ? [text ?? ""] : await loadTools().then((tools) => [textOf(content, tools)]).catch(unpatched);
+  const files = draft !== null ? [draft] : await loadTools().then((tools) => [textOf(content, tools)]).catch(unpatched);
   const stem = title.match(/[\p{L}\p{N}]+/gu)?.join("-").toLowerCase().slice(0, 60) ?? "design";
   for (const file of files) {
     const href = URL.createObjectURL(new Blob([file], { type: "application/octet-stream" }));

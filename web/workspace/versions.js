@@ -1,6 +1,6 @@
 // The stored format of "My designs": a tree of versions in IndexedDB.
 //
-// A tab writes only versions that it created, so tabs cannot overwrite each other, and a write needs no read before it. A design is a
+// A tab saves edits only to versions that it created, so tabs cannot overwrite each other, and a write needs no read before it. A design is a
 // head: a version that no other continues. If two tabs continue the same version, both results are heads, and both are listed.
 
 import { openDB } from "idb";
@@ -9,8 +9,8 @@ import { openDB } from "idb";
  * @typedef {object} Content
  * @property {string} title
  * @property {string} scenario The last valid design, as JSON.
- * @property {string | null} text The last typed text. Unless it is a draft, it is patched to match `scenario` before it is shown.
- * @property {boolean} isDraft True if `text` is invalid, or has not been checked.
+ * @property {string | null} text The last valid text. It is patched to match `scenario` before it is shown.
+ * @property {string | null} draft Newer text that is invalid, or has not been checked.
  */
 
 /**
@@ -66,6 +66,15 @@ export async function commit(written, deleted = []) {
   await Promise.all([transaction.done, ...requests]);
 }
 
+/**
+ * Stores deleted versions again, except those that another tab has written since.
+ * @param {Version[]} versions
+ */
+export async function undelete(versions) {
+  const { store, done } = (await connect()).transaction(STORE, "readwrite");
+  await Promise.all([done, ...versions.map(async (version) => (await store.getKey(version.id)) ?? store.put(version))]);
+}
+
 /** @type {() => Promise<Version[]>} */
 export const readAll = async () => (await connect()).getAll(STORE);
 
@@ -73,11 +82,11 @@ export const readAll = async () => (await connect()).getAll(STORE);
 export const read = async (id) => (await connect()).get(STORE, id);
 
 /** @type {(content: Content, parent?: Version) => Version} */
-export function newVersion({ title, scenario, text, isDraft }, parent) {
+export function newVersion({ title, scenario, text, draft }, parent) {
   // `randomUUID` needs HTTPS.
   const [id, now] = [crypto.getRandomValues(new Uint32Array(3)).join("-"), Date.now()];
   const lineage = { format: FORMAT, id, revision: 0, parent: parent ? { id: parent.id, revision: parent.revision } : null };
-  return { ...lineage, createdAt: now, savedAt: now, title, scenario, text, isDraft };
+  return { ...lineage, createdAt: now, savedAt: now, title, scenario, text, draft };
 }
 
 /**

@@ -70,6 +70,26 @@ export const tests = {
     await next.reload();
     await saved(next);
     assert.equal(await text(next), `${SHOP}faults: [{ fau`);
+    await button(next, "Undo").click();
+    await next.locator("html[data-state=ready]").waitFor();
+    assert.ok((await text(next)).startsWith(SHOP));
+  },
+
+  "the design before a reset can be restored, and a reload keeps a comparison": async (world) => {
+    const page = await world.open(tree(2, 1));
+    await button(page, "Pin this run").click();
+    await afterRun(page, () => slider(page, "rate").press("End"));
+    await page.waitForURL(/baseline=[^&]*rate/);
+    await saved(page);
+    await page.reload();
+    await saved(page);
+    await button(page, "Stop comparing").click();
+    await afterRun(page, () => slider(page, "rate").press("Home"));
+    await afterRun(page, () => button(page, /^reset$/i).click());
+    await button(page, "My designs").click();
+    await dialog(page).getByText("Earlier versions (2)").click();
+    await afterOpening(page, () => button(page, "Restore").click());
+    assert.match(await text(page), /rate: 10\/s/);
   },
 
   "two tabs and a link never overwrite a design": async (world) => {

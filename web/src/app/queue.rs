@@ -62,8 +62,10 @@ impl State {
         let is_refused = matches!(amended, Amended::Refused(_));
         match &*change {
             PendingChange::Amend(intention, mode) => {
-                self.workspace.has_own_edits |=
-                    !is_refused && (self.editing.is_some() || self.lab.is_none());
+                if !is_refused && !change.opens() && (self.editing.is_some() || self.lab.is_none())
+                {
+                    self.history.now().origin.is_own.set(true);
+                }
                 self.apply(amended, intention, *mode, change.gesture());
             }
             PendingChange::Write(text, _) => self.record_text(text, amended),

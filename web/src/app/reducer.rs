@@ -15,6 +15,7 @@ impl Reducible for State {
 
     fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
         let mut state = (*self).clone();
+        state.checkpoint_before(&action);
         match action {
             Action::Open(source, mode) => {
                 state.enqueue(PendingChange::Amend(Intention::Open(source), mode));
@@ -100,7 +101,7 @@ impl State {
                 .map(|_| Shared::default()),
             ..opened
         };
-        self.workspace.shows_text = before.workspace.shows_text;
+        self.workspace = before.workspace;
         self.history.now_mut().origin.change().number = self.run;
         if mode == HistoryMode::Undoable {
             let mut history = before.history;

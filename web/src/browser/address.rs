@@ -86,3 +86,10 @@ pub fn entry_state() -> JsValue {
         .and_then(|history| history.state())
         .unwrap_or_default()
 }
+
+/// Removes that data.
+pub fn clear_entry_state() {
+    let _ = window()
+        .history()
+        .and_then(|history| history.replace_state(&JsValue::NULL, ""));
+}

@@ -96,10 +96,22 @@ fn save(props: &ShareProps) -> Callback<MouseEvent> {
 fn save_text(props: &ShareProps) -> Callback<MouseEvent> {
     let (state, dispatch) = (Rc::clone(&props.state), props.dispatch.clone());
     Callback::from(move |_| {
-        let (content, dispatch) = (state.content().to_string(), dispatch.clone());
+        let (content, dispatch, state) = (
+            state.content().to_string(),
+            dispatch.clone(),
+            Rc::clone(&state),
+        );
         spawn_local(async move {
-            if let Err(problem) = scripts::call("designs", "downloadJson", &content.into()).await {
-                dispatch.dispatch(Action::Problem(problem));
+            if let Err(problem) = scripts::call("designs", "downloadContent", &content.into()).await
+            {
+                browser::save(
+                    "scenario.txt",
+                    "text/plain",
+                    state.source().unwrap_or_default().0,
+                );
+                dispatch.dispatch(Action::Problem(format!(
+                    "The file has your text as last typed, without later changes. {problem}"
+                )));
             }
         });
     })

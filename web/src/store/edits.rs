@@ -42,7 +42,7 @@ impl State {
         if origin != before.origin {
             self.lab.clone_from(&origin.lab);
             self.original = origin.original.clone();
-            (self.first_run, self.workspace.has_own_edits) = (self.run, false);
+            self.first_run = self.run;
             (self.selection, self.study, self.chosen_figure) = (None, None, None);
             self.unpin();
         }

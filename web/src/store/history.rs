@@ -1,8 +1,10 @@
 //! History of edits: undo and redo, one step for each gesture.
 
+use std::cell::{Cell, RefCell};
+
 use netsplit_core::session::Design;
 
-use super::{Ownership, SourceText, TYPING_GESTURE};
+use super::{SourceText, TYPING_GESTURE};
 use crate::ui::shared::Shared;
 
 const MAX_UNDO_STEPS: usize = 200;
@@ -12,7 +14,10 @@ const MAX_UNDO_STEPS: usize = 200;
 pub(crate) struct Origin {
     pub(crate) lab: Option<String>,
     pub(crate) original: Shared<Design>,
-    pub(crate) ownership: Option<Ownership>,
+    /// True if the design is saved. All snapshots share this flag and `version`, so undo changes neither.
+    pub(crate) is_own: Cell<bool>,
+    /// The id of the saved version that was opened.
+    pub(crate) version: RefCell<Option<String>>,
     /// Differs for each scenario that this page opens.
     pub(crate) number: u32,
 }
@@ -25,7 +30,7 @@ pub(crate) struct Snapshot {
     pub(crate) seed: u32,
     /// Indices of the applied tries.
     pub(crate) done: Vec<u32>,
-    /// It differs between steps only after an undoable opening.
+    /// The origin differs between steps only after an undoable opening.
     pub(crate) origin: Shared<Origin>,
 }
 

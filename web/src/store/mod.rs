@@ -172,8 +172,8 @@ pub struct State {
 /// The state of the workspace that outlasts closing it.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub(crate) struct Workspace {
-    /// True once a linked design has been changed, or a lab has been changed in the workspace.
-    pub has_own_edits: bool,
+    /// Counts the actions that discard edits. Autosave keeps the version before each.
+    pub checkpoints: u32,
     /// True if the workspace shows the text beside the canvas.
     pub shows_text: bool,
 }
@@ -339,7 +339,8 @@ impl State {
         let origin = Origin {
             lab: link.lab.clone(),
             original: link.original.clone().into(),
-            ownership: None,
+            is_own: false.into(),
+            version: None.into(),
             number: 0,
         };
         let mut state = Self {

@@ -16,6 +16,8 @@ pub struct SourceText {
     pub text: String,
     /// The errors of a draft; the design is then the last valid one.
     pub issues: Issues,
+    /// The text before the draft; `text` itself if that is valid.
+    pub last_valid: Option<String>,
 }
 
 /// Marks the scenario that was just opened as the user's own design.
@@ -52,8 +54,14 @@ impl State {
 
     /// The design as a `Content` of `web/workspace/versions.js`.
     pub(crate) fn content(&self) -> Value {
-        let (text, is_draft) = self.source().unzip();
-        json!({ "title": self.outline.title, "scenario": self.design().text(), "text": text, "isDraft": is_draft == Some(true) })
+        let draft = self
+            .source()
+            .and_then(|(text, is_draft)| is_draft.then_some(text));
+        json!({ "title": self.outline.title, "scenario": self.design().text(), "text": self.valid_text(), "draft": draft })
+    }
+
+    pub(crate) fn valid_text(&self) -> Option<&str> {
+        self.history.now().source.as_ref()?.last_valid.as_deref()
     }
 
     pub(crate) fn invalid_draft(&self) -> Option<&Shared<SourceText>> {

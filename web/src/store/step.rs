@@ -42,7 +42,7 @@ impl PendingChange {
         )
     }
 
-    /// Name of the gesture that it is a part of.
+    /// Name of the gesture that this change belongs to.
     pub(crate) fn gesture(&self) -> Option<&str> {
         match self {
             Self::Amend(Intention::Set(name, _), HistoryMode::Replace) => Some(name),

@@ -32,7 +32,7 @@ pub(crate) enum Event<R> {
     Ready,
     Progress(R),
     Response(R),
-    /// The last event: the worker has been terminated.
+    /// The worker is unusable, so the owner drops the client.
     Failed(Failure),
 }
 

@@ -19,11 +19,12 @@ const MAX_LINKED: usize = 1_000_000;
 /// The element that saves the design. It connects as soon as the workspace opens, so that the first edit is written at once.
 pub(crate) fn autosave(state: &State) -> Html {
     let origin = &state.history.now().origin;
-    // A design is complete only after all steps that open it.
-    let is_open = !state.queue.iter().any(|step| step.opens());
+    // A design is complete only after all steps that open it. A comparison shows its baseline first.
+    let is_open =
+        !state.queue.iter().any(|step| step.opens()) && state.pending_comparison.is_none();
     let design = (is_open && state.is_own_design()).then(|| {
-        let version = origin.ownership.as_ref().map(|own| &own.version);
-        json!({ "opening": origin.number, "version": version, "isEditing": state.editing.is_some(), "content": state.content() }).to_string()
+        let (version, checkpoints) = (origin.version.borrow().clone(), state.workspace.checkpoints);
+        json!({ "opening": origin.number, "version": version, "checkpoints": checkpoints, "isEditing": state.editing.is_some(), "content": state.content() }).to_string()
     });
     html! { if design.is_some() || state.editing.is_some() { <Autosave {design} /> } }
 }
@@ -48,46 +49,76 @@ fn Autosave(props: &AutosaveProps) -> Html {
 /// After a reload, Back or Forward, restores the text and the latest edits, which the link lacks.
 #[hook]
 pub(crate) fn use_resume(state: &Handle, is_enabled: bool) {
-    let (state, origin) = (state.clone(), state.history.now().origin.clone());
-    use_effect_with(origin.number, move |_| {
+    let latest = use_mut_ref(|| state.clone());
+    latest.replace(state.clone());
+    let (state, number) = (state.clone(), state.history.now().origin.number);
+    use_effect_with(number, move |_| {
         let entry = address::entry_state();
-        let is_revisit = state.visited.is_none() && origin.ownership.is_none() && !state.can_redo();
-        if is_enabled && is_revisit && entry.is_object() {
-            spawn_local(async move {
-                match scripts::call("designs", "resume", &entry).await {
-                    Ok(saved) => {
-                        open(&saved, Some(state.design().text()), &state.dispatcher()).await;
-                    }
-                    Err(problem) => state.dispatch(Action::Problem(problem)),
-                }
-            });
+        if !is_enabled || state.is_own_design() || !entry.is_object() {
+            return;
         }
+        // Undo has left the design that this entry names.
+        if state.can_redo() {
+            return address::clear_entry_state();
+        }
+        spawn_local(async move {
+            let saved = match scripts::call("designs", "resume", &entry).await {
+                Ok(json) => SavedDesign::read(&json).await,
+                Err(problem) => return state.dispatch(Action::Problem(problem)),
+            };
+            // The user may have opened or edited something during the download.
+            let state = latest.borrow().clone();
+            let is_untouched = state.history.now().origin.number == number
+                && !state.is_own_design()
+                && !state.is_changing();
+            if let Some(saved) = saved.filter(|_| is_untouched) {
+                let compared = state.pending_comparison.as_ref().map(|(design, _)| design);
+                let is_linked = compared.unwrap_or(state.design()).text() == saved.scenario;
+                saved.open(
+                    (!is_linked).then_some(HistoryMode::Replace),
+                    &state.dispatcher(),
+                );
+            }
+        });
     });
 }
 
-/// Opens a saved version. `linked` is the scenario that the history entry has already opened.
-async fn open(saved: &str, linked: Option<&str>, dispatch: &Dispatch) {
-    let saved = read_json(saved.as_bytes()).unwrap_or_default();
-    let field = |name: &str| saved[name].as_str().map(str::to_owned);
-    let (Some(scenario), mut text) = (field("scenario"), field("text")) else {
-        return;
-    };
-    let draft = match text.take_if(|_| saved["isDraft"] == true) {
-        Some(draft) => Some((files::to_json(&draft).await, draft)),
-        None => None,
-    };
-    if linked != Some(&scenario) {
-        let mode = linked.map_or(HistoryMode::Push, |_| HistoryMode::Replace);
-        dispatch.dispatch(Action::Open(source(scenario), mode));
+struct SavedDesign {
+    scenario: String,
+    ownership: Ownership,
+    /// The action that types its draft again.
+    draft: Option<Action>,
+}
+
+impl SavedDesign {
+    /// Reads a `Version` of `web/workspace/versions.js`.
+    async fn read(json: &str) -> Option<Self> {
+        let version = read_json(json.as_bytes()).ok()?;
+        let field = |name: &str| version[name].as_str().map(str::to_owned);
+        Some(Self {
+            scenario: field("scenario")?,
+            ownership: Ownership {
+                text: field("text"),
+                version: field("id"),
+                opens_workspace: version["isEditing"] != false,
+            },
+            draft: match field("draft") {
+                Some(draft) => Some(Action::Write(draft.clone(), files::to_json(&draft).await)),
+                None => None,
+            },
+        })
     }
-    dispatch.dispatch(Action::SetOwnership(Ownership {
-        text,
-        version: field("id"),
-        opens_workspace: saved["isEditing"] != false,
-    }));
-    if let Some((json, draft)) = draft {
-        dispatch.dispatch(Action::Write(draft, json));
-        dispatch.dispatch(Action::EndGesture);
+
+    /// Without a `mode`, its scenario is open already.
+    fn open(self, mode: Option<HistoryMode>, dispatch: &Dispatch) {
+        if let Some(mode) = mode {
+            dispatch.dispatch(Action::Open(source(self.scenario), mode));
+        }
+        dispatch.dispatch(Action::SetOwnership(self.ownership));
+        if let Some(draft) = self.draft {
+            dispatch.dispatch(draft);
+            dispatch.dispatch(Action::EndGesture);
+        }
     }
 }
 
@@ -122,7 +153,11 @@ pub(crate) fn Designs(props: &DesignsProps) -> Html {
         let (command, dispatch) = (scripts::texts_of(&event, "command"), dispatch.clone());
         spawn_local(async move {
             match command.as_slice() {
-                [verb, saved] if verb == "open" => open(saved, None, &dispatch).await,
+                [verb, saved] if verb == "open" => {
+                    if let Some(saved) = SavedDesign::read(saved).await {
+                        saved.open(Some(HistoryMode::Push), &dispatch);
+                    }
+                }
                 [_, title] => dispatch.dispatch(Action::Set {
                     name: "title".to_owned(),
                     text: title.clone(),

@@ -5,7 +5,7 @@ use netsplit_core::figures::DIAGRAM;
 use netsplit_core::params::Issues;
 use netsplit_core::session::{Amended, Intention};
 
-use crate::store::{Ownership, Selection, SourceText, State, TYPING_GESTURE, history};
+use crate::store::{Action, Ownership, Selection, SourceText, State, TYPING_GESTURE, history};
 use crate::ui::shared::Shared;
 
 const DRAFT_FIRST: &str =
@@ -49,19 +49,42 @@ impl State {
             Amended::Refused(issues) => (self.design().clone(), issues),
             _ => return,
         };
+        let is_valid = issues.0.is_empty();
+        // Undo returns from an error to the last valid text.
+        if !is_valid && self.invalid_draft().is_none() {
+            self.history.end_gesture();
+        }
+        let last_valid = is_valid
+            .then_some(text)
+            .or(self.valid_text())
+            .map(str::to_owned);
         let text = text.to_owned();
         let edit = history::Snapshot {
             design,
-            source: Some(Shared::new(SourceText { text, issues })),
+            source: Some(Shared::new(SourceText {
+                text,
+                issues,
+                last_valid,
+            })),
             ..self.history.now().clone()
         };
-        (self.workspace.has_own_edits, self.workspace.shows_text) = (true, true);
+        edit.origin.is_own.set(true);
+        self.workspace.shows_text = true;
         self.take(edit, Some(TYPING_GESTURE));
-        if self.invalid_draft().is_none() {
+        if is_valid {
             self.problems
                 .change()
                 .retain(|problem| problem != DRAFT_FIRST);
         }
+    }
+
+    pub(crate) fn checkpoint_before(&mut self, action: &Action) {
+        let replaces_design = matches!(
+            action,
+            Action::Reset | Action::Try(_) | Action::Swap | Action::Compare(..)
+        );
+        let is_first_undo = matches!(action, Action::Undo) && !self.can_redo();
+        self.workspace.checkpoints += u32::from(replaces_design || is_first_undo);
     }
 
     /// Refuses a change that the draft would overwrite once it is fixed.
@@ -78,9 +101,11 @@ impl State {
         let source = |text| SourceText {
             text,
             issues: Issues::default(),
+            last_valid: ownership.text.clone(),
         };
         now.source = ownership.text.clone().map(source).map(Shared::new);
-        now.origin.change().ownership = Some(ownership.clone());
+        now.origin.is_own.set(true);
+        now.origin.version.replace(ownership.version.clone());
         if ownership.opens_workspace {
             self.edit_design(true);
         }
@@ -88,8 +113,6 @@ impl State {
 
     /// True if the design belongs in "My designs". Opening a link or moving a lab's sliders saves nothing.
     pub(crate) fn is_own_design(&self) -> bool {
-        self.workspace.has_own_edits
-            || self.source().is_some()
-            || self.history.now().origin.ownership.is_some()
+        self.history.now().origin.is_own.get() || self.source().is_some()
     }
 }

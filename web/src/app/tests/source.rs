@@ -8,6 +8,20 @@ fn write(text: &str) -> Action {
 }
 
 #[test]
+fn an_error_keeps_the_last_valid_text() {
+    let valid = format!("// Mine\n{}", opened().design().text());
+    let state = opened()
+        .after(write(&valid))
+        .after(write("{"))
+        .after(write("{{"));
+    assert_eq!(state.content()["text"], valid);
+    assert_eq!(
+        state.after(Action::Undo).source(),
+        Some((valid.as_str(), false))
+    );
+}
+
+#[test]
 fn an_invalid_draft_survives_leaving_the_editor_sliders_and_undo() {
     let state = opened()
         .reduce(write("{"))
@@ -35,7 +49,7 @@ fn the_latest_text_is_saved_before_the_worker_has_checked_it() {
         .reduce(write("{"))
         .reduce(write("{}"))
         .reduce(syntax_error);
-    assert!(state.is_own_design() && state.content()["text"] == "v: [");
+    assert!(state.is_own_design() && state.content()["draft"] == "v: [");
     assert_eq!(state.served().errors().to_string(), "line 1");
 }
 

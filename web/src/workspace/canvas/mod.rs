@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 use netsplit_core::editor::Edit;
 use netsplit_core::frame::Frame;
-use netsplit_core::scenario::read_json;
+use netsplit_core::scenario::{POSITIONS, read_json};
 use netsplit_core::topology::Topology;
 use netsplit_picture::diagram::{self, Marks};
 use netsplit_picture::layout::{Direction, Layout};
@@ -25,9 +25,6 @@ use crate::ui::size::use_size;
 use camera::Camera;
 use input::{Interaction, ZOOM_STEP};
 use view::View;
-
-/// The scenario key of the node positions.
-const POSITIONS: &str = "positions";
 
 #[derive(Clone, Properties, PartialEq)]
 struct CanvasProps {
