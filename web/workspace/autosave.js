@@ -113,7 +113,7 @@ export class Autosave extends HTMLElement {
     }
     if (unsaved.size) return;
     this.dataset.state = "saved";
-    this.replaceChildren(element("span", { className: "saved" }, this.version === this.#deleted ? "Deleted; an edit saves it again" : "Saved in this browser"));
+    this.replaceChildren(element("span", { className: "saved", title: "Every edit is saved in this browser, under My designs." }, this.version === this.#deleted ? "Deleted" : "Saved"));
   }
 
   /** @param {unknown} error */
