@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { deflateRawSync } from "node:zlib";
-import { SITE, host } from "../harness.mjs";
+import { FULL, RELEASE, SITE, host } from "../harness.mjs";
 import { BUTTON, CONTROL, LAB, button, cursor, diagram, metrics, small, state, violations } from "../page.mjs";
 
 /** The figure of an embed, or its architecture diagram. */
@@ -119,7 +119,7 @@ async function everyLabFits(world) {
   assert.ok(labs.length > 60);
   const page = await world.fresh();
   const problems = [];
-  for (const { id } of labs) {
+  for (const { id } of labs.filter((_, index) => FULL || RELEASE || index % 3 === 0)) {
     await page.goto(world.address(`?lab=${id}&embed=1`));
     await page.locator(`html[data-state=ready] ${PICTURE}`).waitFor();
     for (const [width, height] of SIZES) {
@@ -134,7 +134,7 @@ everyLabFits.minutes = 8;
 export const tests = {
   ...Object.fromEntries(scripts),
 
-  "every lab fits without scrolling": everyLabFits,
+  [`every ${FULL || RELEASE ? "lab" : "third lab"} fits without scrolling`]: everyLabFits,
 
   "a frame shows its static picture, and downloads the engine only when it is seen": async (world) => {
     const frame = `<iframe title="A lab" width="700" height="420" style="margin-top:3000px" src="${world.address(`?lab=${LAB}&embed=1`)}"></iframe>`;
