@@ -36,11 +36,11 @@ fn an_error_in_a_file_has_the_position_of_its_key() {
             r#""duration""#,
             r#""colour""#,
             "colour",
-            r#"found the unknown key "colour"; expected v, id, family, title or one of 15 others (line 3, column 3)"#,
+            r#"found the unknown key "colour"; expected v, id, family, title or one of 16 others (line 3, column 3)"#,
         ),
         (
             r#""to": "app""#,
-            r#""to": "nowhere"; expected one of app, users"#,
+            r#""to": "nowhere""#,
             "workload.users.to",
             r#""nowhere"; expected one of app, users (line 10, column 7)"#,
         ),
@@ -73,10 +73,7 @@ fn an_error_caused_by_set_has_no_position() {
 
 #[test]
 fn a_wrong_value_that_set_replaces_lends_it_no_position() {
-    let text = SCENARIO.replace(
-        r#""to": "app""#,
-        r#""to": "nowhere"; expected one of app, users"#,
-    );
+    let text = SCENARIO.replace(r#""to": "app""#, r#""to": "nowhere""#);
     let arguments = ["run", "-", "--set", "workload.users.to=elsewhere"];
     let said = with_input(&arguments, text.as_bytes());
     assert_error(

@@ -57,7 +57,9 @@ fn validators(root: &Value, schema: &Value) -> Vec<Validator> {
     }
     match schema {
         Value::Object(parts) => {
-            found.extend(parts.values().flat_map(|part| validators(root, part)));
+            // These only forbid two spellings of one key, so alone they accept almost anything.
+            let parts = parts.iter().filter(|(key, _)| *key != "dependentSchemas");
+            found.extend(parts.flat_map(|(_, part)| validators(root, part)));
         }
         Value::Array(parts) => found.extend(parts.iter().flat_map(|part| validators(root, part))),
         _ => {}

@@ -143,7 +143,7 @@ fn what_is_violated_anyway_is_left_out() {
 #[test]
 fn only_what_is_judged_can_be_wanted() {
     for (want, part) in [
-        ("linearisable", "expected"),
+        ("linearisable", "did you mean `linearizable`?"),
         ("one-majority", "applies to this scenario"),
     ] {
         let link = Link::to(scenario(&json!([])));
