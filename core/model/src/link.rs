@@ -258,7 +258,8 @@ impl Link {
         self.stem().address(self.seed, self.at, &[])
     }
 
-    /// Differences from the original, if only controls, parameters, positions and interventions differ.
+    /// Returns the changed controls, parameters and positions, and the injected faults. Returns `None` if anything else
+    /// differs from the original.
     fn changes(&self) -> Option<Changes> {
         let states = controls(&self.document, &self.original);
         let moves = self.document.moves_since(&self.original);

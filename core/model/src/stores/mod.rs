@@ -16,7 +16,7 @@ pub mod raft;
 pub mod single;
 
 pub use mode::{ReplicaWork, StoreMode};
-pub(crate) use quorum::observer::stranded_writes;
+pub(crate) use quorum::observer::{stored_version, stranded_writes};
 // Durability and idempotency keys are the same in a database, whatever its replication mode.
 pub(crate) use single::keys::Keys;
 pub(crate) use single::params::{Durability, Idempotency};

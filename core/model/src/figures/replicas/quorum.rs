@@ -10,12 +10,12 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::observer::Moment;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Recording, What};
-use netsplit_engine::vocabulary::{MessageKind, Observed, ReportName};
+use netsplit_engine::vocabulary::{MessageKind, ReportName};
 use netsplit_machines::replication::quorum::QuorumSettings;
 
 use super::operations::{self, Attempt, Read, Versions};
 use super::{Body, Lane, Replica, Replicas, Source, Store, lag_state, seconds, settings_at};
-use crate::stores::counted;
+use crate::stores::{counted, stored_version};
 
 /// A version that a replica stored. The field order sorts by key, replica and time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -104,20 +104,7 @@ impl Index {
     pub(super) fn new(plan: &Plan, recording: &Recording, store: Store) -> Self {
         let mut stored = Vec::new();
         for seen in store.observations(recording) {
-            if let Observed::Stored {
-                key,
-                value,
-                timestamp,
-                coordinator,
-            }
-            | Observed::Hinted {
-                key,
-                value,
-                timestamp,
-                coordinator,
-                ..
-            } = seen.what
-            {
+            if let Some((key, (timestamp, coordinator, value))) = stored_version(seen) {
                 stored.push(Stored {
                     key,
                     replica: seen.process - store.first,

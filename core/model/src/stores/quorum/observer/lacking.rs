@@ -15,7 +15,7 @@ use super::stores;
 pub(super) type Version = (u64, u8, u32);
 
 /// The key and version that a replica or a spare has made durable.
-pub(super) fn stored_version(seen: &Observation) -> Option<(u32, Version)> {
+pub(crate) fn stored_version(seen: &Observation) -> Option<(u32, Version)> {
     match seen.what {
         Observed::Stored {
             key,

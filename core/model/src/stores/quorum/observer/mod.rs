@@ -6,6 +6,7 @@ mod lacking;
 mod losses;
 mod table;
 
+pub(crate) use lacking::stored_version;
 pub(crate) use losses::stranded_writes;
 
 use netsplit_base::summary::Better;
