@@ -58,7 +58,7 @@ function nextVersion(last, content, keepsLast) {
 
 /** @param {Version} version */
 async function store(version) {
-  await commit([version]);
+  await commit(version);
   if (unsaved.get(version.id) === version) unsaved.delete(version.id);
 }
 

@@ -84,7 +84,7 @@ class Designs extends HTMLElement {
     const name = button(nameOf(head), () => this.#send("open", handOver(head, true)), "do");
     const actions = [
       Object.assign(button("Rename", () => this.#rename(head, name)), head.draft !== null && { disabled: true, title: "The name is part of the text. Open the draft to change it." }),
-      button("Duplicate", () => this.#apply(commit([newVersion(titled(head, `${nameOf(head)} (copy)`))]))),
+      button("Duplicate", () => this.#apply(commit(newVersion(titled(head, `${nameOf(head)} (copy)`))))),
       button("Download", () => download(head)),
       Object.assign(button("Delete", () => this.#apply(this.#delete(head))), { disabled: unsaved.has(head.id) }),
     ];
@@ -104,7 +104,7 @@ class Designs extends HTMLElement {
         autosave()?.addEventListener("save", () => this.#refresh(), { once: true });
         this.#send("rename", input.value);
       } else {
-        this.#apply(commit([newVersion(titled(head, input.value), head)]));
+        this.#apply(commit(newVersion(titled(head, input.value), head)));
       }
     };
     name.replaceWith(form);
@@ -130,7 +130,7 @@ class Designs extends HTMLElement {
   /** @type {(version: Version, head: Version) => Promise<void>} */
   async #restore(version, head) {
     const restored = newVersion(version, head);
-    await commit([restored]);
+    await commit(restored);
     this.#send("open", handOver(restored, true));
   }
 }

@@ -40,7 +40,7 @@ let database;
 let connecting;
 
 /** Opens the database. After a failure or a lost connection, the next call tries again. */
-export async function connect() {
+async function connect() {
   const disconnect = () => {
     database?.close();
     database = connecting = undefined;
@@ -55,15 +55,14 @@ export async function connect() {
 }
 
 /**
- * Writes and deletes versions atomically. On an open connection it commits within the current task, so the write survives a closing tab.
- * @param {Version[]} written
- * @param {Version[]} deleted
+ * Writes a version. On an open connection it commits within the current task, so the write survives a closing tab.
+ * @param {Version} version
  */
-export async function commit(written, deleted = []) {
+export async function commit(version) {
   const transaction = (database ?? (await connect())).transaction(STORE, "readwrite");
-  const requests = [...written.map((version) => transaction.store.put(version)), ...deleted.map(({ id }) => transaction.store.delete(id))];
+  const request = transaction.store.put(version);
   transaction.commit();
-  await Promise.all([transaction.done, ...requests]);
+  await Promise.all([transaction.done, request]);
 }
 
 /**
