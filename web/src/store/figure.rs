@@ -93,7 +93,7 @@ impl State {
     ) {
         // A link that compares runs A first, but the figure that it names belongs to B.
         let is_of_a = self.figure_run == 0 && self.baseline.is_some() && run < self.run;
-        // The worker sends the figure that it was last requested ahead of a run; another may be wanted by now.
+        // The worker sends the last requested figure ahead of a run; another may be wanted by now.
         let is_wanted =
             |name: &FigureName| self.figure_run > 0 && name.matches(self.wanted_figure());
         let is_unwanted =

@@ -33,7 +33,7 @@ fn describe(document: &Value, path: &[String]) -> Value {
     json!({ "help": help(&item), "keys": keys(document, &item), "values": values(document, &item) })
 }
 
-/// The description with its range, then the default and the other spellings.
+/// Returns an item's help text: its description, valid range, default value and aliases.
 fn help(item: &Item<'_>) -> String {
     let mut sentences = vec![item.description.to_owned()];
     if let Some(schema) = item.schemas.first().filter(|own| own["const"].is_null()) {

@@ -224,6 +224,9 @@ fn syntax_error(text: &str, error: &ScanError) -> String {
 
 /// The parser notices a key without a colon only at the next token, which may be lines later.
 fn missing_colon(text: &str, error: &ScanError) -> Option<(&'static str, Position)> {
+    if !error.info().starts_with("simple key") {
+        return None;
+    }
     let code = text
         .lines()
         .map(|line| line.split('#').next().unwrap_or_default().trim_end());
@@ -232,10 +235,7 @@ fn missing_colon(text: &str, error: &ScanError) -> Option<(&'static str, Positio
     let (line, key) = before.filter(|(_, line)| lacks_colon(line)).last()?;
     let column = key.chars().count() + 1;
     let cause = "expected a colon and a space after the key, found the end of the line";
-    error
-        .info()
-        .starts_with("simple key")
-        .then_some((cause, Position { line, column }))
+    Some((cause, Position { line, column }))
 }
 
 impl Builder {

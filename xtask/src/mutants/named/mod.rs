@@ -111,6 +111,7 @@ fn selected(wanted: &[String]) -> Outcome<Vec<&'static Mutant>> {
 /// Puts the mutants into the copy.
 fn plant(ground: &Path, mutants: &[&Mutant]) -> Outcome {
     let roots: BTreeSet<_> = mutants.iter().map(|one| one.crate_root(ground)).collect();
+    // Each mutation is parenthesised, whether or not its context requires that.
     for root in roots {
         change(&root, |text| {
             Ok(format!("#![allow(unused_parens)]\n{text}{MISTAKE}"))
