@@ -248,6 +248,7 @@ impl Element {
                 "data-node",
                 "data-process",
                 "data-call",
+                "data-part",
                 "data-request",
                 "data-event",
                 "data-fault",

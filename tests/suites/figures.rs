@@ -75,6 +75,26 @@ fn drawing_problems(shown: &Figure) -> Vec<String> {
     problems
 }
 
+/// Each button of a figure names a process or connection that a network partition can hit.
+fn target_problems(document: &Document, shown: &Figure) -> Vec<String> {
+    let mut document = document.clone();
+    let mut has_process = false;
+    for element in figure::draw_interactive(shown, 840.0, 380.0).elements {
+        if let Shape::Group(group) = element.shape
+            && let Some(("data-part", part)) = group.data
+        {
+            let ends: Vec<_> = part.split("->").map(|end| [end]).collect();
+            has_process |= ends.len() == 1;
+            document.intervene(serde_json::json!({ "fault": "cut", "at": "0s", "from": ends[0], "to": ends.get(1) }));
+        }
+    }
+    match netsplit_core::experiment::plan(&document) {
+        Err(issues) => vec![issues.to_string()],
+        Ok(_) if has_process => Vec::new(),
+        Ok(_) => vec!["no process to act on".to_owned()],
+    }
+}
+
 fn text_problems(story: &Story, summary: &Summary) -> Vec<String> {
     let mut problems = Vec::new();
     for tile in &story.tiles {
@@ -107,6 +127,9 @@ fn lab_problems(document: &Document) -> Vec<String> {
     for name in replay.figures() {
         for at in [0.0, scenario.first_moment(), scenario.duration.as_secs()] {
             let found = match replay.figure(&name.id, Instant::from_secs(at)) {
+                Some(shown) if at > 0.0 => {
+                    [drawing_problems(&shown), target_problems(document, &shown)].concat()
+                }
                 Some(shown) => drawing_problems(&shown),
                 None => vec!["listed, but missing".to_owned()],
             };

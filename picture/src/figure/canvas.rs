@@ -4,6 +4,7 @@ use std::f64::consts::TAU;
 
 use netsplit_base::panel::Tone;
 
+use super::targets::Targets;
 use crate::geometry::{Point, Rect};
 use crate::lettering::{self, Face};
 use crate::number::print;
@@ -67,6 +68,8 @@ pub(super) enum Paint {
     Thick(Color),
     /// A thin dashed stroke.
     Dashed(Color),
+    /// An idle connection.
+    Wire,
     /// The background of a gauge or lane.
     Track,
     /// The page's background: hides what lies below.
@@ -81,6 +84,7 @@ impl Paint {
             Self::Line(color) => ("f-line", color),
             Self::Thick(color) => ("f-line f-thick", color),
             Self::Dashed(color) => ("f-line f-dashed", color),
+            Self::Wire => return "f-wire".to_owned(),
             Self::Track => return "p-track".to_owned(),
             Self::Ground => return "p-ground".to_owned(),
         };
@@ -136,16 +140,21 @@ impl Text {
 }
 
 /// A scene that is being drawn.
-pub(super) struct Canvas(Scene);
+pub(super) struct Canvas(Scene, Targets);
 
 impl Canvas {
     pub(super) fn new(width: f64, height: f64) -> Self {
-        Self(Scene::new("p-figure", width, height))
+        Self(Scene::new("p-figure", width, height), Targets::default())
     }
 
-    pub(super) fn finish(mut self, label: String) -> Scene {
+    pub(super) fn finish(mut self, label: String) -> (Scene, Targets) {
         self.0.label = label;
-        self.0
+        (self.0, self.1)
+    }
+
+    /// The parts that the user can act on.
+    pub(super) fn targets(&mut self) -> &mut Targets {
+        &mut self.1
     }
 
     /// The area to draw in.

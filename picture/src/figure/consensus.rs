@@ -5,13 +5,14 @@ use netsplit_model::figures::consensus::{Consensus, Member};
 
 use super::canvas::{Canvas, Color, Paint, Text, on_circle};
 use super::labels::{self, Labels};
+use super::targets::{mesh, segment};
 use crate::geometry::{Point, Rect};
 
 /// The height of a panel's title.
 const TITLE: f64 = 16.0;
 
-/// The width of the names in a panel.
-const NAMES: f64 = 22.0;
+/// The width of the column of names in a panel that has room only for their numbers.
+const NUMBERS: f64 = 16.0;
 
 /// The minimum height of a row.
 const MIN_ROW: f64 = 13.0;
@@ -93,6 +94,7 @@ fn cluster(canvas: &mut Canvas, state: &Consensus, mut area: Rect) {
         area.height - 2.0 * margin,
     );
     let seats = seats(&state.members, inner);
+    connections(canvas, &state.members, &seats);
     let mut labels = Labels::within(area.grown(4.0));
     for (index, from) in (0..).zip(&seats) {
         labels.reserve(Rect::around(*from, 2.0 * radius + 6.0, 2.0 * radius + 6.0));
@@ -143,6 +145,21 @@ fn cluster(canvas: &mut Canvas, state: &Consensus, mut area: Rect) {
     }
 }
 
+/// Draws the connections between members. In Paxos, each joins a proposer and an acceptor.
+fn connections(canvas: &mut Canvas, members: &[Member], seats: &[Point]) {
+    let has_proposers = members.iter().any(|one| one.is_proposer);
+    for (from, to) in mesh(members.len()) {
+        let path = segment(seats[from], seats[to]);
+        let (from, to) = (&members[from], &members[to]);
+        if !has_proposers || from.is_proposer != to.is_proposer {
+            canvas.path(Paint::Wire, path.clone());
+            canvas
+                .targets()
+                .connection((&from.id, &from.name), (&to.id, &to.name), path);
+        }
+    }
+}
+
 fn color(tone: Tone) -> Color {
     if tone == Tone::Plain {
         Color::Accent
@@ -152,6 +169,10 @@ fn color(tone: Tone) -> Color {
 }
 
 fn disc(canvas: &mut Canvas, member: &Member, center: Point, radius: f64) {
+    let target = Rect::around(center, 0.0, 0.0).grown(radius + 6.0);
+    canvas
+        .targets()
+        .process((&member.id, &member.name), target, radius + 6.0);
     canvas.circle(Paint::Ground, center, radius);
     canvas.circle(Paint::Tint(member.tone.into()), center, radius);
     match (member.tone, member.timer) {
@@ -165,7 +186,32 @@ fn disc(canvas: &mut Canvas, member: &Member, center: Point, radius: f64) {
     } else {
         Text::NAME
     };
-    canvas.text(style.centered(), center, 2.0 * radius, &member.name);
+    canvas.text(style.centered(), center, 2.0 * radius, number(member));
+}
+
+/// The number that ends a member's name. Its disc bears that number, as in the architecture diagram.
+fn number(member: &Member) -> &str {
+    let stem = member.name.trim_end_matches(|letter: char| letter.is_ascii_digit());
+    match &member.name[stem.len()..] {
+        "" => "1",
+        digits => digits,
+    }
+}
+
+/// The width of a panel's column of names.
+fn names_width(members: &[Member], area: Rect) -> f64 {
+    let widths = members.iter().map(|one| Text::SMALL.width(&one.name));
+    let width = widths.fold(0.0, f64::max) + 8.0;
+    if width < area.width * 0.36 { width } else { NUMBERS }
+}
+
+/// A member's vote. In a narrow panel, it names the candidate by number.
+fn vote(members: &[Member], member: &Member, area: Rect) -> String {
+    let short = |other: &Member| {
+        let verb = member.vote.strip_suffix(&other.name)?;
+        (Text::SMALL.width(&member.vote) > area.width * 0.3).then(|| format!("{verb}{}", number(other)))
+    };
+    members.iter().find_map(short).unwrap_or_else(|| member.vote.clone())
 }
 
 /// Draws a panel's title and names, and returns the box of each row that fits, right of its name.
@@ -180,7 +226,7 @@ fn rows(canvas: &mut Canvas, members: &[Member], area: Rect, title: &str) -> Vec
         area.width,
         title,
     );
-    let room = area.height - TITLE;
+    let (room, names) = (area.height - TITLE, names_width(members, area));
     let height = (room / members.len() as f64).clamp(MIN_ROW, 44.0);
     let fitting = ((room + 0.5) / height) as usize;
     let shown = if fitting < members.len() {
@@ -203,10 +249,10 @@ fn rows(canvas: &mut Canvas, members: &[Member], area: Rect, title: &str) -> Vec
             canvas.text(
                 Text::SMALL.colored(member.tone.into()),
                 at,
-                NAMES,
-                &member.name,
+                names,
+if names > NUMBERS { &member.name } else { number(member) },
             );
-            rows.push(Rect::new(area.x + NAMES, top, area.width - NAMES, height));
+            rows.push(Rect::new(area.x + names, top, area.width - names, height));
         }
     }
     rows
@@ -220,10 +266,12 @@ fn timeline(canvas: &mut Canvas, state: &Consensus, area: Rect) {
         &state.timeline.title
     };
     let rows = rows(canvas, &state.members, area, title);
-    let widths = state.members.iter().map(|one| Text::SMALL.width(&one.vote));
+let names = names_width(&state.members, area);
+let vote = |member| vote(&state.members, member, area);
+    let widths = state.members.iter().map(|one| Text::SMALL.width(&vote(one)));
     let notes = widths.fold(60.0, f64::max) + 6.0;
-    let width = area.width - NAMES - notes;
-    let margin = if width > 200.0 { 52.0 } else { 5.0 };
+    let width = area.width - names - notes;
+    let margin = if width > 170.0 { 52.0 } else { 5.0 };
     let point = |row: u32, x: f64| {
         let row = rows.get(row as usize)?;
         Some(Point::new(
@@ -238,11 +286,11 @@ fn timeline(canvas: &mut Canvas, state: &Consensus, area: Rect) {
             Text::SMALL.right(),
             Point::new(row.right(), y),
             notes,
-            &member.vote,
+&vote(member),
         );
     }
     let mut labels = Labels::within(Rect::new(
-        area.x + NAMES,
+        area.x + names,
         area.y + TITLE - 2.0,
         width,
         area.height - TITLE + 2.0,
@@ -257,7 +305,7 @@ fn timeline(canvas: &mut Canvas, state: &Consensus, area: Rect) {
         }
         labels.reserve(Rect::around(at, 8.0, 8.0));
     }
-    for event in events.iter().filter(|_| width > 200.0) {
+    for event in events.iter().filter(|_| width > 170.0) {
         if let Some(at) = point(event.row, event.x) {
             let side = if event.cause.is_some() { 1.0 } else { -1.0 };
             let beside = at.shifted(side * (Text::SMALL.width(&event.label) / 2.0 + 7.0), 0.0);
@@ -274,8 +322,9 @@ fn timeline(canvas: &mut Canvas, state: &Consensus, area: Rect) {
 
 fn logs(canvas: &mut Canvas, state: &Consensus, mut area: Rect) {
     area.height -= 14.0;
-    let columns = (((area.width - NAMES) / 22.0) as u32).clamp(1, 14);
-    let width = (area.width - NAMES) / f64::from(columns);
+let names = names_width(&state.members, area);
+    let columns = (((area.width - names) / 22.0) as u32).clamp(1, 14);
+    let width = (area.width - names) / f64::from(columns);
     let longest = state.members.iter().map(|one| one.log.len()).max();
     let end =
         (state.first_index + longest.unwrap_or(0) as u32).min(state.focus_index + 1 + columns / 2);

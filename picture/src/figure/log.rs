@@ -3,9 +3,11 @@
 use std::fmt::Write;
 
 use netsplit_base::panel::Tone;
+use netsplit_model::figures::FigureName;
 use netsplit_model::figures::log::{Log, Partition, Subscription};
 
 use super::canvas::{Canvas, Color, Paint, Text};
+use super::targets::{Part, segment};
 use crate::geometry::{Point, Rect};
 use crate::number::print;
 
@@ -58,7 +60,11 @@ impl Columns {
     }
 }
 
-pub(super) fn draw(canvas: &mut Canvas, log: &Log) {
+pub(super) fn draw(canvas: &mut Canvas, log: &Log, name: &FigureName) {
+    let [id, label] = [&name.id, &name.title].map(|text| {
+        text.split_once(':')
+            .map_or(&**text, |(_, rest)| rest.trim())
+    });
     let area = canvas.area();
     let columns = Columns::new(area, log.scale);
     let body = Rect::new(area.x, area.y + LINE, area.width, area.height - 2.0 * LINE);
@@ -88,7 +94,13 @@ pub(super) fn draw(canvas: &mut Canvas, log: &Log) {
     let mut y = body.y;
     for one in shown {
         let height = MIN_SECTION + spare * weight(one) / weights;
-        section(canvas, Rect { y, height, ..body }, columns, one);
+        section(
+            canvas,
+            Rect { y, height, ..body },
+            columns,
+            one,
+            (id, label),
+        );
         y += height;
     }
 }
@@ -104,19 +116,29 @@ fn headings(canvas: &mut Canvas, area: Rect, columns: Columns) {
     if columns.is_wide {
         put(Text::SMALL, left, "newest");
         put(Text::SMALL.right(), right, "oldest unconsumed event");
-        put(Text::SMALL.right(), columns.offsets, "offset / end");
+        put(Text::SMALL.right(), columns.offsets, "done / total");
     } else {
         put(Text::SMALL.right(), right, "backlog");
     }
 }
 
-fn section(canvas: &mut Canvas, area: Rect, columns: Columns, subscription: &Subscription) {
+fn section(
+    canvas: &mut Canvas,
+    area: Rect,
+    columns: Columns,
+    subscription: &Subscription,
+    broker: Part<'_>,
+) {
     let has_two_lines = !columns.is_wide && area.height >= 70.0;
     let top = 4.0 + if has_two_lines { 2.0 * LINE } else { LINE };
     let rows = Rect::new(area.x, area.y + top, area.width, area.height - top - 4.0);
     let partitions = subscription.most_lagging((rows.height / LINE) as usize);
     let consumers = consumers(canvas, rows, columns, subscription);
     title(canvas, area, has_two_lines, subscription, partitions.len());
+    let (x, width) = (columns.track.0, columns.track.1 - columns.track.0);
+    canvas
+        .targets()
+        .process(broker, Rect { x, width, ..rows }, 4.0);
     let height = rows.height / partitions.len() as f64;
     for (index, partition) in partitions.into_iter().enumerate() {
         let y = rows.y + height * index as f64;
@@ -137,6 +159,10 @@ fn section(canvas: &mut Canvas, area: Rect, columns: Columns, subscription: &Sub
         let Some(&(to, tone)) = consumers.get(owner) else {
             continue;
         };
+        let consumer = &subscription.consumers[owner];
+        canvas
+            .targets()
+            .connection(broker, (&consumer.id, &consumer.name), segment(from, to));
         match (tone, partition.in_flight) {
             (Tone::Bad, _) => canvas.line(Paint::Dashed(Color::Bad), from, to),
             (_, 0) => canvas.arrow(Color::Plain, from, to),
@@ -219,6 +245,9 @@ fn consumers(
             tone => Paint::Tint(tone.into()),
         };
         canvas.rect(paint, rect, 5.0);
+        canvas
+            .targets()
+            .process((&consumer.id, &consumer.name), rect, 5.0);
         let (state, style) = match consumer.tone {
             Tone::Good if consumer.state.is_empty() => {
                 (format!("{:.0}/s", consumer.consume_rate), Text::SMALL)
@@ -291,7 +320,9 @@ fn partition(
         &short(partition.lag),
     );
     if columns.is_wide {
-        let offsets = format!("{} / {}", partition.offset, partition.end);
+        // Events can finish out of order, so the committed offset would not add up with the lag.
+let done = partition.end.saturating_sub(partition.lag);
+let offsets = format!("{done} / {}", partition.end);
         canvas.text(Text::SMALL.right(), at(columns.offsets), 92.0, &offsets);
     }
 }

@@ -8,6 +8,7 @@ mod log_grid;
 mod queue;
 mod replicas;
 mod ring;
+mod targets;
 mod transaction;
 
 use netsplit_model::figures::{Body, Figure};
@@ -20,12 +21,24 @@ pub const SMALLEST: (f64, f64) = (320.0, 220.0);
 
 /// Draws a figure into a box of this size, or of [`SMALLEST`] if that is larger.
 pub fn draw(figure: &Figure, width: f64, height: f64) -> Scene {
+    paint(figure, width, height).0
+}
+
+/// Like [`draw`], with a button over each process and connection. Its `data-part` attribute names it: `db/2` or `db/1->db/2`.
+pub fn draw_interactive(figure: &Figure, width: f64, height: f64) -> Scene {
+    let (mut scene, targets) = paint(figure, width, height);
+    scene.interactive = true;
+    scene.elements.extend(targets.elements());
+    scene
+}
+
+fn paint(figure: &Figure, width: f64, height: f64) -> (Scene, targets::Targets) {
     let mut canvas = Canvas::new(width.max(SMALLEST.0), height.max(SMALLEST.1));
     match &figure.body {
         Body::Consensus(state) => consensus::draw(&mut canvas, state),
         Body::Replicas(state) => replicas::draw(&mut canvas, state),
         Body::Ring(state) => ring::draw(&mut canvas, state),
-        Body::Log(state) => log::draw(&mut canvas, state),
+        Body::Log(state) => log::draw(&mut canvas, state, &figure.name),
         Body::Transaction(state) => transaction::draw(&mut canvas, state),
         Body::Queue(state) => queue::draw(&mut canvas, state),
         _ => {}

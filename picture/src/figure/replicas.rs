@@ -6,6 +6,7 @@ use netsplit_model::figures::replicas::{Lane, Replica, Replicas};
 use super::Canvas;
 use super::canvas::{Color, Paint, Text};
 use super::log_grid::LogGrid;
+use super::targets::mesh;
 use crate::geometry::{Point, Rect};
 use crate::number::print;
 
@@ -67,16 +68,24 @@ pub(super) fn name_or_number(style: Text, name: &str, index: usize, width: f64) 
 
 /// Draws partitioned links and writes in flight as curves between two ends and through a control point.
 fn network(canvas: &mut Canvas, state: &Replicas, curve: &dyn Fn(u32, u32) -> [Point; 3]) {
-    let wire = |canvas: &mut Canvas, paint, from, to| {
+    let wire = |from, to| {
         let [start, control, end] =
             curve(from, to).map(|at| format!("{} {}", print(at.x), print(at.y)));
-        canvas.path(paint, format!("M{start}Q{control} {end}"));
+        format!("M{start}Q{control} {end}")
     };
+    for (from, to) in mesh(state.replicas.len()) {
+        let path = wire(from as u32, to as u32);
+        let (from, to) = (&state.replicas[from], &state.replicas[to]);
+        canvas.path(Paint::Wire, path.clone());
+        canvas
+            .targets()
+            .connection((&from.id, &from.name), (&to.id, &to.name), path);
+    }
     for (from, to) in &state.partitions {
-        wire(canvas, Paint::Dashed(Color::Bad), *from, *to);
+        canvas.path(Paint::Dashed(Color::Bad), wire(*from, *to));
     }
     for (from, to, progress) in &state.messages {
-        wire(canvas, Paint::Line(Color::Plain), *from, *to);
+        canvas.path(Paint::Line(Color::Plain), wire(*from, *to));
         let [start, control, end] = curve(*from, *to);
         let at = start
             .towards(control, *progress)
@@ -93,6 +102,9 @@ fn outline(canvas: &mut Canvas, rect: Rect, replica: &Replica, color: Color) {
     };
     canvas.rect(Paint::Ground, rect, 8.0);
     canvas.rect(paint, rect, 8.0);
+    canvas
+        .targets()
+        .process((&replica.id, &replica.name), rect, 8.0);
 }
 
 fn columns(canvas: &mut Canvas, area: Rect, state: &Replicas) {

@@ -294,6 +294,10 @@ fn shards(canvas: &mut Canvas, area: Rect, state: &Ring) {
             pitch,
         );
         load(canvas, row, shard, index);
+        let target = Rect::around(row.center(), row.width, pitch.min(40.0)).united(badge);
+        canvas
+            .targets()
+            .process((&shard.id, &shard.name), target, 4.0);
     }
     if shown < state.shards.len() {
         let label = format!("+{} more", state.shards.len() - shown);

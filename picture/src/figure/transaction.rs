@@ -5,6 +5,7 @@ use netsplit_model::figures::transaction::{Arrow, Lane, Period, Transaction};
 
 use super::canvas::{Canvas, Color, Paint, Text};
 use super::labels::{self, Labels};
+use super::targets::segment;
 use crate::geometry::{Point, Rect};
 
 /// The height of the bar that shows a state.
@@ -62,7 +63,7 @@ pub(super) fn draw(canvas: &mut Canvas, state: &Transaction) {
             .filter(|one| (one.from.0.max(one.to.0) as usize) < shown)
     };
     for arrow in arrows() {
-        message(canvas, arrow, ends(arrow, point));
+        message(canvas, arrow, &state.lanes, ends(arrow, point));
     }
     for (index, lane) in lanes() {
         bars(canvas, lane, |x| point((index, x)));
@@ -107,7 +108,14 @@ fn ends(arrow: &Arrow, point: impl Fn((u32, f64)) -> Point) -> (Point, Point) {
 }
 
 /// Draws a message as an arrow, or as a dashed line to a cross if it is lost.
-fn message(canvas: &mut Canvas, arrow: &Arrow, (from, to): (Point, Point)) {
+fn message(canvas: &mut Canvas, arrow: &Arrow, lanes: &[Lane], (from, to): (Point, Point)) {
+    let ends = [arrow.from.0.min(arrow.to.0), arrow.from.0.max(arrow.to.0)];
+    let [upper, lower] = ends.map(|lane| &lanes[lane as usize]);
+    canvas.targets().connection(
+        (&upper.id, &upper.name),
+        (&lower.id, &lower.name),
+        segment(from, to),
+    );
     if arrow.is_lost {
         canvas.line(Paint::Dashed(Color::Plain), from, to);
         labels::cross(canvas, Paint::Line(Color::Bad), to, 3.5);
@@ -164,6 +172,10 @@ fn heading(canvas: &mut Canvas, lane: &Lane, at: Point, width: f64) {
         Text::NAME
     };
     canvas.text(style, at.shifted(0.0, -5.0), width, &lane.name);
+    let target = Rect::new(at.x - 4.0, at.y - 15.0, width + 4.0, 32.0);
+    canvas
+        .targets()
+        .process((&lane.id, &lane.name), target, 6.0);
     let below = at.shifted(0.0, 9.0);
     if !lane.fault.is_empty() {
         canvas.text(Text::SMALL.colored(Color::Bad), below, width, &lane.fault);

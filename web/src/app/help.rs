@@ -35,6 +35,11 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
                 <button type="button" class="do" onclick={find_cheapest}>{ "Find the cheapest" }</button>
                 { " design that meets the SLOs, for example how many replicas you need. The optimizer, parameter sweeps and the failure search are under Compare and analyse." }
             </p>
+            <h3>{ "Inject a fault" }</h3>
+            <p>
+                { "Click a process in a figure to crash, restart, pause or isolate it at the cursor, or a connection to partition or slow it. \
+                   With the keyboard, Tab to the figure, move with the arrow keys and press Enter. Undo removes the fault." }
+            </p>
             <h3>{ "Your own design" }</h3>
             <p>
                 { "New design, or Edit above any figure, opens the workspace. Drag a node to move it, or onto another node to connect the two. \

@@ -16,6 +16,7 @@ use super::parameters::Parameters;
 use super::product_defaults::{self, ProductDefault};
 use super::state_tables;
 use crate::browser::{self, scripts};
+use crate::playback::fault_buttons;
 use crate::store::{Action, Dispatch, FaultList, FieldInput, PART_SLIDERS, Selection};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
@@ -42,20 +43,12 @@ pub(crate) struct InspectorProps {
     pub dispatch: Dispatch,
 }
 
-/// The label and scenario value of each duration for an injected fault.
-const FAULT_DURATIONS: [(&str, Option<&str>); 4] = [
-    ("1 s", Some("1s")),
-    ("5 s", Some("5s")),
-    ("20 s", Some("20s")),
-    ("until end", None),
-];
-
 /// A label and its value.
 type Row = (String, String);
 
 #[component]
 pub(crate) fn Inspector(props: &InspectorProps) -> Html {
-    let duration = use_state(|| 1usize);
+    let duration = use_state(|| fault_buttons::DEFAULT_DURATION);
     let node_ref = use_node_ref();
     let possible = use_fault_options(props);
     let faults = use_memo(props.design.clone(), |design| FaultList::of(design));
@@ -128,25 +121,15 @@ fn calls_of(props: &InspectorProps) -> Vec<(String, String)> {
 #[hook]
 fn use_fault_options(props: &InspectorProps) -> Answer<Vec<FaultOption>> {
     let part = (props.selection.clone(), props.original.clone());
-    let query = use_memo(part, |(part, _)| queries::FaultOptions {
-        part: part.name().to_owned(),
-        durations: FAULT_DURATIONS
-            .map(|(_, lasts)| lasts.map(str::to_owned))
-            .into(),
-        scenario: props.design.text().to_owned(),
+    let query = use_memo(part, |(part, _)| {
+        fault_buttons::query(part.name(), &props.design)
     });
     use_query(Some((*query).clone()))
 }
 
 /// The latency slider of the selected part, and its error rate or packet loss slider.
 fn sliders(props: &InspectorProps, possible: &[FaultOption], faults: &FaultList) -> Html {
-    let is_possible = |kind: &str| {
-        let tag = format!("\"fault\":\"{kind}\"");
-        possible
-            .iter()
-            .filter_map(|mishap| mishap.faults.first())
-            .any(|fault| fault.contains(&tag))
-    };
+    let is_possible = |kind: &str| possible.iter().any(|option| option.kind == kind);
     let offered = PART_SLIDERS
         .iter()
         .filter(|slider| is_possible(slider.fault));
@@ -304,25 +287,13 @@ fn interventions(
     possible: &Answer<Vec<FaultOption>>,
     duration: &UseStateHandle<usize>,
 ) -> Html {
-    let button = |FaultOption { name, faults }: &FaultOption| {
-        let (fault, dispatch) = (faults[**duration].clone(), props.dispatch.clone());
-        let act = move |_: MouseEvent| dispatch.dispatch(Action::InjectFault(fault.clone()));
-        html! { <button key={name.clone()} type="button" disabled={!possible.is_current} onclick={act}>{ name }</button> }
-    };
-    let last = |index: usize, label: &'static str| {
-        let duration = duration.clone();
-        let on = *duration == index;
-        html! {
-            <button key={index} type="button" aria-pressed={on.to_string()} onclick={move |_| duration.set(index)}>{ label }</button>
-        }
-    };
+    let dispatch = props.dispatch.clone();
+    let on_action = Callback::from(move |action| dispatch.dispatch(action));
+    let options: Vec<_> = possible.value.iter().collect();
     html! {
         <details class="break" open={!props.editing}>
             <summary id="break">{ "Inject a fault at the current time" }</summary>
-            <div class="buttons" role="group" aria-labelledby="break">{ for possible.value.iter().map(button) }</div>
-            <div class="seg small" role="group" aria-label="Fault duration">
-                { for FAULT_DURATIONS.iter().enumerate().map(|(index, (label, _))| last(index, label)) }
-            </div>
+            { fault_buttons::draw(&options, possible.is_current, duration, &on_action) }
         </details>
     }
 }

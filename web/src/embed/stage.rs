@@ -11,8 +11,8 @@ use yew::prelude::*;
 use super::options::{Embed, Pictures};
 use crate::evidence::panel::Panel;
 use crate::playback::diagram::{Positions, layout, mark};
-use crate::playback::figure::FigureView;
-use crate::store::{Baseline, Handle, Selection, State, Tab};
+use crate::playback::figure::interactive;
+use crate::store::{Baseline, Handle, Selection, Tab};
 use crate::ui::first_paint::PaintStage;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
@@ -43,9 +43,9 @@ pub(crate) fn draw(state: &Handle, embed: &Embed, paint_stage: PaintStage) -> Ht
     }
 }
 
-fn picture(state: &State, embed: &Embed, topology: Topology, frame: Shared<Frame>) -> Html {
+fn picture(state: &Handle, embed: &Embed, topology: Topology, frame: Shared<Frame>) -> Html {
     match state.drawn_figure().filter(|_| embed.allows_figure()) {
-        Some(figure) => html! { <FigureView {figure} /> },
+        Some(figure) => interactive(state, figure),
         None => {
             html! { <FittedDiagram positions={state.design().positions().to_vec()} {topology} {frame} selection={state.selection.clone()} /> }
         }

@@ -2,6 +2,8 @@
 
 pub(crate) mod comparison;
 pub(crate) mod diagram;
+pub(crate) mod fault_buttons;
+mod fault_menu;
 pub(crate) mod figure;
 pub(crate) mod player;
 pub(crate) mod requests;

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::comparison::SideBySide;
 use super::diagram::{Diagram, evidence};
-use super::figure::FigureView;
+use super::figure::interactive;
 use crate::store::{Action, Dispatch, Handle};
 use crate::ui::chosen;
 use crate::ui::shared::Shared;
@@ -33,7 +33,7 @@ fn figure(state: &Handle) -> Html {
     html! {
         <figure class={classes!("mechanism", is_stale.then_some("stale"))}>
             <div class="canvas">
-                if let Some(figure) = figure.clone() { <FigureView {figure} /> }
+                if let Some(figure) = figure.clone() { { interactive(state, figure) } }
             </div>
             // Focusable, because a long caption scrolls.
             <figcaption tabindex="0">{ for figure.iter().map(|figure| figure.description.clone()) }</figcaption>

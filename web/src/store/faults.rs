@@ -35,6 +35,30 @@ impl FaultList {
         }
     }
 
+    /// The type of a fault whose targets can include a part: by its name, its node, its role or its location.
+    pub fn kind_if_targeting(&self, index: usize, part: &str) -> Option<&str> {
+        let fault = self.0.get(index)?;
+        let sides = ["from", "to"]
+            .into_iter()
+            .filter_map(|key| fault[key].as_array());
+        let mut targets = sides
+            .flatten()
+            .chain([&fault["target"]])
+            .filter_map(Value::as_str);
+        let includes = |target: &str, end: &str| {
+            let node = end.split('/').next();
+            match target.split_once(':') {
+                Some(("leader", store)) => store.split('+').next() == node,
+                Some(_) => true,
+                None => {
+                    target == end || Some(target) == node || target.split('/').next() == Some(end)
+                }
+            }
+        };
+        let is_targeted = targets.any(|target| part.split("->").any(|end| includes(target, end)));
+        fault["fault"].as_str().filter(|_| is_targeted)
+    }
+
     /// True if the last fault stands for the slider of a node or call.
     pub fn ends_with_slider(&self) -> bool {
         let name = self.0.last().and_then(|fault| fault["name"].as_str());

@@ -150,6 +150,12 @@ impl FigureName {
     }
 }
 
+/// The name of a process as the target of a fault, such as `db/2`.
+fn process_id(moment: &Moment<'_>, process: u32) -> String {
+    let processes = &moment.plan.shape.topology.processes;
+    processes[process as usize].name.clone()
+}
+
 /// The figures that a plan offers, the most specific first.
 pub fn names(plan: &Plan) -> Vec<FigureName> {
     Figures::of(plan).names()

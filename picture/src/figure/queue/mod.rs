@@ -10,6 +10,8 @@ use netsplit_model::figures::queue::{GateState, Message, Queue, Replica};
 
 use super::Canvas;
 use super::canvas::{Color, Paint, Text};
+use super::targets::{Part, segment};
+use crate::diagram::retry_shape;
 use crate::geometry::{Point, Rect};
 use crate::number::print;
 
@@ -144,19 +146,7 @@ pub(super) fn draw(canvas: &mut Canvas, queue: &Queue) {
         gate::draw(canvas, take_top(&mut area, height), own);
         take_top(&mut area, 2.0);
     }
-    let mut header = take_top(&mut area, LINE + 2.0);
-    let caller = queue.caller.as_ref().filter(|_| area.width > 320.0);
-    let route = caller.map_or(String::new(), |own| format!("{} \u{2192} ", own.label));
-    let route = format!("{route}{}:", queue.node.label);
-    let style = Text::LABEL.colored(if queue.traffic.contains('%') {
-        Color::Bad
-    } else {
-        Color::Plain
-    });
-    if Text::NAME.width(&route) + style.width(&queue.traffic) < header.width - 8.0 {
-        write(canvas, &mut header, Text::NAME, &route);
-    }
-    write(canvas, &mut header, style, &queue.traffic);
+    header(canvas, &mut area, queue);
     let width = area.width;
     let source = if is_wide {
         let share = match queue.gate.as_ref().map(|own| &own.state) {
@@ -187,12 +177,41 @@ pub(super) fn draw(canvas: &mut Canvas, queue: &Queue) {
     if let Some(column) = column {
         let boxes = stack(column, queue.dependencies.len(), 104.0);
         for (index, (own, rect)) in queue.dependencies.iter().zip(boxes).enumerate() {
-            for lane in &lanes {
-                canvas.line(Paint::Line(Color::Plain), right_of(*lane), left_of(rect));
+            for (part, lane) in &lanes {
+                let path = segment(right_of(*lane), left_of(rect));
+                canvas.path(Paint::Line(Color::Plain), path.clone());
+                canvas
+                    .targets()
+                    .connection(*part, (&own.id, &own.label), path);
             }
             stage::card(canvas, rect, own, dependency_color(index));
         }
     }
+}
+
+/// Draws the call, its rate and its failures. A narrow figure has a second line for the failures.
+fn header(canvas: &mut Canvas, area: &mut Rect, queue: &Queue) {
+    let mut strip = take_top(area, LINE + 2.0);
+    let (failures, tone) = queue.failures.clone().unwrap_or_default();
+    let style = Text::LABEL.colored(tone.into());
+    if area.width < 540.0 {
+        write(canvas, &mut take_top(area, 14.0).shifted(0.0, -3.0), style, &failures);
+    } else {
+        let width = style.width(&failures) + 1.0;
+        write(canvas, &mut take_right(&mut strip, width), style, &failures);
+    }
+    let caller = queue.caller.as_ref().filter(|_| area.width > 320.0);
+    let route = caller.map_or(String::new(), |own| format!("{} \u{2192} ", own.label));
+    let route = format!("{route}{}:", queue.node.label);
+    let spare = strip.width - Text::LABEL.width(&queue.traffic) - 8.0;
+    if Text::NAME.width(&route) + 8.0 < spare {
+        write(canvas, &mut strip, Text::NAME, &route);
+    }
+    let traffic = match queue.traffic.split_once(" (") {
+        Some((without_time_range, _)) if spare < 0.0 => without_time_range,
+        _ => &queue.traffic,
+    };
+    write(canvas, &mut strip, Text::LABEL, traffic);
 }
 
 /// Boxes of equal height, one below the other, in the middle of an area.
@@ -238,12 +257,26 @@ fn upstream(canvas: &mut Canvas, mut area: Rect, queue: &Queue) -> Point {
 }
 
 /// Draws the replicas and the messages to them. Returns their boxes.
-fn lanes(canvas: &mut Canvas, area: Rect, queue: &Queue, source: Point) -> Vec<Rect> {
+fn lanes<'a>(
+    canvas: &mut Canvas,
+    area: Rect,
+    queue: &'a Queue,
+    source: Point,
+) -> Vec<(Part<'a>, Rect)> {
+    let connect = |canvas: &mut Canvas, callee: Part<'a>, path| {
+        if let Some(caller) = &queue.caller {
+            canvas
+                .targets()
+                .connection((&caller.id, &caller.label), callee, path);
+        }
+    };
     let replicas = &queue.node.replicas;
     if replicas.len() > LANES || (area.height + GAP) / (replicas.len() as f64) < 22.0 {
         canvas.arrow(Color::Plain, source, left_of(area));
         stage::card(canvas, area, &queue.node, Color::Plain);
-        return vec![area];
+        let part = (&*queue.node.id, &*queue.node.label);
+        connect(canvas, part, segment(source, left_of(area)));
+        return vec![(part, area)];
     }
     let boxes = stack(area, replicas.len(), 280.0);
     for (replica, rect) in replicas.iter().zip(&boxes) {
@@ -253,14 +286,16 @@ fn lanes(canvas: &mut Canvas, area: Rect, queue: &Queue, source: Point) -> Vec<R
         } else {
             left_of(*rect)
         };
-        wire(canvas, source, end, replica);
+        let path = wire(canvas, source, end, replica);
+        connect(canvas, (&replica.id, &replica.label), path);
         stage::lane(canvas, *rect, queue, replica);
     }
-    boxes
+    let parts = replicas.iter().map(|one| (&*one.id, &*one.label));
+    parts.zip(boxes).collect()
 }
 
-/// Draws an S-curve with requests above it and responses below it.
-fn wire(canvas: &mut Canvas, from: Point, to: Point, replica: &Replica) {
+/// Draws an S-curve with requests above it and responses below it. Returns its path data.
+fn wire(canvas: &mut Canvas, from: Point, to: Point, replica: &Replica) -> String {
     let along = |t: f64| {
         let y = from.y + (to.y - from.y) * t * t * (3.0 - 2.0 * t);
         Point::new(from.x + (to.x - from.x) * t, y)
@@ -272,20 +307,23 @@ fn wire(canvas: &mut Canvas, from: Point, to: Point, replica: &Replica) {
         Tone::Bad => Paint::Dashed(Color::Bad),
         _ => Paint::Line(Color::Plain),
     };
-    canvas.path(paint, format!("M{x0} {y0}C{x1} {y0} {x2} {y1} {x3} {y1}"));
+    let path = format!("M{x0} {y0}C{x1} {y0} {x2} {y1} {x3} {y1}");
+    canvas.path(paint, path.clone());
     for (kind, progress) in &replica.messages {
         let point = match kind {
-            Message::Request => along(0.04 + progress * 0.92).shifted(0.0, -6.0),
+            Message::Request | Message::Retry => along(0.04 + progress * 0.92).shifted(0.0, -6.0),
             _ => along(0.96 - progress * 0.92).shifted(0.0, 6.0),
         };
         message(canvas, *kind, point, if third < 28.0 { 2.5 } else { 3.5 });
     }
+    path
 }
 
-/// A request is a dot, a success a ring and a failure a cross.
+/// A first attempt is a dot, a retry a triangle, a success a ring and a failure a cross.
 fn message(canvas: &mut Canvas, kind: Message, at: Point, radius: f64) {
     match kind {
         Message::Request => canvas.circle(Paint::Solid(Color::Accent), at, radius),
+        Message::Retry => canvas.path(Paint::Solid(Color::Busy), retry_shape(at, radius + 1.5)),
         Message::Success => canvas.circle(Paint::Tint(Color::Good), at, radius),
         _ => {
             let [x, y, side] = [at.x - radius, at.y - radius, 2.0 * radius].map(print);
@@ -319,26 +357,32 @@ fn legend(canvas: &mut Canvas, mut strip: Rect, queue: &Queue) {
         .iter()
         .map(|own| Text::SMALL.width(own.1) + 22.0)
         .sum();
-    if strip.width > width + 210.0 {
-        let kinds = [Message::Request, Message::Success, Message::Failure];
-        for (kind, name) in kinds.into_iter().zip(["request", "success", "failure"]) {
+    let has_room = strip.width > width + 300.0;
+    for (kind, name) in [
+        (Message::Request, "first attempt"),
+        (Message::Retry, &queue.retry_label),
+        (Message::Success, "success"),
+        (Message::Failure, "failure"),
+    ] {
+        if !name.is_empty() && (has_room || kind == Message::Retry) {
             message(canvas, kind, take_left(&mut strip, 12.0).center(), 3.5);
             write(canvas, &mut strip, Text::SMALL, name);
         }
-        take_left(&mut strip, 12.0);
     }
     canvas.legend(left_of(strip), strip.width, &entries);
 }
 
-/// Draws the outcomes of requests as bars that fill the width over the run.
+/// Draws the outcomes of attempts as bars that fill the width over the run.
 fn history(canvas: &mut Canvas, mut area: Rect, queue: &Queue) {
     let mut title = take_top(&mut area, 16.0);
-    write(canvas, &mut title, Text::SMALL, "Requests so far");
+    write(canvas, &mut title, Text::SMALL, "Attempts");
     let entries = [
         (Paint::Solid(Color::Good), "succeeded"),
         (Paint::Solid(Color::Bad), "failed"),
+        (Paint::Solid(Color::Busy), "retried"),
     ];
-    canvas.legend(left_of(title), title.width, &entries);
+    let shown = 2 + usize::from(queue.retried.iter().any(|count| *count > 0));
+    canvas.legend(left_of(title), title.width, &entries[..shown]);
     take_top(&mut area, 2.0);
     let peak = queue
         .history
@@ -346,11 +390,12 @@ fn history(canvas: &mut Canvas, mut area: Rect, queue: &Queue) {
         .map(|own| own.0 + own.1)
         .fold(1, u32::max);
     let pitch = area.width / f64::from(queue.bins.max(1));
-    let (mut good, mut bad) = (Batch::default(), Batch::default());
+    let [mut good, mut bad, mut again]: [Batch; 3] = Default::default();
     for (bin, (succeeded, failed)) in queue.history.iter().enumerate() {
         let (x, mut y) = (area.x + pitch * bin as f64, area.bottom());
-        for (batch, count) in [(&mut bad, failed), (&mut good, succeeded)] {
-            let height = area.height * f64::from(*count) / f64::from(peak);
+        let retried = queue.retried.get(bin).copied().unwrap_or(0);
+for (batch, count) in [(&mut bad, failed.saturating_sub(retried)), (&mut good, *succeeded), (&mut again, retried)] {
+            let height = area.height * f64::from(count) / f64::from(peak);
             y -= height;
             if height > 0.0 {
                 batch.add(Rect::new(x, y, pitch * 0.7, height));
@@ -359,5 +404,6 @@ fn history(canvas: &mut Canvas, mut area: Rect, queue: &Queue) {
     }
     canvas.rect(Paint::Track, take_bottom(&mut area, 1.0), 0.0);
     good.draw(canvas, Paint::Solid(Color::Good));
+    again.draw(canvas, Paint::Solid(Color::Busy));
     bad.draw(canvas, Paint::Solid(Color::Bad));
 }

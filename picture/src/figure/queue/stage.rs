@@ -28,6 +28,9 @@ fn frame(canvas: &mut Canvas, rect: Rect, identity: Color, tone: Tone) {
 pub(super) fn lane(canvas: &mut Canvas, rect: Rect, queue: &Queue, replica: &Replica) {
     let color = Color::from(replica.tone);
     frame(canvas, rect, Color::Plain, replica.tone);
+    canvas
+        .targets()
+        .process((&replica.id, &replica.label), rect, 6.0);
     let padding = (rect.height / 12.0).clamp(2.0, 8.0);
     let mut area = Rect::around(
         rect.center(),
@@ -152,6 +155,9 @@ pub(super) fn card(canvas: &mut Canvas, rect: Rect, stage: &Stage, identity: Col
     let (tone, health) = health(stage, healthy);
     let overall = if healthy == 0 { tone } else { Tone::Plain };
     frame(canvas, rect, identity, overall);
+    canvas
+        .targets()
+        .process((&stage.id, &stage.label), rect, 6.0);
     if stage.threads.is_none() && health.is_empty() && stage.note.is_empty() || rect.height < 38.0 {
         let style = Text::NAME.centered();
         return canvas.text(style, rect.center(), rect.width - 6.0, &stage.label);

@@ -135,9 +135,13 @@ impl Query for FaultOptions {
     type Answer = Vec<FaultOption>;
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
+        let is_connection = self.part.contains("->");
         let option = |fault: Value| FaultOption {
+            kind: fault["fault"].as_str().unwrap_or_default().to_owned(),
             name: match fault["fault"].as_str().unwrap_or_default() {
-                "cut" => "Partition".to_owned(),
+                "cut" if is_connection => "Partition".to_owned(),
+                "cut" => "Isolate".to_owned(),
+                "latency" if is_connection => "Slow".to_owned(),
                 kind => capital(kind),
             },
             faults: self
@@ -157,6 +161,8 @@ impl Query for FaultOptions {
 /// A kind of fault that can hit a part.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct FaultOption {
+    /// The value of its `fault` key.
+    pub kind: String,
     /// The display name.
     pub name: String,
     /// The fault with each of the durations, as JSON.

@@ -82,23 +82,17 @@ impl Ballots {
     fn member(&self, member: u32) -> Member {
         let is_proposer = member >= self.acceptors;
         Member {
-            name: self.name(member),
             role: if is_proposer { "proposer" } else { "acceptor" }.to_owned(),
             is_proposer,
             ..Member::default()
         }
     }
 
-    fn name(&self, member: u32) -> String {
-        match member.checked_sub(self.acceptors) {
-            Some(proposer) => format!("P{}", proposer + 1),
-            None => format!("A{}", member + 1),
-        }
-    }
-
-    /// The round, and the proposer that breaks ties: `7.P2`.
+    /// The round, and the number of the proposer that breaks ties: `7.2`.
     fn ballot(&self, ballot: BallotId) -> String {
-        format!("{}.{}", ballot.round(), self.name(ballot.proposer()))
+        let member = ballot.proposer();
+        let proposer = member.checked_sub(self.acceptors).unwrap_or(member);
+        format!("{}.{}", ballot.round(), proposer + 1)
     }
 
     fn show(&self, figure: &mut Consensus, steps: &[Step], chosen: Option<BallotId>) {

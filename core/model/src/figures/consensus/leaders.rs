@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use netsplit_base::panel::Tone;
+use netsplit_base::params::counted;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::Moment;
 use netsplit_engine::plan::Plan;
@@ -46,6 +47,7 @@ struct InstalledSnapshot {
 /// The store at an instant. Sets of replicas are bit masks.
 struct View<'a> {
     store: &'a Leaders,
+    plan: &'a Plan,
     at: Instant,
     /// By replica: the running replicas that it can exchange messages with, itself included.
     reach: Vec<u16>,
@@ -116,9 +118,10 @@ impl Source for Leaders {
 }
 
 impl<'a> View<'a> {
-    fn new(store: &'a Leaders, moment: &Moment<'_>) -> Self {
+    fn new(store: &'a Leaders, moment: &Moment<'a>) -> Self {
         let mut view = Self {
             store,
+            plan: moment.plan,
             at: moment.at,
             reach: Vec::new(),
         };
@@ -132,6 +135,20 @@ impl<'a> View<'a> {
             }
         }
         view
+    }
+
+    fn name(&self, replica: u32) -> String {
+        let process = self.store.processes.start + replica;
+        self.plan.process_label(process).to_owned()
+    }
+
+    /// The names of one or two replicas, or the number of more.
+    fn names(&self, set: u16) -> String {
+        let included = self.all().filter(|one| set >> one & 1 == 1);
+        match set.count_ones() {
+            ..=2 => joined(&included.map(|one| self.name(one)).collect::<Vec<_>>()),
+            count => format!("{count} replicas"),
+        }
     }
 
     fn all(&self) -> Range<u32> {
@@ -185,7 +202,6 @@ impl<'a> View<'a> {
         let has_timer = self.store.is_traced && has_vote && tone != Tone::Good;
         let timer = elections.timer(replica, self.at, self.store.max_timeout);
         Member {
-            name: name(replica),
             role: role.to_owned(),
             term: self.term(replica),
             tone,
@@ -206,7 +222,7 @@ impl<'a> View<'a> {
     fn recent_snapshot(&self) -> Option<Caption> {
         let latest = self.snapshots().last();
         let snapshot = latest.filter(|snapshot| self.at.since(snapshot.at) < RECENT)?;
-        let (follower, index) = (name(snapshot.replica), snapshot.index);
+        let (follower, index) = (self.name(snapshot.replica), snapshot.index);
         let reason = format!(
             "Log compaction on the leader had already discarded the entries that {follower} was missing. One InstallSnapshot message replaces the follower's log up to index {index} with a snapshot."
         );
@@ -221,17 +237,17 @@ impl<'a> View<'a> {
     fn vote(&self, election: &Election, replica: u32) -> String {
         let winner = election.winner.filter(|(_, at)| *at <= self.at);
         let (verb, noun) = match self.store.quorums {
-            Some(_) => ("promised", "promises"),
-            None => ("voted for", "votes"),
+            Some(_) => ("promised", "promise"),
+            None => ("voted for", "vote"),
         };
         match election.choice(replica, self.at) {
             _ if winner.is_some_and(|(winner, _)| winner == replica) => "elected".to_owned(),
             _ if !self.store.is_traced => "not traced".to_owned(),
             Some(choice) if choice == replica => {
                 let votes = self.supporters(election, replica).count_ones();
-                format!("{votes} of {} {noun}", self.quorums(replica).0)
+                counted(votes, noun)
             }
-            Some(choice) => format!("{verb} {}", name(choice)),
+            Some(choice) => format!("{verb} {}", self.name(choice)),
             None => "did not vote".to_owned(),
         }
     }
@@ -289,7 +305,7 @@ impl<'a> View<'a> {
             candidates >> one & 1 == 1 && votes.count_ones() >= needed
         });
         let reach = self.reach.iter().map(|set| set.count_ones()).max();
-        let (names, term) = (names(candidates), election.round);
+        let (names, term) = (self.names(candidates), election.round);
         let (tone, headline, reason) = if reach < Some(needed) {
             let reach = reach.unwrap_or(0);
             let reason = format!(
@@ -339,7 +355,11 @@ impl<'a> View<'a> {
     }
 
     fn led(&self, leader: u32, members: &[Member]) -> Caption {
-        let headline = format!("{} is the leader of {}", name(leader), self.term(leader));
+        let headline = format!(
+            "{} is the leader of {}",
+            self.name(leader),
+            self.term(leader)
+        );
         let (reach, needed) = (self.reach[leader as usize], self.quorums(leader).1);
         let committed = members[leader as usize].commit_index;
         let lag = |one: u32| committed.saturating_sub(members[one as usize].last_index);
@@ -356,7 +376,7 @@ impl<'a> View<'a> {
             let follower = behind.trailing_zeros();
             let reason = format!(
                 "No new log entry can commit until {} catches up: this follower is needed for a quorum but is missing {} committed entries.",
-                name(follower),
+                self.name(follower),
                 lag(follower)
             );
             (Tone::Bad, reason)
@@ -367,17 +387,17 @@ impl<'a> View<'a> {
     fn rivals(&self, leaders: u16) -> Caption {
         let active = leaders & self.set(|one| self.commits(one, self.reach[one as usize]));
         let first = self.reach[active.trailing_zeros() as usize % self.reach.len()];
+        let count = leaders.count_ones();
         let (tone, headline) = if active & !first == 0 {
-            (Tone::Busy, "both act as leader")
+            (Tone::Busy, format!("{count} replicas act as leader"))
         } else {
-            (Tone::Bad, "both commit: split brain")
+            (
+                Tone::Bad,
+                format!("Split brain: {} leaders commit", active.count_ones()),
+            )
         };
         let all = self.all().filter(|one| leaders >> one & 1 == 1);
         let reasons: Vec<_> = all.map(|one| self.quorum_of(one)).collect();
-        let headline = match leaders.count_ones() {
-            2 => format!("{} {headline}", names(leaders)),
-            count => format!("{count} replicas act as leader"),
-        };
         Caption::new(tone, headline, reasons.join(" "))
     }
 
@@ -395,16 +415,7 @@ impl<'a> View<'a> {
         };
         format!(
             "{} reaches {reached} members and {can} commit.",
-            name(leader)
+            self.name(leader)
         )
     }
-}
-
-fn name(replica: u32) -> String {
-    format!("R{}", replica + 1)
-}
-
-fn names(set: u16) -> String {
-    let included = (0..u16::BITS).filter(|one| set >> one & 1 == 1);
-    joined(&included.map(name).collect::<Vec<_>>())
 }

@@ -66,7 +66,10 @@ pub struct Caption {
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Member {
-    /// A short name: `R1`.
+    /// Its name as the target of a fault.
+    #[serde(default)]
+    pub id: String,
+    /// Its label: `Database 1`.
     pub name: String,
     /// Its role, or `down`.
     pub role: String,
@@ -78,7 +81,7 @@ pub struct Member {
     pub is_proposer: bool,
     /// The fraction of its election timeout that is left. A timer that is reset before it fires counts down from the longest timeout.
     pub timer: Option<f64>,
-    /// Its part in the timeline: `voted for R2`.
+    /// Its part in the timeline: `voted for Database 2`.
     pub vote: String,
     /// Entries from [`Consensus::first_index`] on: the term, and whether the entry is committed, pending or in conflict.
     pub log: Vec<(u32, Tone)>,
@@ -173,6 +176,8 @@ impl Consensus {
             }
         }
         for (member, process) in self.members.iter_mut().zip(processes.clone()) {
+            member.id = super::process_id(moment, process);
+            moment.name(process).clone_into(&mut member.name);
             if let Some(status) = outage(moment.status(process)) {
                 status.clone_into(&mut member.role);
                 (member.tone, member.timer) = (Tone::Bad, None);

@@ -98,6 +98,9 @@ pub struct Partition {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Consumer {
+    /// Its name as the target of a fault.
+    #[serde(default)]
+    pub id: String,
     /// Its label.
     pub name: String,
     /// Its state, such as `down` or `idle`. Empty if the consume rate says it all.

@@ -188,7 +188,10 @@ pub(super) fn consumers(
     health: &[Health],
     moment: &Moment<'_>,
 ) -> Vec<Consumer> {
+    let topology = &moment.plan.shape.topology;
+    let node = topology.processes[history.processes.start as usize].node;
     let consumer = |name: &str, (state, tone): (String, Tone), consume_rate| Consumer {
+        id: topology.nodes[node as usize].name.clone(),
         name: name.to_owned(),
         state,
         tone,
@@ -226,11 +229,11 @@ pub(super) fn consumers(
             Health::Up => ("idle", Tone::Plain),
             failed => (failed.word(), Tone::Bad),
         };
-        consumer(
-            moment.name(process),
-            (state.to_owned(), tone),
-            rate.unwrap_or(0.0),
-        )
+        let state = (state.to_owned(), tone);
+        Consumer {
+            id: crate::figures::process_id(moment, process),
+            ..consumer(moment.name(process), state, rate.unwrap_or(0.0))
+        }
     });
     members.collect()
 }

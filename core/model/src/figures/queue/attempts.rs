@@ -17,6 +17,8 @@ use super::latest::{Key, Latest};
 pub(super) struct Attempt {
     pub route: u16,
     pub request: u32,
+    /// Its number within its call, from 1.
+    pub number: u16,
     pub kind: MessageKind,
     pub sent: Instant,
     pub arrived: Instant,
@@ -30,10 +32,16 @@ pub(super) struct Attempt {
     /// Whether the response was a success, if there was one.
     pub succeeded: Option<bool>,
     /// The attempt that its caller was handling.
-    parent: Option<usize>,
+    pub parent: Option<usize>,
     /// The previous attempt with the same link, request and number: upstream retries repeat them.
     twin: Option<usize>,
     is_lost: bool,
+}
+
+impl Attempt {
+    pub(super) fn is_handshake(&self) -> bool {
+        self.kind == MessageKind::Connect
+    }
 }
 
 /// The attempts of a run.
@@ -138,7 +146,7 @@ impl Attempts {
         let longest = self.longest[process as usize];
         self.sent_by(process, at)
             .take_while(move |own| at - own.sent <= longest)
-            .filter(move |own| own.ended > at && own.kind != MessageKind::Connect)
+            .filter(move |own| own.ended > at && !own.is_handshake())
     }
 
     /// The attempts that a process has received up to an instant, newest first, each with its position.
@@ -239,6 +247,7 @@ impl Fold<'_> {
             self.attempts.all.push(Attempt {
                 route: link.route as u16,
                 request: key.1,
+                number: key.2,
                 kind,
                 sent: now,
                 arrived: NEVER,

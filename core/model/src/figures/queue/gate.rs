@@ -46,7 +46,10 @@ fn limit_name(limit: &RateSettings) -> &'static str {
 
 fn gate(title: String, (state, status): (GateState, String), rejected: f64) -> Gate {
     let (tone, effect) = if rejected > 0.0 {
-        (Tone::Bad, format!("rejecting {}", text::rate(rejected)))
+        (
+            Tone::Bad,
+            format!("rejecting {}", text::rate(rejected, "attempts")),
+        )
     } else {
         (Tone::Plain, String::new())
     };

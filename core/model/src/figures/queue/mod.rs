@@ -16,6 +16,7 @@ mod source;
 #[cfg(test)]
 mod tests;
 mod text;
+mod traffic;
 
 use netsplit_base::panel::Tone;
 use netsplit_engine::plan::Plan;
@@ -50,8 +51,14 @@ pub struct Queue {
     pub has_queue: bool,
     /// The capacity of one replica's queue; `None` is unbounded.
     pub capacity: Option<u32>,
-    /// The current request rate and failure ratio, in words.
+    /// The current rate of attempts and retries, in words.
     pub traffic: String,
+    /// The current failure ratio of attempts, in words. It is busy if every client request succeeded nevertheless.
+    pub failures: Option<(String, Tone)>,
+    /// The name of a [`Message::Retry`] on this call, such as `retry` or `hedge`; empty if the call makes one attempt.
+    pub retry_label: String,
+    /// The failed attempts in each bin of `history` that have been retried.
+    pub retried: Vec<u32>,
     /// Attempts that succeeded and that failed, in each bin of the run so far.
     pub history: Vec<(u32, u32)>,
     /// The number of bins in the whole run.
@@ -62,6 +69,9 @@ pub struct Queue {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Stage {
+    /// Its name as the target of a fault.
+    #[serde(default)]
+    pub id: String,
     /// Its label.
     pub label: String,
     /// Threads per replica; `None` if it has no concurrency limit.
@@ -76,6 +86,9 @@ pub struct Stage {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Replica {
+    /// Its name as the target of a fault.
+    #[serde(default)]
+    pub id: String,
     /// Its label.
     pub label: String,
     /// The fault that affects it, in words; empty if it is healthy.
@@ -103,12 +116,14 @@ pub struct Replica {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Message {
-    /// A request.
+    /// The first attempt of a call.
     Request,
     /// A successful response, in time.
     Success,
     /// An error, or a response after the timeout.
     Failure,
+    /// A later attempt: a retry or a hedge.
+    Retry,
 }
 
 /// A mechanism that admits, rejects or absorbs requests.

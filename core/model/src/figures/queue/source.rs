@@ -14,7 +14,9 @@ use super::super::{Body, Source, Subject};
 use super::attempts::{Attempts, settings_at};
 use super::cache::CacheIndex;
 use super::gate::{self, Gates};
+use super::traffic::Traffic;
 use super::{DEPENDENCIES, Message, Queue, Replica, Stage, text};
+use crate::replay::narration::NOT_STARTED;
 
 /// The most replicas whose requests are shown one by one.
 const DETAILED: u32 = 8;
@@ -32,6 +34,7 @@ const VISIBLE: f64 = 4.0;
 pub(super) struct Index {
     attempts: Attempts,
     gates: Gates,
+    traffic: Option<Traffic>,
     /// The node that is shown in detail.
     node: usize,
     /// The route on which its requests arrive.
@@ -108,6 +111,7 @@ impl Index {
         Self {
             cache: front.and_then(|node| CacheIndex::new(plan, recording, &attempts, node)),
             gates: Gates::new(recording),
+            traffic: route.map(|route| Traffic::new(plan, recording, &attempts, route)),
             attempts,
             has_queue: bins.any(|bin| bin.queue_max > 0),
             node,
@@ -141,6 +145,7 @@ impl Index {
             processes.push(shape.first);
         }
         Stage {
+            id: shape.name.clone(),
             label: shape.label.clone(),
             threads: pool.slots,
             replicas: processes.into_iter().map(replica).collect(),
@@ -192,12 +197,19 @@ impl Index {
         let processes = moment.plan.shape.topology.nodes[self.node].member_processes();
         let received = processes.map(|own| self.attempts.received[own as usize].len());
         let stride = (received.max().unwrap_or(0) as f64 * TRAVEL / VISIBLE) as usize + 1;
+        // Retries often alternate with first attempts, and an even stride would show only one kind.
+        let stride = stride | 1;
         let part = |span: Span| span.as_secs() / travel.as_secs();
         let sample = self.attempts.received_by(process, at + travel);
         let sample = sample.filter(|(position, _)| position % stride == 0);
         let visible = sample.filter_map(|(_, own)| {
             if own.arrived > at {
-                return Some((Message::Request, 1.0 - part(own.arrived - at)));
+                let kind = if own.number > 1 {
+                    Message::Retry
+                } else {
+                    Message::Request
+                };
+                return Some((kind, 1.0 - part(own.arrived - at)));
             }
             let is_good = own.succeeded.unwrap_or(false) && own.left < own.expires;
             let kind = if is_good {
@@ -211,12 +223,20 @@ impl Index {
     }
 }
 
+/// True while a crash at time zero keeps a process from starting.
+fn is_unstarted(moment: &Moment<'_>, process: u32) -> bool {
+    let faults = moment.plan.faults.iter().zip(&moment.state.active);
+    let mut active = faults.filter(|(fault, active)| **active && fault.from == Instant::ZERO);
+    active.any(|(fault, _)| fault.label.contains(NOT_STARTED) && fault.processes.contains(&process))
+}
+
 fn replica(moment: &Moment<'_>, process: u32) -> Replica {
     let state = &moment.state.processes[process as usize];
     let condition = moment.condition(process);
     let links = moment.conditions.links.iter();
     let mut links = links.zip(&moment.plan.shape.topology.links);
     let (tone, fault) = match state.status {
+        Status::Crashed if is_unstarted(moment, process) => (Tone::Busy, NOT_STARTED.to_owned()),
         Status::Crashed | Status::HostDown => (Tone::Bad, state.status.word().to_owned()),
         Status::Paused | Status::Starting | Status::Terminating | Status::Absent => {
             (Tone::Busy, state.status.word().to_owned())
@@ -237,6 +257,7 @@ fn replica(moment: &Moment<'_>, process: u32) -> Replica {
         Status::Up => (Tone::Plain, String::new()),
     };
     Replica {
+        id: crate::figures::process_id(moment, process),
         label: moment.name(process).to_owned(),
         fault,
         tone,
@@ -248,14 +269,6 @@ fn replica(moment: &Moment<'_>, process: u32) -> Replica {
         ages: Vec::new(),
         messages: Vec::new(),
     }
-}
-
-fn history(moment: &Moment<'_>, series: &RouteSeries) -> Vec<(u32, u32)> {
-    let bins = (moment.at.0 / moment.recording.bin.0.max(1)) as usize;
-    let counts = series.ended.iter().zip(&series.failures).take(bins);
-    counts
-        .map(|(ended, failed)| (ended.saturating_sub(*failed), *failed))
-        .collect()
 }
 
 impl Source for Index {
@@ -275,10 +288,7 @@ impl Source for Index {
         };
         let timeouts = self.path.iter();
         let timeouts = timeouts.filter_map(|route| settings.routes[usize::from(*route)].timeout);
-        let series = self
-            .route
-            .map(|route| &moment.recording.routes[usize::from(route)]);
-        let queue = Queue {
+        let mut queue = Queue {
             node: self.stage(moment, settings, self.node, &self.calls),
             caller: self.route.map(caller),
             gate,
@@ -286,10 +296,16 @@ impl Source for Index {
             timeout: timeouts.min().map(Span::as_secs),
             has_queue: self.has_queue,
             capacity: settings.nodes[self.node].pool.queue,
-            traffic: text::traffic(moment, series),
-            history: series.map_or(Vec::new(), |series| history(moment, series)),
+            traffic: "no traffic measured yet".to_owned(),
+            failures: None,
+            retry_label: String::new(),
+            retried: Vec::new(),
+            history: Vec::new(),
             bins: moment.plan.bins() as u32,
         };
+        if let Some(traffic) = &self.traffic {
+            traffic.fill(moment, &mut queue);
+        }
         let description = text::describe(&queue);
         (Body::Queue(queue), description)
     }

@@ -1,32 +1,13 @@
 //! The text alternative of the queue figure.
 
+use netsplit_base::params::counted;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Course, Moment};
-use netsplit_engine::recording::RouteSeries;
 
-use super::{Gate, Queue, source};
+use super::{Gate, Queue, Stage};
 
-pub(super) fn rate(per_second: f64) -> String {
+pub(super) fn rate(per_second: f64, noun: &str) -> String {
     let decimals = usize::from(per_second > 0.0 && per_second < 1.0);
-    format!("{per_second:.decimals$} requests/s")
-}
-
-/// The request rate and failure ratio of a route, with the time range over which they are measured.
-pub(super) fn traffic(moment: &Moment<'_>, series: Option<&RouteSeries>) -> String {
-    let course = Course::of(moment.recording);
-    let (from, to) = course.range_before(course.before(moment.at));
-    let Some(series) = series.filter(|_| to > from) else {
-        return "no traffic measured".to_owned();
-    };
-    let [sent, ended, failed] = [&series.attempts, &series.ended, &series.failures]
-        .map(|counts| source::rate(moment, counts));
-    let failing = if failed > 0.0 {
-        format!(", {:.0} % failed", (failed / ended * 100.0).max(1.0))
-    } else {
-        String::new()
-    };
-    let (from, to) = (from.as_secs(), to.as_secs());
-    format!("{}{failing} ({from}\u{2013}{to} s)", rate(sent))
+    format!("{per_second:.decimals$} {noun}/s")
 }
 
 pub(super) fn gate(gate: &Gate) -> String {
@@ -49,8 +30,10 @@ pub(super) fn describe(queue: &Queue) -> String {
         }
         None => format!("{busy} in service"),
     };
+    let failures = queue.failures.as_ref();
+    let failures = failures.map_or(String::new(), |(text, _)| format!("{text}; "));
     sentences.push(format!(
-        "{}: {}; {load}, {queued} queued.",
+        "{}: {}; {failures}{load}, {queued} queued.",
         node.label, queue.traffic
     ));
     sentences.extend(cause(queue));
@@ -114,12 +97,22 @@ fn cause(queue: &Queue) -> Option<String> {
     {
         clauses.push("A full queue rejects new requests".to_owned());
     }
-    let expired = node.total(|own| own.expired + own.wasted);
-    if expired > 0 {
-        let plural = if expired == 1 { "" } else { "s" };
-        clauses.push(format!(
-            "Callers have already timed out on {expired} queued request{plural}; processing a timed-out request is wasted work"
-        ));
-    }
+    clauses.extend(timed_out(node));
     (!clauses.is_empty()).then(|| clauses.join(". ") + ".")
+}
+
+/// The requests inside a node whose callers no longer wait.
+fn timed_out(node: &Stage) -> Option<String> {
+    let requests = match (node.total(|own| own.expired), node.total(|own| own.wasted)) {
+        (0, 0) => return None,
+        (queued, 0) => counted(queued, "queued request"),
+        (0, running) => counted(running, "running request"),
+        (queued, running) => format!(
+            "{queued} queued and {}",
+            counted(running, "running request")
+        ),
+    };
+    Some(format!(
+        "Callers have already timed out on {requests}; processing a timed-out request is wasted work"
+    ))
 }

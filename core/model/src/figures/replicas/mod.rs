@@ -61,6 +61,9 @@ pub struct Replicas {
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Replica {
+    /// Its name as the target of a fault.
+    #[serde(default)]
+    pub id: String,
     /// Its label.
     pub name: String,
     /// Its zone, if the replicas span several.
@@ -176,6 +179,7 @@ impl Store {
         let mut text = format!("{}. {}", figure.heading, figure.caption);
         for ((process, shape), replica) in (self.first..).zip(processes).zip(&mut figure.replicas) {
             let status = moment.status(process);
+            replica.id.clone_from(&shape.name);
             replica.name.clone_from(&shape.label);
             replica.is_up = status == Status::Up;
             if spans_zones {

@@ -91,6 +91,7 @@ impl Index {
         for (start, wanted, moves) in &placements {
             let shards = (0..).zip(counts.iter().zip(wanted));
             let shards = shards.map(|(place, (before, after))| Shard {
+                id: first.shard(plan, place).name.clone(),
                 name: first.shard(plan, place).label.clone(),
                 before: *before,
                 after: *after,

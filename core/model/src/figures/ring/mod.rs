@@ -57,6 +57,9 @@ pub enum Layout {
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Shard {
+    /// Its name as the target of a fault.
+    #[serde(default)]
+    pub id: String,
     /// Its label.
     pub name: String,
     /// Its keys before the latest rebalancing.

@@ -56,6 +56,9 @@ pub struct Transaction {
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Lane {
+    /// Its name as the target of a fault.
+    #[serde(default)]
+    pub id: String,
     /// Its label.
     pub name: String,
     /// `down`, `paused` or `partitioned`; empty if it is healthy.
@@ -285,6 +288,7 @@ impl Index {
         let locks = &self.locks[process as usize];
         let known = locks.partition_point(|(time, _)| *time <= moment.at);
         Lane {
+            id: super::process_id(moment, process),
             name: moment.name(process).to_owned(),
             fault: fault.unwrap_or_default().to_owned(),
             locks: locks[..known].last().map_or(0, |(_, count)| *count),

@@ -1,0 +1,82 @@
+//! Invisible buttons over the processes and connections of a figure.
+
+use crate::geometry::{Point, Rect};
+use crate::number::print;
+use crate::scene::{Element, Group};
+
+/// A larger cluster has too many connections to point at one.
+const MAX_MESH: usize = 9;
+
+/// A node or process: its name in the scenario, and its label.
+pub(super) type Part<'a> = (&'a str, &'a str);
+
+#[derive(Default)]
+pub(super) struct Targets {
+    processes: Vec<Target>,
+    connections: Vec<Target>,
+}
+
+struct Target {
+    id: String,
+    label: String,
+    shapes: Vec<Element>,
+}
+
+impl Targets {
+    pub(super) fn process(&mut self, (id, label): Part<'_>, rect: Rect, radius: f64) {
+        let shape = Element::rect("f-target", rect, radius);
+        add(&mut self.processes, id.to_owned(), label.to_owned(), shape);
+    }
+
+    /// Adds a connection that the figure draws along this path.
+    pub(super) fn connection(&mut self, from: Part<'_>, to: Part<'_>, path: String) {
+        if from.0 != to.0 {
+            let id = format!("{}->{}", from.0, to.0);
+            let label = format!("{} \u{2194} {}", from.1, to.1);
+            add(
+                &mut self.connections,
+                id,
+                label,
+                Element::path("f-link", path),
+            );
+        }
+    }
+
+    /// The buttons, with processes in front. The first process is the only tab stop.
+    pub(super) fn elements(self) -> impl Iterator<Item = Element> {
+        let tab_stop = self.connections.len();
+        let all = self.connections.into_iter().chain(self.processes);
+        all.enumerate().map(move |(index, target)| {
+            let group = Group {
+                data: Some(("data-part", target.id.clone())),
+                role: Some("button"),
+                tabindex: Some(if index == tab_stop { 0 } else { -1 }),
+                ..Group::of(target.shapes)
+            };
+            Element::group("p-press", group)
+                .keyed(target.id)
+                .titled(target.label)
+        })
+    }
+}
+
+fn add(targets: &mut Vec<Target>, id: String, label: String, shape: Element) {
+    if let Some(target) = targets.iter_mut().find(|target| target.id == id) {
+        target.shapes.push(shape);
+    } else {
+        let shapes = vec![shape];
+        targets.push(Target { id, label, shapes });
+    }
+}
+
+/// Every pair of a cluster's members, if it is small enough to draw them.
+pub(super) fn mesh(members: usize) -> impl Iterator<Item = (usize, usize)> {
+    let members = if members > MAX_MESH { 0 } else { members };
+    (0..members).flat_map(|to| (0..to).map(move |from| (from, to)))
+}
+
+/// Path data of a straight line.
+pub(super) fn segment(from: Point, to: Point) -> String {
+    let [x0, y0, x1, y1] = [from.x, from.y, to.x, to.y].map(print);
+    format!("M{x0} {y0}L{x1} {y1}")
+}

@@ -1,0 +1,50 @@
+//! The buttons that inject a fault into a node, process or connection at the cursor.
+
+use netsplit_core::session::Design;
+use yew::prelude::*;
+
+use crate::store::Action;
+use crate::workers::reader::queries::{FaultOption, FaultOptions};
+
+/// The label and scenario value of each fault duration.
+const DURATIONS: [(&str, Option<&str>); 4] = [
+    ("1 s", Some("1s")),
+    ("5 s", Some("5s")),
+    ("20 s", Some("20s")),
+    ("until end", None),
+];
+
+pub(crate) const DEFAULT_DURATION: usize = 1;
+
+/// The query for the faults that can hit a part.
+pub(crate) fn query(part: &str, design: &Design) -> FaultOptions {
+    FaultOptions {
+        part: part.to_owned(),
+        durations: DURATIONS.map(|(_, value)| value.map(str::to_owned)).into(),
+        scenario: design.text().to_owned(),
+    }
+}
+
+/// A button for each fault, and the choice of its duration.
+pub(crate) fn draw(
+    options: &[&FaultOption],
+    is_enabled: bool,
+    duration: &UseStateHandle<usize>,
+    on_action: &Callback<Action>,
+) -> Html {
+    let fault = |option: &&FaultOption| {
+        let fault = option.faults[**duration].clone();
+        let onclick = on_action.reform(move |_| Action::InjectFault(fault.clone()));
+        html! { <button key={option.name.clone()} type="button" disabled={!is_enabled} {onclick}>{ &option.name }</button> }
+    };
+    let choice = |index: usize| {
+        let (is_chosen, setter) = (**duration == index, duration.setter());
+        html! { <button key={index} type="button" aria-pressed={is_chosen.to_string()} onclick={move |_| setter.set(index)}>{ DURATIONS[index].0 }</button> }
+    };
+    html! {
+        <>
+            <div class="buttons" role="group" aria-label="Inject a fault at the current time">{ for options.iter().map(fault) }</div>
+            <div class="seg small" role="group" aria-label="Fault duration">{ for (0..DURATIONS.len()).map(choice) }</div>
+        </>
+    }
+}
