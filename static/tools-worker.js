@@ -39,7 +39,10 @@ function stressTest({ scenario }) {
 /** @param {{ name: string, values: unknown[] }} job */
 const call = ({ name, values }) => JSON.parse(tools[name](...values));
 
-const METHODS = { buildModel, stressTest, call };
+/** @param {{ challenge: string, solution: string }} job */
+const grade = ({ challenge, solution }) => JSON.parse(tools.gradeSolution(challenge, solution, report));
+
+const METHODS = { buildModel, stressTest, grade, call };
 
 export function start() {
   self.onmessage = ({ data }) => {

@@ -40,7 +40,7 @@ export function writeProvisional(site) {
     return { id, family, title, claim: story.claim, keywords: story.keywords, controls: [], metrics: [] };
   });
   save("labs/index.json", JSON.stringify(listed));
-  cpSync("core/model/revisions", path.join(site, "labs"), { recursive: true });
+  for (const folder of ["revisions", "challenges"]) cpSync(`core/model/${folder}`, path.join(site, "labs"), { recursive: true });
   copyFileSync("site/glossary.json", path.join(site, "glossary/terms.json"));
   copyFileSync(path.join(site, "index.html"), path.join(site, TEMPLATE));
 }

@@ -104,6 +104,12 @@ impl Link {
                 link.read(name, value);
             }
         }
+        if link.document != link.original
+            && let Err(issues) = link.original.check_solution(&link.document)
+        {
+            link.problems.extend(issues.0);
+            link.document = link.original.clone();
+        }
         link.check_view();
         link
     }
@@ -261,6 +267,9 @@ impl Link {
     /// Returns the changed controls, parameters and positions, and the injected faults. Returns `None` if anything else
     /// differs from the original.
     fn changes(&self) -> Option<Changes> {
+        if self.document.get("challenge") != self.original.get("challenge") {
+            return None;
+        }
         let states = controls(&self.document, &self.original);
         let moves = self.document.moves_since(&self.original);
         let settings: Vec<_> = states

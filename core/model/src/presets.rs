@@ -2,10 +2,12 @@
 //!
 //! Without the feature `presets`, only the first is compiled in: the page fetches the others on demand.
 
+mod challenges;
 mod paths;
 mod revisions;
 mod search;
 
+pub use challenges::{challenge, challenges};
 pub use paths::{LEARNING_PATHS, LearningPath};
 pub use revisions::{Revision, revisions};
 pub use search::{QUESTIONS, search, search_with_keywords};
@@ -154,9 +156,14 @@ pub fn first() -> Preset {
     PRESETS[0]
 }
 
-/// The preset with this name.
+/// The lab or challenge with this name.
 pub fn find(id: &str) -> Option<Preset> {
-    PRESETS.iter().copied().find(|preset| preset.id == id)
+    let lab = PRESETS.iter().copied().find(|preset| preset.id == id);
+    if cfg!(feature = "presets") {
+        lab.or_else(|| challenge(id))
+    } else {
+        lab
+    }
 }
 
 /// The preset with this name.

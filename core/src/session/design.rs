@@ -6,11 +6,12 @@ use netsplit_analysis::experiment;
 use netsplit_base::params::Issues;
 use netsplit_model::link::Link;
 use netsplit_model::scenario::{
-    ControlState, Document, controls, global_controls, located, standard_among,
+    ControlState, Document, Locks, controls, global_controls, located, standard_among,
 };
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::steps::{self, TrySetting};
 use super::{Documents, Outline};
 
 /// A scenario with all that a page shows of it. The page keeps these, so a worker that dies takes nothing with it.
@@ -25,6 +26,7 @@ pub struct Design {
     pub standard: Vec<ControlState>,
     /// The sliders of all `global` settings, the replaced ones included.
     global: Vec<ControlState>,
+    try_settings: Vec<TrySetting>,
     /// Number of its faults.
     pub faults: u32,
     /// Its faults as written, as a JSON list.
@@ -34,6 +36,7 @@ pub struct Design {
     /// True if a node has a `place` or a position.
     pub has_places: bool,
     positions: Vec<(String, [f64; 2])>,
+    locks: Option<Locks>,
 }
 
 impl PartialEq for Design {
@@ -68,6 +71,7 @@ impl Design {
             standard: standard_among(&controls, &global),
             controls,
             global,
+            try_settings: steps::settings(&scenario.story.tries.0, document, original),
             faults: faults.map_or(0, Vec::len) as u32,
             fault_list: document
                 .get("faults")
@@ -75,6 +79,7 @@ impl Design {
             nodes: nodes().map(labelled).collect(),
             has_places: !positions.is_empty() || nodes().any(|(_, node)| !node["place"].is_null()),
             positions,
+            locks: Locks::of(document),
         }))
     }
 
@@ -87,6 +92,17 @@ impl Design {
     /// The centres of the positioned nodes in diagram pixels, sorted by name.
     pub fn positions(&self) -> &[(String, [f64; 2])] {
         &self.positions
+    }
+
+    /// The locked settings, if the scenario is a challenge.
+    pub fn locks(&self) -> Option<&Locks> {
+        self.locks.as_ref()
+    }
+
+    /// The settings of all tries of its story.
+    #[doc(hidden)]
+    pub fn try_settings(&self) -> &[TrySetting] {
+        &self.try_settings
     }
 
     /// The scenario as compact JSON.

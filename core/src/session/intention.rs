@@ -74,7 +74,9 @@ impl Intention {
             let document = documents.keep(&text, document, plan)?;
             // A value may be fine by itself and still not fit the rest.
             document.scenario()?;
-            Design::of(&document, text, &*then()?)
+            let original = then()?;
+            original.check_solution(&document)?;
+            Design::of(&document, text, &original)
         };
         let design = |document| planned(document, None);
         match self {

@@ -1,5 +1,7 @@
 //! Browser tools that few visitors need. They are a separate WebAssembly binary, so opening a lab does not download them.
 
+pub mod block;
+pub mod challenge;
 pub mod completion;
 pub mod guidance;
 pub mod histories;

@@ -7,7 +7,10 @@
 //! | `search`, `mishaps` | fault search and shrinking |
 //! | `why`, `inevitable`, `request_goal` | explanations of a latency or a failure |
 //! | `claims`, `improvement`, `tries`, `lint`, `leftovers` | checks of a lab or a scenario |
+//! | `challenge` | the grade of a solution |
 
+#[doc(hidden)]
+pub mod challenge;
 mod chance;
 mod claims;
 mod improvement;

@@ -8,6 +8,8 @@ pub struct LearningPath {
     pub title: &'static str,
     /// Lab ids in reading order. A lab is on at most one path.
     pub labs: &'static [&'static str],
+    /// The id and title of each challenge that follows the labs, easiest first.
+    pub challenges: &'static [(&'static str, &'static str)],
 }
 
 /// Every learning path.
@@ -21,6 +23,14 @@ pub const LEARNING_PATHS: [LearningPath; 4] = [
             "circuit-breaker",
             "bulkhead",
         ],
+        challenges: &[
+            (
+                "challenge-slow-dependency",
+                "Recover from a slow dependency",
+            ),
+            ("challenge-retry-storm", "Stop a retry storm"),
+            ("challenge-black-friday", "Survive Black Friday"),
+        ],
     },
     LearningPath {
         title: "Replication",
@@ -30,6 +40,14 @@ pub const LEARNING_PATHS: [LearningPath; 4] = [
             "cap",
             "multi-leader",
             "vector-clocks",
+        ],
+        challenges: &[
+            ("challenge-lost-writes", "Fail over without losing writes"),
+            (
+                "challenge-fresh-reads",
+                "Read fresh data with two replicas down",
+            ),
+            ("challenge-read-heavy", "Scale reads and keep every write"),
         ],
     },
     LearningPath {
@@ -41,6 +59,14 @@ pub const LEARNING_PATHS: [LearningPath; 4] = [
             "raft-partition",
             "paxos",
         ],
+        challenges: &[
+            ("challenge-majority", "Keep a majority"),
+            (
+                "challenge-stale-leader",
+                "Stop stale reads from an old leader",
+            ),
+            ("challenge-region-outage", "Survive a region outage"),
+        ],
     },
     LearningPath {
         title: "Events",
@@ -50,6 +76,11 @@ pub const LEARNING_PATHS: [LearningPath; 4] = [
             "exactly-once",
             "out-of-order-events",
             "saga-orchestration",
+        ],
+        challenges: &[
+            ("challenge-fast-checkout", "Take orders while services fail"),
+            ("challenge-pay-once", "Process every payment exactly once"),
+            ("challenge-dual-write", "Replace a dual write"),
         ],
     },
 ];

@@ -8,6 +8,7 @@
 mod accepts;
 mod aliases;
 mod call;
+mod challenge;
 mod change;
 mod control;
 mod document;
@@ -46,6 +47,8 @@ pub use call::{
     Active, Balance, Budget, Call, Eject, Failed, Fallback, Growth, Hedge, Jitter, Retry,
     RetryHost, Tokens,
 };
+#[doc(hidden)]
+pub use challenge::Locks;
 pub use change::{change, changed};
 pub use control::{ControlState, Editor, apply, controls};
 pub(crate) use control::{kind_of, may_set, unmet_condition};

@@ -18,7 +18,7 @@ mod outcome;
 #[cfg(test)]
 mod tests;
 mod trial;
-mod validate;
+pub(super) mod validate;
 
 use std::collections::BTreeSet;
 use std::ops::{Range, RangeInclusive};

@@ -88,7 +88,7 @@ pub(super) fn space(
 }
 
 /// Refuses a design that lacks the target of a fault, because it would pass without facing that fault.
-pub(super) fn facing_its_faults(design: Design) -> Result<Design, Issues> {
+pub(crate) fn facing_its_faults(design: Design) -> Result<Design, Issues> {
     let mut notices = design.plan().notices.iter();
     match notices.find(|notice| notice.is_vanished()) {
         Some(notice) => {

@@ -6,7 +6,7 @@ use netsplit_base::params::{Field, Issues, Kind, Object, Param, Path, declared};
 use serde_json::{Map, Value, json};
 
 use super::{EXTENSIONS, owners, storage};
-use crate::scenario::{Scenario, VERSION, pattern, positions, unknown_keys};
+use crate::scenario::{Scenario, VERSION, challenge, pattern, positions, unknown_keys};
 
 impl Scenario {
     pub(super) fn released_fields(&self) -> Value {
@@ -38,6 +38,7 @@ impl Field for Scenario {
         let mut object = Object::open(&released, path, issues)?;
         let scenario = Self::read_fields(&mut object, issues);
         positions::check(&mut object, &value["nodes"], path, issues);
+        challenge::check(&mut object, value, scenario.as_ref(), path, issues);
         object.close(issues);
         unknown_keys::explain(value, issues);
         let mut scenario = scenario?;
@@ -74,6 +75,7 @@ impl Field for Scenario {
     fn schema() -> Value {
         let mut schema = Self::declared_schema();
         positions::describe(&mut schema);
+        challenge::describe(&mut schema);
         for extension in EXTENSIONS {
             let own = extension.schema();
             pattern::each_schema(&mut schema, extension.owner(), &mut |owner| {

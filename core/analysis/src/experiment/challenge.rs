@@ -1,0 +1,105 @@
+//! Grades the solution of a challenge.
+
+use netsplit_base::params::{Issue, Issues};
+use netsplit_base::summary::Holds;
+use netsplit_engine::plan::Goal;
+use netsplit_model::presets;
+use netsplit_model::scenario::Document;
+use serde::Serialize;
+
+use super::optimize::validate::facing_its_faults;
+use super::seeds::{Answers, Design};
+use super::violated::bounded_metric;
+
+/// The results of a solution on every seed.
+#[derive(Clone, PartialEq, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Grade {
+    /// True if every requirement passed on every seed. An inconclusive result is no pass.
+    pub passed: bool,
+    /// The SLOs, then any condition of a valid run that was not met.
+    pub requirements: Vec<Requirement>,
+}
+
+/// One requirement on every seed.
+#[derive(Clone, PartialEq, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Requirement {
+    /// The SLO as written, or the condition.
+    pub name: String,
+    /// The outcome and the printed value of the SLO's metric, from seed 1 upwards.
+    pub runs: Vec<(Holds, Option<String>)>,
+}
+
+/// Grades `solution` by the rules of `challenge`, and calls `on_run` with the seed before each run.
+///
+/// A challenge with the id of a built-in one is replaced by it, so a link cannot pass off an easier copy.
+///
+/// # Errors
+/// If `challenge` is not one, or the solution is invalid, changes a locked setting or removes the target of a fault.
+pub fn grade(
+    challenge: &Document,
+    solution: &Document,
+    on_run: &dyn Fn(u32),
+) -> Result<Grade, Issues> {
+    let built_in = challenge
+        .scenario()?
+        .id
+        .as_deref()
+        .and_then(presets::challenge);
+    let challenge = built_in.map_or_else(|| challenge.clone(), |preset| preset.document());
+    let missing = || Issue::whole("expected a `challenge` section, found none");
+    let seeds = challenge.challenge_seeds().ok_or_else(missing)?;
+    challenge.check_solution(solution)?;
+    let design = facing_its_faults(Design::new(solution)?)?;
+    let run = |seed| {
+        on_run(seed);
+        design.run_for(seed, &[])
+    };
+    let runs: Vec<_> = (1..=seeds).map(run).collect();
+    let slos = design.plan().goals.iter().enumerate();
+    let requirements: Vec<_> = slos
+        .map(|(index, (name, goal))| slo(index, name, goal, &runs))
+        .chain(unmet("The run completes", Answers::is_truncated, &runs))
+        .chain(unmet(
+            "Every fault hits an instance",
+            Answers::missed_a_fault,
+            &runs,
+        ))
+        .collect();
+    let mut outcomes = requirements.iter().flat_map(|one| &one.runs);
+    Ok(Grade {
+        passed: outcomes.all(|(holds, _)| *holds == Holds::Yes),
+        requirements,
+    })
+}
+
+fn slo(index: usize, name: &str, goal: &Goal, runs: &[Answers]) -> Requirement {
+    let value = |run: &Answers| {
+        let id = bounded_metric(goal)?;
+        let metric = run.metrics.iter().find(|metric| metric.id == id)?;
+        Some(metric.unit.print(metric.value?))
+    };
+    Requirement {
+        name: name.to_owned(),
+        runs: runs
+            .iter()
+            .map(|run| (run.holds[index].1, value(run)))
+            .collect(),
+    }
+}
+
+/// A condition of a valid run, if any run violates it.
+fn unmet(name: &str, violates: fn(&Answers) -> bool, runs: &[Answers]) -> Option<Requirement> {
+    let outcome = |run| {
+        if violates(run) {
+            Holds::Undecided
+        } else {
+            Holds::Yes
+        }
+    };
+    runs.iter().any(violates).then(|| Requirement {
+        name: name.to_owned(),
+        runs: runs.iter().map(|run| (outcome(run), None)).collect(),
+    })
+}

@@ -1,0 +1,36 @@
+//! The built-in challenges. Links open them like labs, but they are not listed among the labs.
+
+use super::Preset;
+
+macro_rules! challenges {
+    ($($id:literal,)+) => {
+        &[$(Preset {
+            id: $id,
+            family: "challenge",
+            text: include_str!(concat!("../../challenges/", $id, ".json")),
+        }),+]
+    };
+}
+
+/// Every built-in challenge, in the order of the learning paths.
+pub fn challenges() -> &'static [Preset] {
+    challenges![
+        "challenge-slow-dependency",
+        "challenge-retry-storm",
+        "challenge-black-friday",
+        "challenge-lost-writes",
+        "challenge-fresh-reads",
+        "challenge-read-heavy",
+        "challenge-majority",
+        "challenge-stale-leader",
+        "challenge-region-outage",
+        "challenge-fast-checkout",
+        "challenge-pay-once",
+        "challenge-dual-write",
+    ]
+}
+
+/// The built-in challenge with this id.
+pub fn challenge(id: &str) -> Option<Preset> {
+    challenges().iter().copied().find(|preset| preset.id == id)
+}
