@@ -78,6 +78,8 @@ pub use netsplit_base::sort;
 #[doc(hidden)]
 pub use netsplit_engine::{driver, gate, kernel, letters, observer, packet, payload};
 #[doc(hidden)]
+pub use netsplit_interop::block;
+#[doc(hidden)]
 pub use netsplit_model::planner;
 
 // Released names of renamed modules.

@@ -6,6 +6,7 @@
 //! | [`latency_import`] | measured latencies to distributions |
 //! | [`system_import`] | traces and manifests to a scenario |
 //! | [`run_export`] | a run as a Jepsen history, Perfetto trace, Mermaid diagram, time series or report |
+//! | [`block`] | a `netsplit` block of a document to a link and its expectations |
 //! | [`input`] | text decoding and YAML, for all readers |
 //! | [`products`] | the default call policies and node settings of products |
 //!
@@ -33,6 +34,7 @@
 #[path = "../../../tests/shared_data.rs"]
 mod shared_data;
 
+pub mod block;
 pub mod config_export;
 pub mod config_import;
 pub mod input;

@@ -1,0 +1,204 @@
+//! The keys of a block and their types.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::params::{self, Issue, Issues, Path, declare, nearest, shorten};
+use netsplit_base::time::Span;
+use netsplit_model::scenario::Shown;
+use serde_json::{Map, Value};
+
+use super::Source;
+
+/// Steps and expectations are limited, because each is checked against the whole scenario.
+const MAX_ITEMS: usize = 100;
+
+declare! {
+    /// The keys that a block adds to a scenario.
+    pub(super) struct Keys {
+        /// The id of a lab.
+        lab: Option<String> = None;
+        /// The path of a scenario file.
+        src: Option<String> = None;
+        /// Settings, keyed by control name or parameter path.
+        set: BTreeMap<String, Value> = BTreeMap::new();
+        /// Statements about the run that the block opens with.
+        expect: Vec<String> = Vec::new();
+        /// A list of steps, or a boolean that shows or hides the scenario's own.
+        steps: Value = Value::Null;
+        /// The accessible name.
+        title: Option<String> = None;
+        /// The height in pixels.
+        height: Option<u32> = None, in 1.0..=10_000.0;
+        /// The controls to show.
+        controls: Option<Vec<String>> = None;
+        /// The metrics to show.
+        tiles: Option<Vec<String>> = None;
+        /// The seed.
+        seed: Option<u32> = None;
+        /// The cursor position.
+        t: Option<Span> = None;
+        /// The start of the time range to play.
+        from: Option<Span> = None;
+        /// The end of the time range to play.
+        to: Option<Span> = None;
+        /// The figure.
+        figure: Option<String> = None;
+        /// The pictures to show.
+        view: Option<String> = None;
+        /// The chart.
+        chart: Option<String> = None;
+        /// The step to open, counted from 1.
+        step: Option<u32> = None;
+        /// The colour scheme.
+        theme: Option<String> = None;
+        /// Starts playback.
+        autoplay: Option<bool> = None;
+    }
+}
+
+declare! {
+    /// A try of a story, with expectations.
+    pub(super) struct Step {
+        /// The text.
+        text: String;
+        /// The answer to the question in the text.
+        answer: String = String::new();
+        /// Settings on top of the block's.
+        set: BTreeMap<String, Value> = BTreeMap::new();
+        /// The cursor position.
+        at: Option<Span> = None;
+        /// The figure.
+        figure: Option<String> = None;
+        /// The metrics and verdicts to highlight.
+        shows: Vec<Shown> = Vec::new();
+        /// Statements about the run of this step.
+        expect: Vec<String> = Vec::new();
+    }
+}
+
+/// Splits a block into its own keys, its source and the keys of an inline scenario.
+pub(super) fn read(value: Value) -> Result<(Keys, Source, Value), Issues> {
+    let Value::Object(mut own) = value else {
+        return Err(no_source());
+    };
+    let has_any = |keys: &[&str]| keys.iter().any(|key| own.contains_key(*key));
+    let mut inline = Map::new();
+    if has_any(&["v", "nodes", "workload"]) && !has_any(&["lab", "src"]) {
+        (own, inline) = own.into_iter().partition(|(key, value)| is_own(key, value));
+    }
+    expand_short_forms(&mut own);
+    let keys: Keys = params::read(&own.into())?;
+    let refuse = |path: &str, problem: String| {
+        let path = path.to_owned();
+        Err(Issue { path, problem }.into())
+    };
+    let is_id = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
+    let source = match (&keys.lab, &keys.src) {
+        (Some(_), Some(_)) => return refuse("src", "expected `lab` or `src`, found both".into()),
+        (Some(id), None) if id.is_empty() || !id.chars().all(is_id) => {
+            let problem = format!(
+                "expected a lab id such as raft-election, found \"{}\"",
+                shorten(id)
+            );
+            return refuse("lab", problem);
+        }
+        (Some(id), None) => Source::Lab(id.clone()),
+        (None, Some(path)) => Source::File(path.clone()),
+        (None, None) if inline.is_empty() => return Err(no_source()),
+        (None, None) => Source::Inline,
+    };
+    Ok((keys, source, inline.into()))
+}
+
+fn no_source() -> Issues {
+    Issue::whole("expected `lab: ID`, `src: FILE` or a whole scenario, found none of them").into()
+}
+
+fn names() -> Vec<&'static str> {
+    Keys::DECLARED.iter().map(|key| key.identifier).collect()
+}
+
+/// True if a key beside an inline scenario belongs to the block. A scenario defines `controls`, and a block lists their names.
+fn is_own(key: &str, value: &Value) -> bool {
+    match (key, value) {
+        ("title", _) => false,
+        ("controls", Value::Array(items)) => !items.iter().any(Value::is_object),
+        _ => names().contains(&key),
+    }
+}
+
+/// Suggests a key of the block for each unknown key of an inline scenario that has no suggestion.
+pub(super) fn suggest(mut issues: Issues) -> Issues {
+    let names = names();
+    for Issue { path, problem } in &mut issues.0 {
+        let is_unknown = problem.contains("unknown key") && !problem.contains("did you mean");
+        if is_unknown && !path.contains('.') && nearest(path, &names).is_some() {
+            *problem = params::unknown_key(path, &names);
+        }
+    }
+    issues
+}
+
+/// Accepts one expectation without a list, and options as attributes spell them: `a,b` for a list, 0 or 1 for a boolean.
+fn expand_short_forms(keys: &mut Map<String, Value>) {
+    for (key, value) in keys {
+        *value = match (key.as_str(), value.take()) {
+            ("expect", one @ Value::String(_)) => vec![one].into(),
+            ("controls" | "tiles", Value::String(names)) => {
+                let names = names.split(',').map(str::trim);
+                names.filter(|name| !name.is_empty()).collect()
+            }
+            ("autoplay", flag) if flag == 0 || flag == 1 => (flag == 1).into(),
+            (_, other) => other,
+        };
+    }
+}
+
+impl Keys {
+    /// The steps that the block lists, if it has a list.
+    pub(super) fn listed_steps(&self) -> Result<Option<Vec<Step>>, Issues> {
+        let (path, mut issues) = (Path::root().child("steps"), Issues::default());
+        let steps = match &self.steps {
+            Value::Null | Value::Bool(_) => None,
+            Value::Array(items) => {
+                check_length(items.len(), &path)?;
+                let items = items.iter().map(canonical_step).collect();
+                params::Field::read(&items, &path, &mut issues)
+            }
+            other => {
+                params::expected(other, "a list of steps, true or false", &path, &mut issues);
+                None
+            }
+        };
+        issues.or(steps)
+    }
+}
+
+pub(super) fn check_length(found: usize, path: &Path) -> Result<(), Issues> {
+    let mut issues = Issues::default();
+    if found > MAX_ITEMS {
+        issues.add(
+            path,
+            format!("expected at most {MAX_ITEMS} items, found {found}"),
+        );
+    }
+    issues.or(())
+}
+
+/// A step may be plain text, and may use `says` as a lab does and `t` as a block does.
+fn canonical_step(step: &Value) -> Value {
+    let mut keys = match step {
+        Value::String(text) => return serde_json::json!({ "text": text }),
+        Value::Object(keys) => keys.clone(),
+        other => return other.clone(),
+    };
+    for (alias, key) in [("says", "text"), ("t", "at")] {
+        if !keys.contains_key(key)
+            && let Some(value) = keys.remove(alias)
+        {
+            keys.insert(key.to_owned(), value);
+        }
+    }
+    expand_short_forms(&mut keys);
+    keys.into()
+}

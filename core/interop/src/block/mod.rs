@@ -1,0 +1,109 @@
+//! `netsplit` blocks: the YAML or JSON in a Markdown code fence or in a `<netsplit-lab>` element.
+//!
+//! A block is read in two phases, because this crate does no I/O. [`Block::parse`] finds its [`Source`], the caller loads that, and
+//! [`Block::resolve`] gives a link that the page opens. The steps of the block become the `story.tries` of the link's scenario.
+//!
+//! ```
+//! use netsplit_interop::block::Block;
+//!
+//! let block = Block::parse("lab: start\nset: { attempts: 2 }").unwrap();
+//! let resolved = block.resolve(netsplit_model::presets::first().text).unwrap();
+//! assert!(resolved.link.address().starts_with("?lab=start&attempts=2"));
+//! ```
+
+mod expectation;
+mod keys;
+mod resolve;
+mod text;
+
+use netsplit_base::params::{Issue, Issues};
+use netsplit_model::link::Link;
+use serde_json::Value;
+
+pub use expectation::{Case, Expectation};
+use keys::Keys;
+pub use text::BlockError;
+use text::Text;
+
+/// A block whose keys are valid. Its settings are not yet checked against a scenario.
+#[derive(Clone, Debug)]
+pub struct Block {
+    text: Text,
+    keys: Keys,
+    source: Source,
+    /// The keys that belong to an inline scenario.
+    inline: Value,
+}
+
+/// Where the scenario of a block comes from.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Source {
+    /// The block contains it.
+    Inline,
+    /// The lab with this id, which consists of lower-case letters, digits and hyphens.
+    Lab(String),
+    /// The file at this path, relative to the document.
+    File(String),
+}
+
+/// A block that is ready to run.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Resolved {
+    /// The scenario with the block's settings, steps and embed options.
+    pub link: Link,
+    /// The block's title, or else the scenario's.
+    pub title: String,
+    /// The height that the block asks for, in pixels.
+    pub height: Option<u32>,
+    /// The number of steps that an embed shows.
+    pub steps: usize,
+    /// The block as it opens, then each step.
+    pub cases: Vec<Case>,
+}
+
+impl Block {
+    /// Parses a block. It may be indented as a whole, and may have a byte order mark and CRLF line breaks.
+    ///
+    /// # Errors
+    /// Syntax errors, unknown keys and values of the wrong type.
+    pub fn parse(text: &str) -> Result<Self, Vec<BlockError>> {
+        let (text, value) = Text::parse(text)?;
+        let (keys, source, inline) = keys::read(value).map_err(|issues| text.locate(&issues))?;
+        Ok(Self {
+            text,
+            keys,
+            source,
+            inline,
+        })
+    }
+
+    /// The lab or file that [`Self::resolve`] needs.
+    pub fn source(&self) -> &Source {
+        &self.source
+    }
+
+    /// The error for a source that could not be loaded, at the key that names it.
+    pub fn source_error(&self, problem: impl Into<String>) -> Vec<BlockError> {
+        self.text.locate(&self.source_issue(problem.into()))
+    }
+
+    /// Applies the block to the text of its [source](Self::source). A block with an inline scenario ignores that text.
+    ///
+    /// # Errors
+    /// Everything that is wrong with the scenario, or with a setting, option, step or expectation.
+    pub fn resolve(&self, source: &str) -> Result<Resolved, Vec<BlockError>> {
+        resolve::resolve(self, source).map_err(|issues| self.text.locate(&issues))
+    }
+
+    fn source_issue(&self, problem: String) -> Issues {
+        let path = match self.source {
+            Source::Inline => "",
+            Source::Lab(_) => "lab",
+            Source::File(_) => "src",
+        };
+        let path = path.to_owned();
+        Issue { path, problem }.into()
+    }
+}

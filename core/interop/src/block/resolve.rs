@@ -1,0 +1,261 @@
+//! Applies a block to its scenario. Every issue gets the path of the block's key that caused it.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::params::{Field, Issues, Path, unknown};
+use netsplit_base::time::Span;
+use netsplit_engine::plan::check_type;
+use netsplit_model::link::{DEFAULT_SEED, Link};
+use netsplit_model::scenario::{Document, Scenario, Shown, Try, changed, global_controls, located};
+use netsplit_model::{figures, runner};
+use serde_json::Value;
+
+use super::keys::{self, Keys, Step};
+use super::{Block, Case, Resolved, Source};
+use crate::input;
+
+pub(super) fn resolve(block: &Block, source: &str) -> Result<Resolved, Issues> {
+    let (keys, root) = (&block.keys, Path::root());
+    let listed = keys.listed_steps()?;
+    let original = load(block, source)?;
+    let mut document = with_settings(&original, &keys.set, &root)?;
+    if let Some(steps) = &listed {
+        document.set("story.tries", steps.iter().map(to_try).collect())?;
+    }
+    let scenario = document.scenario()?;
+    let shows_steps = (keys.steps.as_bool()).unwrap_or(listed.is_some() || keys.lab.is_none());
+    let tries = scenario.story.tries.0.as_slice();
+    let steps = if shows_steps { tries } else { &[] };
+
+    let mut issues = Issues::default();
+    if keys.steps == true && steps.is_empty() {
+        issues.add(
+            &root.child("steps"),
+            "expected a scenario with `story.tries`, found none; list the steps here",
+        );
+    }
+    check_options(keys, &document, &mut issues)?;
+    let opening = keys
+        .step
+        .and_then(|step| tries.get((step as usize).checked_sub(1)?));
+    let opened = opening.map_or_else(
+        || Ok(document.clone()),
+        |one| with_settings(&document, &one.set, &root.child("step")),
+    );
+    let first = opened.and_then(|opened| Case::new(opened, &keys.expect, &root, &block.text));
+    let others = steps.iter().enumerate().map(|(index, one)| {
+        let expect = listed
+            .as_ref()
+            .map_or(&[][..], |steps| &steps[index].expect);
+        step_case(block, &document, index, one, expect)
+    });
+    let mut cases = Vec::new();
+    for case in [first].into_iter().chain(others) {
+        match case {
+            Ok(case) => cases.push(case),
+            Err(own) => issues.0.extend(own.0.into_iter().take(issues.room())),
+        }
+    }
+    issues.or(())?;
+    Ok(Resolved {
+        link: link(keys, &original, document, !steps.is_empty())?,
+        title: keys.title.as_ref().unwrap_or(&scenario.title).clone(),
+        height: keys.height,
+        steps: steps.len(),
+        cases,
+    })
+}
+
+/// The scenario before the block's settings.
+fn load(block: &Block, source: &str) -> Result<Document, Issues> {
+    let planned = |document: Document| runner::plan(&document).map(|_| document);
+    let (Source::Lab(name) | Source::File(name)) = &block.source else {
+        let document = Document::from_value(block.inline.clone()).and_then(planned);
+        return document.map_err(keys::suggest);
+    };
+    let refuse = |problem: String| block.source_issue(format!("in {name}: {problem}"));
+    let json = input::scenario_json(source).map_err(|refusal| refuse(refusal.problem))?;
+    Document::parse(&json).and_then(planned).map_err(|issues| {
+        let issues = located(&json, issues).0.into_iter();
+        Issues(
+            issues
+                .flat_map(|issue| refuse(issue.to_string()).0)
+                .collect(),
+        )
+    })
+}
+
+/// Applies the `set` of the block or step at `path`.
+fn with_settings(
+    document: &Document,
+    set: &BTreeMap<String, Value>,
+    path: &Path,
+) -> Result<Document, Issues> {
+    let planned = |document: Document| runner::plan(&document).map(|_| document);
+    changed(document, set)
+        .and_then(planned)
+        .map_err(|mut issues| {
+            let path = path.child("set");
+            for issue in &mut issues.0 {
+                if set.contains_key(&issue.path) {
+                    issue.path = format!("{}.{}", path.as_str(), issue.path);
+                } else {
+                    issue.problem = issue.to_string();
+                    path.as_str().clone_into(&mut issue.path);
+                }
+            }
+            issues
+        })
+}
+
+fn to_try(step: &Step) -> Value {
+    let step = step.clone();
+    let one = Try {
+        says: step.text,
+        answer: step.answer,
+        figure: step.figure,
+        set: step.set,
+        at: step.at,
+        shows: step.shows,
+    };
+    one.write()
+}
+
+/// As on the page, a step's settings apply to the block's scenario, whichever steps came before.
+fn step_case(
+    block: &Block,
+    document: &Document,
+    index: usize,
+    step: &Try,
+    expect: &[String],
+) -> Result<Case, Issues> {
+    let list = if block.keys.steps.is_null() {
+        "story.tries"
+    } else {
+        "steps"
+    };
+    let path = Path::root().child(list).child(&index.to_string());
+    let document = with_settings(document, &step.set, &path)?;
+    let (scenario, mut issues) = (document.scenario()?, Issues::default());
+    check_time(step.at, &scenario, &path.child("at"), &mut issues);
+    check_figure(step.figure.as_deref(), &document, &path, &mut issues)?;
+    let verdicts = runner::catalogue().verdicts;
+    for shown in &step.shows {
+        let path = path.child("shows");
+        match shown {
+            Shown::Metric(id) => check_metric(id, &scenario, &path, &mut issues),
+            Shown::Verdict(id) if !verdicts.contains(&id.as_str()) => {
+                issues.add(&path, unknown("verdict", id, verdicts.iter().copied()));
+            }
+            _ => {}
+        }
+    }
+    issues.or(())?;
+    let mut case = Case::new(document, expect, &path, &block.text)?;
+    case.step = Some(index + 1);
+    Ok(case)
+}
+
+/// Checks the options that name a part of the scenario. Opening the link checks the others.
+fn check_options(keys: &Keys, document: &Document, issues: &mut Issues) -> Result<(), Issues> {
+    let (scenario, root) = (document.scenario()?, Path::root());
+    for (key, time) in [("t", keys.t), ("from", keys.from), ("to", keys.to)] {
+        check_time(time, &scenario, &root.child(key), issues);
+    }
+    for id in keys.tiles.iter().flatten() {
+        check_metric(id, &scenario, &root.child("tiles"), issues);
+    }
+    let global = global_controls(document, document);
+    let own = scenario
+        .controls
+        .iter()
+        .map(|control| control.name.as_str());
+    let known: Vec<_> = own
+        .chain(global.iter().map(|state| state.name.as_str()))
+        .collect();
+    for name in keys.controls.iter().flatten() {
+        if !known.contains(&name.as_str()) {
+            issues.add(
+                &root.child("controls"),
+                unknown("control", name, known.iter().copied()),
+            );
+        }
+    }
+    check_figure(keys.figure.as_deref(), document, &root, issues)
+}
+
+fn check_time(time: Option<Span>, scenario: &Scenario, path: &Path, issues: &mut Issues) {
+    let end = scenario.duration;
+    if let Some(time) = time.filter(|time| *time > end) {
+        issues.add(
+            path,
+            format!("expected a time up to the end of the run ({end}), found {time}"),
+        );
+    }
+}
+
+fn check_metric(id: &str, scenario: &Scenario, path: &Path, issues: &mut Issues) {
+    let catalogue = runner::catalogue();
+    if let Err(problem) = check_type(id, scenario.requests.keys().map(String::as_str)) {
+        issues.add(path, problem);
+    } else if catalogue.unit_of(id).is_none() {
+        issues.add(
+            path,
+            unknown("metric", id, catalogue.metrics.iter().map(|(id, _)| *id)),
+        );
+    }
+}
+
+fn check_figure(
+    id: Option<&str>,
+    document: &Document,
+    parent: &Path,
+    issues: &mut Issues,
+) -> Result<(), Issues> {
+    let Some(id) = id.filter(|id| *id != figures::DIAGRAM) else {
+        return Ok(());
+    };
+    let names = figures::names(&runner::plan(document)?);
+    if !names.iter().any(|name| name.matches(id)) {
+        let known = names.iter().map(|name| name.id.as_str());
+        issues.add(
+            &parent.child("figure"),
+            unknown("figure", id, known.chain([figures::DIAGRAM])),
+        );
+    }
+    Ok(())
+}
+
+/// The link of the block. It is opened once here, so that the page cannot find a problem in it.
+fn link(
+    keys: &Keys,
+    original: &Document,
+    document: Document,
+    has_steps: bool,
+) -> Result<Link, Issues> {
+    // A step starts from the link's original scenario, which must then include the block's settings.
+    let is_whole = (has_steps || keys.step.is_some()) && document != *original;
+    let mut link = Link::to(document);
+    if keys.lab.is_some() && !is_whole {
+        link.lab.clone_from(&keys.lab);
+        link.original = original.clone();
+    }
+    link.seed = keys.seed.unwrap_or(DEFAULT_SEED);
+    link.at = keys.t.map(Span::as_secs);
+    let options = [
+        ("controls", keys.controls.as_ref().map(|all| all.join(","))),
+        ("tiles", keys.tiles.as_ref().map(|all| all.join(","))),
+        ("from", keys.from.map(|time| time.to_string())),
+        ("to", keys.to.map(|time| time.to_string())),
+        ("figure", keys.figure.clone()),
+        ("view", keys.view.clone()),
+        ("chart", keys.chart.clone()),
+        ("step", keys.step.map(|step| step.to_string())),
+        ("theme", keys.theme.clone()),
+        ("autoplay", keys.autoplay.map(|on| u8::from(on).to_string())),
+    ];
+    let given = |(name, value): (&str, Option<String>)| Some((name.to_owned(), value?));
+    link.view = options.into_iter().filter_map(given).collect();
+    Link::follow_with(&link.address(), |_| Ok(original.clone()))?;
+    Ok(link)
+}

@@ -1,0 +1,110 @@
+//! The text of a block, and errors with their positions in it.
+
+use std::fmt;
+
+use netsplit_base::params::{Issue, Issues};
+use netsplit_model::scenario::{position_of, read_json, strict_json};
+use serde_json::Value;
+
+use crate::input::scenario_json;
+
+/// An error in a block.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct BlockError {
+    /// The line in the block's text, counted from 1.
+    pub line: usize,
+    /// The column, counted from 1 after the block's own indentation.
+    pub column: usize,
+    /// The key, what was expected and what was found.
+    pub message: String,
+}
+
+impl fmt::Display for BlockError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "line {}: {}", self.line, self.message)
+    }
+}
+
+impl std::error::Error for BlockError {}
+
+/// Maps the paths of a block to lines.
+#[derive(Clone, Debug)]
+pub(super) struct Text {
+    /// The block as JSON with source positions.
+    json: String,
+    /// The first line that is not blank. Errors of the whole block are reported there.
+    first_line: usize,
+}
+
+impl Text {
+    pub(super) fn parse(text: &str) -> Result<(Self, Value), Vec<BlockError>> {
+        let text = dedent(text.trim_start_matches('\u{feff}'));
+        let blank = text.lines().take_while(|line| line.is_empty()).count();
+        let first_line = (blank + 1).min(text.lines().count().max(1));
+        let refuse = |message: String| vec![syntax_error(message, first_line)];
+        let json = match text.trim() {
+            "" => "{}".to_owned(),
+            _ => scenario_json(&text).map_err(|refusal| refuse(refusal.problem))?,
+        };
+        let value = read_json(strict_json(&json).as_bytes());
+        let value = value.map_err(|issues| refuse(issues.to_string()))?;
+        Ok((Self { json, first_line }, value))
+    }
+
+    /// The line and column of the key or list item at a path.
+    pub(super) fn position(&self, path: &str) -> (usize, usize) {
+        position_of(&self.json, path).max((self.first_line, 1))
+    }
+
+    /// The position of an issue. The keys of `set` may contain dots, so a path leads only to `set` itself.
+    fn issue_position(&self, path: &str) -> (usize, usize) {
+        let dotted = path.split_once("set.").filter(|(_, key)| key.contains('.'));
+        let Some((parent, key)) = dotted else {
+            return self.position(path);
+        };
+        let plain = key.replace('.', "_");
+        let json = self
+            .json
+            .replace(&format!("\"{key}\""), &format!("\"{plain}\""));
+        position_of(&json, &format!("{parent}set.{plain}")).max(self.position(path))
+    }
+
+    pub(super) fn locate(&self, issues: &Issues) -> Vec<BlockError> {
+        let locate = |issue: &Issue| {
+            let (line, column) = self.issue_position(&issue.path);
+            BlockError {
+                line,
+                column,
+                message: issue.to_string(),
+            }
+        };
+        issues.0.iter().map(locate).collect()
+    }
+}
+
+/// The YAML and JSON parsers give the position as part of their message.
+fn syntax_error(message: String, first_line: usize) -> BlockError {
+    let number_after = |word: &str| {
+        message.rmatch_indices(word).find_map(|(at, _)| {
+            let mut numbers = message[at + word.len()..].split(|c: char| !c.is_ascii_digit());
+            numbers.next()?.parse::<usize>().ok()
+        })
+    };
+    BlockError {
+        line: number_after("line ").unwrap_or(0).max(first_line),
+        column: number_after("column ").unwrap_or(1),
+        message,
+    }
+}
+
+/// Removes the indentation that all lines share. HTML is often indented with tabs, which YAML forbids.
+fn dedent(text: &str) -> String {
+    let indentation = |line: &str| line.len() - line.trim_start_matches([' ', '\t']).len();
+    let is_blank = |line: &str| indentation(line) == line.len();
+    let filled = text.lines().filter(|line| !is_blank(line));
+    let shared = filled.map(indentation).min().unwrap_or(0);
+    let lines = text.lines();
+    let lines = lines.map(|line| if is_blank(line) { "" } else { &line[shared..] });
+    lines.flat_map(|line| [line, "\n"]).collect()
+}
