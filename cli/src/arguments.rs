@@ -87,7 +87,7 @@ pub(crate) enum Command {
     Search(Search),
     /// Finds when a failure became inevitable.
     Inevitable(Inevitable),
-    /// Tests a lab's claims over many seeds.
+    /// Tests the claims of a lab, or of the blocks in Markdown files, over many seeds.
     Claims(Claims),
     /// Prints a link that contains a scenario.
     Link(Address),
@@ -268,13 +268,16 @@ Examples:
   netsplit claims                                every claim of every lab
   netsplit claims load-balancing --seeds 20
   netsplit claims mine.json --json
+  netsplit claims README.md docs/*.md            every ```netsplit block and each of its steps
+
+In a block, each `expect` must hold on every seed. Results and errors start with FILE:LINE.
 
 Exit codes: 0 if all claims passed, 1 if a claim failed or is inconclusive, 2 if the input is invalid.")]
 pub(crate) struct Claims {
-    /// A lab, a file, a link or - for standard input. Defaults to all labs.
+    /// A lab, a file, a link or - for standard input; or Markdown files (.md, .markdown, .mdx, .qmd). Defaults to all labs.
     #[arg(value_name = "LAB")]
-    pub(crate) source: Option<String>,
-    /// Tests seeds 1 to N. Defaults to each claim's own seed count.
+    pub(crate) sources: Vec<String>,
+    /// Tests seeds 1 to N. Defaults to each claim's own seed count. A block starts at its own `seed`, and defaults to 5 seeds.
     #[arg(long, value_name = "N", value_parser = seeds, allow_negative_numbers = true)]
     pub(crate) seeds: Option<u32>,
     /// Prints JSON.

@@ -9,6 +9,7 @@ mod commands;
 #[doc(hidden)]
 pub mod embedded;
 mod files;
+mod markdown;
 mod output;
 mod progress;
 mod report;

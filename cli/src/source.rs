@@ -108,6 +108,16 @@ pub(crate) fn text(source: &str) -> Result<String, Issues> {
     text_and_newline(source).map(|(text, _)| text)
 }
 
+/// Reads a text that can only be a file.
+///
+/// # Errors
+/// If it cannot be read.
+pub(crate) fn file_text(path: &str) -> Result<String, Issues> {
+    let file = open_file(path).map_err(|problem| sentence(problem, "file not found".to_owned()));
+    let text = file.and_then(read).map(|(text, _)| text);
+    text.map_err(|problem| issue(path, &problem))
+}
+
 /// The text with LF line breaks, and the line break that the source uses.
 fn text_and_newline(source: &str) -> Result<(String, &'static str), Issues> {
     let read = if source == "-" {

@@ -1,7 +1,9 @@
-//! `claims`: tests the claims of labs over many seeds.
+//! `claims`: tests the claims of labs and of Markdown documents over many seeds.
+
+mod documents;
 
 use netsplit_core::experiment::{ClaimGroup, ClaimResult, ClaimRun, claim_results};
-use netsplit_core::params::Issues;
+use netsplit_core::params::{Issue, Issues};
 use netsplit_core::scenario::Document;
 use netsplit_core::summary::Holds;
 use netsplit_core::unit::Unit;
@@ -9,6 +11,7 @@ use rayon::prelude::*;
 use serde::Serialize;
 
 use crate::arguments::Claims;
+use crate::markdown::is_markdown;
 use crate::output;
 use crate::progress::Progress;
 use crate::source;
@@ -32,7 +35,20 @@ struct Tested {
 /// # Errors
 /// If a lab, or a setting or objective of a claim, cannot be read.
 pub(super) fn claims(claims: &Claims) -> Result<bool, Issues> {
-    let labs = source::open_or_all(claims.source.as_deref())?;
+    let is_document = |name: &str| source::is_file(name) && is_markdown(name);
+    let scenario = claims.sources.iter().find(|name| !is_document(name));
+    match (scenario, claims.sources.len()) {
+        (None, 1..) => documents::check(claims),
+        (Some(name), 2..) => Err(Issue::whole(format!(
+            "expected one scenario or only Markdown files, found {name} among several arguments"
+        ))
+        .into()),
+        _ => check_labs(scenario.map(String::as_str), claims),
+    }
+}
+
+fn check_labs(scenario: Option<&str>, claims: &Claims) -> Result<bool, Issues> {
+    let labs = source::open_or_all(scenario)?;
     let mut all: Vec<Tested> = Vec::new();
     for (lab, link) in labs {
         let results = test(&lab, &link.document, claims.seeds)?;
@@ -102,12 +118,16 @@ fn tested(lab: &str, result: ClaimResult) -> Tested {
     }
 }
 
-fn line(tested: &Tested) -> String {
-    let word = match tested.outcome {
+fn outcome_word(outcome: Holds) -> &'static str {
+    match outcome {
         Holds::Yes => "passed",
         Holds::No => "failed",
         Holds::Undecided => "inconclusive",
-    };
+    }
+}
+
+fn line(tested: &Tested) -> String {
+    let word = outcome_word(tested.outcome);
     let share = Unit::Share.print(tested.share);
     let seeds = crate::report::counted(tested.seeds as usize, "seed");
     format!(
