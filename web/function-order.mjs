@@ -1,0 +1,123 @@
+// Orders the functions of a WebAssembly binary so that similar code falls within gzip's 32 KB window.
+// This script only chooses the order; wasm-opt applies it.
+
+import { execFileSync } from "node:child_process";
+import { appendFileSync, readFileSync } from "node:fs";
+import path from "node:path";
+
+const CODE_SECTION = 10;
+
+/** Bytes of placed functions that the next one is compared with. */
+const WINDOW = 24_000;
+
+/** An n-gram in more functions than this is always within the window. */
+const MAX_FREQUENCY = 200;
+
+const FEATURES = ["bulk-memory", "nontrapping-float-to-int", "sign-ext", "mutable-globals", "reference-types", "multivalue"];
+
+/** @typedef {{ functions: number[], inWindow: number }} NGram */
+
+/** @param {Buffer} binary */
+function functionBodies(binary) {
+  let offset = 8;
+  const number = () => {
+    let value = 0;
+    for (let shift = 0; ; shift += 7) {
+      const byte = binary.readUInt8(offset++);
+      value |= (byte & 127) << shift;
+      if (byte < 128) return value;
+    }
+  };
+  const block = () => {
+    const length = number();
+    return binary.subarray(offset, (offset += length));
+  };
+  while (number() !== CODE_SECTION) block();
+  number();
+  return Array.from({ length: number() }, block);
+}
+
+/**
+ * For each function, a quarter of its 6-byte n-grams, sampled by hash.
+ * @param {Buffer[]} bodies
+ */
+function nGrams(bodies) {
+  /** @type {Map<number, NGram>} */
+  const known = new Map();
+  return bodies.map((body, index) => {
+    const grams = [];
+    for (let at = 0; at + 6 <= body.length; at++) {
+      const hash = Math.imul(Math.imul(body.readInt32LE(at), 0x9e3779b1) ^ body.readInt32LE(at + 2), 0x85ebca6b);
+      if (hash >>> 30) continue;
+      const gram = known.get(hash) ?? { functions: [], inWindow: 0 };
+      if (gram.functions.at(-1) === index) continue;
+      known.set(hash, gram);
+      gram.functions.push(index);
+      grams.push(gram);
+    }
+    return grams;
+  });
+}
+
+/**
+ * Greedily places the function that shares the most rare n-grams with the window, for its size.
+ * @param {Buffer[]} bodies
+ */
+function similarityOrder(bodies) {
+  const grams = nGrams(bodies);
+  const weights = grams.map((own) => (own.length + 4) ** -0.7);
+  const scores = new Float64Array(bodies.length);
+  let bytes = 0;
+  /** @type {(index: number, sign: 1 | -1) => void} */
+  const updateWindow = (index, sign) => {
+    bytes += sign * bodies[index].length;
+    for (const gram of grams[index]) {
+      gram.inWindow += sign;
+      if (gram.functions.length > MAX_FREQUENCY || gram.inWindow !== Math.max(sign, 0)) continue;
+      const rarity = sign / Math.sqrt(gram.functions.length);
+      for (const other of gram.functions) scores[other] += rarity * weights[other];
+    }
+  };
+  const order = [];
+  for (let oldest = 0; order.length < bodies.length; ) {
+    let best = 0;
+    for (let index = 1; index < scores.length; index++) if (scores[index] > scores[best]) best = index;
+    scores[best] = -Infinity;
+    order.push(best);
+    updateWindow(best, 1);
+    while (bytes > WINDOW && oldest < order.length - 1) updateWindow(order[oldest++], -1);
+  }
+  return order;
+}
+
+/**
+ * A name section that names each function after its position in the order.
+ * @param {number[]} order
+ * @param {number} imports The number of imported functions, whose indices come first.
+ */
+function nameSection(order, imports) {
+  /** @type {(value: number) => number[]} */
+  const leb128 = (value) => (value < 128 ? [value] : [(value & 127) | 128, ...leb128(value >>> 7)]);
+  /** @type {(bytes: number[] | Buffer) => number[]} */
+  const sized = (bytes) => [...leb128(bytes.length), ...bytes];
+  const names = order.map(() => "");
+  order.forEach((index, position) => (names[index] = `f${String(position).padStart(7, "0")}`));
+  const entries = names.flatMap((name, index) => [...leb128(imports + index), ...sized(Buffer.from(name))]);
+  return Buffer.from([0, ...sized([...sized(Buffer.from("name")), 1, ...sized([...leb128(names.length), ...entries])])]);
+}
+
+/**
+ * Rewrites a binary that has no name section.
+ * @param {string} file
+ */
+export function reorderFunctions(file) {
+  const binary = readFileSync(file);
+  const imports = WebAssembly.Module.imports(new WebAssembly.Module(binary)).filter(({ kind }) => kind === "function");
+  appendFileSync(file, nameSection(similarityOrder(functionBodies(binary)), imports.length));
+  const features = FEATURES.map((name) => `--enable-${name}`);
+  // The Stack IR flags keep the instruction sequences that the first pass chose.
+  const passes = ["--reorder-functions-by-name", "--generate-stack-ir", "--optimize-stack-ir", "--shrink-level=2"];
+  const { dir: cwd, base } = path.parse(file);
+  // On Windows, npm installs wasm-opt as a batch file.
+  execFileSync("wasm-opt", [base, ...passes, ...features, "-o", base], { cwd, shell: process.platform === "win32" });
+}
