@@ -212,6 +212,7 @@ impl Runtime for InnerRuntime<'_> {
         entered();
         left(arrived: Instant);
         note_load();
+        note_deduplicated(task: TaskId);
         note_work(task: TaskId, request: u32, duration: Span);
     }
 

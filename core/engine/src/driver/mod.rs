@@ -361,6 +361,10 @@ pub trait Runtime {
     /// Notes that the driver works on a request for so long from now, so that explanations do not take that time for a wait.
     fn note_work(&mut self, _task: TaskId, _request: u32, _duration: Span) {}
 
+    /// Notes for the request figure that a write is not executed, because its idempotency key is known.
+    #[doc(hidden)]
+    fn note_deduplicated(&mut self, _task: TaskId) {}
+
     /// True if a fault makes the process fail at what has this key.
     fn errs(&self, key: DrawKey) -> bool;
 

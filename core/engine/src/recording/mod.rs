@@ -2,6 +2,7 @@
 //!
 //! Operations and time series are exact and complete. Only the trace is sampled, by request, when a run is large.
 
+mod annotations;
 mod cpu;
 mod digest;
 mod entry;
@@ -17,6 +18,8 @@ mod series;
 mod steps;
 mod unfinished;
 
+#[doc(hidden)]
+pub use annotations::Annotation;
 pub use cpu::{CpuSeries, CpuUsage};
 pub use digest::Digest;
 pub use entry::{Entry, What};

@@ -107,7 +107,7 @@ impl Recorder {
     /// Takes down a step of a request, if it is followed.
     #[inline]
     pub fn step(&mut self, at: Instant, request: u32, what: Stepped) {
-        if self.followed.get(request as usize) == Some(&true) {
+        if self.follows(request) {
             self.note_step(Step { at, request, what });
         }
     }

@@ -2,12 +2,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use netsplit_base::luck::Seed;
+use netsplit_base::time::Instant;
+
 /// Queued, running and deferred work at the end of a run.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct Unfinished {
     /// See [`Recording::saga_writes`](super::Recording::saga_writes). A recording has no other private state.
     pub(crate) saga_writes: Vec<super::SagaWrite>,
+    /// See [`Recording::annotations`](super::Recording::annotations).
+    pub(crate) annotations: Vec<(Instant, super::Annotation)>,
+    /// See [`Recording::seed`](super::Recording::seed).
+    pub(crate) seed: Option<Seed>,
     /// Pairs of a client request and a node that has work for it.
     work: BTreeSet<(u32, u16)>,
     /// Processes that are down or still restoring their state.

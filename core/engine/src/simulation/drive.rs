@@ -14,7 +14,7 @@ use crate::letters::{Letter, Letters};
 use crate::packet::{Body, Packet, Request};
 use crate::payload::{Payload, SessionVersions};
 use crate::protocols::saga::StepCall;
-use crate::recording::Stepped;
+use crate::recording::{Annotation, Stepped};
 use crate::vocabulary::{MessageKind, NO_REQUEST, Observed, Outcome, ReportName};
 
 /// A process, as its driver reaches the rest.
@@ -356,6 +356,13 @@ impl Runtime for Context<'_> {
         let (now, until) = (self.run.now, self.run.now + duration);
         let works = Stepped::Works { task, until };
         self.run.recorder.step(now, request, works);
+    }
+
+    fn note_deduplicated(&mut self, task: TaskId) {
+        if self.run.recorder.follows_any() {
+            let deduplicated = Annotation::Deduplicated(task);
+            self.run.recorder.annotate(self.run.now, deduplicated);
+        }
     }
 
     fn errs(&self, key: DrawKey) -> bool {

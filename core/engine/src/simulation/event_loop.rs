@@ -49,6 +49,7 @@ impl Simulation {
             settings: Arc::clone(&plan.settings[0]),
             luck,
             first_luck: luck,
+            seed: Some(seed),
             now: Instant::ZERO,
             queue: Queue::new(),
             transport: Transport::new(&plan),
@@ -98,6 +99,7 @@ impl Simulation {
             && self.advance(1) == Progress::Running
         {}
         self.luck = Luck::new(seed);
+        self.seed = None;
         self.clients.reseed(self.luck);
         self
     }
@@ -181,11 +183,14 @@ impl Simulation {
         }
         unfinished.saga_writes = self.saga_steps.into_writes();
         unfinished.retried_writes = self.tasks.executions.into_retried();
+        unfinished.seed = self.seed;
+        let recording = self
+            .recorder
+            .close(end, self.events, in_flight, self.truncated);
+        unfinished.annotations = recording.unfinished.annotations;
         Recording {
             unfinished,
-            ..self
-                .recorder
-                .close(end, self.events, in_flight, self.truncated)
+            ..recording
         }
     }
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use netsplit_base::luck::Luck;
+use netsplit_base::luck::{Luck, Seed};
 use netsplit_base::time::Instant;
 use netsplit_machines::events::Sequences;
 
@@ -31,6 +31,8 @@ pub struct Simulation {
     pub(super) luck: Luck,
     /// The luck with which the run began.
     pub(super) first_luck: Luck,
+    /// `None` once the run has been reseeded.
+    pub(super) seed: Option<Seed>,
     pub(super) now: Instant,
     pub(super) queue: Queue<Event>,
     pub(super) transport: Transport,

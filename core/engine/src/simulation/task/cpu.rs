@@ -5,7 +5,7 @@ use netsplit_base::time::{Instant, Span};
 
 use crate::driver::TaskId;
 use crate::kernel::ProcessCondition;
-use crate::recording::Stepped;
+use crate::recording::{Annotation, Stepped};
 use crate::simulation::event::Event;
 use crate::simulation::run::Simulation;
 use crate::simulation::state::cpu::Cpu;
@@ -157,6 +157,10 @@ impl Simulation {
         self.recorder.cpu_period(node, now, counted);
         if is_earlier {
             self.schedule(next, Event::WakeCpu { process });
+        }
+        if was_throttled != throttled && self.recorder.follows_any() {
+            let change = Annotation::Throttled(process, throttled);
+            self.recorder.annotate(now, change);
         }
         match (was_throttled, throttled) {
             (false, true) => self.faults.count_pause(),

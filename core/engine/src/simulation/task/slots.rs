@@ -7,7 +7,7 @@ use netsplit_machines::traffic::{Admission, Next};
 
 use crate::driver::TaskId;
 use crate::packet::Request;
-use crate::recording::Stepped;
+use crate::recording::{Annotation, Stepped};
 use crate::simulation::run::Simulation;
 use crate::simulation::state::task::{Placement, Task};
 use crate::vocabulary::{CrashCause, Outcome, RequestKind};
@@ -73,7 +73,11 @@ impl Simulation {
             call: request.call,
             attempt: request.attempt,
         };
-        self.recorder.step(self.now, request.request, entered);
+        if self.recorder.follows(request.request) {
+            self.recorder.step(self.now, request.request, entered);
+            let received = Annotation::Received(id, request.verb, request.payload());
+            self.recorder.annotate(self.now, received);
+        }
         self.recorder.entered(process);
         if let Some(max) = self.settings.nodes[self.processes[process].node as usize].max_requests {
             let (busy, queued, parked) = self.tasks.load(process);
@@ -147,7 +151,11 @@ impl Simulation {
         if let Placement::Subtask { .. } = task.placement {
             return self.join(id, &task, outcome);
         }
-        self.note_left(id, &task);
+        if self.recorder.follows(task.request.request) {
+            self.note_left(id, &task);
+            let responded = Annotation::Responded(id, outcome, value);
+            self.recorder.annotate(self.now, responded);
+        }
         if self.may_be_duplicate(&task) && outcome.is_success() {
             self.note_execution(&task);
         }

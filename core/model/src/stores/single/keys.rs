@@ -39,6 +39,7 @@ impl<K: Ord + Copy> Keys<K> {
             Admission::Busy => run.reply(task, Outcome::ServiceUnavailable, 0),
             Admission::Done(outcome) => run.reply(task, outcome, 0),
         }
+        run.note_deduplicated(task);
         false
     }
 
