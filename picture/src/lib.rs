@@ -35,6 +35,8 @@
 pub mod chart;
 pub mod diagram;
 pub mod excerpt;
+#[doc(hidden)]
+pub mod export;
 pub mod figure;
 pub mod geometry;
 pub mod layout;
@@ -50,6 +52,7 @@ pub mod svg;
 pub mod theme;
 pub mod time_axis;
 pub mod timeline;
+mod waterfall;
 pub mod why;
 
 mod curve;

@@ -2,15 +2,17 @@
 //!
 //! Parts are told apart by their numbers too, and each row says what it is.
 
-use netsplit_analysis::views::{Group, Part, Row, Spent, Waterfall, Why};
+use netsplit_analysis::views::{Group, Part, Row, Waterfall, Why};
 use netsplit_base::panel::Tone;
 use netsplit_base::unit::Unit;
+use netsplit_model::figures::request::Lane;
 
 use crate::geometry::{Point, Rect};
 use crate::lettering::{Face, shown};
 
 use crate::scene::{Anchor, Element, Scene};
-use crate::time_axis::{RIGHT, TimeAxis};
+use crate::time_axis::TimeAxis;
+use crate::waterfall::{Rows, class};
 
 /// Space on the left and on the right.
 const SPACE: f64 = 16.0;
@@ -20,10 +22,6 @@ const BAR: f64 = 20.0;
 const ROW: f64 = 20.0;
 /// Width of a column of numbers.
 const NUMBER: f64 = 62.0;
-/// Indentation of a nested row.
-const DEEPER: f64 = 9.0;
-/// Narrowest stretch of time.
-const THIN: f64 = 1.5;
 
 /// Both groups as bars on one scale, and their parts with numbers.
 pub fn bars(why: &Why, width: f64) -> Scene {
@@ -190,88 +188,35 @@ pub fn waterfall(request: &Waterfall, width: f64) -> Scene {
         ));
     }
     scene.elements.extend(axis.words(height + 16.0));
+    let rows = Rows { left: SPACE, axis };
     for (index, row) in request.rows.iter().enumerate() {
-        scene.elements.extend(drawn(row, &axis, index as f64 * ROW));
+        scene
+            .elements
+            .extend(rows.draw(&lane(row, axis.to()), index as f64 * ROW, ROW));
     }
     scene
 }
 
-fn drawn(row: &Row, axis: &TimeAxis, top: f64) -> Vec<Element> {
-    let indent = SPACE + f64::from(row.depth.min(8)) * DEEPER;
-    let says = shown(&row.says, 80);
-    let words = Face::Small
-        .fit(&says, axis.left - indent - 6.0)
-        .into_owned();
-    let base = top + 14.0;
-    let (from, to) = (axis.x(row.from), row.to.map_or(axis.right, |to| axis.x(to)));
-    let (class, inset) = match (row.spent, row.tone) {
-        (Some(spent), _) => (class(spent), 6.0),
-        (None, Tone::Bad) => ("p-out", 2.0),
-        (None, _) => ("p-bar-up", 2.0),
-    };
-    let rect = Rect::new(from, top + inset, (to - from).max(THIN), ROW - 2.0 * inset);
+/// An unfinished row lasts until `end`.
+fn lane(row: &Row, end: f64) -> Lane {
+    let mut lane = Lane::default();
+    (lane.depth, lane.from, lane.to) = (row.depth, row.from, row.to.unwrap_or(end));
+    lane.label.clone_from(&row.says);
+    lane.segments
+        .extend(row.spent.map(|spent| (lane.from, lane.to, spent)));
     let lasts = row.lasts().map(|lasts| Unit::Seconds.print(lasts));
-    let lasts = lasts.unwrap_or_else(|| "unfinished".to_owned());
-    let end = if row.tone == Tone::Bad {
-        format!("{lasts}, {}", row.outcome)
-    } else {
-        lasts
-    };
-    let title = format!("{says}: from {:.6} s, {end}", row.from);
-    let face = if row.spent.is_some() { "" } else { "p-live" };
-    let mut all = vec![
-        Element::words(
-            face,
-            Face::Small,
-            Point::new(indent, base),
-            Anchor::Start,
-            words,
-        ),
-        Element::rect(class, rect, 0.0).titled(title),
-    ];
-    all.extend(beside(rect, axis, base, row.spent.is_none(), end));
-    all
-}
-
-/// Words behind a bar, or else before it, or else within one that is no more than an outline.
-fn beside(
-    bar: Rect,
-    axis: &TimeAxis,
-    base: f64,
-    is_outline: bool,
-    words: String,
-) -> Option<Element> {
-    let width = Face::Small.width(&words) + 6.0;
-    let (x, anchor) = if bar.right() + width <= axis.right + RIGHT {
-        (bar.right() + 5.0, Anchor::Start)
-    } else if bar.x - width >= axis.left {
-        (bar.x - 5.0, Anchor::End)
-    } else if is_outline && width <= bar.width {
-        (bar.right() - 5.0, Anchor::End)
-    } else {
-        return None;
-    };
-    let at = Point::new(x, base);
-    Some(Element::words("p-live", Face::Small, at, anchor, words))
-}
-
-/// The colour of a way to spend time.
-fn class(spent: Spent) -> &'static str {
-    match spent {
-        Spent::Queue => "p-fill-2",
-        Spent::Work => "p-fill-1",
-        Spent::Inside => "p-fill-4",
-        Spent::Travel => "p-fill-5",
-        Spent::Gate => "p-fill-6",
-        Spent::Backoff => "p-traffic",
-        Spent::InVain => "p-failure",
-        Spent::Standstill => "p-bar-paused",
-        Spent::Rest => "f-solid f-5",
+    lane.text = lasts.unwrap_or_else(|| "unfinished".to_owned());
+    if row.tone == Tone::Bad {
+        lane.text = format!("{}, {}", lane.text, row.outcome);
+        lane.tone = Tone::Bad;
     }
+    lane
 }
 
 #[cfg(test)]
 mod tests {
+    use netsplit_analysis::views::Spent;
+
     use super::*;
 
     fn part(slow: f64, usual: f64) -> Part {

@@ -157,6 +157,11 @@ impl Canvas {
         &mut self.1
     }
 
+    /// Adds an element that other pictures share.
+    pub(super) fn push(&mut self, element: Element) {
+        self.0.push(element);
+    }
+
     /// The area to draw in.
     pub(super) fn area(&self) -> Rect {
         Rect::new(0.0, 0.0, self.0.width, self.0.height).grown(-8.0)

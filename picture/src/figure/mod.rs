@@ -7,6 +7,7 @@ mod log;
 mod log_grid;
 mod queue;
 mod replicas;
+mod request;
 mod ring;
 mod targets;
 mod transaction;
@@ -41,6 +42,7 @@ fn paint(figure: &Figure, width: f64, height: f64) -> (Scene, targets::Targets) 
         Body::Log(state) => log::draw(&mut canvas, state, &figure.name),
         Body::Transaction(state) => transaction::draw(&mut canvas, state),
         Body::Queue(state) => queue::draw(&mut canvas, state),
+        Body::Request(state) => request::draw(&mut canvas, state),
         _ => {}
     }
     canvas.finish(format!("{}. {}", figure.name.title, figure.description))

@@ -57,7 +57,8 @@ fn InteractiveFigure(props: &InteractiveProps) -> Html {
         };
         html! { <FaultMenu {target} {run} {on_close} /> }
     });
-    html! { <><FigureView figure={props.figure.clone()} {on_pick} />{ menu }</> }
+    let stepper = super::request_stepper::draw(&props.figure, &props.dispatch);
+    html! { <><FigureView figure={props.figure.clone()} {on_pick} />{ stepper }{ menu }</> }
 }
 
 #[derive(Properties, PartialEq)]

@@ -1,14 +1,15 @@
 //! Playback: the timeline, and the figure or diagram at the cursor.
 
 pub(crate) mod comparison;
+mod cues;
 pub(crate) mod diagram;
 pub(crate) mod fault_buttons;
 mod fault_menu;
 pub(crate) mod figure;
 pub(crate) mod player;
+mod request_stepper;
 pub(crate) mod requests;
 pub(crate) mod rerun;
-pub(crate) mod slow_motion;
 pub(crate) mod stage;
 pub(crate) mod state;
 pub(crate) mod timeline;

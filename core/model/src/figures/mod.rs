@@ -7,6 +7,7 @@ pub mod consensus;
 pub mod log;
 pub mod queue;
 pub mod replicas;
+pub mod request;
 pub mod ring;
 pub mod transaction;
 
@@ -48,6 +49,10 @@ pub struct FigureName {
 /// The state that a figure shows, by family.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
+#[allow(
+    clippy::large_enum_variant,
+    reason = "boxing a released variant would break its users"
+)]
 pub enum Body {
     /// Roles, terms, votes and logs.
     Consensus(consensus::Consensus),
@@ -61,6 +66,8 @@ pub enum Body {
     Transaction(transaction::Transaction),
     /// Queues, threads, limiters, circuit breakers and caches.
     Queue(queue::Queue),
+    /// The waterfall of one request, or of two that race.
+    Request(request::RequestTrace),
 }
 
 /// A node or call of which a family can draw a figure.
@@ -87,13 +94,14 @@ struct Family {
 }
 
 /// The most specific family comes first.
-static FAMILIES: [Family; 6] = [
+static FAMILIES: [Family; 7] = [
     consensus::FAMILY,
     transaction::FAMILY,
     log::FAMILY,
     ring::FAMILY,
     replicas::FAMILY,
     queue::FAMILY,
+    request::FAMILY,
 ];
 
 /// The figures of one run. Each is indexed on first use.
@@ -132,6 +140,10 @@ impl Figures {
     /// The figure with this id, or the first of this family.
     pub(crate) fn at(&self, id: &str, moment: &Moment<'_>) -> Option<Figure> {
         let one = self.0.iter().find(|one| one.name.matches(id))?;
+        // Tracing needs a finished run that can be simulated again.
+        if one.family.word == request::FAMILY.word {
+            moment.recording.seed()?;
+        }
         let prepare = || (one.family.prepare)(moment.plan, moment.recording, &one.subject);
         let (body, description) = one.source.get_or_init(prepare).at(moment);
         Some(Figure {

@@ -28,6 +28,8 @@ pub mod table;
 pub(crate) mod two_phase;
 
 pub(crate) use cache::unconfirmed_flushes;
+pub(crate) use database::{Access, RaceKind, accesses, races};
+pub(crate) use table::torn_writes;
 
 use netsplit_engine::observer::Observer;
 

@@ -12,10 +12,10 @@ use std::collections::BTreeMap;
 
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::{Recording, Step, What};
+use netsplit_engine::recording::{Recording, Step};
 use netsplit_engine::vocabulary::{Outcome, Status};
 
-use super::journey::{Attempt, Call, Journey, Task, journeys};
+use super::journey::{Attempt, Call, Journey, Outage, Task, journeys, outages};
 use super::{Place, Spent};
 
 /// A stretch of a request's time.
@@ -103,33 +103,6 @@ impl<'a> Followed<'a> {
             pieces: Vec::new(),
         }
     }
-}
-
-/// Time during which a process did not run.
-#[derive(Clone, Copy, Debug)]
-struct Outage {
-    from: Instant,
-    to: Instant,
-    status: Status,
-}
-
-/// The outages of each process, by its index.
-fn outages(plan: &Plan, recording: &Recording) -> Vec<Vec<Outage>> {
-    let mut all: Vec<Vec<Outage>> = vec![Vec::new(); plan.shape.processes.len()];
-    for entry in &recording.entries {
-        let What::Status { process, status } = entry.what else {
-            continue;
-        };
-        let (own, from) = (&mut all[process as usize], entry.at);
-        if let Some(last) = own.last_mut() {
-            last.to = last.to.min(from);
-        }
-        if !matches!(status, Status::Up | Status::Terminating) {
-            let to = Instant::NEVER;
-            own.push(Outage { from, to, status });
-        }
-    }
-    all
 }
 
 struct Path<'a> {
@@ -273,19 +246,5 @@ impl Path<'_> {
             };
         }
         self.wait_at(Spent::Queue, process, task.entered, begun);
-    }
-}
-
-impl Task {
-    /// The piece of work that it did last before a moment.
-    fn last_work(&self, before: Instant) -> Option<(Instant, Instant)> {
-        self.works.iter().copied().rfind(|(from, _)| *from < before)
-    }
-
-    /// Of the calls that began before a moment, the one that ended last, then or earlier; else one that was still waited for.
-    fn last_call<'a>(&self, journey: &'a Journey, before: Instant) -> Option<&'a Call> {
-        let calls = self.calls.iter().map(|place| &journey.calls[*place]);
-        let began = calls.filter(|call| call.from < before);
-        began.max_by_key(|call| (call.to.min(before), call.to <= before))
     }
 }

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use super::critical::Followed;
 use super::groups::stratified;
-use super::journey::{Attempt, Call, Journey, Task};
+use super::journey::{Attempt, Call, Journey};
 use super::{Place, Spent};
 
 /// The most failed requests that are followed.
@@ -249,32 +249,5 @@ impl Followed<'_> {
             .into_iter()
             .max_by_key(|(_, time)| *time)
             .map(|(part, _)| part)
-    }
-}
-
-impl Call {
-    /// The attempt that decided its outcome: the last to end, or one that is still in flight.
-    fn decisive(&self) -> Option<&Attempt> {
-        let attempts = self.attempts.iter();
-        attempts
-            .filter(|attempt| attempt.outcome != Some(Outcome::Cancelled))
-            .max_by_key(|attempt| attempt.over)
-    }
-
-    fn has_failed(&self) -> bool {
-        let failed = |attempt: &Attempt| attempt.outcome.is_some_and(Outcome::is_failure);
-        self.to != Instant::NEVER && self.decisive().is_none_or(failed)
-    }
-}
-
-impl Task {
-    /// The call that made it fail: the first to fail among those of its last step. `None` if it failed by itself.
-    fn failed_call<'a>(&self, journey: &'a Journey) -> Option<&'a Call> {
-        let calls = self.calls.iter().map(|place| &journey.calls[*place]);
-        let began = calls.clone().next_back()?.from;
-        let last_step = calls.filter(|call| call.from == began);
-        let ended_it = last_step.clone().any(|call| call.to == self.left);
-        let failed = last_step.filter(|call| ended_it && call.has_failed());
-        failed.min_by_key(|call| call.to)
     }
 }

@@ -94,17 +94,12 @@ impl Listing<'_> {
 
     /// Waits, work and calls of a task.
     fn task(&mut self, task: &Task, depth: u32) {
-        let begun = task.begun.min(task.left);
-        let mut parts = vec![(task.entered, Part::Time(Spent::Queue, begun))];
-        parts.extend(
-            task.works
-                .iter()
-                .map(|(from, to)| (*from, Part::Time(Spent::Work, *to))),
-        );
+        let phases = self.journey.phases(task).into_iter();
+        let mut parts: Vec<_> = phases
+            .map(|(from, to, spent)| (from, Part::Time(spent, to)))
+            .collect();
         let calls = task.calls.iter().map(|place| &self.journey.calls[*place]);
         parts.extend(calls.map(|call| (call.from, Part::Call(call))));
-        sort::by_key(&mut parts, |(from, _)| *from);
-        parts.extend(idle(&parts, begun, task.left));
         self.all(parts, depth, Place::Process(task.process));
     }
 
@@ -158,31 +153,6 @@ impl Listing<'_> {
             self.task(&self.journey.tasks[task], depth + 1);
         }
     }
-}
-
-/// The stretches between two moments in which a process neither worked nor waited for a call; the parts are in order.
-fn idle<'a>(
-    parts: &[(Instant, Part<'a>)],
-    begun: Instant,
-    left: Instant,
-) -> Vec<(Instant, Part<'a>)> {
-    let mut idle = Vec::new();
-    let mut since = begun;
-    for (from, part) in parts {
-        if since < *from && since != Instant::NEVER {
-            idle.push((since, Part::Time(Spent::Inside, *from)));
-        }
-        let to = match part {
-            Part::Time(_, to) => *to,
-            Part::Call(call) => call.to,
-            Part::Attempt(attempt) => attempt.over,
-        };
-        since = since.max(to);
-    }
-    if since < left {
-        idle.push((since, Part::Time(Spent::Inside, left)));
-    }
-    idle
 }
 
 fn ended(moment: Instant) -> Option<f64> {

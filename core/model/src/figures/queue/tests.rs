@@ -129,7 +129,8 @@ fn a_crashed_replica_fails_its_requests() {
 
 #[test]
 fn calls_come_before_nodes_in_flow_order() {
-    let names = lab("circuit-breaker").figures();
+    let mut names = lab("circuit-breaker").figures();
+    names.retain(|name| name.matches("queue"));
     let ids: Vec<_> = names.iter().map(|own| own.id.as_str()).collect();
     assert_eq!(ids, ["queue:a->b", "queue:a", "queue:b"]);
 }

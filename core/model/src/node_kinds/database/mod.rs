@@ -21,5 +21,6 @@ mod settings;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use observer::races::{Access, RaceKind, accesses, races};
 pub(super) use observer::{DATABASES, surviving_commits};
 pub(super) use settings::{nodes_with_rows, outboxes};

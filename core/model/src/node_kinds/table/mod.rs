@@ -11,3 +11,4 @@ mod plan;
 mod tests;
 
 pub(super) use observer::ROWS;
+pub(crate) use observer::torn_writes;

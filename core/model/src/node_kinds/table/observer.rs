@@ -164,6 +164,20 @@ impl Derived for Pairs {
     }
 }
 
+/// The requests that have a row without an event (true), or an event without a row (false).
+pub(crate) fn torn_writes(facts: &Facts<'_>) -> Vec<(u32, bool)> {
+    if !has_both(facts.plan) {
+        return Vec::new();
+    }
+    let pairs = facts.get::<Pairs>();
+    let torn = pairs
+        .0
+        .iter()
+        .filter(|(_, pair)| pair.is_untold() || pair.is_phantom());
+    torn.map(|(request, pair)| (*request, pair.is_untold()))
+        .collect()
+}
+
 fn check(facts: &Facts<'_>) -> Judgement {
     let pairs = facts.get::<Pairs>();
     let torn = pairs.0.iter();

@@ -3,6 +3,7 @@
 mod final_state;
 mod fold;
 mod isolation;
+pub(super) mod races;
 mod rules;
 mod table;
 mod words;

@@ -10,75 +10,85 @@ use std::collections::BTreeMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::TaskId;
 use netsplit_engine::packet::CallId;
-use netsplit_engine::plan::Shape;
-use netsplit_engine::recording::{Step, Stepped};
-use netsplit_engine::vocabulary::Outcome;
+use netsplit_engine::payload::Payload;
+use netsplit_engine::plan::{Plan, Shape};
+use netsplit_engine::recording::{Annotation, Recording, Step, Stepped, What};
+use netsplit_engine::vocabulary::{Outcome, Status};
 
 use super::Spent;
 
 /// A request. Its first call is the whole of it.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Journey {
-    pub(super) calls: Vec<Call>,
-    pub(super) tasks: Vec<Task>,
+pub struct Journey {
+    pub calls: Vec<Call>,
+    pub tasks: Vec<Task>,
     places: BTreeMap<CallId, usize>,
     tasks_at: BTreeMap<TaskId, usize>,
 }
 
 /// A call, from its first attempt to its end.
 #[derive(Clone, Debug)]
-pub(super) struct Call {
-    pub(super) route: u16,
+pub struct Call {
+    pub route: u16,
     /// True if a task of the request waited for it.
-    pub(super) is_awaited: bool,
-    pub(super) from: Instant,
+    pub is_awaited: bool,
+    /// The process of that task.
+    caller: Option<u32>,
+    pub from: Instant,
     /// [`Instant::NEVER`] if it did not end.
-    pub(super) to: Instant,
-    pub(super) attempts: Vec<Attempt>,
+    pub to: Instant,
+    pub attempts: Vec<Attempt>,
     /// Times between attempts, in their order.
-    pub(super) waits: Vec<Wait>,
+    pub waits: Vec<Wait>,
     /// The wait that it is in.
     waits_now: Option<(Instant, Spent)>,
 }
 
 /// Time during which no attempt of a call was under way.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Wait {
-    pub(super) from: Instant,
-    pub(super) to: Instant,
-    pub(super) spent: Spent,
+pub struct Wait {
+    pub from: Instant,
+    pub to: Instant,
+    pub spent: Spent,
 }
 
 /// An attempt of a call.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Attempt {
-    pub(super) number: u16,
+pub struct Attempt {
+    pub number: u16,
     /// The process that it went to; none if a gate refused it.
-    pub(super) to: Option<u32>,
-    pub(super) sent: Instant,
+    pub to: Option<u32>,
+    pub sent: Instant,
     /// [`Instant::NEVER`] if it did not end.
-    pub(super) over: Instant,
-    pub(super) outcome: Option<Outcome>,
+    pub over: Instant,
+    pub outcome: Option<Outcome>,
     /// The task that it became.
-    pub(super) task: Option<usize>,
+    pub task: Option<usize>,
 }
 
 /// An attempt inside a process.
 #[derive(Clone, Debug)]
-pub(super) struct Task {
-    pub(super) process: u32,
-    pub(super) entered: Instant,
+pub struct Task {
+    pub process: u32,
+    /// The process that waits for it, unless that is a client.
+    pub(super) caller: Option<u32>,
+    pub entered: Instant,
     /// When it got a slot; [`Instant::NEVER`] if it got none.
-    pub(super) begun: Instant,
+    pub begun: Instant,
     /// [`Instant::NEVER`] if it was never answered.
-    pub(super) left: Instant,
-    pub(super) works: Vec<(Instant, Instant)>,
+    pub left: Instant,
+    pub works: Vec<(Instant, Instant)>,
     /// The calls that it waited for.
-    pub(super) calls: Vec<usize>,
+    pub calls: Vec<usize>,
+    // The remaining fields come from annotations.
+    pub(super) mutates: bool,
+    pub(super) payload: Option<Payload>,
+    pub(super) response: Option<(Outcome, u32)>,
+    pub(super) is_deduplicated: bool,
 }
 
 /// The requests whose steps these are, by number, in a run that ended then.
-pub(super) fn journeys(shape: &Shape, steps: &[Step], end: Instant) -> BTreeMap<u32, Journey> {
+pub fn journeys(shape: &Shape, steps: &[Step], end: Instant) -> BTreeMap<u32, Journey> {
     let mut journeys: BTreeMap<u32, Journey> = BTreeMap::new();
     for step in steps {
         journeys.entry(step.request).or_default().take(shape, step);
@@ -90,8 +100,49 @@ pub(super) fn journeys(shape: &Shape, steps: &[Step], end: Instant) -> BTreeMap<
 
 impl Journey {
     /// The calls that the request caused and did not wait for: `async` steps, unconfirmed publishes, unlocks, event deliveries.
-    pub(super) fn background(&self) -> impl Iterator<Item = &Call> {
+    pub fn background(&self) -> impl Iterator<Item = &Call> {
         self.calls.iter().skip(1).filter(|call| !call.is_awaited)
+    }
+
+    /// The time that a task spent queued, working, and waiting for anything but its calls.
+    pub fn phases(&self, task: &Task) -> Vec<(Instant, Instant, Spent)> {
+        let mut since = task.begun.min(task.left);
+        let mut phases = vec![(task.entered, since, Spent::Queue)];
+        phases.extend(task.works.iter().map(|&(from, to)| (from, to, Spent::Work)));
+        let mut busy = task.works.clone();
+        busy.extend(
+            task.calls
+                .iter()
+                .map(|call| (self.calls[*call].from, self.calls[*call].to)),
+        );
+        netsplit_base::sort::by_key(&mut busy, |(from, _)| *from);
+        busy.push((task.left, task.left));
+        for (from, to) in busy {
+            if since < from {
+                phases.push((since, from, Spent::Inside));
+            }
+            since = since.max(to);
+        }
+        phases
+    }
+
+    pub(super) fn annotate(&mut self, annotations: &[(Instant, Annotation)]) {
+        for &(_, annotation) in annotations {
+            let (Annotation::Received(id, ..)
+            | Annotation::Responded(id, ..)
+            | Annotation::Deduplicated(id)) = annotation
+            else {
+                continue;
+            };
+            let Some(task) = self.task(id) else { continue };
+            match annotation {
+                Annotation::Received(_, verb, payload) => {
+                    (task.mutates, task.payload) = (verb.mutates(), Some(payload));
+                }
+                Annotation::Responded(_, outcome, value) => task.response = Some((outcome, value)),
+                _ => task.is_deduplicated = true,
+            }
+        }
     }
 
     fn take(&mut self, shape: &Shape, step: &Step) {
@@ -171,10 +222,12 @@ impl Journey {
         let place = self.calls.len();
         self.places.insert(id, place);
         let waiter = by.and_then(|task| self.task(task));
+        let caller = waiter.as_ref().map(|task| task.process);
         let is_awaited = waiter.map(|task| task.calls.push(place)).is_some();
         self.calls.push(Call {
             route,
             is_awaited,
+            caller,
             from: at,
             to: Instant::NEVER,
             attempts: Vec::new(),
@@ -189,6 +242,7 @@ impl Journey {
         let Some(call) = self.call(call) else {
             return;
         };
+        let caller = call.caller;
         let mut attempts = call.attempts.iter_mut();
         let Some(attempt) = attempts.find(|own| own.number == attempt) else {
             return;
@@ -198,16 +252,41 @@ impl Journey {
         self.tasks_at.insert(id, place);
         self.tasks.push(Task {
             process,
+            caller,
             entered: at,
             begun: Instant::NEVER,
             left: Instant::NEVER,
             works: Vec::new(),
             calls: Vec::new(),
+            mutates: false,
+            payload: None,
+            response: None,
+            is_deduplicated: false,
         });
     }
 }
 
 impl Call {
+    /// True if an earlier attempt was still in flight when this one was sent.
+    pub(super) fn is_hedge(&self, attempt: &Attempt) -> bool {
+        self.attempts
+            .iter()
+            .any(|other| other.number < attempt.number && attempt.sent < other.over)
+    }
+
+    /// The attempt that decided its outcome: the last to end, or one that is still in flight.
+    pub fn decisive(&self) -> Option<&Attempt> {
+        let attempts = self.attempts.iter();
+        attempts
+            .filter(|attempt| attempt.outcome != Some(Outcome::Cancelled))
+            .max_by_key(|attempt| attempt.over)
+    }
+
+    pub fn has_failed(&self) -> bool {
+        let failed = |attempt: &Attempt| attempt.outcome.is_some_and(Outcome::is_failure);
+        self.to != Instant::NEVER && self.decisive().is_none_or(failed)
+    }
+
     /// From now on it waits for something else, or for nothing.
     fn wait_otherwise(&mut self, at: Instant, next: Option<Spent>) {
         if let Some((from, spent)) = self.waits_now
@@ -232,7 +311,7 @@ impl Call {
     }
 
     /// The attempt that its caller waited for at a moment: the one that ended the call then, or the last that was under way.
-    pub(super) fn awaited(&self, at: Instant) -> Option<&Attempt> {
+    pub fn awaited(&self, at: Instant) -> Option<&Attempt> {
         if at < self.to {
             return self.attempt_before(at);
         }
@@ -244,13 +323,13 @@ impl Call {
     }
 
     /// The wait in which it was just before a moment.
-    pub(super) fn wait_before(&self, moment: Instant) -> Option<&Wait> {
+    pub fn wait_before(&self, moment: Instant) -> Option<&Wait> {
         let mut waits = self.waits.iter();
         waits.find(|wait| wait.from < moment && moment <= wait.to)
     }
 
     /// The last attempt that was under way just before a moment.
-    pub(super) fn attempt_before(&self, moment: Instant) -> Option<&Attempt> {
+    pub fn attempt_before(&self, moment: Instant) -> Option<&Attempt> {
         let mut attempts = self.attempts.iter();
         attempts.rfind(|attempt| attempt.sent < moment && moment <= attempt.over)
     }
@@ -267,4 +346,63 @@ impl Attempt {
             task: None,
         }
     }
+}
+
+impl Task {
+    /// The piece of work that it did last before a moment.
+    pub fn last_work(&self, before: Instant) -> Option<(Instant, Instant)> {
+        self.works.iter().copied().rfind(|(from, _)| *from < before)
+    }
+
+    /// Of the calls that began before a moment, the one that ended last, then or earlier; else one that was still waited for.
+    pub fn last_call<'a>(&self, journey: &'a Journey, before: Instant) -> Option<&'a Call> {
+        let calls = self.calls.iter().map(|place| &journey.calls[*place]);
+        let began = calls.filter(|call| call.from < before);
+        began.max_by_key(|call| (call.to.min(before), call.to <= before))
+    }
+
+    /// The call that made it fail: the first to fail among those of its last step. `None` if it failed by itself.
+    pub fn failed_call<'a>(&self, journey: &'a Journey) -> Option<&'a Call> {
+        let calls = self.calls.iter().map(|place| &journey.calls[*place]);
+        let began = calls.clone().next_back()?.from;
+        let last_step = calls.filter(|call| call.from == began);
+        let ended_it = last_step.clone().any(|call| call.to == self.left);
+        let failed = last_step.filter(|call| ended_it && call.has_failed());
+        failed.min_by_key(|call| call.to)
+    }
+
+    /// The fencing token that its request carried; 0 if none.
+    pub(super) fn token(&self) -> u32 {
+        match self.payload {
+            Some(Payload::Transaction(order)) => order.token,
+            _ => 0,
+        }
+    }
+}
+
+/// Time during which a process did not run.
+#[derive(Clone, Copy, Debug)]
+pub struct Outage {
+    pub from: Instant,
+    pub to: Instant,
+    pub status: Status,
+}
+
+/// The outages of each process, by its index.
+pub fn outages(plan: &Plan, recording: &Recording) -> Vec<Vec<Outage>> {
+    let mut all: Vec<Vec<Outage>> = vec![Vec::new(); plan.shape.processes.len()];
+    for entry in &recording.entries {
+        let What::Status { process, status } = entry.what else {
+            continue;
+        };
+        let (own, from) = (&mut all[process as usize], entry.at);
+        if let Some(last) = own.last_mut() {
+            last.to = last.to.min(from);
+        }
+        if !matches!(status, Status::Up | Status::Terminating) {
+            let to = Instant::NEVER;
+            own.push(Outage { from, to, status });
+        }
+    }
+    all
 }

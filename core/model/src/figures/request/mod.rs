@@ -1,0 +1,104 @@
+//! The request figure: a waterfall of one request across nodes, or of two requests that race.
+//!
+//! `examples` picks a request for each part of the run. An ordinary run records no steps, so `source` simulates it again and follows
+//! those requests. `lanes` turns their [journeys](journey) into rows, `notes` adds what they did to the data, and `caption` names the
+//! mechanism.
+
+mod caption;
+mod examples;
+#[doc(hidden)]
+pub mod journey;
+mod lanes;
+mod notes;
+mod source;
+#[doc(hidden)]
+pub mod spent;
+mod traced;
+
+use netsplit_base::panel::Tone;
+use netsplit_base::time::Span;
+use netsplit_base::unit::Unit;
+use netsplit_engine::plan::Plan;
+use serde::{Deserialize, Serialize};
+
+use super::consensus::Caption;
+use super::{Family, Subject};
+use examples::Selection;
+pub use spent::Spent;
+
+pub(super) const FAMILY: Family = Family {
+    word: "request",
+    subjects,
+    prepare: |plan, recording, subject| {
+        let selection = SELECTIONS[subject.index as usize].0;
+        Box::new(source::Examples::of(plan, recording, selection))
+    },
+};
+
+const SELECTIONS: [(Selection, &str, &str); 4] = [
+    (Selection::Notable, "notable", "Follow a request"),
+    (Selection::Slow, "slow", "Follow a slow request"),
+    (Selection::Failed, "failed", "Follow a failed request"),
+    (Selection::Typical, "typical", "Follow a typical request"),
+];
+
+/// One request, or two on the same time axis.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct RequestTrace {
+    /// What the request shows.
+    pub caption: Caption,
+    /// The numbers of the requests, from the top.
+    pub requests: Vec<u32>,
+    /// The rows. Each request starts with a row of depth 0.
+    pub lanes: Vec<Lane>,
+    /// Number of rows that are left out.
+    pub omitted: u32,
+    /// All examples of the run: an instant at which the figure shows it, in seconds, and a short description.
+    pub examples: Vec<(f64, String)>,
+    /// Index of this example among them.
+    pub position: u32,
+}
+
+/// A row: an attempt, a group of calls, a wait, or an event without duration.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Lane {
+    /// Number of rows that it is nested in.
+    pub depth: u32,
+    /// The process or the kind of wait: `Database 2`, `backoff`.
+    pub label: String,
+    /// The name and the label of its process or node, if it has one.
+    pub target: Option<(String, String)>,
+    /// Start, in seconds.
+    pub from: f64,
+    /// End for the caller, in seconds.
+    pub to: f64,
+    /// What happened: `retry 1: timeout after 500 ms`.
+    pub text: String,
+    /// Whether that is good.
+    pub tone: Tone,
+    /// How the time was spent. Later segments cover earlier ones. Work can outlast the row if the caller gave up.
+    /// [`Spent::Rest`] is the time for which a lock was held.
+    pub segments: Vec<(f64, f64, Spent)>,
+    /// Start and end of each call, if the row is a group.
+    pub calls: Vec<(f64, f64)>,
+    /// A figure with room for N rows shows those with a rank below N.
+    pub rank: u32,
+}
+
+fn subjects(plan: &Plan) -> Vec<Subject> {
+    let has_clients = plan.shape.client_routes.iter().any(Option::is_some);
+    let offered = SELECTIONS.iter().zip(0..).filter(|_| has_clients);
+    offered
+        .map(|(&(_, name, title), index)| Subject {
+            name: name.to_owned(),
+            title: title.to_owned(),
+            index,
+        })
+        .collect()
+}
+
+fn duration(span: Span) -> String {
+    Unit::Seconds.print(span.as_secs())
+}

@@ -1,0 +1,152 @@
+//! A traced request, and the queries that its rows and its caption share.
+
+use netsplit_base::time::Instant;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::ClientRequest;
+use netsplit_engine::vocabulary::Outcome;
+
+use super::Spent;
+use super::journey::{Attempt, Call, Journey, Outage, Task};
+use super::notes::{Fact, Note};
+
+/// Everything that is known about one request.
+pub(super) struct Traced<'a> {
+    pub(super) plan: &'a Plan,
+    pub(super) number: u32,
+    pub(super) operation: &'a ClientRequest,
+    /// The name of its type; empty if it has none.
+    pub(super) kind: &'a str,
+    pub(super) journey: Journey,
+    pub(super) notes: Vec<Note>,
+    pub(super) outages: &'a [Vec<Outage>],
+    /// The process, start and end of each throttled time range.
+    pub(super) throttles: &'a [(u32, Instant, Instant)],
+    /// The end of the trace.
+    pub(super) horizon: Instant,
+}
+
+impl Traced<'_> {
+    pub(super) fn node(&self, process: u32) -> usize {
+        usize::from(self.plan.shape.processes[process as usize].node)
+    }
+
+    pub(super) fn task(&self, attempt: &Attempt) -> Option<&Task> {
+        attempt.task.map(|task| &self.journey.tasks[task])
+    }
+
+    /// The attempts of all calls that the client waited for.
+    pub(super) fn awaited(&self) -> Vec<(&Call, &Attempt)> {
+        let mut calls: Vec<_> = self.journey.calls.first().into_iter().collect();
+        let mut all = Vec::new();
+        while let Some(call) = calls.pop() {
+            for attempt in &call.attempts {
+                all.push((call, attempt));
+                for nested in self.task(attempt).map_or(&[][..], |task| &task.calls) {
+                    calls.push(&self.journey.calls[*nested]);
+                }
+            }
+        }
+        all
+    }
+
+    /// From the start of an attempt until the callee responded, or else until the caller stopped waiting.
+    pub(super) fn served(&self, attempt: &Attempt) -> (Instant, Instant) {
+        let left = self.task(attempt).map(|task| task.left);
+        let left = left.filter(|left| *left != Instant::NEVER);
+        (attempt.sent, left.unwrap_or(attempt.over).min(self.horizon))
+    }
+
+    /// The time of an attempt in the network and in its callee, without nested calls.
+    pub(super) fn phases(&self, attempt: &Attempt) -> Vec<(Instant, Instant, Spent)> {
+        let Some(task) = self.task(attempt) else {
+            return Vec::new();
+        };
+        let mut phases = self.journey.phases(task);
+        // The trace does not say what a task was doing when it ended.
+        phases.retain(|(_, to, spent)| *to != Instant::NEVER || *spent == Spent::Queue);
+        for phase in &mut phases {
+            phase.1 = phase.1.min(self.served(attempt).1);
+        }
+        phases.push((attempt.sent, task.entered, Spent::Travel));
+        if task
+            .response
+            .is_some_and(|(outcome, _)| Some(outcome) == attempt.outcome)
+        {
+            // A paused caller receives the response late, which is not the network's fault.
+            let stopped = task
+                .caller
+                .and_then(|caller| self.stopped(caller, attempt.over));
+            phases.push((task.left, stopped.unwrap_or(attempt.over), Spent::Travel));
+        }
+        phases.retain(|(from, to, _)| from < to);
+        phases
+    }
+
+    /// The start of the pause or throttling of a process that ends at this instant.
+    fn stopped(&self, process: u32, until: Instant) -> Option<Instant> {
+        let outage = self.outages[process as usize]
+            .iter()
+            .find(|outage| outage.to == until);
+        let throttle = self
+            .throttles
+            .iter()
+            .find(|own| (own.0, own.2) == (process, until));
+        outage
+            .map(|outage| outage.from)
+            .or(throttle.map(|own| own.1))
+    }
+
+    /// The time ranges in which the callee of an attempt was throttled.
+    pub(super) fn throttled(&self, attempt: &Attempt) -> Vec<(Instant, Instant)> {
+        let (from, to) = self.served(attempt);
+        let own = self
+            .throttles
+            .iter()
+            .filter(|own| Some(own.0) == attempt.to);
+        own.map(|own| (own.1.max(from), own.2.min(to)))
+            .filter(|(from, to)| from < to)
+            .collect()
+    }
+
+    /// The fencing token, if the task granted a lock.
+    pub(super) fn granted(&self, task: &Task) -> Option<u32> {
+        let Some((Outcome::Success, token @ 1..)) = task.response else {
+            return None;
+        };
+        self.plan.shape.traits[self.node(task.process)]
+            .grants_locks
+            .then_some(token)
+    }
+
+    /// An effect belongs to the task of its process that responds next.
+    pub(super) fn is_effect_of(&self, note: &Note, task: &Task) -> bool {
+        let covers = |task: &Task| {
+            task.process == note.process
+                && !task.is_deduplicated
+                && (task.entered..=task.left).contains(&note.at)
+        };
+        let mut others = self.journey.tasks.iter();
+        !matches!(note.fact, Fact::Packet(..) | Fact::LeaseEnded(_))
+            && covers(task)
+            && !others.any(|other| covers(other) && other.left < task.left)
+    }
+
+    /// A commit, and the event that its database published for it.
+    pub(super) fn outbox(&self) -> Option<(&Note, &Note)> {
+        let published = self
+            .notes
+            .iter()
+            .find(|note| matches!(note.fact, Fact::Published))?;
+        let relays = |note: &&Note| {
+            let ends = (self.node(note.process), self.node(published.process));
+            let mut routes = self
+                .journey
+                .background()
+                .map(|call| &self.plan.shape.routes[usize::from(call.route)]);
+            matches!(note.fact, Fact::Stored | Fact::Transaction(_))
+                && note.at < published.at
+                && routes.any(|route| (usize::from(route.from), usize::from(route.to)) == ends)
+        };
+        Some((self.notes.iter().rfind(relays)?, published))
+    }
+}

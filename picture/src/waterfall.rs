@@ -1,0 +1,174 @@
+//! The rows of a waterfall, for the request figure and the latency breakdown.
+
+use netsplit_base::panel::Tone;
+use netsplit_model::figures::request::{Lane, Spent};
+
+use crate::geometry::{Point, Rect};
+use crate::lettering::{Face, shown};
+use crate::scene::{Anchor, Element};
+use crate::time_axis::{RIGHT, TimeAxis};
+
+/// The least height of a row.
+pub(crate) const ROW: f64 = 14.0;
+/// The least height of a row whose text stands above its bar.
+const STACKED_ROW: f64 = 20.0;
+/// Indentation of a nested row.
+const INDENT: f64 = 6.0;
+/// Width of the narrowest bar.
+const THIN: f64 = 1.5;
+/// Space between a bar and its text.
+const GAP: f64 = 7.0;
+/// Characters of a text that are considered.
+const TEXT_LIMIT: usize = 80;
+
+/// Lays out rows: labels from `left` to the axis, then bars.
+pub(crate) struct Rows {
+    pub(crate) left: f64,
+    pub(crate) axis: TimeAxis,
+}
+
+fn indent(lane: &Lane) -> f64 {
+    f64::from(lane.depth.min(6)) * INDENT
+}
+
+/// The width that the label of a row needs.
+pub(crate) fn label_width(lane: &Lane) -> f64 {
+    indent(lane) + Face::Small.width(&shown(&lane.label, TEXT_LIMIT)) + GAP + 1.0
+}
+
+/// The end of a row or of its last segment, in seconds.
+pub(crate) fn end(lane: &Lane) -> f64 {
+    lane.segments
+        .iter()
+        .map(|own| own.1)
+        .fold(lane.to, f64::max)
+}
+
+impl Rows {
+    fn right(&self) -> f64 {
+        self.axis.right + RIGHT - 2.0
+    }
+
+    /// Where the text of a row fits beside its bar.
+    fn beside(&self, lane: &Lane) -> Option<(f64, Anchor)> {
+        let width = Face::Small.width(&shown(&lane.text, TEXT_LIMIT));
+        let (before, after) = (self.axis.x(lane.from) - GAP, self.axis.x(end(lane)) + GAP);
+        if after + width <= self.right() {
+            return Some((after, Anchor::Start));
+        }
+        (before - width >= self.axis.left.min(self.left + label_width(lane)))
+            .then_some((before, Anchor::End))
+    }
+
+    pub(crate) fn min_height(&self, lane: &Lane) -> f64 {
+        self.beside(lane).map_or(STACKED_ROW, |_| ROW)
+    }
+
+    pub(crate) fn draw(&self, lane: &Lane, top: f64, height: f64) -> Vec<Element> {
+        let (middle, text) = (top + height / 2.0, shown(&lane.text, TEXT_LIMIT));
+        let thickness = if lane.calls.is_empty() { 10.0 } else { height };
+        let free = self.axis.left.min(self.left + label_width(lane));
+        let fitted = Face::Small.fit(&text, self.right() - free);
+        let (at, anchor, band) = if let Some((x, anchor)) = self.beside(lane) {
+            let thickness = thickness.min(height - 2.0);
+            (
+                Point::new(x, middle + 4.0),
+                anchor,
+                (middle - thickness / 2.0, thickness),
+            )
+        } else {
+            let thickness = thickness.min(height - ROW);
+            let x = self
+                .axis
+                .x(lane.from)
+                .min(self.right() - Face::Small.width(&fitted));
+            let y = middle - thickness / 2.0 + 6.0;
+            (Point::new(x, y - 3.0), Anchor::Start, (y, thickness))
+        };
+        let class = match lane.tone {
+            Tone::Plain => "",
+            Tone::Good => "f-text-good",
+            Tone::Busy => "f-text-busy",
+            Tone::Bad => "f-text-bad",
+        };
+        let mut all = self.bars(lane, band);
+        all.push(Element::words(class, Face::Small, at, anchor, fitted));
+        if !lane.label.is_empty() {
+            let (at, label) = (
+                Point::new(self.left + indent(lane), middle + 4.0),
+                shown(&lane.label, TEXT_LIMIT),
+            );
+            let label = Face::Small.fit(&label, self.axis.left - at.x - GAP);
+            all.push(Element::words(
+                "p-live",
+                Face::Small,
+                at,
+                Anchor::Start,
+                label,
+            ));
+        }
+        all
+    }
+
+    fn bars(&self, lane: &Lane, (top, height): (f64, f64)) -> Vec<Element> {
+        let rect = |from: f64, to: f64, top: f64, height: f64| {
+            let x = self.axis.x(from);
+            Rect::new(x, top, (self.axis.x(to) - x).max(THIN), height)
+        };
+        let whole = rect(lane.from, lane.to, top, height);
+        let title = format!("{}: from {:.6} s", shown(&lane.text, TEXT_LIMIT), lane.from);
+        if self.is_point(lane) {
+            let class = match lane.tone {
+                Tone::Plain => "f-solid f-plain",
+                Tone::Good => "f-solid f-good",
+                Tone::Busy => "f-solid f-busy",
+                Tone::Bad => "f-solid f-bad",
+            };
+            return vec![Element::circle(class, whole.center(), 3.5).titled(title)];
+        }
+        let mut all = vec![Element::rect("p-bar-up", whole, 0.0).titled(title)];
+        for &(from, to, spent) in lane.segments.iter().filter(|own| self.is_visible(own)) {
+            all.push(Element::rect(
+                class(spent),
+                rect(from, to, top, height),
+                0.0,
+            ));
+        }
+        let pitch = height / lane.calls.len() as f64;
+        let strand = (pitch * 0.6).max(1.0);
+        for (index, &(from, to)) in lane.calls.iter().enumerate() {
+            all.push(Element::rect(
+                "p-fill-1",
+                rect(from, to, top + index as f64 * pitch, strand),
+                0.0,
+            ));
+        }
+        if lane.tone == Tone::Bad {
+            all.push(Element::rect("f-line f-bad", whole.grown(1.0), 0.0));
+        }
+        all
+    }
+
+    fn is_point(&self, lane: &Lane) -> bool {
+        self.axis.x(end(lane)) - self.axis.x(lane.from) < 3.0
+    }
+
+    pub(crate) fn is_visible(&self, &(from, to, _): &(f64, f64, Spent)) -> bool {
+        self.axis.x(to) - self.axis.x(from) >= 1.0
+    }
+}
+
+/// The colour of a way to spend time.
+pub(crate) fn class(spent: Spent) -> &'static str {
+    match spent {
+        Spent::Queue => "p-fill-2",
+        Spent::Work => "p-fill-1",
+        Spent::Inside => "p-fill-4",
+        Spent::Travel => "p-fill-5",
+        Spent::Gate => "p-fill-6",
+        Spent::Backoff => "p-traffic",
+        Spent::InVain => "p-failure",
+        Spent::Standstill => "p-out-paused",
+        Spent::Rest => "f-solid f-5",
+    }
+}

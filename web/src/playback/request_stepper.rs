@@ -1,0 +1,43 @@
+//! Steps through the examples of the request figure. The figure follows the cursor, so a step is a seek.
+
+use netsplit_core::figures::{Body, Figure};
+use yew::prelude::*;
+
+use crate::store::{Action, Dispatch};
+use crate::ui::chosen;
+use crate::ui::icon::{Icon, icon_button};
+
+/// Empty for other figures. Stepping wraps around, so a button never loses the focus by being disabled.
+pub(super) fn draw(figure: &Figure, dispatch: &Dispatch) -> Html {
+    let trace = match &figure.body {
+        Body::Request(trace) if trace.examples.len() > 1 => trace,
+        _ => return Html::default(),
+    };
+    let (position, count) = (trace.position as usize, trace.examples.len());
+    let dispatch = dispatch.clone();
+    let seek = move |at: f64| {
+        dispatch.dispatch(Action::Play(false));
+        dispatch.dispatch(Action::Seek(at));
+    };
+    let button = |icon, name, offset: usize| {
+        let (seek, at) = (seek.clone(), trace.examples[(position + offset) % count].0);
+        icon_button(icon, name, false, Callback::from(move |_| seek(at)))
+    };
+    let previous = button(Icon::Earlier, "Previous request", count - 1);
+    let next = button(Icon::Later, "Next request", 1);
+    let onchange = move |event: Event| seek(chosen(&event).parse().unwrap_or(0.0));
+    // An option that the user has chosen ignores its `selected` attribute, so the key replaces it.
+    let option = |(index, (at, text)): (usize, &(f64, String))| {
+        html! { <option key={position * count + index} value={at.to_string()} selected={index == position}>{ text }</option> }
+    };
+    html! {
+        <div class="request-stepper">
+            { previous }
+            <span>
+                { format!("{}/{count}", position + 1) }
+                <select aria-label="Request to follow" {onchange}>{ for trace.examples.iter().enumerate().map(option) }</select>
+            </span>
+            { next }
+        </div>
+    }
+}
