@@ -37,13 +37,20 @@ pub(crate) fn pages() -> Vec<Page> {
 
 fn parse(path: String, text: &str) -> Page {
     let (mut blocks, mut spans) = (Vec::new(), Vec::new());
-    for (index, part) in text.split("```").enumerate() {
-        if index % 2 == 1 {
-            let (language, body) = part.split_once('\n').expect("a fence ends its line");
-            blocks.push((language.trim().to_owned(), body.to_owned()));
-        } else {
-            spans.extend(part.split('`').skip(1).step_by(2).map(str::to_owned));
+    let mut rest = text;
+    loop {
+        let (prose, fenced) = rest.split_at(rest.find("```").unwrap_or(rest.len()));
+        spans.extend(prose.split('`').skip(1).step_by(2).map(str::to_owned));
+        if fenced.is_empty() {
+            break;
         }
+        // A longer fence can quote a shorter one.
+        let opened = fenced.trim_start_matches('`');
+        let fence = &fenced[..fenced.len() - opened.len()];
+        let (block, after) = opened.split_once(fence).expect("a fence is closed");
+        let (language, body) = block.split_once('\n').expect("a fence ends its line");
+        blocks.push((language.trim().to_owned(), body.to_owned()));
+        rest = after;
     }
     Page {
         path,

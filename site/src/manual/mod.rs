@@ -207,6 +207,17 @@ mod tests {
     }
 
     #[test]
+    fn a_block_becomes_an_element_and_its_text_stays_text() {
+        let front = "# Manual\n```netsplit\ntitle: \"<b>\"\n```\nAfter.\n````markdown\n```netsplit\nlab: start\n```\n````";
+        let manual = manual(front).unwrap();
+        let pages: Vec<_> = manual.pages().map(|(_, html)| html).collect();
+        assert_eq!(pages[0].matches("<netsplit-lab").count(), 1);
+        assert!(pages[0].contains("source=\"title: &quot;&lt;b&gt;&quot;\n\""));
+        assert!(pages[0].contains("src=\"../embed.js\"") && !pages[1].contains("embed.js"));
+        assert!(manual.index()[0].text.starts_with("After."));
+    }
+
+    #[test]
     fn broken_links_are_errors() {
         for link in [
             "d.md",

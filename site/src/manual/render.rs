@@ -2,9 +2,10 @@
 
 use std::path::Path;
 
-use pulldown_cmark::{Alignment, Event, Options, Parser, Tag, TagEnd, html};
+use pulldown_cmark::{Alignment, CodeBlockKind, Event, Options, Parser, Tag, TagEnd, html};
 
 use super::links::Target;
+use super::root;
 use crate::markup::escaped;
 
 /// A rendered page.
@@ -28,7 +29,7 @@ pub(super) struct Section {
 impl Page {
     pub(super) fn new(name: &str, markdown: &str, repository: &Path) -> Self {
         let options = Options::ENABLE_TABLES | Options::ENABLE_STRIKETHROUGH;
-        let events: Vec<_> = Parser::new_ext(markdown, options).collect();
+        let events = with_live_blocks(Parser::new_ext(markdown, options), root(name));
         let sections = sections(&events);
         let mut anchors = sections.iter().map(|section| section.anchor.as_str());
         let (mut anchor, mut closing) = ("", "</a>");
@@ -94,6 +95,31 @@ impl Page {
 
 /// Opens a box that scrolls sideways, also by keyboard.
 const SCROLLER: &str = "<div class=\"scroller\" tabindex=\"0\">";
+
+/// Replaces each `netsplit` block with its element and its collapsed source, and adds the element's script if there is a block.
+fn with_live_blocks<'a>(mut parser: Parser<'a>, root: &str) -> Vec<Event<'a>> {
+    let (mut events, mut script) = (Vec::new(), None);
+    while let Some(event) = parser.next() {
+        if !matches!(&event, Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(language))) if &**language == "netsplit")
+        {
+            events.push(event);
+            continue;
+        }
+        let mut source = String::new();
+        // The first event that is not text is the end of the block.
+        while let Some(Event::Text(text)) = parser.next() {
+            source += &escaped(&text);
+        }
+        let html = format!(
+            "<netsplit-lab source=\"{source}\"></netsplit-lab>\n\
+             <details><summary>Source of this figure</summary>{SCROLLER}<pre><code>{source}</code></pre></div></details>\n"
+        );
+        events.push(Event::Html(html.into()));
+        script = Some(format!("<script async src=\"{root}embed.js\"></script>\n"));
+    }
+    events.extend(script.map(|html| Event::Html(html.into())));
+    events
+}
 
 fn sections(events: &[Event<'_>]) -> Vec<Section> {
     let mut sections: Vec<Section> = Vec::new();

@@ -154,3 +154,26 @@ fn the_commands_and_options_in_the_text_exist() {
     }
     assert!(checked > 0);
 }
+
+/// Takes one seed, the seed that readers see, unless `NETSPLIT_FULL` is set.
+#[test]
+fn the_claims_of_every_live_block_hold() {
+    let seeds = std::env::var_os("NETSPLIT_FULL").map_or("1", |_| "5");
+    let mut live = pages();
+    live.retain(|page| page.blocks.iter().any(|(kind, _)| kind == "netsplit"));
+    for page in &live {
+        let file = format!("{}/../{}", env!("CARGO_MANIFEST_DIR"), page.path);
+        let said = netsplit(&["claims", &file, "--seeds", seeds]);
+        assert_eq!(said.code, 0, "{}{}", said.out, said.err);
+    }
+    let contents = include_str!("../../../../docs/README.md");
+    for heading in ["Modelling a system", "Outages, replayed"] {
+        let mut sections = contents.split("\n## ");
+        let section = sections.find(|text| text.starts_with(heading));
+        for link in section.expect(heading).split("](").skip(1) {
+            let (name, _) = link.split_once(')').expect("a link is closed");
+            let is_live = live.iter().any(|page| page.path == format!("docs/{name}"));
+            assert!(is_live, "docs/{name} has no `netsplit` block");
+        }
+    }
+}
