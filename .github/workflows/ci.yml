@@ -42,6 +42,9 @@ jobs:
             target
           key: ${{ runner.os }}-${{ hashFiles('Cargo.lock', 'xtask/src/setup/*.rs') }}
           restore-keys: ${{ runner.os }}-
+      # `--full` installs mdBook and Hugo from conda-forge.
+      - if: github.event_name == 'schedule'
+        uses: mamba-org/setup-micromamba@v2
       - run: ${{ github.event_name == 'schedule' && 'cargo xtask test --full' || 'bash .ci/run' }}
       - if: failure()
         uses: actions/upload-artifact@v7

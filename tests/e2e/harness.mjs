@@ -134,13 +134,6 @@ function fileFor(site, pathname) {
 /** The reason why a test cannot be made here. */
 export class Skipped extends Error {}
 
-/** The file of a program; a test that needs one that is not installed is skipped. */
-export function installed(program) {
-  const file = process.env.PATH.split(path.delimiter).map((folder) => path.join(folder, program)).find(existsSync);
-  if (!file) throw new Skipped(`${program} is not installed`);
-  return file;
-}
-
 /** Skips a test in Firefox, whose driver cannot do something. */
 export function firefoxCannot(what) {
   if (process.env.FIREFOX) throw new Skipped(`the driver of Firefox cannot ${what}`);
@@ -222,7 +215,8 @@ export class World {
   /** A fresh page at a link, loaded until it shows a run or says what is wrong, and its tools have their answers. */
   async open(link = "", options = {}) {
     const page = await this.fresh(options);
-    await page.goto(link.startsWith("http") ? link : this.address(link));
+    // The bare address would start playing.
+    await page.goto(link.startsWith("http") ? link : this.address(link || "?"));
     await settled(page);
     return page;
   }

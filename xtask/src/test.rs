@@ -7,6 +7,7 @@ use crate::toolchain::{self, WASM};
 use crate::{Outcome, fuzz, lint, package, places, python, size};
 use clap::{Args, ValueEnum};
 use serde_json::json;
+use std::ffi::OsString;
 use std::path::PathBuf;
 use std::process::Command;
 use std::sync::OnceLock;
@@ -169,6 +170,21 @@ impl Run<'_> {
         Ok(folder)
     }
 
+    /// The search path of the `posts` suite: the site generators, and the CLI that it compares results with.
+    fn programs_for_posts(&self) -> Outcome<OsString> {
+        let mut folders = setup::for_generators(self.options.full)?;
+        // Naming a test reuses the native tests' build. Otherwise an unoptimised build is the quickest.
+        let (folder, selection) = if self.options.stages().contains(&Stage::Native) {
+            ("debug", ["--workspace", "--test=suites"])
+        } else {
+            ("draft", ["--package=netsplit", "--profile=draft"])
+        };
+        let mut cargo = command("cargo", ["build", "--bin=netsplit"]);
+        step(cargo.args(selection), "Fix what is reported above.")?;
+        folders.push(places::target().join(folder));
+        env::join_paths(folders).map_err(|cause| format!("cannot build a search path: {cause}"))
+    }
+
     fn end_to_end(&self, optimised: Optimised, tier: &str, browser: In) -> Outcome {
         let (variable, program) = match browser {
             In::Chromium => ("CHROME", setup::for_end_to_end()?),
@@ -179,6 +195,10 @@ impl Run<'_> {
         if optimised == Optimised::Everything {
             size::within_budget(&site)?;
             node.env("NETSPLIT_RELEASE", "1");
+        }
+        let only = self.options.only.as_ref();
+        if only.map_or(tier != "journeys", |name| name.starts_with("posts")) {
+            node.env("NETSPLIT_PROGRAMS", self.programs_for_posts()?);
         }
         node.args(&self.options.only)
             .envs(campaigns(self.options.full))

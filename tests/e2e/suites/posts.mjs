@@ -1,41 +1,38 @@
-// The texts of the Share dialog, as they are, through the programs that people write their posts with.
+// Fenced blocks and the Share dialog's snippets, in sites that real generators build, and in the manual.
 
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { promisify } from "node:util";
 import ghost from "@tryghost/kg-markdown-html-renderer";
-import { host, installed } from "../harness.mjs";
-import { BUTTON, button, dialog } from "../page.mjs";
+import { BASE, EXAMPLE, GENERATORS, build, execute } from "../generators/recipes.mjs";
+import { FULL, Skipped, host } from "../harness.mjs";
+import { BUTTON, afterRun, button, dialog, metrics, slider, typed, violations } from "../page.mjs";
 
-/** For each program: the files of a site with one post, and the command that writes that site into `public`. */
-const GENERATORS = {
-  mdBook: {
-    files: (post) => ({ "book.toml": "[book]", "src/SUMMARY.md": "- [A post](post.md)", "src/post.md": post }),
-    command: ["mdbook", "build", "--dest-dir", "public"],
-  },
-  Hugo: {
-    files: (post) => ({
-      "hugo.toml": "",
-      "layouts/index.html": "<!doctype html>{{ .Content }}",
-      "layouts/shortcodes/html.html": "{{ .Inner | safeHTML }}",
-      "content/_index.md": `---\ntitle: A post\n---\n{{< html >}}${post}{{< /html >}}`,
-    }),
-    command: ["hugo"],
-  },
-  Docusaurus: {
-    files: (post) => ({
-      "package.json": "{}",
-      "docusaurus.config.js": `export default { title: "A blog", url: "https://example.org", baseUrl: "/", plugins: ["content-pages"], themes: ["classic"] };`,
-      "src/pages/index.md": post,
-    }),
-    // It looks for its plugins beside the site.
-    prepare: (folder) => symlinkSync(realpathSync(installed("docusaurus")).replace(/@docusaurus.*/, ""), path.join(folder, "node_modules")),
-    command: ["docusaurus", "build", "--no-minify", "--out-dir", "public"],
-  },
-  "the Markdown of Ghost": { files: (post) => ({ "public/index.html": `<!doctype html>${ghost.render(post)}` }) },
+/** Has what a generator might damage: indentation, an empty line, quotes, braces and markup. */
+const SCENARIO = `v: 1
+title: "Orders & <b>refunds</b> -- 'live'"
+duration: 3s
+
+nodes:
+  users: { kind: client }
+  app:
+    kind: service # one replica
+    handlers:
+      any:
+        - work: exp(5ms)
+calls:
+  users->app: { timeout: 15ms }
+workload:
+  users: { loop: open, to: app, rate: 50/s }
+`;
+
+const fenced = (text, language = "netsplit") => `\`\`\`${language}\n${text}\`\`\`\n\n`;
+
+const PAGES = {
+  home: `# Home\n\n[Read on](post/index.md)\n\n${EXAMPLE}`,
+  post: `# Post\n\n${fenced(SCENARIO)}${fenced("src: shop.yaml\nseed: 2\n")}${fenced("lab: only-code\n", "yaml")}`,
+  scenario: SCENARIO,
 };
 
 /** A post with the frame and the element of a lab that was changed. */
@@ -45,43 +42,126 @@ async function written(world) {
   const text = (name) => dialog(page).getByLabel(name, { exact: true }).inputValue();
   const element = await text("Web component");
   assert.ok(element.length < 800, `the snippet has ${element.length} characters`);
-  return `Before.\n\n${await text("iframe")}\n\n${element}\n\nAfter.\n`;
+  const post = `Before.\n\n${await text("iframe")}\n\n${element}\n\nAfter.\n`;
+  await page.goto("about:blank");
+  return post;
 }
 
-async function generate({ files, prepare, command }, post, folder) {
-  for (const [name, text] of Object.entries(files(post))) {
-    mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
-    writeFileSync(path.join(folder, name), text);
-  }
-  prepare?.(folder);
-  if (command) await promisify(execFile)(command[0], command.slice(1), { cwd: folder });
-}
-
-async function read(world, origin) {
-  const page = await world.fresh({ viewport: { width: 1280, height: 1400 } });
-  world.blog = origin;
-  world.absent = /favicon/;
-  await page.goto(origin);
+async function read(page, address) {
+  await page.goto(address);
   for (const frame of ["iframe[frameborder]", "netsplit-lab iframe"]) {
-    await page.locator(frame).scrollIntoViewIfNeeded();
+    await page.locator(frame).evaluate((element) => element.scrollIntoView());
     const ready = page.frameLocator(frame).locator('html[data-state="ready"]');
     assert.equal(await ready.locator('[data-control="attempts"] input[type=text]').inputValue(), "2");
   }
 }
 
-function through(generator) {
-  return async (world) => {
-    if (generator.command) installed(generator.command[0]);
-    const folder = mkdtempSync(path.join(tmpdir(), "netsplit-post-"));
-    const blog = await host(path.join(folder, "public"));
-    try {
-      await generate(generator, await written(world), folder);
-      await read(world, blog.origin);
-    } finally {
-      blog.server.close();
-      rmSync(folder, { recursive: true });
-    }
-  };
+/** Scrolls to an element, and returns its frame once it shows a run. */
+async function started(lab) {
+  await lab.scrollIntoViewIfNeeded();
+  await lab.frameLocator("iframe").locator('html[data-state="ready"] [data-metric]').first().waitFor();
+  return (await lab.locator("iframe").elementHandle()).contentFrame();
 }
 
-export const tests = Object.fromEntries(Object.entries(GENERATORS).map(([name, one]) => [`frame and element run in ${name}`, through(one)]));
+/** Drags a slider's thumb with the mouse, a fifth of its track to the right, and returns the new value. */
+async function dragRight(frame, name) {
+  const [range, { mouse }] = [slider(frame, name), frame.page()];
+  await range.scrollIntoViewIfNeeded();
+  const { x, y, width, height } = await range.boundingBox();
+  const position = await range.evaluate(({ min, max, value }) => (value - min) / (max - min));
+  await mouse.move(x + position * width, y + height / 2);
+  await afterRun(frame, async () => {
+    await mouse.down();
+    await mouse.move(x + (position + 0.2) * width, y + height / 2);
+    await mouse.up();
+  });
+  return typed(frame, name).inputValue();
+}
+
+/** The output of `netsplit run`. Exit code 1 only means a missed SLO. */
+const run = (folder, ...args) => execute(folder, "netsplit", "run", ...args).catch((error) => (error.code === 1 ? error.stdout : assert.fail(error)));
+
+/** Checks that an element has exactly the CLI's results, and that its tiles show them as the CLI does. */
+async function matchesCli(lab, folder, ...args) {
+  const frame = await started(lab);
+  const { summary } = JSON.parse(await run(folder, ...args, "--json"));
+  const isSame = ([{ result }, expected]) => ["availability", "goodput", "mean", "p99"].every((id) => result?.metrics[id].value === expected[id]);
+  await frame.page().waitForFunction(isSame, [await lab.elementHandle(), summary]);
+  const report = await run(folder, ...args);
+  for (const [id, shown] of Object.entries(await metrics(frame))) {
+    const [, printed] = new RegExp(`^  ${id} +(.+?)  `, "m").exec(report);
+    assert.equal(shown.replaceAll(/\s/g, ""), printed.replaceAll(/\s/g, ""), id);
+  }
+}
+
+/** Runs a test with a page, and an empty folder that is served as `world.blog`. */
+async function withBlog(world, test) {
+  const folder = mkdtempSync(path.join(tmpdir(), "netsplit-post-"));
+  const blog = await host(folder);
+  world.blog = blog.origin;
+  world.absent = /favicon/;
+  try {
+    await test(await world.fresh({ viewport: { width: 1280, height: 900 } }), folder);
+  } finally {
+    blog.server.close();
+    rmSync(folder, { recursive: true });
+  }
+}
+
+async function readBlocks(page, folder, { navigatesInPage = false }) {
+  const labs = page.locator("netsplit-lab");
+  const rate = await dragRight(await started(labs), "rate");
+  assert.ok(parseFloat(rate) > 150, `the rate is ${rate}`);
+  await matchesCli(labs, folder, "start", "--set", "attempts=2", "--set", `rate=${rate}`);
+
+  await page.evaluate(() => (window.isSameDocument = true));
+  await page.getByRole("link", { name: "Read on" }).click();
+  await page.locator("pre", { hasText: "only-code" }).waitFor();
+  assert.equal(await page.evaluate(() => "isSameDocument" in window), navigatesInPage);
+  assert.equal((await labs.first().getAttribute("source")).trim(), SCENARIO.trim());
+  writeFileSync(path.join(folder, "shop.yaml"), SCENARIO);
+  await matchesCli(labs.nth(0), folder, "shop.yaml");
+  await matchesCli(labs.nth(1), folder, "shop.yaml", "--seed", "2");
+  assert.equal(await labs.count(), 2);
+}
+
+function through(name, generator) {
+  const test = async (world) => {
+    if (!FULL && name !== "MkDocs") throw new Skipped("only `--full` installs this generator");
+    await withBlog(world, async (page, folder) => {
+      const url = `${world.blog}/${BASE}/`;
+      await build(name, folder, { ...PAGES, url, snippets: generator.snippets && (await written(world)) });
+      await page.goto(url);
+      await readBlocks(page, folder, generator);
+      if (generator.snippets) await read(page, url + generator.snippets);
+    });
+    world.complaints = world.complaints.filter((complaint) => !generator.logs?.test(complaint));
+  };
+  return Object.assign(test, { minutes: 10 });
+}
+
+/** The pages of the manual that have a block: one of them, or all with `--full`. */
+function livePages() {
+  const folder = new URL("../../../docs/", import.meta.url);
+  const isLive = (file) => file.endsWith(".md") && readFileSync(new URL(file, folder), "utf8").includes("\n\n```netsplit\n");
+  return (FULL ? readdirSync(folder).filter(isLive) : ["outage-dynamodb-2015.md"]).map((file) => path.basename(file, ".md"));
+}
+
+export const tests = {
+  ...Object.fromEntries(Object.entries(GENERATORS).map(([name, one]) => [`the recipe for ${name} gives the CLI's numbers`, through(name, one)])),
+
+  "frame and element run in the Markdown of Ghost": (world) =>
+    withBlog(world, async (page, folder) => {
+      writeFileSync(path.join(folder, "index.html"), `<!doctype html>${ghost.render(await written(world))}`);
+      await read(page, world.blog);
+    }),
+
+  "the blocks of the manual run": async (world) => {
+    const page = await world.fresh();
+    for (const name of livePages()) {
+      await page.goto(world.address(`docs/${name}/`));
+      await started(page.locator("netsplit-lab").first());
+      assert.deepEqual(await violations(page), [], name);
+    }
+  },
+};

@@ -4,6 +4,7 @@ mod apt;
 mod browser;
 mod cargo_tools;
 mod conda;
+mod generators;
 mod npm;
 mod published;
 mod root;
@@ -11,6 +12,7 @@ mod venv;
 mod wasm_std;
 
 pub(crate) use browser::{Browser, FLAGS};
+pub(crate) use generators::for_generators;
 pub(crate) use venv::{for_python, python_of};
 
 use crate::{Outcome, places};
@@ -22,6 +24,7 @@ pub(crate) fn everything() -> Outcome {
     for_browser_tests()?;
     for_page()?;
     for_python()?;
+    for_generators(false)?;
     println!("Ready: `cargo xtask serve` shows the page, `cargo xtask test` tests it.");
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! A Python virtual environment in the cache, with the pinned tools of `bindings/python/requirements.txt`.
+//! Python virtual environments in the cache, each with the pinned tools of a requirements file.
 
 use super::{apt, has};
 use crate::run::{command, printed, run};
@@ -11,12 +11,17 @@ const REQUIREMENTS: &str = "bindings/python/requirements.txt";
 
 const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
 
-/// Creates the environment if it is missing, and returns its interpreter.
+/// The interpreter that has the tools of the Python package.
 pub(crate) fn for_python() -> Outcome<PathBuf> {
-    let wanted = fs::read(places::root().join(REQUIREMENTS))
-        .map_err(|cause| format!("cannot read {REQUIREMENTS}: {cause}"))?;
+    install("python", REQUIREMENTS)
+}
+
+/// Creates an environment if it is missing, and returns its interpreter.
+pub(super) fn install(name: &str, requirements: &str) -> Outcome<PathBuf> {
+    let wanted = fs::read(places::root().join(requirements))
+        .map_err(|cause| format!("cannot read {requirements}: {cause}"))?;
     let hash = format!("{:x}", Sha256::digest(&wanted));
-    let folder = places::tool("python", &hash[..12])?;
+    let folder = places::tool(name, &hash[..12])?;
     let (python, stamp) = (python_of(&folder), folder.join("installed.txt"));
     if stamp.exists() && python.exists() {
         return Ok(python);
@@ -24,13 +29,13 @@ pub(crate) fn for_python() -> Outcome<PathBuf> {
     if !has(PYTHON) || printed(&mut command(PYTHON, ["-c", "import ensurepip"])).is_none() {
         apt::install(&["python3-venv"], "Python 3.11 or later with venv")?;
     }
-    println!("installing the Python tools, about a minute, once");
+    println!("installing the packages of {requirements}, about a minute, once");
     let mut venv = command(PYTHON, ["-m", "venv", "--clear"]);
     run(venv.arg(&folder), "Is the cache folder writable?")?;
     let mut pip = command(&python.to_string_lossy(), ["-m", "pip", "install"]);
     pip.args(["--quiet", "--disable-pip-version-check"]);
     run(
-        pip.args(["--requirement", REQUIREMENTS]),
+        pip.args(["--requirement", requirements]),
         "The tools need Python 3.11 or later, and access to PyPI.",
     )?;
     fs::write(&stamp, wanted)

@@ -1,0 +1,42 @@
+//! The site generators whose recipes the end-to-end tests follow.
+
+use super::{conda, has, npm, venv};
+use crate::{Outcome, places};
+use std::path::PathBuf;
+
+const FOLDER: &str = "tests/e2e/generators";
+
+/// Programs from conda-forge, with their versions.
+const PACKAGED: [(&str, &str); 2] = [("mdbook", "0.5.2"), ("hugo", "0.162.1")];
+
+/// Installs `mkdocs`, and with `full` the other generators too. Returns the folders of their programs.
+pub(crate) fn for_generators(full: bool) -> Outcome<Vec<PathBuf>> {
+    let mut folders = vec![from_pip("mkdocs")?];
+    if full {
+        folders.push(from_pip("sphinx")?);
+        for (name, version) in PACKAGED {
+            folders.push(from_conda(name, version)?);
+        }
+        let package = places::root().join(FOLDER);
+        folders.push(package.join("node_modules/.bin"));
+        npm::install_locked(package, "Docusaurus")?;
+    }
+    Ok(folders)
+}
+
+fn from_pip(name: &str) -> Outcome<PathBuf> {
+    let python = venv::install(name, &format!("{FOLDER}/{name}.txt"))?;
+    Ok(python.with_file_name(""))
+}
+
+/// Without micromamba, the tests use the program on the search path.
+fn from_conda(name: &str, version: &str) -> Outcome<PathBuf> {
+    let prefix = places::tool(name, version)?;
+    let folder = prefix.join("bin");
+    if folder.join(name).exists() || conda::install(name, version, &prefix) || has(name) {
+        return Ok(folder);
+    }
+    Err(format!(
+        "{name} {version} is missing: install it, or install micromamba to get it from conda-forge"
+    ))
+}
