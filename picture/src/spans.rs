@@ -70,6 +70,11 @@ pub(crate) fn sentence(fault: &FaultSpan) -> String {
     format!("{label}, from {:.2} s to {:.2} s", fault.from, fault.to)
 }
 
+/// True for a fault that lasts for the whole run.
+fn is_permanent(axis: &TimeAxis, fault: &FaultSpan) -> bool {
+    fault.from <= 0.0 && fault.to >= axis.duration
+}
+
 fn ends(axis: &TimeAxis, fault: &FaultSpan) -> (f64, f64) {
     let (one, other) = (axis.x(fault.from), axis.x(fault.to));
     (one.min(other), one.max(other))
@@ -121,6 +126,7 @@ pub(crate) fn labels_inside(axis: &TimeAxis, faults: &[FaultSpan], base: f64) ->
     let fits = |fault: &&FaultSpan| {
         let (from, to) = ends(axis, fault);
         Face::Notice.width(&shown(&fault.label, 40)) + 8.0 <= to - from
+            && !is_permanent(axis, fault)
     };
     active(faults)
         .filter(fits)
@@ -138,6 +144,7 @@ pub(crate) fn labels_above(
     faults: &[FaultSpan],
     mut labels: Labels,
 ) -> Vec<Element> {
+    let mut right = axis.right;
     active(faults)
         .filter_map(|fault| {
             let words = Face::Notice
@@ -146,7 +153,14 @@ pub(crate) fn labels_above(
                     ((axis.right - axis.left) / 3.0).max(180.0),
                 )
                 .into_owned();
-            let words = labels.put("p-bad p-over", ends(axis, fault).0, &words)?;
+            // A permanent fault has no start to mark, so its label leaves the crowded start of the run free.
+            let x = if is_permanent(axis, fault) {
+                right -= Face::Notice.width(&words) + 20.0;
+                right + 20.0
+            } else {
+                ends(axis, fault).0
+            };
+            let words = labels.put("p-bad p-over", x, &words)?;
             let held = Group {
                 data: Some(("data-fault", fault.origin.to_string())),
                 ..Group::of(vec![words])

@@ -1,5 +1,8 @@
 //! Every lab opens with a figure and tiles that exist, answers its questions, and draws each of its figures within the sheet.
 
+mod request;
+mod texts;
+
 use netsplit_core::figures::{DIAGRAM, Figure};
 use netsplit_core::presets;
 use netsplit_core::replay::Replay;
@@ -125,6 +128,10 @@ fn lab_problems(document: &Document) -> Vec<String> {
         problems.push(format!("the figure {} does not exist", story.figure));
     }
     for name in replay.figures() {
+        // Each request figure simulates the run again. The suite `request` covers the other selections.
+        if name.matches("request") && name.id != "request:notable" {
+            continue;
+        }
         for at in [0.0, scenario.first_moment(), scenario.duration.as_secs()] {
             let found = match replay.figure(&name.id, Instant::from_secs(at)) {
                 Some(shown) if at > 0.0 => {

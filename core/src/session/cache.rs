@@ -8,12 +8,13 @@ use std::sync::Arc;
 
 use netsplit_analysis::experiment;
 use netsplit_base::frame::Frame;
-use netsplit_base::summary::Summary;
+use netsplit_base::summary::{Summary, Verdict};
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
+use netsplit_model::evaluation;
 use netsplit_model::figures::{self, Figure, FigureName};
-use netsplit_model::replay::Replay;
+use netsplit_model::replay::{Replay, narration};
 
 use super::job::RunKey;
 use super::{Reply, Response};
@@ -49,6 +50,8 @@ pub(super) struct RunResult {
 impl RunResult {
     pub(super) fn of(plan: &Arc<Plan>, recording: &Arc<Recording>, view: &View) -> Self {
         let mut summary = experiment::judge(plan, recording);
+        narration::add(&mut summary, plan, recording);
+        add_inapplicable_verdicts(&mut summary);
         let (frame, figure) =
             Replay::first_frame_and_figure(plan, recording, view.at, &view.figure);
         Self {
@@ -86,6 +89,22 @@ impl RunResult {
         let items =
             topology.processes.len() + topology.links.len() + self.frame.messages.len() + spans;
         ENTRY_BYTES + items * ITEM_BYTES + size_of_val(self.bulk.as_slice())
+    }
+}
+
+/// Lists each check that an SLO requires although the scenario lacks its mechanism, so that the page has its name.
+fn add_inapplicable_verdicts(summary: &mut Summary) {
+    for slo in &summary.objectives {
+        let check = evaluation::verdicts().find(|check| check.id == slo.want);
+        if let Some(check) = check.filter(|check| summary.verdict(check.id).is_none()) {
+            summary.verdicts.push(Verdict {
+                id: slo.want.clone(),
+                name: check.name.to_owned(),
+                holds: slo.holds,
+                says: slo.says.clone(),
+                evidence: None,
+            });
+        }
     }
 }
 

@@ -46,6 +46,7 @@ fn rows() -> Vec<(&'static str, Sign)> {
     vec![
         ("read request in flight", message("read")),
         ("write request in flight", message("write")),
+        ("retry or hedge in flight", message("retry")),
         ("successful response", message("success")),
         ("error response", message("failure")),
         (

@@ -59,7 +59,8 @@ fn scattered(flight: &Flight) -> u64 {
 fn element(view: &View<'_>, flight: &Flight) -> Option<Element> {
     let link = view.topology.links.get(flight.link as usize)?;
     let at = place(view, link, words::share(flight.progress))?;
-    let shape = shape(&flight.kind, at);
+    let is_retry = flight.attempt > 1 && matches!(flight.kind.as_str(), "read" | "write" | "event");
+    let shape = shape(if is_retry { "retry" } else { &flight.kind }, at);
     let key = format!(
         "m{}-{}-{}-{}",
         flight.request, flight.attempt, flight.link, flight.kind
@@ -77,6 +78,7 @@ pub(super) fn shape(kind: &str, at: Point) -> Element {
         "read" => Element::circle("p-message p-read", at, 3.6),
         "success" | "acted" | "compensated" => Element::circle("p-message p-success", at, 3.2),
         "failure" | "refused" => Element::path("p-message p-failure", diamond(at, 5.0)),
+        "retry" => Element::path("p-message p-retry", retry_shape(at, 5.5)),
         "heartbeat" => Element::circle("p-message p-quiet", at, 2.4),
         "vote" => Element::circle("p-message p-vote", at, 3.6),
         _ => Element::circle("p-message p-write", at, 3.6),
@@ -101,6 +103,13 @@ fn place(view: &View<'_>, link: &LinkShape, progress: f64) -> Option<Point> {
         (1.0 - progress, lane)
     };
     Some(wire.curve.beside(share, aside))
+}
+
+/// The path of the triangle that stands for a retry or a hedge.
+pub(crate) fn retry_shape(at: Point, reach: f64) -> String {
+    let [x, top, half, height, base] =
+        [at.x, at.y - reach, reach, 1.7 * reach, 2.0 * reach].map(print);
+    format!("M{x} {top}l{half} {height}h-{base}Z")
 }
 
 fn diamond(at: Point, reach: f64) -> String {

@@ -1,6 +1,7 @@
 //! Calls: curves as thick as the traffic, what failed, what is cut, and the words beside them.
 
 use netsplit_base::frame::RouteFrame;
+use netsplit_base::panel::Tone;
 use netsplit_base::topology::RouteShape;
 
 use super::{Part, View, impairment, sign, words};
@@ -22,7 +23,7 @@ pub(super) fn all(view: &View<'_>) -> Vec<Element> {
 
 /// The words beside each call that has room for them.
 pub(super) fn tags(view: &View<'_>) -> Vec<Element> {
-    if view.layout.is_compact() {
+    if view.layout.is_compact() || !words::has_rates(view.frame) {
         return trouble_tags(view);
     }
     let tagged = known(view).filter_map(|(shape, state, wire)| {
@@ -82,7 +83,12 @@ fn part(view: &View<'_>, shape: &RouteShape, state: &RouteFrame, wire: &Wire) ->
     let failed = words::share(state.failed);
     if failed > 0.0 {
         let core = (thick * failed).max(1.2);
-        children.push(Element::stroke("p-failed", data.clone(), core));
+        let class = if is_retried(state) {
+            "p-failed is-retried"
+        } else {
+            "p-failed"
+        };
+        children.push(Element::stroke(class, data.clone(), core));
     }
     children.push(head(wire, thick));
     if words::share(state.cut) > 0.0 {
@@ -148,11 +154,24 @@ fn cut_mark(wire: &Wire) -> Vec<Element> {
     vec![gap, across(-3.0), across(3.0)]
 }
 
+/// True if retries hide the call's failed attempts from the clients.
+fn is_retried(state: &RouteFrame) -> bool {
+    let mark = state.mark.as_ref();
+    mark.is_some_and(|mark| mark.letter == "R" && mark.tone == Tone::Busy)
+}
+
 /// A line of a tag: its text, class and face.
 type Line = (String, &'static str, Face);
 
 /// The line about a network partition or failures, if there are any.
 fn trouble(state: &RouteFrame) -> Option<Line> {
+    if is_retried(state) && words::cut(state).is_none() {
+        return Some((
+            format!("{} retried", words::failed(state)?),
+            "p-retry",
+            Face::Notice,
+        ));
+    }
     let failed = words::failed(state).map(|failed| format!("{failed} failed"));
     Some((words::cut(state).or(failed)?, "p-bad", Face::Notice))
 }

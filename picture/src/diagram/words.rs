@@ -26,8 +26,8 @@ pub(super) struct Load {
     pub(super) working: u64,
     /// Requests that wait.
     pub(super) waiting: u64,
-    /// Attempts a second that the node makes.
-    pub(super) rate: f64,
+    /// Attempts a second that the node makes; `None` before the first measurement.
+    pub(super) rate: Option<f64>,
 }
 
 /// Load of a node that makes `rate` attempts per second.
@@ -50,8 +50,13 @@ pub(super) fn load(frame: &Frame, node: &NodeShape, rate: f64) -> Load {
         busy: busy / (up.count().max(1) as f64),
         working: processes.iter().map(|p| u64::from(p.busy)).sum(),
         waiting: processes.iter().map(|p| u64::from(p.queued)).sum(),
-        rate,
+        rate: has_rates(frame).then_some(rate),
     }
+}
+
+/// False at the start of a run, where a rate of zero means that nothing has been measured yet.
+pub(super) fn has_rates(frame: &Frame) -> bool {
+    frame.at >= frame.window || frame.routes.iter().any(|route| route.rate > 0.0)
 }
 
 /// The attempts a second that each node makes.
@@ -126,7 +131,8 @@ pub(super) fn live(node: &NodeShape, load: &Load) -> Vec<String> {
         return vec![if paused { "paused" } else { "down" }.to_owned()];
     }
     if node.kind == "client" {
-        return vec![format!("sends {}", rate(load.rate)), rate(load.rate)];
+        let rate = load.rate.map_or("\u{2013} /s".to_owned(), rate);
+        return vec![format!("sends {rate}"), rate];
     }
     let busy = match node.concurrency {
         Some(_) => percent(load.busy),
@@ -211,7 +217,7 @@ pub(super) fn ends(topology: &Topology, route: &RouteShape) -> (String, String) 
 pub(super) fn route(topology: &Topology, shape: &RouteShape, state: &RouteFrame) -> String {
     let (from, to) = ends(topology, shape);
     let mut parts = vec![format!("{from} calls {to}"), rate(state.rate)];
-    parts.extend(failed(state).map(|words| format!("{words} failed")));
+    parts.extend(failed(state).map(|words| format!("{words} of attempts failed")));
     parts.extend(cut(state).map(|words| format!("links {words}")));
     parts.extend(state.mark.as_ref().map(|mark| name(&mark.says)));
     parts.extend(state.impairments.iter().map(|one| shown(&one.says, 80)));

@@ -191,7 +191,9 @@ fn disc(canvas: &mut Canvas, member: &Member, center: Point, radius: f64) {
 
 /// The number that ends a member's name. Its disc bears that number, as in the architecture diagram.
 fn number(member: &Member) -> &str {
-    let stem = member.name.trim_end_matches(|letter: char| letter.is_ascii_digit());
+    let stem = member
+        .name
+        .trim_end_matches(|letter: char| letter.is_ascii_digit());
     match &member.name[stem.len()..] {
         "" => "1",
         digits => digits,
@@ -202,16 +204,24 @@ fn number(member: &Member) -> &str {
 fn names_width(members: &[Member], area: Rect) -> f64 {
     let widths = members.iter().map(|one| Text::SMALL.width(&one.name));
     let width = widths.fold(0.0, f64::max) + 8.0;
-    if width < area.width * 0.36 { width } else { NUMBERS }
+    if width < area.width * 0.36 {
+        width
+    } else {
+        NUMBERS
+    }
 }
 
 /// A member's vote. In a narrow panel, it names the candidate by number.
 fn vote(members: &[Member], member: &Member, area: Rect) -> String {
     let short = |other: &Member| {
         let verb = member.vote.strip_suffix(&other.name)?;
-        (Text::SMALL.width(&member.vote) > area.width * 0.3).then(|| format!("{verb}{}", number(other)))
+        (Text::SMALL.width(&member.vote) > area.width * 0.3)
+            .then(|| format!("{verb}{}", number(other)))
     };
-    members.iter().find_map(short).unwrap_or_else(|| member.vote.clone())
+    members
+        .iter()
+        .find_map(short)
+        .unwrap_or_else(|| member.vote.clone())
 }
 
 /// Draws a panel's title and names, and returns the box of each row that fits, right of its name.
@@ -250,7 +260,11 @@ fn rows(canvas: &mut Canvas, members: &[Member], area: Rect, title: &str) -> Vec
                 Text::SMALL.colored(member.tone.into()),
                 at,
                 names,
-if names > NUMBERS { &member.name } else { number(member) },
+                if names > NUMBERS {
+                    &member.name
+                } else {
+                    number(member)
+                },
             );
             rows.push(Rect::new(area.x + names, top, area.width - names, height));
         }
@@ -266,9 +280,12 @@ fn timeline(canvas: &mut Canvas, state: &Consensus, area: Rect) {
         &state.timeline.title
     };
     let rows = rows(canvas, &state.members, area, title);
-let names = names_width(&state.members, area);
-let vote = |member| vote(&state.members, member, area);
-    let widths = state.members.iter().map(|one| Text::SMALL.width(&vote(one)));
+    let names = names_width(&state.members, area);
+    let vote = |member| vote(&state.members, member, area);
+    let widths = state
+        .members
+        .iter()
+        .map(|one| Text::SMALL.width(&vote(one)));
     let notes = widths.fold(60.0, f64::max) + 6.0;
     let width = area.width - names - notes;
     let margin = if width > 170.0 { 52.0 } else { 5.0 };
@@ -286,7 +303,7 @@ let vote = |member| vote(&state.members, member, area);
             Text::SMALL.right(),
             Point::new(row.right(), y),
             notes,
-&vote(member),
+            &vote(member),
         );
     }
     let mut labels = Labels::within(Rect::new(
@@ -322,7 +339,7 @@ let vote = |member| vote(&state.members, member, area);
 
 fn logs(canvas: &mut Canvas, state: &Consensus, mut area: Rect) {
     area.height -= 14.0;
-let names = names_width(&state.members, area);
+    let names = names_width(&state.members, area);
     let columns = (((area.width - names) / 22.0) as u32).clamp(1, 14);
     let width = (area.width - names) / f64::from(columns);
     let longest = state.members.iter().map(|one| one.log.len()).max();

@@ -321,8 +321,8 @@ fn partition(
     );
     if columns.is_wide {
         // Events can finish out of order, so the committed offset would not add up with the lag.
-let done = partition.end.saturating_sub(partition.lag);
-let offsets = format!("{done} / {}", partition.end);
+        let done = partition.end.saturating_sub(partition.lag);
+        let offsets = format!("{done} / {}", partition.end);
         canvas.text(Text::SMALL.right(), at(columns.offsets), 92.0, &offsets);
     }
 }

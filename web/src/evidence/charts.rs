@@ -8,7 +8,7 @@ use netsplit_picture::time_axis::TimeAxis;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::state_timelines::StateTimelines;
+use super::state_timelines::{self, StateTimelines};
 use crate::browser::{self, address};
 use crate::store::{Action, Baseline, Dispatch};
 use crate::ui::copy::Copy;
@@ -54,7 +54,7 @@ pub(crate) fn Charts(props: &ChartsProps) -> Html {
     };
     html! {
         <>
-            if !summary.state_timelines.is_empty() {
+            if state_timelines::drawn(summary).next().is_some() {
                 <StateTimelines summary={summary.clone()} cursor={props.cursor} />
             }
             <div class="charts">

@@ -1,6 +1,6 @@
 //! The timeline: playback controls and a track with faults and cues.
 
-use netsplit_core::session::Outline;
+use netsplit_core::session::{Outline, SpeedProfile};
 use netsplit_core::summary::Summary;
 use netsplit_core::time::Span;
 use netsplit_picture::number::trimmed;
@@ -8,7 +8,7 @@ use netsplit_picture::time_axis::TimeAxis;
 use netsplit_picture::timeline::{self, TimelineOptions};
 use yew::prelude::*;
 
-use super::slow_motion::SpeedProfile;
+use super::cues::narrated;
 use crate::store::{Action, Dispatch, MAX_SPEED, MIN_SPEED};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
@@ -18,10 +18,8 @@ use crate::ui::{moment, pointer, round_time, scene, typed};
 #[derive(Clone, Properties, PartialEq)]
 pub(crate) struct TimelineProps {
     pub summary: Shared<Summary>,
-    /// The story, for its cues.
+    /// The outline, with the cues of this run.
     pub outline: Shared<Outline>,
-    /// True if the run differs from the one that the cues describe.
-    pub changed: bool,
     /// The cursor, in seconds.
     pub cursor: f64,
     /// The time and description of the event last stepped to.
@@ -102,7 +100,7 @@ fn play(props: &TimelineProps) -> Html {
 fn narration(props: &TimelineProps, profile: &SpeedProfile) -> Html {
     let cursor = props.cursor;
     let stepped = props.event.clone().filter(|(at, _)| *at == cursor);
-    let shown = stepped.or_else(|| event(props));
+    let shown = stepped.or_else(|| narrated(&props.outline, &props.summary, cursor));
     let cues = props.outline.cues.iter().map(|(at, _)| *at);
     let later = cues.clone().filter(|at| *at > cursor + 1e-9);
     let next = later.reduce(f64::min).or_else(|| cues.reduce(f64::min));
@@ -148,26 +146,6 @@ fn clock(props: &TimelineProps, profile: &SpeedProfile) -> Html {
                 aria-label="Time within this event" title="Scrub through this event" aria-valuetext={time.clone()} />
         </div>
     }
-}
-
-/// The latest cue, fault start or fault end at or before the cursor.
-fn event(props: &TimelineProps) -> Option<(f64, String)> {
-    let (summary, cursor) = (&props.summary, props.cursor);
-    let prefix = if props.changed {
-        "With the default settings: "
-    } else {
-        ""
-    };
-    let cues = props.outline.cues.iter();
-    let cues = cues.map(|(at, says)| (*at, format!("{prefix}{says}")));
-    let faults = summary.faults.iter().filter(|fault| fault.is_ever_active());
-    let faults = faults.flat_map(|fault| {
-        let over = format!("{} (ended)", fault.label);
-        [(fault.from, fault.label.clone()), (fault.to, over)]
-    });
-    let before = faults.chain(cues).filter(|(at, _)| *at <= cursor);
-    // On a tie, `max_by` returns the last item, so cues win over faults.
-    before.max_by(|(one, _), (other, _)| one.total_cmp(other))
 }
 
 /// The run as a slider.

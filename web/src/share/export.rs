@@ -7,6 +7,7 @@ use super::animation::{Animation, AnimationProps};
 use super::images::{self, DIAGRAM, Format, Picture};
 use crate::store::State;
 use crate::ui::{choice, typed};
+use netsplit_core::session::SpeedProfile;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct ExportProps {
@@ -73,6 +74,7 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
             design: state.design().clone(),
             seed: state.seed(),
             summary: summary.clone(),
+            profile: SpeedProfile::of(&state.outline),
             stretch: if is_gif { (from, to) } else { (cursor, cursor) },
             theme: state.theme,
             title: subject.title.clone(),

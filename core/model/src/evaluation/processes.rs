@@ -59,7 +59,14 @@ fn conditions(moment: &Moment<'_>, process: u32) -> Vec<Row> {
 fn reports(moment: &Moment<'_>, process: u32) -> Vec<Row> {
     let names = ReportName::ALL.into_iter();
     let reported = names.filter_map(|name| Some((name, moment.report(process, name)?)));
+    let first = process - moment.plan.shape.processes[process as usize].replica;
+    let print = |name: ReportName, value: u64| match name {
+        ReportName::Vote | ReportName::Leader if value > 0 => {
+            moment.name(first + value as u32 - 1).to_owned()
+        }
+        _ => name.print(value),
+    };
     reported
-        .map(|(name, value)| row(name.word(), name.print(value)))
+        .map(|(name, value)| row(name.word(), print(name, value)))
         .collect()
 }

@@ -20,9 +20,10 @@ fn service<'a>(scenario: &'a Scenario, name: &str) -> Option<&'a Service> {
 }
 
 /// The name of the strategy by which a `rollout` fault replaces its target.
-pub(super) fn strategy_name(scenario: &Scenario, target: &str) -> &'static str {
-    let policy = service(scenario, target).and_then(|own| own.rollout.as_ref());
+pub(super) fn strategy_name(scenario: &Scenario, rollout: &Rollout) -> &'static str {
+    let policy = service(scenario, &rollout.target).and_then(|own| own.rollout.as_ref());
     match policy.map(|own| own.strategy) {
+        None if rollout.serve == 0 => "recreate deployment",
         None | Some(RolloutStrategy::Rolling) => "rolling update",
         Some(RolloutStrategy::Recreate) => "recreate deployment",
         Some(RolloutStrategy::BlueGreen) => "blue-green deployment",

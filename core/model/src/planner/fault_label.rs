@@ -5,6 +5,7 @@ use netsplit_base::time::Span;
 use netsplit_engine::plan::Shape;
 
 use super::deployments::strategy_name;
+use crate::replay::narration::NOT_STARTED;
 use crate::scenario::{Fault, FaultKind, Scenario, Scope};
 
 /// A fault in a few words.
@@ -15,13 +16,19 @@ pub(super) fn label(fault: &Fault, scenario: &Scenario, shape: &Shape) -> String
         spoken.collect::<Vec<_>>().join(", ")
     };
     match &fault.kind {
+        FaultKind::Crash(crash) if crash.scope == Scope::Process && fault.at() == Span::ZERO => {
+            let name = fault
+                .name()
+                .map_or(String::new(), |name| format!(" ({name})"));
+            format!("{} {NOT_STARTED}{name}", spoken(&crash.target))
+        }
         FaultKind::Crash(fault) => match fault.scope {
             Scope::Process => format!("{} crashes", spoken(&fault.target)),
             Scope::Host => format!("host of {} down", spoken(&fault.target)),
         },
         FaultKind::Restart(fault) => format!("{} restarts", spoken(&fault.target)),
         FaultKind::Rollout(fault) => {
-            let strategy = strategy_name(scenario, &fault.target);
+            let strategy = strategy_name(scenario, fault);
             format!("{strategy} of {}", spoken(&fault.target))
         }
         FaultKind::Flush(fault) => format!("{} flushed", spoken(&fault.target)),

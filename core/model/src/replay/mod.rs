@@ -4,7 +4,11 @@
 
 mod impairment;
 mod log;
+#[doc(hidden)]
+pub mod narration;
+pub(crate) mod retries;
 
+use std::cell::OnceCell;
 use std::sync::{Arc, OnceLock};
 
 use netsplit_base::frame::{Flight, Frame, ProcessFrame, RouteFrame};
@@ -18,6 +22,7 @@ use netsplit_engine::recording::Recording;
 use crate::evaluation;
 use crate::figures::{Figure, FigureName, Figures};
 use impairment::RouteLinks;
+use retries::{Repeat, Window};
 
 /// Entries between two keyframes.
 const KEYFRAME: usize = 2048;
@@ -157,7 +162,7 @@ impl Replay {
             conditions,
             ..
         } = *moment;
-        let links = self.links(conditions);
+        let (links, window) = (self.links(conditions), OnceCell::new());
         Frame {
             at: at.as_secs(),
             window: Course::of(&self.recording).window().as_secs(),
@@ -165,7 +170,7 @@ impl Replay {
                 .map(|process| process_frame(moment, process))
                 .collect(),
             routes: (0..self.plan.shape.routes.len())
-                .map(|index| self.route(moment, &links[index], index))
+                .map(|index| self.route(moment, &links[index], index, &window))
                 .collect(),
             messages: state
                 .flights
@@ -219,12 +224,25 @@ impl Replay {
         all
     }
 
-    fn route(&self, moment: &Moment<'_>, links: &RouteLinks, index: usize) -> RouteFrame {
+    fn route(
+        &self,
+        moment: &Moment<'_>,
+        links: &RouteLinks,
+        index: usize,
+        window: &OnceCell<Window>,
+    ) -> RouteFrame {
         let series = &self.recording.routes[index];
         let course = Course::of(&self.recording);
         let place = course.before(moment.at);
         let sum = |counts: &[u32]| course.sum(place, |bin| u64::from(counts[bin]));
         let known = |value: f64| if value.is_nan() { 0.0 } else { value };
+        let retrying = || {
+            let failures = sum(&series.failures);
+            Repeat::on(&self.plan, index).filter(|own| *own != Repeat::Hedge && failures > 0.0)?;
+            window
+                .get_or_init(|| Window::before(moment))
+                .mark(index, failures)
+        };
         RouteFrame {
             rate: known(ratio(
                 sum(&series.attempts),
@@ -234,7 +252,8 @@ impl Replay {
             cut: links.cut(),
             mark: evaluation::all()
                 .flat_map(|observer| observer.route_marks)
-                .find_map(|mark| mark(moment, index as u32)),
+                .find_map(|mark| mark(moment, index as u32))
+                .or_else(retrying),
             impairments: links.impairments(),
         }
     }

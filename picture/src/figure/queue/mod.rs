@@ -195,7 +195,12 @@ fn header(canvas: &mut Canvas, area: &mut Rect, queue: &Queue) {
     let (failures, tone) = queue.failures.clone().unwrap_or_default();
     let style = Text::LABEL.colored(tone.into());
     if area.width < 540.0 {
-        write(canvas, &mut take_top(area, 14.0).shifted(0.0, -3.0), style, &failures);
+        write(
+            canvas,
+            &mut take_top(area, 14.0).shifted(0.0, -3.0),
+            style,
+            &failures,
+        );
     } else {
         let width = style.width(&failures) + 1.0;
         write(canvas, &mut take_right(&mut strip, width), style, &failures);
@@ -394,7 +399,11 @@ fn history(canvas: &mut Canvas, mut area: Rect, queue: &Queue) {
     for (bin, (succeeded, failed)) in queue.history.iter().enumerate() {
         let (x, mut y) = (area.x + pitch * bin as f64, area.bottom());
         let retried = queue.retried.get(bin).copied().unwrap_or(0);
-for (batch, count) in [(&mut bad, failed.saturating_sub(retried)), (&mut good, *succeeded), (&mut again, retried)] {
+        for (batch, count) in [
+            (&mut bad, failed.saturating_sub(retried)),
+            (&mut good, *succeeded),
+            (&mut again, retried),
+        ] {
             let height = area.height * f64::from(count) / f64::from(peak);
             y -= height;
             if height > 0.0 {

@@ -4,9 +4,10 @@ use netsplit_base::params::counted;
 use netsplit_base::unit::Unit;
 
 use super::{Gate, Queue, Stage};
+use crate::replay::narration::NOT_STARTED;
 
 pub(super) fn rate(per_second: f64, noun: &str) -> String {
-    let decimals = usize::from(per_second > 0.0 && per_second < 1.0);
+    let decimals = 2 * usize::from(per_second > 0.0 && per_second < 1.0);
     format!("{per_second:.decimals$} {noun}/s")
 }
 
@@ -64,13 +65,13 @@ fn cause(queue: &Queue) -> Option<String> {
             let verb = match own.fault.as_str() {
                 "host down" => "is unreachable:",
                 fault if fault.ends_with("errors") => "returns",
-                "crashed" => "has",
+                "crashed" | NOT_STARTED => "has",
                 _ => "is",
             };
             clauses.push(match faulty.count() {
                 0 => format!("{} {verb} {}", own.label, own.fault),
                 more => format!(
-                    "{} {verb} {} ({} replicas are unhealthy)",
+                    "{} {verb} {} ({} replicas are affected)",
                     own.label,
                     own.fault,
                     more + 1

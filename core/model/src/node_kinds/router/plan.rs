@@ -39,9 +39,15 @@ impl NodeKind for Router {
             Division::Range => "key ranges",
             Division::Region => "regional ring",
         };
+        // The number of shards in use can change during the run.
+        let limit = if self.in_use() < self.shards.len() {
+            "up to "
+        } else {
+            ""
+        };
         format!(
-            "{processes}{}, {strategy}",
-            counted(self.in_use() as u32, "shard", "shards")
+            "{processes}{limit}{}, {strategy}",
+            counted(self.shards.len() as u32, "shard", "shards")
         )
     }
 

@@ -101,6 +101,9 @@ fn a_search_is_as_slow_as_the_slowest_shard() {
 fn data_leaves_its_region_unless_it_is_kept_there() {
     let abroad = ("nodes.two.zones", json!(["us/a"]));
     let run = shards(std::slice::from_ref(&abroad)).unwrap();
+    assert!(run.summary.verdict("data-at-home").is_none());
+    let required = ("objectives", json!([{ "want": "data-at-home" }]));
+    let run = shards(&[abroad.clone(), required]).unwrap();
     let (holds, says) = verdict(&run, "data-at-home");
     assert_eq!(holds, Holds::No);
     assert!(says.contains("to two, in region us"), "{says}");

@@ -12,6 +12,7 @@ use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::{Observed, Outcome, Verb};
 
 use super::{has_routers, routers, shard_node, shards, wanted_calls};
+use crate::node_kinds::router::params::Division;
 use crate::node_kinds::router::settings::{RouterSettings, region};
 
 pub(super) const VERDICTS: [VerdictDefinition; 3] = [
@@ -24,11 +25,16 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
     VerdictDefinition {
         id: "data-at-home",
         name: "Data residency",
-        applies: spans_regions,
+        applies: |plan| spans_regions(plan) && requires_residency(plan),
         check: data_at_home,
     },
     super::pairs::BOTH_OR_NEITHER,
 ];
+
+/// Storing data in another region is a failure only if an SLO or geo-partitioning says that it must stay.
+fn requires_residency(plan: &Plan) -> bool {
+    plan.wants("data-at-home") || routers(plan).any(|(_, router)| router.by == Division::Region)
+}
 
 /// True if the shards of a router are not all in one region.
 fn spans_regions(plan: &Plan) -> bool {

@@ -1,0 +1,190 @@
+//! Narrates faults, processes that stop or return, and the requests that fail meanwhile.
+
+use netsplit_base::params::{capital, counted};
+use netsplit_base::summary::{FaultSpan, Summary};
+use netsplit_base::time::Instant;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::Facts;
+use netsplit_engine::plan::PlannedFault;
+use netsplit_engine::recording::{ClientRequest, What};
+use netsplit_engine::vocabulary::Status;
+
+use super::{Event, NEAR, is_sampled};
+use crate::replay::retries::{self, Repeat, repeated_route};
+
+/// The run is divided into this many slices. A slice without a failed request ends an episode.
+const SLICES: usize = 25;
+
+/// The number of faults whose effect on requests is looked up.
+const EXAMINED_FAULTS: usize = 8;
+
+/// Up to this many status changes are all narrated.
+const MAX_STATUSES: usize = 1000;
+
+/// A time range from one failed request to another, by their completion.
+#[derive(Clone, Copy)]
+struct Episode {
+    from: Instant,
+    to: Instant,
+    failed: u32,
+    completed: u32,
+}
+
+pub(super) fn events(facts: &Facts<'_>, summary: &Summary) -> Vec<Event> {
+    let episodes = episodes(facts);
+    let mut is_told = vec![false; episodes.len()];
+    let faults = summary.faults.iter().zip(&facts.plan.faults);
+    let faults = faults.filter(|(span, _)| span.is_ever_active()).enumerate();
+    let mut events = Vec::new();
+    for (rank, (fault, planned)) in faults.clone() {
+        let soon = fault.from..fault.from + NEAR * summary.duration;
+        let follows = |episode: &Episode| soon.contains(&episode.from.as_secs());
+        let effect = match episodes.iter().position(follows) {
+            Some(index) => {
+                is_told[index] = true;
+                format!(". {}", episodes[index].sentence(facts))
+            }
+            None if rank < EXAMINED_FAULTS => tolerance(facts, fault).to_owned(),
+            None => String::new(),
+        };
+        let text = format!("{}{effect}", opening(&fault.label, planned, summary));
+        events.push(Event::new(fault.from, rank / 2, text));
+    }
+    add_statuses(&mut events, facts);
+    for (rank, (fault, _)) in faults {
+        let text = format!("Ended: {}", fault.label);
+        events.push(Event::new(fault.to, rank + 1, text));
+    }
+    let requests = facts.recording.operations.iter();
+    let last_success = requests.rev().find(|request| request.is_success());
+    for (rank, episode) in episodes.iter().enumerate() {
+        let (from, to) = (episode.from.as_secs(), episode.to.as_secs());
+        if !is_told[rank] {
+            events.push(Event::new(from, rank + 1, episode.sentence(facts)));
+        }
+        let calm = to + summary.duration / SLICES as f64;
+        let recovers = last_success.is_some_and(|request| request.completed.as_secs() > calm);
+        if recovers && to - from > NEAR * summary.duration {
+            events.push(Event::new(to, rank + 2, "Requests stop failing".to_owned()));
+        }
+    }
+    events
+}
+
+/// The label of a fault as the start of a sentence. A node's name keeps its case.
+fn opening(label: &str, fault: &PlannedFault, summary: &Summary) -> String {
+    let mut nodes = summary.topology.nodes.iter();
+    if fault.effect.is_none() && !label.contains(' ') {
+        // The label of a `set` is only its name.
+        format!("A setting changes ({label})")
+    } else if nodes.any(|node| label.starts_with(&node.label)) || label.contains('.') {
+        label.to_owned()
+    } else {
+        capital(label)
+    }
+}
+
+impl Episode {
+    fn sentence(&self, facts: &Facts<'_>) -> String {
+        let duration = Unit::Seconds.print((self.to - self.from).as_secs());
+        let failed = f64::from(self.failed);
+        if facts.recording.sampled > 0 {
+            let percentage = Unit::Share.print(failed / f64::from(self.completed));
+            return format!("{percentage} of sampled requests fail over {duration}");
+        }
+        let [failed, all] = [failed, self.completed.into()].map(|count| Unit::Count.print(count));
+        match self.failed {
+            1 => "One request fails".to_owned(),
+            _ if self.from == self.to => format!("{failed} requests fail at once"),
+            _ => format!("{failed} of {all} requests fail over {duration}"),
+        }
+    }
+}
+
+fn episodes(facts: &Facts<'_>) -> Vec<Episode> {
+    let width = facts.plan.duration.0 / SLICES as u64 + 1;
+    let slice = |at: Instant| ((at.0 / width) as usize).min(SLICES - 1);
+    let requests = facts.recording.operations.iter();
+    let completed = requests.filter(|request| request.completed != Instant::NEVER);
+    let mut ranges = [None; SLICES];
+    for request in completed.clone().filter(|request| !request.is_success()) {
+        let at = request.completed;
+        let (from, to) = ranges[slice(at)].get_or_insert((at, at));
+        (*from, *to) = (at.min(*from), at.max(*to));
+    }
+    let adjacent = ranges.split(Option::is_none).filter_map(|ranges| {
+        Some(Episode {
+            from: (*ranges.first()?)?.0,
+            to: (*ranges.last()?)?.1,
+            failed: 0,
+            completed: 0,
+        })
+    });
+    let mut episodes: Vec<_> = adjacent.collect();
+    for request in completed {
+        let mut all = episodes.iter_mut();
+        if let Some(episode) = all.find(|one| (one.from..=one.to).contains(&request.completed)) {
+            episode.completed += 1;
+            episode.failed += u32::from(!request.is_success());
+        }
+    }
+    episodes
+}
+
+/// A second sentence for a fault during which there are requests, and all of them succeed.
+fn tolerance(facts: &Facts<'_>, fault: &FaultSpan) -> &'static str {
+    let [from, to] = [fault.from, fault.to].map(Instant::from_secs);
+    let (recording, measured_until) = (facts.recording, facts.window().1);
+    let is_exposed = |request: &&ClientRequest| {
+        let is_cut_off = request.outcome.is_none() && request.arrived >= measured_until;
+        request.arrived < to && request.completed >= from && !is_cut_off
+    };
+    let mut exposed = recording.operations.iter().filter(is_exposed).peekable();
+    let is_known = recording.sampled == 0 && recording.truncated.is_none();
+    if !is_known || exposed.peek().is_none() || !exposed.all(ClientRequest::is_success) {
+        return "";
+    }
+    let entries = retries::entries(recording, from, to).iter();
+    let mut routes = entries.filter_map(|entry| repeated_route(facts.plan, entry));
+    if routes.any(|route| Repeat::on(facts.plan, route) == Some(Repeat::Retry)) {
+        ". Failed attempts are retried, and no request fails"
+    } else {
+        ". No request fails"
+    }
+}
+
+/// Adds the processes that go down or return. Those that do so at one instant share an event.
+fn add_statuses(events: &mut Vec<Event>, facts: &Facts<'_>) {
+    let (mut times, mut changes) = (Vec::new(), Vec::<(u32, &str, u32)>::new());
+    let mut statuses = vec![Status::Up; facts.plan.shape.processes.len()];
+    for entry in &facts.recording.entries {
+        let What::Status { process, status } = entry.what else {
+            continue;
+        };
+        let before = std::mem::replace(&mut statuses[process as usize], status);
+        let verb = match (before, status) {
+            (Status::Paused, Status::Up) => "resumes",
+            (Status::Crashed | Status::HostDown, Status::Up | Status::Starting) => "restarts",
+            (Status::Up, Status::Crashed | Status::HostDown) => "goes down",
+            _ => continue,
+        };
+        let at = entry.at.as_secs();
+        match changes.last_mut() {
+            Some(last) if times.last() == Some(&at) && last.1 == verb => last.2 += 1,
+            _ => {
+                times.push(at);
+                changes.push((process, verb, 0));
+            }
+        }
+    }
+    for (index, (process, verb, others)) in changes.into_iter().enumerate() {
+        if times.len() <= MAX_STATUSES || is_sampled(&times, index, facts.plan.duration.as_secs()) {
+            let name = facts.plan.process_label(process);
+            let text = match others {
+                0 => format!("{name} {verb}"),
+                _ => format!("{name} {verb}, with {}", counted(others, "other process")),
+            };
+            events.push(Event::new(times[index], index + 1, text));
+        }
+    }
+}

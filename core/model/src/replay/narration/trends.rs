@@ -1,0 +1,74 @@
+//! Narrates lasting changes of load, latency, queue length and consumer lag.
+
+use netsplit_base::summary::{Chart, Line, Summary};
+
+use super::Event;
+
+/// A change counts if it lasts for this fraction of the run.
+const LASTING: f64 = 0.06;
+
+/// The maximum number of lines of one chart that are narrated.
+const MAX_LINES: usize = 3;
+
+/// A quantity whose changes are narrated.
+struct Trend {
+    subject: String,
+    /// The factor by which it must change.
+    factor: f64,
+    /// Smaller values count as this one.
+    floor: f64,
+}
+
+fn trend(chart: &Chart, line: &Line) -> Option<Trend> {
+    let (subject, factor, floor) = match (chart.id.as_str(), line.name.as_str()) {
+        ("answers", "offered") => ("The request rate".to_owned(), 2.0, 5.0),
+        ("latency", "p50") => ("Median latency, including failures,".to_owned(), 3.0, 0.005),
+        ("queue", node) => (format!("The queue length at {node}"), 5.0, 2.0),
+        ("backlog", "all") => ("Consumer lag".to_owned(), 5.0, 4.0),
+        ("backlog", name) => (format!("Consumer lag ({name})"), 5.0, 4.0),
+        _ => return None,
+    };
+    Some(Trend {
+        subject,
+        factor,
+        floor,
+    })
+}
+
+pub(super) fn add(events: &mut Vec<Event>, summary: &Summary) {
+    for chart in &summary.charts {
+        let lines = chart.lines.iter();
+        let lines = lines.filter_map(|line| Some(changes(chart, line, &trend(chart, line)?)));
+        for changes in lines.filter(|all| !all.is_empty()).take(MAX_LINES) {
+            events.extend(changes);
+        }
+    }
+}
+
+fn changes(chart: &Chart, line: &Line, trend: &Trend) -> Vec<Event> {
+    let lasting = (line.values.len() as f64 * LASTING) as usize + 1;
+    // The first values cover less than a whole window.
+    let first = chart.place(chart.window).unwrap_or(0);
+    let (mut events, mut level) = (Vec::new(), None);
+    for (index, ahead) in line.values.windows(lasting).enumerate().skip(first) {
+        if ahead.iter().any(|value| value.is_nan()) {
+            continue;
+        }
+        let mean = (ahead.iter().sum::<f64>() / lasting as f64).max(trend.floor);
+        let before = *level.get_or_insert(mean);
+        let ratios = || ahead.iter().map(|value| value.max(trend.floor) / before);
+        let verb = if ratios().all(|ratio| ratio >= trend.factor) {
+            "risen"
+        } else if ratios().all(|ratio| ratio * trend.factor <= 1.0) {
+            "fallen"
+        } else {
+            continue;
+        };
+        level = Some(mean);
+        let value = chart.unit.print(ahead[0]);
+        let text = format!("{} has {verb} to {value}", trend.subject);
+        let rank = 2 * events.len() + 2;
+        events.push(Event::new(index as f64 * chart.bin, rank, text));
+    }
+    events
+}

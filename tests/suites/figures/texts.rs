@@ -1,0 +1,162 @@
+//! The texts of figures and of the narration agree with their run. `--full` takes every try; the default is each lab's first.
+
+use netsplit_core::experiment::Run;
+use netsplit_core::figures::queue::Message;
+use netsplit_core::figures::{Body, Figure};
+use netsplit_core::link::Link;
+use netsplit_core::panel::Tone;
+use netsplit_core::presets;
+use netsplit_core::replay::{Replay, narration};
+use netsplit_core::scenario::{Document, changed};
+use netsplit_core::summary::Summary;
+use netsplit_core::time::Instant;
+use netsplit_picture::figure;
+use netsplit_tests::{is_full, labs};
+use rayon::prelude::*;
+
+fn narrated(document: &Document, seed: u32) -> (Run, Replay) {
+    let mut run = labs::run(document, seed);
+    narration::add(&mut run.summary, &run.plan, &run.recording);
+    let replay = Replay::new(run.plan.clone(), run.recording.clone());
+    (run, replay)
+}
+
+fn open(query: &str) -> (Run, Replay) {
+    let link = Link::open(query, "");
+    assert!(link.problems.is_empty(), "{query}");
+    narrated(&link.document, link.seed)
+}
+
+/// True for a text such as "4 of 3 votes".
+fn has_impossible_count(text: &str) -> bool {
+    let number = |word: &str| word.replace(',', "").parse::<u64>().ok();
+    let words: Vec<_> = text.split(' ').collect();
+    words.windows(3).any(|words| {
+        let counts = number(words[0]).zip(number(words[2]));
+        words[1] == "of" && counts.is_some_and(|(part, whole)| part > whole)
+    })
+}
+
+fn check_figure(shown: &Figure, summary: &Summary, place: &str) {
+    let scene = figure::draw(shown, 840.0, 380.0);
+    let drawn = super::texts(&scene.elements).into_iter().map(|text| text.0);
+    for text in drawn.chain([shown.description.as_str()]) {
+        assert!(!has_impossible_count(text), "{place}: {text}");
+    }
+    let is_empty = shown.description.contains(", 0 queued.");
+    assert!(
+        !(is_empty && shown.description.contains("queued request")),
+        "{place}"
+    );
+    let names = match &shown.body {
+        Body::Consensus(state) => state.members.iter().map(|one| &one.name).collect(),
+        Body::Replicas(state) => state.replicas.iter().map(|one| &one.name).collect(),
+        Body::Queue(state) => state.node.replicas.iter().map(|one| &one.label).collect(),
+        _ => Vec::new(),
+    };
+    for name in names {
+        let mut processes = summary.topology.processes.iter();
+        assert!(processes.any(|one| one.label == *name), "{place}: {name}");
+    }
+}
+
+fn check_run(document: &Document, place: &str) {
+    let (run, replay) = narrated(document, 2);
+    let summary = &run.summary;
+    let (events, cues) = (narration::events(summary), narration::cues(summary));
+    assert!(
+        events.is_sorted_by(|one, next| one.from < next.from),
+        "{place}"
+    );
+    assert!(cues.iter().all(|cue| events.contains(cue)), "{place}");
+    assert!(
+        !events.iter().any(|one| has_impossible_count(&one.says)),
+        "{place}"
+    );
+    let mut requests = run.recording.operations.iter();
+    let has_failures = requests.any(|one| one.outcome.is_some() && !one.is_success());
+    let tells = |words| events.iter().any(|one| one.says.contains(words));
+    assert_eq!(
+        tells(" requests fail") || tells("One request fails"),
+        has_failures,
+        "{place}"
+    );
+    let story = &document.scenario().expect("a lab is valid").story;
+    for at in cues
+        .iter()
+        .map(|cue| cue.to + 0.01)
+        .chain([summary.duration / 2.0])
+    {
+        if let Some(shown) = replay.figure(&story.figure, Instant::from_secs(at)) {
+            check_figure(&shown, summary, &format!("{place} at {at} s"));
+        }
+    }
+}
+
+#[test]
+fn texts_agree_with_the_runs_of_tries() {
+    presets::all().par_iter().for_each(|preset| {
+        let lab = preset.document();
+        let scenario = lab.scenario().expect("a lab is valid");
+        let tries = scenario.story.tries.0.iter().enumerate();
+        for (index, one) in tries.take(if is_full() { usize::MAX } else { 1 }) {
+            let tried = changed(&lab, &one.set).expect("a try is valid");
+            check_run(&tried, &format!("{}, try {index}", preset.id));
+        }
+    });
+}
+
+#[test]
+fn retried_attempts_are_not_failed_requests() {
+    for (attempts, tone) in [(1, Tone::Bad), (2, Tone::Busy)] {
+        let (_, replay) = open(&format!("lab=start&attempts={attempts}"));
+        let (at, retries) = (Instant::from_secs(15.0), attempts > 1);
+        let Body::Queue(queue) = replay.figure("queue:app", at).unwrap().body else {
+            panic!("expected a queue figure");
+        };
+        assert_eq!(queue.failures.unwrap().1, tone);
+        assert_eq!(queue.traffic.contains("retries/s"), retries);
+        assert_eq!(queue.retried.iter().any(|count| *count > 0), retries);
+        let mut messages = queue.node.replicas.iter().flat_map(|one| &one.messages);
+        assert_eq!(messages.any(|one| one.0 == Message::Retry), retries);
+        assert_eq!(
+            replay.frame(at).routes.iter().any(|one| one.mark.is_some()),
+            retries
+        );
+    }
+}
+
+#[test]
+fn the_narration_and_the_figure_name_the_same_leader() {
+    for seed in 1..=3 {
+        let (run, replay) = open(&format!("lab=raft-election&seed={seed}"));
+        let mut elections = 0;
+        for event in narration::events(&run.summary) {
+            if let Some((leader, term)) = event.says.split_once(" becomes leader ") {
+                let shown = replay.figure("consensus", Instant::from_secs(event.from + 1e-6));
+                let text = shown.unwrap().description;
+                assert!(
+                    text.starts_with(&format!("{leader} is the leader {term}")),
+                    "{text}"
+                );
+                elections += 1;
+            }
+        }
+        assert!(elections > 1);
+    }
+}
+
+#[test]
+fn labels_and_checks_fit_the_scenario() {
+    let faults = open("lab=connection-stampede").0.summary.faults;
+    assert_eq!(faults[0].label, "Pod 51 not started (spare)");
+    assert_eq!(faults[1].label, "recreate deployment of Pod");
+    let ring = open("lab=partitioning&by=on%20a%20ring").0.summary;
+    assert_eq!(ring.violated().count(), 0);
+    assert!(
+        ring.topology
+            .nodes
+            .iter()
+            .any(|node| node.detail.contains("4 shards"))
+    );
+}
