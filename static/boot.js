@@ -14,8 +14,11 @@
     }
   };
 
+  /** In the frame of a <netsplit-lab>, the theme that the element has chosen. */
+  const elementTheme = self !== top ? /^netsplit-lab:(\w+)$/.exec(self.name)?.[1] : undefined;
+
   // Before anything is painted: its colours, and whether the link opens something else than the lab that is painted first.
-  const theme = asked.get("theme") ?? remembered();
+  const theme = elementTheme ?? asked.get("theme") ?? remembered();
   if (theme === "light" || theme === "dark") root.dataset.theme = theme;
   const lab = asked.get("lab") ?? root.dataset.lab;
   const framed = asked.get("embed") === "1";
@@ -122,7 +125,16 @@
     return response;
   };
 
+  const fail = (textContent) => {
+    document.body.append(Object.assign(document.createElement("p"), { role: "alert", className: "dead", textContent }));
+    root.dataset.state = "error";
+  };
+
   const start = async () => {
+    if (location.protocol === "file:") {
+      return fail('Netsplit cannot run from a file. Serve this folder over HTTP: run "python3 -m http.server --bind 127.0.0.1" in it, and open http://127.0.0.1:8000/.');
+    }
+    if (elementTheme) return late("embed-frame").catch((error) => fail(reasons(error)));
     await Promise.all([painted(), self !== top && visible()]);
     // A worker of an opaque origin is the program's own affair.
     if (!opaque) hire();
@@ -135,12 +147,7 @@
       if (binary) setTimeout(() => keep(binary).catch(() => {}), 3000);
     } catch (error) {
       console.error(error);
-      const alert = document.createElement("p");
-      alert.setAttribute("role", "alert");
-      alert.className = "dead";
-      alert.textContent = reasons(error);
-      document.body.append(alert);
-      root.dataset.state = "error";
+      fail(reasons(error));
     }
   };
 

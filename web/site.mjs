@@ -38,7 +38,7 @@ export async function generate(site, template = path.join(site, "index.html")) {
   if (!besideTests && profile !== "release") selection.push("--no-default-features");
   await run("cargo", ["build", "--quiet", ...selection, "--bin", "netsplit-site"]);
   await run(path.resolve(target, folder, "netsplit-site"), [site, template]);
-  const needed = filesIn(site).filter((name) => !/^labs\/.*\.png$|\.br$|\.d\.ts$/.test(name));
+  const needed = filesIn(site).filter((name) => !/^runtime\/|^labs\/.*\.png$|\.br$|\.d\.ts$/.test(name));
   writeFileSync(path.join(site, "files.json"), JSON.stringify(needed.map((name) => `./${name.replace(/index\.html$/, "")}`)));
 }
 

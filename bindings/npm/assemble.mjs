@@ -1,6 +1,6 @@
-// Copies the built site and the licences into the package. `npm pack` runs this before packing, and with `--clean` afterwards.
+// Copies the built site, its runtime folder and the licences into the package. `npm pack` runs this before packing, and with `--clean` afterwards.
 
-import { cpSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -28,10 +28,11 @@ function assemble() {
   }
   cpSync(built, site, { recursive: true, filter: (file) => !file.endsWith(".br") });
   for (const name of LICENCES) cpSync(path.join(root, name), path.join(here, name));
+  renameSync(path.join(site, "runtime"), path.join(here, "runtime"));
   correctBinaryNames();
   // Node's own `fetch` does not read `file:` URLs.
   writeFileSync(path.join(site, "netsplit.node.js"), `import { fetchFile as fetch } from "../fetch-file.js";\n${read("netsplit.js")}`);
 }
 
-for (const name of ["site", ...LICENCES]) rmSync(path.join(here, name), { recursive: true, force: true });
+for (const name of ["site", "runtime", ...LICENCES]) rmSync(path.join(here, name), { recursive: true, force: true });
 if (!process.argv.includes("--clean")) assemble();

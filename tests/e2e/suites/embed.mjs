@@ -230,8 +230,11 @@ export const tests = {
   "an element without a height is 560 pixels high, and the frame asks for that": async (world) => {
     const page = await posted(world, { link: `?lab=${LAB}` });
     await frameOf(page).waitFor();
-    const requested = page.evaluate(() => new Promise((resolve) => addEventListener("message", ({ data }) => data.netsplit && resolve(data))));
-    await page.locator("netsplit-lab iframe").evaluate((frame) => (frame.style.height = "450px"));
+    assert.equal(await height(page), 560);
+    await page.locator("netsplit-lab").evaluate((element) => element.setAttribute("height", "450"));
+    await page.waitForFunction(() => document.querySelector("netsplit-lab").clientHeight === 450);
+    const requested = page.evaluate(() => new Promise((resolve) => addEventListener("message", ({ data }) => data.height && resolve(data))));
+    await page.locator("netsplit-lab").evaluate((element) => element.removeAttribute("height"));
     assert.deepEqual(await requested, { netsplit: "resize", height: 560 });
     assert.equal(await height(page), 560);
   },

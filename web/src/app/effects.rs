@@ -177,8 +177,12 @@ pub(crate) fn opened(opening: InitialLink, embed: &Embed) -> State {
             .clamp(range.0, range.1.max(range.0))
             .min(state.duration());
     }
-    match embed.tried {
-        Some(index) => (*Rc::new(state).reduce(Action::Try(index))).clone(),
-        None => state,
+    state.lesson.opens_views = embed.on;
+    if let Some(change) = state.linked_step(&opening.link) {
+        state.enqueue(change);
+    } else if crate::embed::skips_introduction(&state) {
+        state.lesson.is_linked = true;
+        state.enqueue(state.change_for(crate::store::Step::Try(0)));
     }
+    state
 }

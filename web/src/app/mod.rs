@@ -24,11 +24,14 @@ use crate::evidence::panel::Panel;
 use crate::evidence::pending;
 use crate::evidence::tiles::Tiles;
 use crate::evidence::verdicts::Verdicts;
+use crate::lesson::autoplay::use_autoplay;
 use crate::lesson::banner::Banner;
+use crate::lesson::challenge;
 use crate::lesson::gallery::Gallery;
+use crate::lesson::glossary::Term;
 use crate::lesson::loading::InitialLink;
 use crate::lesson::reveal::use_reveal;
-use crate::lesson::story::{Story, use_glossary};
+use crate::lesson::story::{self, use_glossary};
 use crate::playback::comparison::Differences;
 use crate::playback::timeline::Timeline;
 use crate::playback::{requests, stage};
@@ -39,6 +42,7 @@ use crate::store::{Dialog, Handle};
 use crate::studies::StudyCard;
 use crate::ui::first_paint::{PaintStage, use_paint_stage};
 use crate::ui::quantize_cursor;
+use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use crate::workspace::guidance::Guidance;
 use crate::workspace::import::System;
@@ -66,7 +70,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
     use_drop(&state, !embed.on);
     let glossary = use_glossary(paint_stage == PaintStage::Complete && !embed.on);
     let (node_ref, (_, height)) = use_size();
-    use_embed(&state, &embed, height);
+    use_embed(&state, &embed, &node_ref, height);
     prefetch::use_hint(
         &state,
         &client,
@@ -91,6 +95,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
     };
     let sheet = sheets::use_sheet(&state);
     use_reveal(&state, paint_stage == PaintStage::Complete && !embed.on);
+    use_autoplay(&state, paint_stage == PaintStage::Complete && !embed.on);
     if embed.on {
         return html! { <div class={classes!("app", "embed", outdated)} ref={node_ref}>{ label }{ crate::embed::draw(&state, &embed, paint_stage, on_step) }</div> };
     }
@@ -102,21 +107,22 @@ pub(crate) fn App(props: &AppProps) -> Html {
             { head(&state) }
             { label }
             <Banner problems={state.problems.clone()} missing={state.missing.clone()} broken={state.broken} dispatch={state.dispatcher()} />
-            if !is_editing {
-                <Story lab={state.lab.clone()} outline={state.outline.clone()} {glossary} changed={state.lab.is_some() && state.is_changed()}
-                    done={state.done()} dispatch={state.dispatcher()} />
-            }
+            { lesson(&state, &glossary) }
             { middle(&state, paint_stage) }
             { panel::draw(&state, paint_stage) }
             if let Some(summary) = state.summary.as_ref().filter(|_| paint_stage >= PaintStage::Timeline) {
                 <Timeline summary={summary.clone()} outline={state.outline.clone()} cursor={state.cursor} event={state.event.clone()}
-                    changed={state.lab.is_some() && state.is_changed()}
                     playing={state.playing} speed={state.speed()} {on_step} dispatch={state.dispatcher()} />
             }
             { sheets::buttons(&sheet) }
             { dialog(&state, on_write) }
         </div>
     }
+}
+
+fn lesson(state: &Handle, glossary: &Shared<Vec<Term>>) -> Html {
+    let story = || html! { if state.editing.is_none() { { story::draw(state, glossary) } } };
+    challenge::draw(state).unwrap_or_else(story)
 }
 
 fn head(state: &Handle) -> Html {
@@ -138,6 +144,7 @@ fn middle(state: &Handle, paint_stage: PaintStage) -> Html {
     let dispatch = state.dispatcher();
     let why = state.why.clone().filter(|(run, _)| *run == state.shown);
     let why = why.map(|(_, why)| why);
+    let is_guided = !state.outline.tries.is_empty() && state.editing.is_none();
     let has_panel = paint_stage >= PaintStage::Panel;
     let results = html! {
         <>
@@ -146,14 +153,15 @@ fn middle(state: &Handle, paint_stage: PaintStage) -> Html {
                 <Differences baseline={baseline.clone()} design={state.design().clone()} seed={state.seed()}
                     names={state.names.clone()} dispatch={dispatch.clone()} />
             }
-            <Verdicts is_stale={state.is_stale()} summary={summary.clone()} baseline={state.baseline.clone()} proof={state.evidence_view.proof.clone()}
-                entries={state.evidence_view.proof.as_ref().map(|_| state.entries.clone())} dispatch={dispatch.clone()} />
+            <Verdicts highlighted={(*state.highlighted).clone()} is_dragging={state.is_dragging() && state.slider.is_some()}
+                is_stale={state.is_stale()} summary={summary.clone()} baseline={state.baseline.clone()} proof={state.evidence_view.proof.clone()}
+                entries={state.evidence_view.proof.as_ref().filter(|_| state.original.locks().is_none()).map(|_| state.entries.clone())} dispatch={dispatch.clone()} />
             <Tiles featured={state.outline.tiles.clone()} summary={summary.clone()} baseline={state.baseline.clone()} highlighted={state.highlighted.clone()}
-                before={state.before_try.clone().filter(|_| state.is_current())} {cursor} dispatch={has_panel.then(|| dispatch.clone())} />
+                defaults={state.default_results()} {cursor} dispatch={has_panel.then(|| dispatch.clone())} />
         </>
     };
     html! {
-        <main class={classes!("main", state.evidence_view.proof.is_some().then_some("with-evidence"))} aria-busy={state.is_pending().then_some("true")}>
+        <main class={classes!("main", is_guided.then_some("guided"), state.evidence_view.proof.is_some().then_some("with-evidence"))} aria-busy={state.is_pending().then_some("true")}>
             if state.editing.is_some() {
                 { workspace::draw(state, results) }
             } else {

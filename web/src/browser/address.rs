@@ -4,7 +4,7 @@ use netsplit_core::link::Link;
 use wasm_bindgen::JsValue;
 use web_sys::Location;
 
-use super::window;
+use super::{host, window};
 use crate::browser;
 
 /// URL length, in characters, above which some applications truncate links.
@@ -15,6 +15,9 @@ pub const TOO_LONG: usize = 8_000;
 
 /// Returns the query and the fragment. If they name no scenario, the lab comes from `data-lab`.
 pub fn parts() -> (String, String) {
+    if let Some(parts) = host::text("query").zip(host::text("fragment")) {
+        return parts;
+    }
     let location = window().location();
     let query = part(&location, Location::search);
     let fragment = part(&location, Location::hash);
@@ -35,11 +38,34 @@ fn part(location: &Location, read: impl Fn(&Location) -> Result<String, JsValue>
 
 /// The site's base URL, which is available even in a sandboxed frame.
 pub fn base() -> String {
+    if let Some(home) = host::text("home") {
+        return home;
+    }
     let base = browser::document().base_uri().ok().flatten();
     let base = base.unwrap_or_default();
     let path = base.split(['?', '#']).next().unwrap_or_default();
     path.rsplit_once('/')
         .map_or_else(String::new, |(folder, _)| format!("{folder}/"))
+}
+
+/// The URL of a link such as `?lab=quorum&w=1`. It leads to the lab's own page, because a static host cannot vary the title and
+/// picture of a link preview by query. The site generator writes those pages, and the `base` element that shows that they exist.
+pub fn absolute(link: &str) -> String {
+    let (query, fragment) = Link::parts(link);
+    let has_pages = matches!(browser::document().query_selector("base"), Ok(Some(_)));
+    let is_embed = query.split('&').any(|pair| pair == "embed=1");
+    match Link::lab_of(query, fragment).filter(|_| has_pages && !is_embed) {
+        Some(lab) => format!("{}labs/{lab}/{link}", base()),
+        None => base() + link,
+    }
+}
+
+/// The URL for the address bar. A page that was opened by its file name keeps it, because its host may not serve folders.
+fn in_address_bar(link: &str) -> String {
+    if part(&window().location(), Location::pathname).ends_with('/') {
+        return absolute(link);
+    }
+    format!("{}index.html{link}", base())
 }
 
 /// The current URL.
@@ -67,6 +93,7 @@ pub fn current_with(name: &str, value: &str) -> String {
 
 /// Adds a browser history entry.
 pub fn push(address: &str) {
+    let address = &in_address_bar(address);
     let history = window().history();
     let _ =
         history.and_then(|history| history.push_state_with_url(&JsValue::NULL, "", Some(address)));
@@ -74,6 +101,7 @@ pub fn push(address: &str) {
 
 /// Replaces the URL of the current history entry. Does nothing in a frame that forbids it.
 pub fn replace(address: &str) {
+    let address = &in_address_bar(address);
     let history = window().history();
     let _ = history
         .and_then(|history| history.replace_state_with_url(&history.state()?, "", Some(address)));

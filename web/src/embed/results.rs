@@ -73,7 +73,7 @@ fn checks(summary: &Summary) -> Vec<Check<'_>> {
     all
 }
 
-fn word(holds: Holds) -> &'static str {
+pub(super) fn word(holds: Holds) -> &'static str {
     match holds {
         Holds::Yes => "passed",
         Holds::No => "failed",

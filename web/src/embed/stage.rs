@@ -9,6 +9,7 @@ use netsplit_picture::layout::{Direction, Layout};
 use yew::prelude::*;
 
 use super::options::{Embed, Pictures};
+use crate::browser::host;
 use crate::evidence::panel::Panel;
 use crate::playback::diagram::{Positions, layout, mark};
 use crate::playback::figure::interactive;
@@ -78,9 +79,13 @@ struct FittedDiagramProps {
 }
 
 /// The architecture diagram, in the direction that needs less shrinking.
+///
+/// A hosted embed grows instead, because the smallest text is 11 pixels at full size. Its layout must not depend on its height.
 #[component]
 fn FittedDiagram(props: &FittedDiagramProps) -> Html {
     let (node_ref, (width, height)) = use_size();
+    let grows = host::is_present();
+    let height = if grows { f64::INFINITY } else { height };
     let scale = move |layout: &Layout| (width / layout.width).min(height / layout.height);
     let topology = &props.topology;
     let layout = use_memo(
@@ -110,14 +115,18 @@ fn FittedDiagram(props: &FittedDiagramProps) -> Html {
         ..Marks::default()
     };
     let drawn = diagram::draw(topology, &layout, &props.frame, &marks);
-    let pixels = |length: f64| (length * scale(&layout).min(MAX_SCALE)).floor().to_string();
+    let pixels = |length: f64| {
+        let fitted = (length * scale(&layout).min(MAX_SCALE)).floor();
+        if grows { length.ceil() } else { fitted }.to_string()
+    };
+    let tabindex = (grows && drawn.width > width).then_some("0");
     let attributes = vec![
         ("data-diagram", String::new()),
         ("width", pixels(drawn.width)),
         ("height", pixels(drawn.height)),
     ];
     html! {
-        <div class="e-diagram" ref={node_ref}>{ scene::draw(&drawn, attributes) }</div>
+        <div class="e-diagram" {tabindex} ref={node_ref}>{ scene::draw(&drawn, attributes) }</div>
     }
 }
 

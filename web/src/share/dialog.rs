@@ -12,6 +12,7 @@ use yew::prelude::*;
 use super::embed_code::Embedding;
 use super::export::Export;
 use super::files;
+use super::html_file::HtmlFile;
 use crate::browser::address::{LONG, TOO_LONG};
 use crate::browser::{self, scripts};
 use crate::store::{Action, Dispatch, State};
@@ -62,6 +63,7 @@ pub(crate) fn Share(props: &ShareProps) -> Html {
             }
             <Snippet name="Link" text={link.clone()} />
             <Snippet name="Markdown" text={format!("[{title}]({link})")} />
+            <HtmlFile state={props.state.clone()} moment={*moment} />
             <Embedding state={props.state.clone()} moment={*moment} />
             <h3>{ "Scenario file" }</h3>
             <div class="buttons">

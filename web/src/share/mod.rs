@@ -8,4 +8,5 @@ pub(crate) mod embed_code;
 pub(crate) mod export;
 pub(crate) mod files;
 pub(crate) mod gif;
+mod html_file;
 pub(crate) mod images;

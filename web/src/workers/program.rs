@@ -6,7 +6,7 @@ use wasm_bindgen::prelude::wasm_bindgen;
 use web_sys::{Worker, WorkerOptions, WorkerType};
 
 use super::protocol::set;
-use crate::browser::{self, address};
+use crate::browser::{self, address, host};
 
 #[wasm_bindgen]
 extern "C" {
@@ -71,6 +71,9 @@ fn message(address: &JsValue, module: &JsValue, start: &str) -> JsValue {
 
 /// A new worker, if the browser allows one here.
 pub(crate) fn spawn() -> Option<Worker> {
+    if host::is_present() {
+        return host::call("spawn", &JsValue::NULL).map(Worker::from);
+    }
     if browser::window().origin() == "null" {
         let script = opaque_origin_boot(&address::base());
         return browser::with_object_url(&script, "text/javascript", |address| {

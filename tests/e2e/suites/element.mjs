@@ -1,0 +1,265 @@
+// <netsplit-lab> with blocks, from the site and from a package CDN, and the downloaded HTML file.
+
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { pathToFileURL } from "node:url";
+import { deflateRawSync } from "node:zlib";
+import { FULL, PREFIX, RELEASE, SITE } from "../harness.mjs";
+import { BUTTON, button, cursor, metrics, small, violations } from "../page.mjs";
+
+/** @typedef {import("../harness.mjs").World} World */
+/** @typedef {import("playwright-core").Page} Page */
+/** @typedef {import("playwright-core").Locator} Locator */
+
+const TYPES = { ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml" };
+const HOSTS = {
+  "a package CDN": { folder: path.join(SITE, "runtime"), types: TYPES, headers: { "access-control-allow-origin": "*" } },
+  "a site without CORS": { folder: SITE, types: { ...TYPES, ".html": "text/html" } },
+};
+const [CDN] = Object.values(HOSTS);
+
+const MARKUP = "</script><img src=x onerror=alert(1)>";
+const YAML = `v: 1
+duration: 2s
+nodes: { users: { kind: client }, db: { kind: store } }
+workload: { users: { loop: open, to: db, rate: 50/s } }
+`;
+
+/** @param {import("node:http").RequestListener} handler */
+async function listen(handler) {
+  const server = createServer(handler).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  return { origin: `http://127.0.0.1:${server.address().port}`, close: () => server.close().closeAllConnections() };
+}
+
+/**
+ * A test on a post whose script comes from another origin. Nothing may be cached, so `served` lists every download.
+ * @param {{ body: string, host?: object, files?: Record<string, string>, options?: object }} post
+ * @param {(page: Page, served: { name: string, bytes: number }[], world: World) => Promise<void>} check
+ */
+const onPost = ({ body, host = CDN, files = {}, options }, check) => async (world) => {
+  const served = [];
+  const assets = await listen(({ url }, response) => {
+    const name = new URL(url, "http://localhost").pathname.slice(PREFIX.length) || "index.html";
+    const content = existsSync(path.join(host.folder, name)) ? readFileSync(path.join(host.folder, name)) : "";
+    served.push({ name, bytes: content.length });
+    const headers = { "content-type": host.types[path.extname(name)] ?? "text/plain", "cache-control": "no-store", ...host.headers };
+    response.writeHead(content ? 200 : 404, headers).end(content);
+  });
+  const head = `<!doctype html><html lang="en"><title>A post</title><link rel="icon" href="data:,"><script async src="${assets.origin}${PREFIX}embed.js"></script>`;
+  const pages = { "/post/": `${head}<body style="margin:16px">${body}`, ...files };
+  const blog = await listen(({ url }, response) => response.writeHead(url in pages ? 200 : 404, { "content-type": "text/html; charset=utf-8" }).end(pages[url]));
+  try {
+    Object.assign(world, { origin: assets.origin, blog: blog.origin });
+    const page = await world.fresh(options);
+    await page.goto(`${blog.origin}/post/`);
+    await check(page, served, world);
+  } finally {
+    [assets, blog].forEach((server) => server.close());
+  }
+};
+
+const block = (text, attributes = "") => `<netsplit-lab ${attributes}>\n${text.replaceAll("<", "&lt;")}</netsplit-lab>`;
+const lab = (page, index = 0) => page.locator("netsplit-lab").nth(index);
+const inside = (element) => element.locator("iframe").contentFrame();
+const reveal = (element) => element.evaluate((own) => own.scrollIntoView());
+const assign = (element, name, value) => element.evaluate((own, pair) => own.setAttribute(...pair), [name, value]);
+
+/**
+ * Scrolls to an element, waits for its run and returns its result.
+ * @param {Locator} element
+ */
+async function started(element) {
+  await reveal(element);
+  await element.page().waitForFunction((own) => own.result, await element.elementHandle());
+  await inside(element).locator("html[data-state=ready]").waitFor();
+  return element.evaluate((own) => own.result);
+}
+
+/**
+ * The detail of the `result` event that an action causes.
+ * @param {Page} page
+ * @param {() => Promise<unknown>} act
+ */
+async function resultOf(page, act) {
+  await page.evaluate(() => {
+    self.latest = null;
+    document.addEventListener("result", ({ detail }) => (self.latest = detail), { once: true });
+  });
+  await act();
+  return (await page.waitForFunction(() => self.latest)).jsonValue();
+}
+
+/** Runs in a frame. Lists text under 11 px, and content that is cut off. */
+async function illegible(root) {
+  for (let frame = 0; frame < 10; frame += 1) await new Promise(requestAnimationFrame);
+  const hasText = (element) => element.checkVisibility() && [...element.childNodes].some((node) => node.data?.trim());
+  const size = (element) => parseFloat(getComputedStyle(element).fontSize) * (element.getScreenCTM?.().a ?? 1);
+  const tiny = [...root.querySelectorAll(".e-frame *")].filter((element) => hasText(element) && size(element) < 10.99);
+  const isCut = (svg) => svg.getBoundingClientRect().height > svg.parentElement.clientHeight + 1;
+  return [
+    ...tiny.map((element) => `"${element.textContent}" has ${size(element)} px`),
+    (root.scrollHeight > innerHeight + 1 || root.scrollWidth > innerWidth) && `the content is ${root.scrollWidth}x${root.scrollHeight}`,
+    [...root.querySelectorAll(".e-pane svg.p-scene")].some(isCut) && "a picture is cut off",
+  ].filter(Boolean);
+}
+
+const BLOCKS = FULL ? 10 : 3;
+const sharing = Object.entries(HOSTS).map(([name, host]) => [
+  `${BLOCKS} blocks from ${name} start when seen and download each binary once`,
+  onPost({ host, body: `<p style="height:2000px">Text</p>${block(YAML).repeat(BLOCKS)}` }, async (page, served) => {
+    await lab(page).locator("iframe").waitFor();
+    await page.waitForTimeout(300);
+    assert.deepEqual(served.map((file) => file.name), ["embed.js"]);
+    assert.ok(served[0].bytes < 30_000);
+    const first = await started(lab(page));
+    assert.equal(await lab(page, BLOCKS - 1).evaluate((own) => own.result), null);
+    for (let index = 1; index < BLOCKS; index += 1) assert.deepEqual(await started(lab(page, index)), first);
+    assert.deepEqual(served.flatMap((file) => /^netsplit-(\w+)-.*wasm/.exec(file.name)?.[1] ?? []).sort(), ["tools", "web"]);
+  }),
+]);
+
+const LABS = FULL ? JSON.parse(readFileSync(path.join(SITE, "labs/index.json"), "utf8")).map(({ id }) => id) : ["start", "quorum"];
+const legible = onPost({ body: "", options: { viewport: { width: 360, height: 700 } } }, async (page) => {
+  const problems = [];
+  for (const attributes of LABS.flatMap((id) => [`lab="${id}" view="diagram"`, `lab="${id}" view="both" steps`])) {
+    await page.evaluate((html) => (document.body.innerHTML = html), block("", `${attributes} height="420"`));
+    await started(lab(page));
+    for (const problem of await inside(lab(page)).locator("html").evaluate(illegible)) problems.push(`${attributes}: ${problem}`);
+  }
+  assert.deepEqual(problems, []);
+});
+if (FULL) legible.minutes = 12;
+
+/**
+ * Downloads a link as HTML, opens the file and checks that it shows the same numbers without any request.
+ * @param {string} link
+ * @param {(file: Page) => Promise<void>} check
+ */
+const downloaded = (link, check) => async (world) => {
+  const page = await world.open(link);
+  const expected = await metrics(page);
+  await button(page, BUTTON.share).click();
+  // The driver of Firefox does not report downloads.
+  await page.evaluate(() => {
+    const { createObjectURL } = URL;
+    URL.createObjectURL = (blob) => createObjectURL((self.saved = blob));
+    HTMLAnchorElement.prototype.click = () => {};
+  });
+  await button(page, "Download as HTML").click();
+  const html = await (await page.waitForFunction(() => self.saved)).evaluate((blob) => blob.text());
+  if (RELEASE) assert.ok(Buffer.byteLength(html) <= 4_000_000, `the file has ${Buffer.byteLength(html)} bytes`);
+  const folder = mkdtempSync(path.join(tmpdir(), "netsplit-file-"));
+  try {
+    writeFileSync(path.join(folder, "lab.html"), html);
+    const [file, address, requests] = [await world.fresh(), pathToFileURL(path.join(folder, "lab.html")).href, []];
+    file.on("request", (request) => requests.push(request.url()));
+    await file.goto(address);
+    await file.locator("html[data-state=ready]").waitFor();
+    const shown = Object.entries(await metrics(file)).filter(([id]) => id in expected);
+    assert.ok(shown.length > 0);
+    for (const [id, value] of shown) assert.equal(value, expected[id], id);
+    await file.locator("[data-control] [type=range]").first().press("ArrowRight");
+    await file.locator('html[data-state=ready][data-run="2"]').waitFor();
+    await check(file);
+    assert.deepEqual(requests.filter((url) => url !== address && !/^(blob|data):/.test(url)), []);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+};
+
+const STEPS = `lab: start
+set: { attempts: 2 }
+steps:
+  - { text: "${MARKUP}", set: { rate: 50/s }, at: 3s, figure: diagram }
+  - { text: No retries., set: { attempts: 1 } }`;
+
+/** @type {Record<string, (world: World) => Promise<void>>} */
+export const tests = {
+  ...Object.fromEntries(sharing),
+  [`on a phone, ${LABS.length} labs have no text under 11 px and nothing cut off`]: legible,
+
+  "attributes steer a running block, and results are reported": onPost({ body: block("lab: start\ncontrols: [rate]") }, async (page) => {
+    const [element, frame] = [lab(page), inside(lab(page))];
+    const first = await started(element);
+    const dragged = await resultOf(page, () => frame.locator("[data-control=rate] [type=range]").press("ArrowLeft"));
+    assert.notEqual(dragged.controls.rate, first.controls.rate);
+    const steered = await resultOf(page, () => assign(element, "attempts", "2"));
+    assert.deepEqual(steered.controls, { ...dragged.controls, attempts: "2" });
+    assert.ok(steered.metrics.availability.text.startsWith((await metrics(page.frames()[1])).availability));
+    await assign(element, "attempts", "many");
+    await frame.getByRole("alert").getByText(/attempts: .*many/).waitFor();
+    assert.deepEqual(await resultOf(page, () => element.evaluate((own) => own.removeAttribute("attempts"))), first);
+    assert.equal((await resultOf(page, () => assign(element, "seed", "7"))).seed, 7);
+  }),
+
+  "steps set the text, settings, time and figure": onPost({ body: block(STEPS) }, async (page) => {
+    const frame = inside(lab(page));
+    const go = (way) => resultOf(page, () => frame.locator(`[data-go=${way}]`).click());
+    const first = await started(lab(page));
+    assert.deepEqual([first.controls.attempts, first.controls.rate], ["2", "50/s"]);
+    assert.equal(await frame.locator(".step-text").innerText(), MARKUP);
+    assert.equal(await cursor(frame), 3);
+    await frame.locator("[data-diagram]").waitFor();
+    assert.equal((await go("next")).controls.attempts, "1");
+    assert.deepEqual(await go("back"), first);
+  }),
+
+  "bad blocks show their line, while JSON and a src file run": onPost(
+    {
+      body: block(`lab: start\nset:\n  attempts: "${MARKUP}"`) + block("lab: quorom") + block("", 'src="gone.yaml"') + block("", 'src="shop.yaml"') + block('{ "src": "shop.yaml" }'),
+      files: { "/shop.yaml": YAML },
+    },
+    async (page, _, world) => {
+      world.absent = /\.yaml$/;
+      for (const [index, expected] of [/Line 3: .*<img src=x/s, /Line 1: .*quorum/, /gone\.yaml: expected status 200, found 404/].entries()) {
+        await reveal(lab(page, index));
+        assert.match(await lab(page, index).getByRole("alert").innerText(), expected);
+      }
+      const result = await started(lab(page, 3));
+      assert.deepEqual(await started(lab(page, 4)), result);
+      await assign(lab(page), "source", YAML);
+      assert.deepEqual(await started(lab(page)), result);
+    },
+  ),
+
+  "the theme follows the page, and playback stops off screen": onPost(
+    { body: `${block("", 'lab="start" autoplay="1" t="0s"')}<p style="margin-top:3000px">End</p>`, options: { colorScheme: "dark" } },
+    async (page) => {
+      const frame = inside(lab(page));
+      await started(lab(page));
+      assert.equal(await frame.locator("html").getAttribute("data-theme"), "light");
+      await button(frame, BUTTON.pause).waitFor();
+      await reveal(page.getByText("End"));
+      await button(frame, BUTTON.play).waitFor();
+      await reveal(lab(page));
+      await button(frame, BUTTON.pause).click();
+      await page.evaluate(() => (document.body.style.background = "oklch(0.2 0.02 250)"));
+      await frame.locator("html[data-theme=dark]").waitFor();
+      await assign(lab(page), "theme", "light");
+      await frame.locator("html[data-theme=light]").waitFor();
+    },
+  ),
+
+  "a downloaded lab runs from a file, with its steps": downloaded("?lab=quorum&seed=7&step=1", async (file) => {
+    await file.locator("[data-go=next]").click();
+    await file.locator('html[data-state=ready] [data-step="2"]').waitFor();
+    assert.deepEqual(await violations(file), []);
+  }),
+
+  "a downloaded design keeps its title as text": downloaded(`#s1=${deflateRawSync(JSON.stringify({ ...small(), title: MARKUP })).toString("base64url")}`, async (file) => {
+    assert.equal(await file.locator("h1").innerText(), MARKUP);
+  }),
+
+  "the site says to serve its folder when it is opened from disk": async (world) => {
+    const page = await world.fresh();
+    await page.goto(pathToFileURL(path.join(SITE, "index.html")).href);
+    assert.match(await page.getByRole("alert").innerText(), /Serve this folder over HTTP/);
+    // The browser refuses to preload a module from a file.
+    world.complaints = world.complaints.filter((complaint) => !/CORS|ERR_FAILED/.test(complaint));
+  },
+};

@@ -1,0 +1,53 @@
+// Turns a block into a link. The parser is in the tools binary; this module fetches the files that it needs.
+
+import { compile, home } from "./binaries.js";
+import { request } from "./parent.js";
+
+/** @import { Block, Build, Config } from "../protocol" */
+
+const MAX_EXCERPT = 200;
+
+/** @type {Promise<unknown> | undefined} */
+let loading;
+
+/** @param {string} name */
+async function labFile(name) {
+  const response = await fetch(`${home}labs/${encodeURIComponent(name)}.json`);
+  if (!response.ok) throw new Error(`Could not download ${response.url}: expected status 200, found ${response.status}.`);
+  return response.text();
+}
+
+/**
+ * @param {Build["tools"]} tools
+ * @param {string} text
+ * @param {string} [base] The address of the block's own file.
+ * @returns {Promise<Block>}
+ */
+async function parse({ resolveBlock, labs }, text, base) {
+  const { needs, ...block } = JSON.parse(resolveBlock(text));
+  if (!needs) return block;
+  let source;
+  if ("src" in needs) source = (await request("read", { src: needs.src, base })).text;
+  else if (labs.includes(needs.lab)) source = await labFile(needs.lab);
+  return JSON.parse(source === undefined ? resolveBlock(text, undefined, "src" in needs ? [] : labs) : resolveBlock(text, source));
+}
+
+/**
+ * @param {Build["tools"]} tools
+ * @param {Config} config
+ * @returns {Promise<Block>}
+ */
+export async function readBlock(tools, { source, src }) {
+  if ((source ?? src) === undefined) return {};
+  if (source !== undefined && src !== undefined) return { errors: [{ message: "Expected either the attribute src or source, found both." }] };
+  await (loading ??= compile(tools.file).then((module) => tools.init({ module_or_path: module })));
+  const { text, url, failure } = source === undefined ? await request("read", { src }) : { text: source };
+  if (text === undefined) return { errors: [{ message: `Could not load ${src}: ${failure}.` }] };
+  const block = await parse(tools, text, url);
+  const lines = text.split("\n");
+  for (const error of block.errors ?? []) {
+    error.excerpt = lines[(error.line ?? 0) - 1]?.trim().slice(0, MAX_EXCERPT);
+    if (src) error.message += ` (in ${src})`;
+  }
+  return block;
+}

@@ -1,0 +1,34 @@
+// Starts the embed. web/src/browser/host.rs is the other end of `netsplitHost`.
+
+/** @import { Apply, Build } from "../protocol" */
+
+/**
+ * @typedef {object} Host
+ * @property {string} query
+ * @property {string} fragment
+ * @property {string} home The folder that contains `labs/`.
+ * @property {string} site The target of "Open in Netsplit"; empty for none.
+ * @property {boolean} steps
+ * @property {(json: string) => void} [report] Receives the result of each run.
+ */
+
+/**
+ * @param {Build} build
+ * @param {WebAssembly.Module} module
+ * @param {Host} host
+ * @returns {Promise<Apply>}
+ */
+export async function openEmbed({ engine, worker }, module, host) {
+  await engine.init({ module_or_path: module });
+  // A worker's script cannot come from another origin or from a file.
+  const script = URL.createObjectURL(new Blob([worker], { type: "text/javascript" }));
+  return new Promise((connect, reject) => {
+    const spawn = () => {
+      const started = new Worker(script);
+      started.addEventListener("error", () => reject(new Error("Could not start a Web Worker. The page's Content Security Policy must allow worker-src blob:.")));
+      return started;
+    };
+    Object.assign(self, { netsplitHost: { ...host, connect, spawn } });
+    engine.openPage();
+  });
+}

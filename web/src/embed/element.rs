@@ -1,0 +1,84 @@
+//! Connects an embed to `<netsplit-lab>`: attribute changes come in, and results go out.
+
+use netsplit_core::link::{RESERVED_NAMES, VIEW_NAMES};
+use netsplit_core::summary::Summary;
+use netsplit_core::time::Span;
+use serde_json::Value;
+use wasm_bindgen::prelude::Closure;
+use yew::prelude::*;
+
+use super::options::all_controls;
+use super::results::word;
+use crate::browser::host;
+use crate::browser::theme::Theme;
+use crate::store::{Action, Handle, State};
+
+/// Does nothing without a host.
+#[hook]
+pub(super) fn use_element(state: &Handle) {
+    let dispatch = state.dispatcher();
+    use_effect_with((), move |()| {
+        let apply = move |name: String, value: String| {
+            let action = action(name, value);
+            action.map(|action| dispatch.dispatch(action)).is_some()
+        };
+        let apply = Closure::<dyn Fn(String, String) -> bool>::new(apply);
+        host::call("connect", &apply.into_js_value());
+    });
+    let reported = use_mut_ref(|| 0);
+    let is_final = state.is_current() && !state.is_changing() && !state.is_preview();
+    if let Some(summary) = state.summary.as_ref().filter(|_| is_final)
+        && reported.replace(state.shown) != state.shown
+        && host::is_present()
+    {
+        host::call("report", &result(state, summary).to_string().into());
+    }
+}
+
+/// The action that changes a link parameter. `None` if the link must be opened again, which also reports an invalid value.
+fn action(name: String, text: String) -> Option<Action> {
+    Some(match name.as_str() {
+        "theme" => Action::Theme(Theme::named(&text)?),
+        "seed" => Action::Seed(text.parse().ok()?),
+        "t" => Action::Seek(text.parse::<Span>().ok()?.as_secs()),
+        "step" => Action::Step(crate::store::Step::Try(
+            text.parse::<u32>().ok()?.checked_sub(1)?,
+        )),
+        "autoplay" if text == "0" || text == "1" => Action::Play(text == "1"),
+        "figure" => return None,
+        other if VIEW_NAMES.contains(&other) || RESERVED_NAMES.contains(&other) => return None,
+        _ => Action::Set {
+            name,
+            text,
+            dragging: false,
+        },
+    })
+}
+
+/// The `detail` of the `result` event.
+fn result(state: &State, summary: &Summary) -> Value {
+    let mut result = Value::Null;
+    for key in ["metrics", "verdicts", "objectives", "controls"] {
+        result[key] = Value::Object(serde_json::Map::new());
+    }
+    for metric in &summary.metrics {
+        let entry = &mut result["metrics"][metric.id.as_str()];
+        entry["name"] = metric.name.as_str().into();
+        entry["value"] = metric.value.into();
+        entry["text"] = metric.value.map(|value| metric.unit.print(value)).into();
+    }
+    for verdict in &summary.verdicts {
+        result["verdicts"][verdict.id.as_str()] = word(verdict.holds).into();
+    }
+    for slo in &summary.objectives {
+        result["objectives"][slo.want.as_str()] = word(slo.holds).into();
+    }
+    for control in all_controls(state.design()) {
+        result["controls"][control.name.as_str()] = control.text.as_str().into();
+    }
+    result["seed"] = state.seed().into();
+    result["truncated"] = summary.truncated.clone().into();
+    let missing = state.missing.iter().map(|missing| &missing.message);
+    result["problems"] = state.problems.iter().chain(missing).cloned().collect();
+    result
+}

@@ -1,0 +1,41 @@
+//! Download as HTML. `web/element/download.js` assembles the file.
+
+use js_sys::futures::spawn_local;
+use yew::prelude::*;
+
+use super::embed_code::EmbeddingProps;
+use crate::browser::{self, scripts};
+use crate::embed::options::all_controls;
+
+#[component]
+pub(super) fn HtmlFile(props: &EmbeddingProps) -> Html {
+    let status = use_state(|| None::<String>);
+    let (state, moment, set_status) = (props.state.clone(), props.moment, status.setter());
+    let onclick = move |_: MouseEvent| {
+        let controls = all_controls(state.design());
+        let names: Vec<_> = controls.iter().map(|one| one.name.as_str()).collect();
+        let view = [
+            ("embed", "1".to_owned()),
+            ("view", "both".to_owned()),
+            ("controls", names.join(",")),
+        ];
+        let link = state.link(moment, &view);
+        let name = format!("{}.html", state.lab.as_deref().unwrap_or("scenario"));
+        let set_status = set_status.clone();
+        set_status.set(Some("Preparing the file\u{2026}".to_owned()));
+        spawn_local(async move {
+            let text = scripts::call("download", "standaloneHtml", &link.into()).await;
+            let saved = text.map(|text| browser::save(&name, "text/html", &text));
+            set_status.set(saved.err());
+        });
+    };
+    html! {
+        <>
+            <h3>{ "Offline copy" }</h3>
+            <div class="buttons"><button type="button" {onclick}>{ "Download as HTML" }</button></div>
+            <p class="source" aria-live="polite">
+                { status.as_deref().unwrap_or("One file with this design, its sliders and its steps. It needs no server or network.") }
+            </p>
+        </>
+    }
+}
