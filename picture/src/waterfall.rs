@@ -83,7 +83,7 @@ impl Rows {
                 .x(lane.from)
                 .min(self.right() - Face::Small.width(&fitted));
             let y = middle - thickness / 2.0 + 6.0;
-            (Point::new(x, y - 3.0), Anchor::Start, (y, thickness))
+            (Point::new(x, y - 3.5), Anchor::Start, (y, thickness))
         };
         let class = match lane.tone {
             Tone::Plain => "",
@@ -144,17 +144,22 @@ impl Rows {
             ));
         }
         if lane.tone == Tone::Bad {
-            all.push(Element::rect("f-line f-bad", whole.grown(1.0), 0.0));
+            all.push(Element::rect("f-line f-bad", whole, 0.0));
+        }
+        // The caller stopped waiting here, and the callee continued.
+        if self.axis.x(end(lane)) > whole.right() + THIN {
+            let mark = Rect::new(whole.right() - 1.0, top - 2.0, 2.5, height + 4.0);
+            all.push(Element::rect("p-failure", mark, 0.0));
         }
         all
     }
 
-    fn is_point(&self, lane: &Lane) -> bool {
+    pub(crate) fn is_point(&self, lane: &Lane) -> bool {
         self.axis.x(end(lane)) - self.axis.x(lane.from) < 3.0
     }
 
     pub(crate) fn is_visible(&self, &(from, to, _): &(f64, f64, Spent)) -> bool {
-        self.axis.x(to) - self.axis.x(from) >= 1.0
+        self.axis.x(to) - self.axis.x(from) >= 0.5
     }
 }
 

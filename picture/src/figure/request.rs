@@ -124,7 +124,8 @@ fn legend(canvas: &mut Canvas, rows: &Rows, lanes: &[&Lane], hidden: usize, area
         right -= Text::SMALL.width(&text) + 6.0;
     }
     for (spent, name) in LEGEND {
-        let mut segments = lanes.iter().flat_map(|lane| &lane.segments);
+        let bars = lanes.iter().filter(|lane| !rows.is_point(lane));
+        let mut segments = bars.flat_map(|lane| &lane.segments);
         let width = 13.0 + Text::SMALL.width(name);
         if at.x + width <= right && segments.any(|own| own.2 == spent && rows.is_visible(own)) {
             canvas.push(Element::rect(

@@ -2,7 +2,6 @@
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::plan::Change;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Outcome;
 
@@ -11,8 +10,8 @@ use super::journey::{Attempt, Call, Task};
 use super::lanes::joined;
 use super::notes::Fact;
 use super::spent::Place;
-use super::traced::Traced;
-use super::{RequestTrace, Spent, duration};
+use super::traced::{Traced, settings_at};
+use super::{RequestTrace, Spent, duration, times};
 use crate::figures::consensus::Caption;
 use crate::node_kinds::RaceKind;
 
@@ -84,47 +83,33 @@ pub(super) fn of(traced: &[Traced<'_>], example: &Example) -> Caption {
 
 fn finding(own: &Traced<'_>, rival: &Traced<'_>, finding: &Finding) -> Option<(String, Tone)> {
     let (number, other) = (own.number, rival.number);
+    let holder = if number == other {
+        "another of its calls".to_owned()
+    } else {
+        format!("#{other}")
+    };
     let stale = |process: u32, verb: &str| {
-        let old = own
-            .journey
-            .tasks
-            .iter()
-            .map(Task::token)
-            .find(|token| *token > 0)
-            .unwrap_or(0);
-        let new = rival
-            .journey
-            .tasks
-            .iter()
-            .map(Task::token)
-            .max()
-            .unwrap_or(0);
+        let (old, new) = (
+            tokens(own).min().unwrap_or(0),
+            tokens(rival).max().unwrap_or(0),
+        );
         let store = own.plan.process_label(process);
         format!(
-            "#{number} lost its lock, which passed to #{other} with token {new}. It then wrote with its old token {old}, and {store} {verb} the write."
+            "#{number} lost its lock to {holder} (token {new}). It then wrote with its old token {old}, and {store} {verb} the write."
         )
     };
     let reason = match finding {
         Finding::Latency | Finding::Failure | Finding::KeyedRetry => return None,
-        Finding::Duplicate(process) => {
-            let times = 1 + own
-                .notes
-                .iter()
-                .filter(|note| {
-                    matches!(note.fact, Fact::Duplicate)
-                        && own.node(note.process) == own.node(*process)
-                })
-                .count();
-            let timed_out = own.awaited().iter().any(|(call, attempt)| {
-                call.attempts.len() > 1 && attempt.outcome == Some(Outcome::Timeout)
-            });
-            let cause = if timed_out {
-                "The caller timed out and retried, but a timeout does not undo an attempt."
-            } else {
-                "The write was delivered more than once."
-            };
-            let store = &own.plan.shape.topology.nodes[own.node(*process)].label;
-            format!("{cause} {store} executed the write of request #{number} {times} times.")
+        Finding::Duplicate(process) => duplicate(own, own.node(*process)),
+        Finding::Race(RaceKind::Violation) => {
+            own.notes.iter().find_map(|note| match &note.fact {
+                Fact::Transaction(access) => Some(format!(
+                    "Request #{number} committed {}, which violates the invariant {}.",
+                    access.writes,
+                    access.violates.as_ref()?
+                )),
+                _ => None,
+            })?
         }
         Finding::Race(RaceKind::LostUpdate(_)) => format!(
             "#{number} read a value before #{other} committed a change to it, then wrote a result based on the old value. The update of #{other} is lost."
@@ -139,7 +124,7 @@ fn finding(own: &Traced<'_>, rival: &Traced<'_>, finding: &Finding) -> Option<(S
             return Some((reason, Tone::Good));
         }
         Finding::TwoHolders => {
-            format!("#{number} was still in its locked step when the lock passed to #{other}.")
+            format!("#{number} was still in its locked step when the lock passed to {holder}.")
         }
         Finding::StaleWrite(process) => stale(*process, "accepted"),
         Finding::Fenced(process) => return Some((stale(*process, "rejected"), Tone::Good)),
@@ -152,6 +137,36 @@ fn finding(own: &Traced<'_>, rival: &Traced<'_>, finding: &Finding) -> Option<(S
         Finding::Evidence(check, says) => format!("{check}: {says}"),
     };
     Some((reason, Tone::Bad))
+}
+
+fn tokens(own: &Traced<'_>) -> impl Iterator<Item = u32> {
+    own.journey
+        .tasks
+        .iter()
+        .map(Task::token)
+        .filter(|token| *token > 0)
+}
+
+fn duplicate(own: &Traced<'_>, node: usize) -> String {
+    let notes = own
+        .notes
+        .iter()
+        .filter(|note| own.node(note.process) == node);
+    let times = times(
+        1 + notes
+            .filter(|note| matches!(note.fact, Fact::Duplicate))
+            .count(),
+    );
+    let timed_out = own.awaited().iter().any(|(call, attempt)| {
+        call.attempts.len() > 1 && attempt.outcome == Some(Outcome::Timeout)
+    });
+    let cause = if timed_out {
+        "The caller timed out and retried, but a timeout does not undo an attempt."
+    } else {
+        "The write was delivered more than once."
+    };
+    let (store, number) = (&own.plan.shape.topology.nodes[node].label, own.number);
+    format!("{cause} {store} executed the write of request #{number} {times}.")
 }
 
 /// A request without an anomaly.
@@ -231,18 +246,8 @@ impl Request<'_> {
 
     /// The CPU quota of a process when the request arrived, in words.
     fn quota(&self, process: u32) -> Option<String> {
-        let plan = self.own.plan;
-        let settings = plan
-            .changes
-            .iter()
-            .rev()
-            .find_map(|(at, change)| match change {
-                Change::Settings(_, index) if *at <= self.own.operation.arrived => {
-                    Some(*index as usize)
-                }
-                _ => None,
-            });
-        let cpu = plan.settings[settings.unwrap_or(0)].nodes[self.own.node(process)].cpu?;
+        let settings = settings_at(self.own.plan, self.own.operation.arrived);
+        let cpu = settings.nodes[self.own.node(process)].cpu?;
         Some(format!(
             "its CPU quota of {} per {} period",
             cpu.quota?, cpu.period
@@ -269,7 +274,7 @@ impl Request<'_> {
             duration(Span(time)),
         );
         let reason = format!(
-            "{name} used up {quota}, which its requests share, and stopped until the next period. This request lost {time}."
+            "{name} stops until the next period whenever its requests use up {quota}. That cost this request {time}."
         );
         Some(self.timed("Throttled request:", reason, Tone::Busy))
     }
@@ -350,34 +355,24 @@ impl Request<'_> {
             }
             let Some(process) = attempt.to else { continue };
             let ((start, end), callee) = (own.served(attempt), Place::Process(process));
-            let mut outages = own.outages[process as usize].iter();
-            if let Some(outage) = outages.find(|outage| outage.from < end && start < outage.to) {
-                consider(
-                    outage.from.max(start),
-                    outage.to.min(end),
-                    Spent::Standstill,
-                    callee,
-                );
+            if let Some(outage) = own.outage(process, (start, end)) {
+                consider(outage.from, outage.to, Spent::Standstill, callee);
             } else if attempt.task.is_none() {
                 consider(start, end, Spent::InVain, callee);
-            } else {
-                for (from, to, spent) in own.phases(attempt) {
-                    consider(
-                        from,
-                        to.min(attempt.over),
-                        spent,
-                        if spent == Spent::Travel {
-                            route
-                        } else {
-                            callee
-                        },
-                    );
-                }
+            }
+            for (from, to, spent) in own.phases(attempt) {
+                let place = if spent == Spent::Travel {
+                    route
+                } else {
+                    callee
+                };
+                consider(from, to.min(attempt.over), spent, place);
             }
         }
         let (time, spent, place) = longest;
         let mut reason = String::new();
-        if time > Span::ZERO {
+        // A short step does not explain a failure.
+        if time > Span::ZERO && (own.operation.is_success() || time * 4 > self.latency) {
             reason = format!(
                 "The longest step was {}: {}.",
                 spent.says(place, &own.plan.shape),

@@ -54,7 +54,7 @@ impl Finding {
             Self::KeyedRetry | Self::Race(RaceKind::Conflict | RaceKind::Deadlock) => 2,
             Self::Fenced(_) => 3,
             Self::Duplicate(_) => 4,
-            Self::Evidence(..) => 5,
+            Self::Evidence(..) | Self::Race(RaceKind::Violation) => 5,
             Self::TwoHolders | Self::Race(RaceKind::WriteSkew) => 6,
             Self::Race(RaceKind::LostUpdate(_)) | Self::MissingEvent | Self::PhantomEvent => 7,
             Self::StaleWrite(_) => 8,
@@ -71,6 +71,7 @@ impl Finding {
             Self::Race(RaceKind::WriteSkew) => "Write skew",
             Self::Race(RaceKind::Conflict) => "Conflict detected",
             Self::Race(RaceKind::Deadlock) => "Deadlock resolved",
+            Self::Race(RaceKind::Violation) => "Invariant violated",
             Self::TwoHolders => "Two lock holders",
             Self::StaleWrite(_) => "Stale write accepted",
             Self::Fenced(_) => "Stale write fenced off",
@@ -113,8 +114,9 @@ pub(super) fn pick(facts: &Facts<'_>, selection: Selection) -> Vec<Example> {
         Selection::Slow | Selection::Failed => slots.slowest(selection),
         Selection::Notable => {
             slots.slowest(selection);
-            slots.observations(facts);
-            slots.anomalies(facts);
+            let mut clarity = vec![0; slots.operations.len()];
+            slots.anomalies(facts, &mut clarity);
+            slots.observations(facts, &mut clarity);
         }
     }
     let mut examples: Vec<_> = slots.best.into_iter().flatten().collect();
@@ -203,10 +205,9 @@ impl Slots<'_> {
     }
 
     /// Retried writes, stale lock holders and late events.
-    fn observations(&mut self, facts: &Facts<'_>) {
+    fn observations(&mut self, facts: &Facts<'_>, clarity: &mut [u64]) {
         let (shape, recording) = (&facts.plan.shape, facts.recording);
         // A single retry is the easiest to read, and a slow one has not overtaken the first attempt.
-        let mut clarity = vec![0; self.operations.len()];
         for call in &recording.store_calls {
             if call.attempts > 1
                 && call.kind.mutates()
@@ -252,7 +253,7 @@ impl Slots<'_> {
                         &finding,
                         (request, Some(newer)),
                         seen.at,
-                        u64::from(u32::MAX - newer),
+                        clarity.get(request as usize).unwrap_or(&0) + u64::from(u32::MAX - newer),
                     );
                 }
                 Observed::Event {
@@ -268,9 +269,14 @@ impl Slots<'_> {
         }
     }
 
-    /// Races, dual writes and the evidence of failed checks.
-    fn anomalies(&mut self, facts: &Facts<'_>) {
+    /// Races, dual writes and the evidence of failed checks. A request that does visible harm gains `clarity`, its score as an example.
+    fn anomalies(&mut self, facts: &Facts<'_>, clarity: &mut [u64]) {
         for race in races(facts) {
+            if race.kind == RaceKind::Violation
+                && let Some(score) = clarity.get_mut(race.request as usize)
+            {
+                *score = 1 << 32;
+            }
             // The fastest pair has the fewest retries.
             let score = u64::MAX - self.latency(race.request).max(self.latency(race.rival));
             self.offer(

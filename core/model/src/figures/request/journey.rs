@@ -126,6 +126,32 @@ impl Journey {
         phases
     }
 
+    /// Cancels the calls whose caller crashed, which no step records.
+    pub(super) fn cancel_orphans(&mut self, outages: &[Vec<Outage>]) {
+        for call in self
+            .calls
+            .iter_mut()
+            .filter(|call| call.to == Instant::NEVER)
+        {
+            let own = call
+                .caller
+                .map_or(&[][..], |caller| &outages[caller as usize]);
+            let Some(crash) = own
+                .iter()
+                .find(|outage| outage.status != Status::Paused && outage.from > call.from)
+            else {
+                continue;
+            };
+            call.to = crash.from;
+            for wait in &mut call.waits {
+                wait.to = wait.to.min(crash.from);
+            }
+            for attempt in call.attempts.iter_mut().filter(|own| own.outcome.is_none()) {
+                (attempt.over, attempt.outcome) = (crash.from, Some(Outcome::Cancelled));
+            }
+        }
+    }
+
     pub(super) fn annotate(&mut self, annotations: &[(Instant, Annotation)]) {
         for &(_, annotation) in annotations {
             let (Annotation::Received(id, ..)

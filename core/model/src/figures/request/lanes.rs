@@ -7,10 +7,10 @@ use netsplit_engine::payload::Payload;
 use netsplit_engine::vocabulary::{Outcome, Status};
 
 use super::examples::{Example, Finding};
-use super::journey::{Attempt, Call, Task};
+use super::journey::{Attempt, Call, Outage, Task};
 use super::notes::{Fact, Note};
 use super::traced::Traced;
-use super::{Lane, Spent, duration};
+use super::{Lane, Spent, duration, times};
 use crate::node_kinds::RaceKind;
 
 const MAX_LANES: usize = 40;
@@ -173,6 +173,18 @@ impl<'a> Builder<'a> {
                 (committed.at, published.at, Spent::Queue),
                 "event waits",
             );
+            if let Some(outage) = own.outage(published.process, (committed.at, published.at)) {
+                let (broker, text) = (
+                    own.plan.process_label(published.process),
+                    format!("{} for", outage.status.word()),
+                );
+                self.wait(
+                    2,
+                    broker,
+                    (outage.from, outage.to, Spent::Standstill),
+                    &text,
+                );
+            }
         }
         let background: Vec<_> = own.journey.background().collect();
         self.calls(&background, 1);
@@ -329,31 +341,30 @@ impl<'a> Builder<'a> {
     /// Adds how an attempt spent its time: queueing and work, outages, throttling and lost packets.
     fn timeline(&mut self, index: usize, attempt: &Attempt, process: u32) {
         let own = self.own;
-        let (from, to) = own.served(attempt);
-        let lane = &mut self.lanes[index];
-        let mut segments = own.phases(attempt);
-        let mut outages = own.outages[process as usize].iter();
-        if let Some(outage) = outages.find(|outage| outage.from < to && from < outage.to) {
-            let (from, to) = (outage.from.max(from), outage.to.min(to));
-            segments.push((from, to, Spent::Standstill));
-            lane.text = match outage.status {
-                Status::Paused => format!("paused {}; {}", duration(to - from), lane.text),
-                status => format!("{}; {}", status.word(), lane.text),
-            };
-        }
-        let depth = lane.depth + 1;
-        for (from, to) in own.throttled(attempt) {
-            segments.push((from, to, Spent::Standstill));
-            self.wait(
-                depth,
-                "CPU quota",
-                (from, to, Spent::Standstill),
-                "used up: throttled",
-            );
-        }
         let seconds =
             |(from, to, spent): (Instant, Instant, Spent)| (from.as_secs(), to.as_secs(), spent);
-        self.lanes[index].segments = segments.into_iter().map(seconds).collect();
+        let lane = &mut self.lanes[index];
+        lane.segments = own.phases(attempt).into_iter().map(seconds).collect();
+        if let Some(Outage { from, to, status }) = own.outage(process, own.served(attempt)) {
+            lane.segments.push(seconds((from, to, Spent::Standstill)));
+            lane.text = match status {
+                Status::Paused if attempt.outcome == Some(Outcome::Success) => {
+                    format!("paused {} of {}", duration(to - from), lane.text)
+                }
+                Status::Paused => format!("paused {}; {}", duration(to - from), lane.text),
+                _ => format!("{}; {}", status.word(), lane.text),
+            };
+        }
+        let (depth, throttled) = (lane.depth + 1, own.throttled(attempt));
+        if let Some((first, last)) = throttled.first().zip(throttled.last()) {
+            let text = format!("used up: throttled {}", times(throttled.len()));
+            let lane = self.push(depth, "CPU quota", (first.0, last.1), (text, Tone::Busy));
+            lane.segments.extend(
+                throttled
+                    .iter()
+                    .map(|&(from, to)| seconds((from, to, Spent::Standstill))),
+            );
+        }
         let is_packet = |note: &Note| {
             matches!(note.fact, Fact::Packet(number, _) if number == attempt.number)
                 && note.process == process
@@ -439,7 +450,7 @@ impl<'a> Builder<'a> {
         };
         let end = self.unplaced.iter().position(|note| {
             matches!(note.fact, Fact::LeaseEnded(_))
-                && note.at >= task.left
+                && note.at > task.left
                 && self.own.node(note.process) == self.own.node(task.process)
         });
         let end = end.map(|position| self.unplaced.remove(position));

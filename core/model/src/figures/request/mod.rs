@@ -10,6 +10,7 @@ mod examples;
 pub mod journey;
 mod lanes;
 mod notes;
+mod packets;
 mod source;
 #[doc(hidden)]
 pub mod spent;
@@ -101,4 +102,12 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
 
 fn duration(span: Span) -> String {
     Unit::Seconds.print(span.as_secs())
+}
+
+fn times(count: usize) -> String {
+    match count {
+        1 => "once".to_owned(),
+        2 => "twice".to_owned(),
+        _ => format!("{count} times"),
+    }
 }

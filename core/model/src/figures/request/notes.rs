@@ -3,7 +3,6 @@
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::Facts;
-use netsplit_engine::recording::What;
 use netsplit_engine::vocabulary::{LeaseChange, Observed, TransactionChange, written_by};
 use netsplit_machines::events::EventChange;
 use netsplit_machines::transactions::database::Abort;
@@ -40,6 +39,7 @@ impl Fact {
     pub(super) fn precedence(&self) -> u8 {
         match self {
             Self::Stored => 1,
+            Self::Transaction(access) if access.violates.is_some() => 4,
             Self::Transaction(_) | Self::Published => 2,
             Self::Duplicate | Self::StaleWrite => 3,
             _ => 0,
@@ -53,7 +53,14 @@ impl Fact {
                 None if access.writes.is_empty() => {
                     return (format!("read {}", access.reads), Tone::Plain);
                 }
-                None => return (format!("commit {}", access.writes), Tone::Good),
+                None => {
+                    let tone = if access.violates.is_some() {
+                        Tone::Bad
+                    } else {
+                        Tone::Good
+                    };
+                    return (format!("commit {}", access.writes), tone);
+                }
                 Some(Abort::Declined) => ("declined: a precondition is false", Tone::Plain),
                 Some(Abort::Conflict) => ("aborted: conflict", Tone::Busy),
                 Some(Abort::Deadlock) => ("aborted: deadlock", Tone::Busy),
@@ -84,7 +91,7 @@ pub(super) fn of(facts: &Facts<'_>, request: u32, finding: &Finding) -> Vec<Note
         add(access.at, access.process, Fact::Transaction(access));
     }
     observations(facts, request, &mut add);
-    packets(facts, request, &mut add);
+    super::packets::note(facts, request, &mut add);
     notes.truncate(MAX_NOTES);
     netsplit_base::sort::by_key(&mut notes, |note| note.at);
     notes
@@ -139,58 +146,5 @@ fn observations(facts: &Facts<'_>, own: u32, add: &mut dyn FnMut(Instant, u32, F
             _ => continue,
         };
         add(seen.at, seen.process, fact);
-    }
-}
-
-/// Lost packets, and the retransmissions that got through while the client waited.
-fn packets(facts: &Facts<'_>, own: u32, add: &mut dyn FnMut(Instant, u32, Fact)) {
-    let (entries, operation) = (
-        &facts.recording.entries,
-        &facts.recording.operations[own as usize],
-    );
-    let entries = &entries[entries.partition_point(|entry| entry.at < operation.arrived)..];
-    let mut lost = Vec::new();
-    for entry in entries
-        .iter()
-        .take_while(|entry| entry.at <= operation.completed)
-    {
-        let (What::Lost {
-            link,
-            request,
-            kind,
-            attempt,
-        }
-        | What::Received {
-            link,
-            request,
-            kind,
-            attempt,
-        }) = entry.what
-        else {
-            continue;
-        };
-        if request != own {
-            continue;
-        }
-        let (ends, packet) = (
-            &facts.plan.shape.topology.links[link as usize],
-            (link, kind, attempt),
-        );
-        let (callee, loss) = if kind.is_response() {
-            (ends.from, "response lost")
-        } else {
-            (ends.to, "packet lost")
-        };
-        if matches!(entry.what, What::Lost { .. }) {
-            lost.push(packet);
-            add(entry.at, callee, Fact::Packet(attempt, loss));
-        } else if lost.contains(&packet) {
-            lost.retain(|other| *other != packet);
-            add(
-                entry.at,
-                callee,
-                Fact::Packet(attempt, "retransmission arrives"),
-            );
-        }
     }
 }

@@ -85,12 +85,14 @@ impl Examples {
             let kind = recording.kinds.get(number as usize);
             let kind =
                 kind.and_then(|kind| plan.request_types.get(usize::from(kind.0).checked_sub(1)?));
+            let mut journey = rerun.journey(plan, number, horizon);
+            journey.cancel_orphans(&outages);
             Traced {
                 plan,
                 number,
                 operation: &recording.operations[number as usize],
                 kind: kind.map_or("", String::as_str),
-                journey: rerun.journey(plan, number, horizon),
+                journey,
                 notes,
                 outages: &outages,
                 throttles: &throttles,

@@ -1,7 +1,7 @@
 //! A traced request, and the queries that its rows and its caption share.
 
 use netsplit_base::time::Instant;
-use netsplit_engine::plan::Plan;
+use netsplit_engine::plan::{Change, Plan, Settings};
 use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::Outcome;
 
@@ -56,7 +56,7 @@ impl Traced<'_> {
         (attempt.sent, left.unwrap_or(attempt.over).min(self.horizon))
     }
 
-    /// The time of an attempt in the network and in its callee, without nested calls.
+    /// The time of an attempt in the network and in its callee, without nested calls, outages and throttling.
     pub(super) fn phases(&self, attempt: &Attempt) -> Vec<(Instant, Instant, Spent)> {
         let Some(task) = self.task(attempt) else {
             return Vec::new();
@@ -78,8 +78,30 @@ impl Traced<'_> {
                 .and_then(|caller| self.stopped(caller, attempt.over));
             phases.push((task.left, stopped.unwrap_or(attempt.over), Spent::Travel));
         }
+        let mut stops = self.throttled(attempt);
+        stops.extend(
+            self.outage(task.process, self.served(attempt))
+                .map(|own| (own.from, own.to)),
+        );
+        for (stop, resume) in stops {
+            for (from, to, spent) in std::mem::take(&mut phases) {
+                phases.extend([(from, to.min(stop), spent), (from.max(resume), to, spent)]);
+            }
+            phases.retain(|(from, to, _)| from < to);
+        }
         phases.retain(|(from, to, _)| from < to);
         phases
+    }
+
+    /// The first outage of a process within a time range, cut to that range.
+    pub(super) fn outage(&self, process: u32, (from, to): (Instant, Instant)) -> Option<Outage> {
+        let mut outages = self.outages[process as usize].iter();
+        let outage = outages.find(|outage| outage.from < to && from < outage.to)?;
+        Some(Outage {
+            from: outage.from.max(from),
+            to: outage.to.min(to),
+            ..*outage
+        })
     }
 
     /// The start of the pause or throttling of a process that ends at this instant.
@@ -149,4 +171,17 @@ impl Traced<'_> {
         };
         Some((self.notes.iter().rfind(relays)?, published))
     }
+}
+
+/// The settings in force at an instant.
+pub(super) fn settings_at(plan: &Plan, now: Instant) -> &Settings {
+    let index = plan
+        .changes
+        .iter()
+        .rev()
+        .find_map(|(at, change)| match change {
+            Change::Settings(_, index) if *at <= now => Some(*index as usize),
+            _ => None,
+        });
+    &plan.settings[index.unwrap_or(0)]
 }

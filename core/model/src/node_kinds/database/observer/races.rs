@@ -5,6 +5,7 @@ use netsplit_engine::observer::Facts;
 use netsplit_machines::transactions::database::Abort;
 
 use super::fold::{Ended, Transactions};
+use super::rules;
 use super::{Settings, transactional};
 
 /// A rival is sought among this many neighbours in commit order, which keeps the search linear.
@@ -27,6 +28,8 @@ pub(crate) enum RaceKind {
     WriteSkew,
     Conflict,
     Deadlock,
+    /// A commit violated an invariant. The request is its own rival.
+    Violation,
 }
 
 /// A transaction that has ended.
@@ -38,6 +41,8 @@ pub(crate) struct Access {
     pub(crate) reads: String,
     pub(crate) writes: String,
     pub(crate) abort: Option<Abort>,
+    /// The invariant that its commit violated.
+    pub(crate) violates: Option<String>,
 }
 
 /// Lost updates, write skews, and the aborts that prevent them.
@@ -45,6 +50,12 @@ pub(crate) fn races(facts: &Facts<'_>) -> Vec<Race> {
     let all = facts.get::<Transactions>();
     let mut races = Vec::new();
     for ((_, settings), ended) in transactional(facts.plan).zip(&all.0) {
+        races.extend(rules::breaches(settings, ended).iter().map(|breach| Race {
+            kind: RaceKind::Violation,
+            at: breach.ended.at,
+            request: breach.ended.request,
+            rival: breach.ended.request,
+        }));
         for (index, own) in ended.iter().enumerate() {
             let mut before = ended[..index].iter().rev().take(NEIGHBOURS);
             let mut after = ended[index..].iter().take(NEIGHBOURS);
@@ -116,6 +127,7 @@ pub(crate) fn accesses(facts: &Facts<'_>, request: u32, focus: Option<u32>) -> V
     let all = facts.get::<Transactions>();
     let mut accesses = Vec::new();
     for ((_, settings), ended) in transactional(facts.plan).zip(&all.0) {
+        let breaches = rules::breaches(settings, ended);
         let column = |item: u32| item as usize % settings.columns.len();
         let version = |&(item, commit): &(u32, u32)| {
             if commit == 0 {
@@ -131,12 +143,14 @@ pub(crate) fn accesses(facts: &Facts<'_>, request: u32, focus: Option<u32>) -> V
                 let print = |(item, value)| format!("{} = {value}", settings.columns[column(item)]);
                 values.map(print).collect::<Vec<_>>().join(", ")
             };
+            let breach = breaches.iter().find(|breach| breach.ended == own);
             accesses.push(Access {
                 at: own.at,
                 process: own.process,
                 reads: list(&mut own.reads.iter().filter_map(version)),
                 writes: list(&mut own.writes.iter().copied()),
                 abort: own.end.err(),
+                violates: breach.map(|breach| breach.condition.text().to_owned()),
             });
         }
     }

@@ -65,6 +65,16 @@ pub(super) fn holds(condition: &Formula, values: &[i64]) -> bool {
     condition.evaluate(|column| values[column as usize]) == Some(1)
 }
 
+/// The commits that violated an invariant which held before them.
+pub(super) fn breaches<'a>(settings: &'a Settings, ended: &'a [Ended]) -> Vec<Breach<'a>> {
+    let broken = written(settings, ended).filter_map(|row| {
+        let mut rules = settings.rules.iter();
+        let broken = rules.find(|rule| holds(rule, &row.before) && !holds(rule, &row.after));
+        broken.map(|condition| breach(settings, condition, row))
+    });
+    broken.collect()
+}
+
 /// After every commit.
 pub(super) fn always(facts: &Facts<'_>) -> Judgement {
     let all = facts.get::<Transactions>();
@@ -72,14 +82,7 @@ pub(super) fn always(facts: &Facts<'_>) -> Judgement {
         let all = transactional(facts.plan).zip(&all.0);
         all.filter(|((_, settings), _)| !settings.rules.is_empty())
     };
-    let breaches = databases().flat_map(|((_, settings), ended)| {
-        let broken = written(settings, ended).filter_map(|row| {
-            let mut rules = settings.rules.iter();
-            let broken = rules.find(|rule| holds(rule, &row.before) && !holds(rule, &row.after));
-            broken.map(|condition| breach(settings, condition, row))
-        });
-        broken.collect::<Vec<_>>()
-    });
+    let breaches = databases().flat_map(|((_, settings), ended)| breaches(settings, ended));
     let breaches: Vec<_> = breaches.collect();
     let ended = databases().flat_map(|(_, ended)| ended);
     let count = ended.filter(|one| !one.writes.is_empty()).count();

@@ -1,0 +1,81 @@
+//! The lost packets of a request, and the retransmissions that arrived while its client waited.
+
+use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::Facts;
+use netsplit_engine::recording::What;
+
+use super::notes::Fact;
+use super::traced::settings_at;
+
+/// A link's latency counts as below its retransmission timeout if this many samples are.
+const SAMPLES: u64 = 2000;
+
+pub(super) fn note(facts: &Facts<'_>, own: u32, add: &mut dyn FnMut(Instant, u32, Fact)) {
+    let operation = &facts.recording.operations[own as usize];
+    let entries = &facts.recording.entries;
+    let entries = &entries[entries.partition_point(|entry| entry.at < operation.arrived)..];
+    let mut lost = Vec::new();
+    for entry in entries
+        .iter()
+        .take_while(|entry| entry.at <= operation.completed)
+    {
+        let packet @ (link, kind, attempt) = match entry.what {
+            What::Lost {
+                link,
+                request,
+                kind,
+                attempt,
+            }
+            | What::Received {
+                link,
+                request,
+                kind,
+                attempt,
+            } if request == own => (link, kind, attempt),
+            What::Sent {
+                link,
+                request,
+                kind,
+                attempt,
+                arrives,
+            } if request == own && is_retransmitted(facts, link, entry.at, arrives) => {
+                (link, kind, attempt)
+            }
+            _ => continue,
+        };
+        let ends = &facts.plan.shape.topology.links[link as usize];
+        let (callee, loss) = if kind.is_response() {
+            (ends.from, "response lost")
+        } else {
+            (ends.to, "packet lost")
+        };
+        if !matches!(entry.what, What::Received { .. }) {
+            lost.push(packet);
+            add(entry.at, callee, Fact::Packet(attempt, loss));
+        } else if lost.contains(&packet) {
+            lost.retain(|other| *other != packet);
+            add(entry.at, callee, Fact::Packet(attempt, "retransmitted"));
+        }
+    }
+}
+
+/// The trace records a random loss on a TCP link only as a late arrival. True if nothing else explains the delay.
+fn is_retransmitted(facts: &Facts<'_>, link: u32, sent: Instant, arrives: Instant) -> bool {
+    let plan = facts.plan;
+    let profile =
+        &settings_at(plan, sent).profiles[usize::from(plan.shape.link_profiles[link as usize])];
+    if !profile.stream || profile.bandwidth.is_some() || arrives - sent < profile.retransmit {
+        return false;
+    }
+    let is_active = |fault: usize| (plan.faults[fault].from..plan.faults[fault].to).contains(&sent);
+    let condition = plan
+        .conditions(is_active, &facts.recording.resolved_targets)
+        .links[link as usize];
+    let draw = |index| {
+        Luck::new(Seed(0)).draw(Entity::named(""), Purpose::Latency, DrawKey::ordinal(index))
+    };
+    profile.loss + profile.added_loss + condition.loss > 0.0
+        && arrives - sent >= profile.retransmit + condition.extra
+        && (0..SAMPLES).all(|index| profile.latency.sample(draw(index)) < profile.retransmit)
+}
