@@ -7,12 +7,12 @@ use netsplit_core::presets::{self, Preset};
 
 use crate::lab::{Lab, Snapshot};
 
-/// Every lab, simulated only if this build has not done so before.
+/// Every lab, then every challenge, simulated only if this build has not done so before.
 pub(crate) fn labs() -> Result<Vec<Lab>, String> {
     let program = env::current_exe().map_err(|cause| cause.to_string())?;
     let built = fs::metadata(&program).and_then(|file| file.modified());
     let build = format!("{:?}", built.map_err(|cause| cause.to_string())?);
-    let all = presets::all();
+    let all = &[presets::all(), presets::challenges()].concat();
     let snapshots = cached(&program.with_extension("labs"), &build, all)?;
     let labs = all.iter().zip(snapshots);
     labs.map(|(preset, own)| Lab::new(preset, own)).collect()

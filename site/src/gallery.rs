@@ -49,7 +49,14 @@ fn path(path: &LearningPath, labs: &[Lab]) -> String {
     };
     let steps: String = path.labs.iter().filter_map(find).map(step).collect();
     let title = escaped(path.title);
-    format!("      <section><h3>{title}</h3><ol>{steps}</ol></section>\n")
+    let challenge = |(id, title): &(&str, &str)| {
+        format!(
+            "<li><a href=\"{id}/\">Challenge: {}</a></li>",
+            escaped(title)
+        )
+    };
+    let challenges: String = path.challenges.iter().map(challenge).collect();
+    format!("      <section><h3>{title}</h3><ol>{steps}{challenges}</ol></section>\n")
 }
 
 fn section(labs: &[Lab]) -> String {

@@ -6,7 +6,7 @@
 //! labs/index.html       the same, to be read without the program
 //! reference/            all that a scenario may say: a page, and the schema for editors of JSON
 //! glossary/             words of the field: a page, and the file that the page of the labs takes them from
-//! labs/<id>.json        the scenario of a lab, which the page fetches
+//! labs/<id>.json        the scenario of a lab or a challenge, which the page fetches
 //! labs/<id>.e<n>.json   an earlier revision of it, for links from engine n or older
 //! labs/<id>.svg         its figure, for embeds and the gallery; also <id>.narrow.svg
 //! labs/<id>.png         its link preview, in release builds
@@ -91,7 +91,8 @@ fn write_manual(folder: &Path) -> Result<(), String> {
 }
 
 fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), String> {
-    let labs = cache::labs()?;
+    let pages = cache::labs()?;
+    let labs = &pages[..presets::all().len()];
     let index = folder.join("index.html");
     let template = read(template)?;
     save(&index, page::first(&template, &labs[0], site)?)?;
@@ -104,11 +105,11 @@ fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), Stri
     };
     let listed: Vec<_> = labs.iter().map(entry).collect();
     save(&folder.join("index.json"), json(&listed)?)?;
-    save(&folder.join("index.html"), gallery::page(&labs))?;
-    save(&folder.join("search.json"), json(&gallery::index(&labs))?)?;
+    save(&folder.join("index.html"), gallery::page(labs))?;
+    save(&folder.join("search.json"), json(&gallery::index(labs))?)?;
     #[cfg(feature = "preview-images")]
-    preview_image::write(&folder, &labs)?;
-    for lab in &labs {
+    preview_image::write(&folder, &pages)?;
+    for lab in &pages {
         let file = |suffix: &str| folder.join(format!("{}{suffix}", lab.listed.id));
         save(&file(".json"), lab.text)?;
         save(&file(".svg"), lab.picture(lab::WIDE))?;

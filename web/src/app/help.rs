@@ -35,10 +35,20 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
                 <button type="button" class="do" onclick={find_cheapest}>{ "Find the cheapest" }</button>
                 { " design that meets the SLOs, for example how many replicas you need. The optimizer, parameter sweeps and the failure search are under Compare and analyse." }
             </p>
+            <h3>{ "Steps" }</h3>
+            <p>
+                { "Next and Back move through a lab. Each step applies its settings to the lab's defaults and highlights the results that change. \
+                   The last step marks the lab as completed in this browser." }
+            </p>
             <h3>{ "Inject a fault" }</h3>
             <p>
                 { "Click a process in a figure to crash, restart, pause or isolate it at the cursor, or a connection to partition or slow it. \
                    With the keyboard, Tab to the figure, move with the arrow keys and press Enter. Undo removes the fault." }
+            </p>
+            <h3>{ "Challenges" }</h3>
+            <p>
+                { "Each learning path under Labs ends with three challenges: meet the SLOs within a budget, while the load and the faults are locked. " }
+                <a href="./?lab=challenge-slow-dependency">{ "Try the first challenge" }</a>{ ", or " }<a href="./docs/challenges/">{ "write your own" }</a>{ "." }
             </p>
             <h3>{ "Your own design" }</h3>
             <p>
@@ -67,7 +77,7 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
             </p>
             <h3>{ "Playback" }</h3>
             <p>
-                { "Diamonds on the timeline mark a lab's key moments (cues). Playback slows down around each of these moments. To step through a very short event, such as an election, use the slider that appears below the clock." }
+                { "Diamonds on the timeline mark this run's key moments (cues). Playback slows down around each of these moments. To step through a very short event, such as an election, use the slider that appears below the clock." }
             </p>
             <h3>{ "Learn more" }</h3>
             <p>

@@ -19,6 +19,7 @@ use crate::browser::{self, scripts};
 use crate::playback::fault_buttons;
 use crate::store::{Action, Dispatch, FaultList, FieldInput, PART_SLIDERS, Selection};
 use crate::ui::icon::{Icon, icon_button};
+use crate::ui::lock;
 use crate::ui::shared::Shared;
 use crate::workers::reader::hook::{Answer, use_query};
 use crate::workers::reader::queries::{self, FaultOption};
@@ -56,7 +57,8 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
     use_effect_with(shown, |(node_ref, ..)| scroll_to_top(node_ref));
     use_scroll_into_view(props);
     let (presets, load_defaults) = use_product_defaults(props);
-    let sliders = sliders(props, &possible.value, &faults);
+    let is_challenge = props.original.locks().is_some();
+    let sliders = (!is_challenge).then(|| sliders(props, &possible.value, &faults));
     let name = props.selection.name();
     let close = {
         let dispatch = props.dispatch.clone();
@@ -78,11 +80,11 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
                 { icon_button(Icon::Close, "Close the inspector", false, close) }
             </div>
             // A lab is for breaking things, so there the failure sliders come first.
-            if !props.editing { { sliders.clone() } }
+            if !props.editing { { for sliders.clone() } }
             <Parameters key={name.to_owned()} paths={props.selection.paths()} design={props.design.clone()} original={props.original.clone()}
                 entries={props.entries.clone()} editing={props.editing} {presets} calls={calls_of(props)} dispatch={props.dispatch.clone()}>
                 { interventions(props, &possible, &duration) }
-                if props.editing { { sliders } }
+                if props.editing { { for sliders } }
                 if rows.is_empty() {
                     <p class="nothing">{ "The selected node or call does not exist in the current scenario." }</p>
                 }
@@ -293,7 +295,7 @@ fn interventions(
     html! {
         <details class="break" open={!props.editing}>
             <summary id="break">{ "Inject a fault at the current time" }</summary>
-            { fault_buttons::draw(&options, possible.is_current, duration, &on_action) }
+            { lock::guard(&props.original, "faults", fault_buttons::draw(&options, possible.is_current, duration, &on_action)) }
         </details>
     }
 }

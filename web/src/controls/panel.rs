@@ -3,13 +3,14 @@
 use netsplit_core::scenario::ControlState;
 use yew::prelude::*;
 
+use super::analysis::Analysis;
 use super::faults::Faults;
 use super::field::Control;
 use super::inspector::Inspector;
 use super::parameters::Parameters;
-use crate::store::{Action, Dialog, Dispatch, FieldInput, Handle, Range, Topic};
+use crate::store::{FieldInput, Handle};
 use crate::ui::first_paint::PaintStage;
-use crate::ui::icon::Icon;
+use crate::ui::lock;
 
 pub(crate) fn draw(state: &Handle, paint_stage: PaintStage) -> Html {
     let design = state.design();
@@ -21,16 +22,19 @@ pub(crate) fn draw(state: &Handle, paint_stage: PaintStage) -> Html {
         .filter(|control| !is_standard(control))
         .collect();
     let standard: Vec<_> = design.standard.iter().collect();
+    let sliders = |class| group(state, class, "Latency, failures and load", &standard);
+    let is_challenge = state.original.locks().is_some();
     html! {
         <aside class="side" aria-label="Controls">
-            { group(state, "standard", "Latency, failures and load", &standard) }
+            if !is_challenge { { sliders("standard") } }
             { inspector(state, paint_stage) }
             { group(state, "controls", "Controls", &own) }
             if state.selection.is_none() {
-                <p class="hint">{ "Select a node or call in the architecture diagram to inspect it or inject a fault." }</p>
+                <p class="hint">{ "Select a node or call in the architecture diagram to inspect it" }{ if is_challenge { "." } else { " or inject a fault." } }</p>
             }
-            { faults(state) }
-            <Compare has_baseline={state.baseline.is_some()} violated={state.violated()} dispatch={state.dispatcher()} />
+            { lock::guard(&state.original, "faults", faults(state)) }
+            if is_challenge { { lock::locked(sliders("conditions")) } }
+            <Analysis has_baseline={state.baseline.is_some()} violated={state.violated()} dispatch={state.dispatcher()} />
         </aside>
     }
 }
@@ -59,8 +63,10 @@ fn group(
             </div>
             { for controls.iter().map(|control| html! {
                 <div key={control.name.clone()}>
-                    <Control control={(*control).clone()} entry={FieldInput::find(&state.entries, &control.name)} dispatch={state.dispatcher()} />
-                    if state.editing.is_some() { { definition(state, &control.name) } }
+                    { lock::guard(&state.original, &control.name, html! {
+                        <Control control={(*control).clone()} entry={FieldInput::find(&state.entries, &control.name)} dispatch={state.dispatcher()} />
+                    }) }
+                    if state.editing.is_some() && state.original.locks().is_none() { { definition(state, &control.name) } }
                 </div>
             }) }
         </section>
@@ -79,48 +85,6 @@ fn definition(state: &Handle, name: &str) -> Html {
             <Parameters paths={vec![format!("controls.{index}")]} design={state.design().clone()} original={state.original.clone()}
                 entries={state.entries.clone()} dispatch={state.dispatcher()} />
         </details>
-    }
-}
-
-#[derive(Properties, PartialEq)]
-struct CompareProps {
-    has_baseline: bool,
-    /// An SLO or verdict that failed.
-    violated: Option<String>,
-    dispatch: Dispatch,
-}
-
-/// The buttons that manage the baseline and start studies.
-#[component]
-fn Compare(props: &CompareProps) -> Html {
-    let dispatch = props.dispatch.clone();
-    let send = |action: fn() -> Action| {
-        let dispatch = props.dispatch.clone();
-        Callback::from(move |_: MouseEvent| dispatch.dispatch(action()))
-    };
-    html! {
-        <section class="compare">
-            <h2>{ "Compare and analyse" }</h2>
-            <div class="buttons">
-                if props.has_baseline {
-                    <button type="button" onclick={send(|| Action::Swap)}>{ Icon::Swap.draw() }{ "Swap A and B" }</button>
-                    <button type="button" onclick={send(|| Action::Unpin)}>{ Icon::Close.draw() }{ "Stop comparing" }</button>
-                } else {
-                    <button type="button" onclick={send(|| Action::Pin)}>{ Icon::Pin.draw() }{ "Pin this run as baseline A" }</button>
-                }
-                <button type="button" aria-haspopup="dialog" onclick={send(|| Action::ShowDialog(Some(Dialog::Advice)))}>{ "Advice" }</button>
-                <button type="button" aria-haspopup="dialog" onclick={send(|| Action::ShowDialog(Some(Dialog::Stress)))}>{ "What breaks it?" }</button>
-                <button type="button" data-study="" onclick={send(|| Action::Study(Some(Topic::Cheapest(None))))}>{ "Find the cheapest" }</button>
-                <button type="button" data-study="" onclick={send(|| Action::Study(Some(Topic::Check)))}>{ "Check 30 seeds" }</button>
-                <button type="button" data-study="" onclick={send(|| Action::Study(Some(Topic::Sweep(Range::default()))))}>{ "Sweep a control" }</button>
-                <button type="button" data-study="" onclick={send(|| Action::Study(Some(Topic::Search(None))))}>{ "Find a failure" }</button>
-                if let Some(want) = props.violated.clone() {
-                    <button type="button" data-study="" onclick={move |_| dispatch.dispatch(Action::Study(Some(Topic::Inevitable(want.clone()))))}>
-                        { "When was failure inevitable?" }
-                    </button>
-                }
-            </div>
-        </section>
     }
 }
 

@@ -13,6 +13,7 @@ use super::product_defaults::ProductDefault;
 use crate::browser::scripts;
 use crate::store::{Action, Dispatch, FieldInput};
 use crate::ui::icon::Icon;
+use crate::ui::lock;
 use crate::ui::shared::Shared;
 use crate::workers::reader::hook::use_query;
 use crate::workers::reader::queries;
@@ -57,6 +58,9 @@ pub(crate) fn Parameters(props: &ParametersProps) -> Html {
         controls: &listing.value.controls,
         provenance: &listing.value.provenance,
     };
+    if props.original.locks().is_some() {
+        return challenge_form(&form, &listing.value);
+    }
     let listed = &listing.value.groups;
     let toggle = {
         let explained = explained.clone();
@@ -78,6 +82,34 @@ pub(crate) fn Parameters(props: &ParametersProps) -> Html {
             { for listed.iter().enumerate().map(|(index, one)| path_section(&form, index, one)) }
         </div>
         }
+        </>
+    }
+}
+
+/// The form in a challenge: the editable parameters, then the locked ones.
+fn challenge_form(form: &Form<'_>, listing: &queries::Listing) -> Html {
+    let all = || {
+        listing
+            .primary
+            .iter()
+            .chain(listing.groups.iter().flatten())
+    };
+    let is_locked = |state: &&ControlState| lock::is_locked(&form.props.original, &state.name);
+    let has_editable = |state: &&ControlState| {
+        let below = format!("{}.", state.name);
+        !is_locked(state) || all().any(|inner| inner.name.starts_with(&below) && !is_locked(&inner))
+    };
+    let editable: Vec<_> = all().filter(has_editable).cloned().collect();
+    let locked: Vec<_> = all().filter(is_locked).cloned().collect();
+    html! {
+        <>
+        <div class="parameters explained">
+            { group(form, &editable) }
+            if !locked.is_empty() {
+                <details class="part"><summary>{ "Locked settings" }</summary>{ lock::locked(group(form, &locked)) }</details>
+            }
+        </div>
+        { form.props.children.clone() }
         </>
     }
 }
@@ -253,10 +285,10 @@ fn setter(form: &Form<'_>, state: &ControlState, text: &'static str) -> Callback
     })
 }
 
-/// An existing group. Required groups start collapsed.
+/// An existing group. Required groups start collapsed, except those of a node in a challenge, which has few settings.
 fn part(form: &Form<'_>, state: &ControlState, inside: &[ControlState]) -> Html {
     html! {
-        <details key={state.name.clone()} class="part" data-part={state.name.clone()} open={state.optional}>
+        <details key={state.name.clone()} class="part" data-part={state.name.clone()} open={state.optional || form.props.original.locks().is_some() && state.name.starts_with("nodes.")}>
             <summary>{ &state.label }</summary>
             <div class="row usual">
                 { presets(form, state) }

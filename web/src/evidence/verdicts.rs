@@ -24,6 +24,11 @@ pub(crate) struct VerdictsProps {
     pub entries: Option<Shared<Vec<FieldInput>>>,
     /// True if the results belong to an earlier design.
     pub is_stale: bool,
+    /// Ids of the verdicts that the current step highlights.
+    #[prop_or_default]
+    pub highlighted: Vec<String>,
+    #[prop_or_default]
+    pub is_dragging: bool,
     pub dispatch: Dispatch,
 }
 
@@ -34,14 +39,15 @@ struct Badge<'a> {
     holds: Holds,
     /// The baseline's outcome, if it differs.
     before: Option<Holds>,
+    is_highlighted: bool,
     says: &'a str,
     evidence: Option<&'a Evidence>,
 }
 
 impl Badge<'_> {
-    /// True if the check passed and does not differ from the baseline.
+    /// True if the check passed, is not highlighted and does not differ from the baseline.
     fn is_quiet(&self) -> bool {
-        self.holds == Holds::Yes && self.before.is_none()
+        self.holds == Holds::Yes && self.before.is_none() && !self.is_highlighted
     }
 
     /// Records the baseline's outcome, if it differs.
@@ -65,15 +71,32 @@ fn folded<'a>(badges: &'a [Badge<'_>]) -> Vec<&'a str> {
     keys.split_off(wanted.count().min(room))
 }
 
-/// SLOs and verdicts in one line, so that nothing below moves when one of them changes.
+/// The badges in display order: highlighted, then failed, then the others.
+fn ordered(props: &VerdictsProps) -> Vec<Badge<'_>> {
+    let pinned = props.baseline.as_ref();
+    let pinned = pinned.map_or_else(Vec::new, |pinned| badges(&pinned.summary));
+    let rank = |badge: &Badge<'_>| (!badge.is_highlighted, badge.holds != Holds::No);
+    let mut ordered = Vec::new();
+    for mut badge in badges(&props.summary) {
+        let id = badge.key.strip_prefix(WANTED).unwrap_or(&badge.key);
+        badge.is_highlighted = props.highlighted.iter().any(|one| one == id);
+        let index = ordered.partition_point(|other| rank(other) <= rank(&badge));
+        ordered.insert(index, badge.compare(&pinned));
+    }
+    ordered
+}
+
+/// SLOs and verdicts. They wrap, but keep their height during a drag, so that the figure below does not jump.
 #[component]
 pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
     let all = use_state(|| false);
     let open = props.proof.as_ref().map(|proof| proof.badge.as_str());
-    let pinned = props.baseline.as_ref();
-    let pinned = pinned.map_or_else(Vec::new, |pinned| badges(&pinned.summary));
-    let badges = badges(&props.summary).into_iter();
-    let badges: Vec<_> = badges.map(|badge| badge.compare(&pinned)).collect();
+    let list = use_node_ref();
+    let height = use_memo(props.is_dragging, |is_dragging| {
+        let list = list.cast::<web_sys::Element>().filter(|_| *is_dragging)?;
+        Some(format!("height:{}px", list.client_height()))
+    });
+    let badges = ordered(props);
     if props.is_stale {
         return stale(&badges);
     }
@@ -103,7 +126,7 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
     let shown = badges.iter().find(|badge| Some(badge.key.as_str()) == open);
     html! {
         <section class="verdicts" aria-label="Verdicts">
-            <ul class="badges">
+            <ul class="badges" style={(*height).clone()} ref={list}>
                 { for badges.iter().filter(is_seen).map(|badge| draw(badge, open, props)) }
                 if quiet > 1 {
                     <li key="quiet">
@@ -167,6 +190,13 @@ fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {
     )
 }
 
+/// The name on the badge of an SLO.
+pub(crate) fn slo_badge_name(summary: &Summary, want: &str) -> Option<String> {
+    let mut all = badges(summary).into_iter();
+    let badge = all.find(|badge| badge.key.strip_prefix(WANTED) == Some(want))?;
+    Some(badge.name)
+}
+
 /// SLOs first, then verdicts that are not among them already.
 fn badges(summary: &Summary) -> Vec<Badge<'_>> {
     let verdict = |id: &str| summary.verdicts.iter().find(|verdict| verdict.id == id);
@@ -180,6 +210,7 @@ fn badges(summary: &Summary) -> Vec<Badge<'_>> {
             ),
             holds: objective.holds,
             before: None,
+            is_highlighted: false,
             says: &objective.says,
             evidence: verdict.and_then(|verdict| verdict.evidence.as_ref()),
         }
@@ -199,6 +230,7 @@ fn badges(summary: &Summary) -> Vec<Badge<'_>> {
         name: verdict.name.clone(),
         holds: verdict.holds,
         before: None,
+        is_highlighted: false,
         says: &verdict.says,
         evidence: verdict.evidence.as_ref(),
     });
@@ -237,7 +269,7 @@ fn draw(badge: &Badge<'_>, open: Option<&str>, props: &VerdictsProps) -> Html {
     };
     html! {
         <li key={badge.key.clone()}>
-            <button type="button" {class} aria-expanded={expanded.to_string()} onclick={act}>
+            <button type="button" class={classes!(class, badge.is_highlighted.then_some("pointed"))} aria-expanded={expanded.to_string()} onclick={act}>
                 { icon.draw() }
                 <span>
                     { &badge.name }{ ": " }{ word(badge.holds) }

@@ -6,9 +6,10 @@ use netsplit_core::presets::{
 };
 use yew::prelude::*;
 
-use super::loading;
+use super::path::opens;
+use super::{loading, progress};
 use crate::browser::address;
-use crate::store::{Action, Dialog, Dispatch, HistoryMode};
+use crate::store::{Action, Dialog, Dispatch};
 use crate::ui::modal::Modal;
 
 #[derive(Properties, PartialEq)]
@@ -121,7 +122,7 @@ fn families(index: &loading::Index, wanted: &str, props: &GalleryProps) -> Html 
             <details class="family questions">
                 <summary>{ "Find a lab by question" }</summary>
                 <ul>{ for QUESTIONS.iter().map(|(question, id)| html! {
-                    <li key={*id}><a href={format!("?lab={id}")} onclick={opens(id, props)}>{ *question }</a></li>
+                    <li key={*id}><a href={format!("?lab={id}")} onclick={opens(id, &props.dispatch)}>{ *question }</a></li>
                 }) }</ul>
             </details>
             { for families.into_iter().map(family) }
@@ -144,10 +145,10 @@ fn learning_path(path: &LearningPath, all: &[Listed], props: &GalleryProps) -> H
             .filter(|_| !all.iter().any(is_alike))
             .unwrap_or(&lab.title);
         Some(html! {
-            <li><a href={format!("?lab={id}")} title={lab.title.clone()} aria-current={current} onclick={opens(id, props)}>{ name }</a></li>
+            <li><a href={format!("?lab={id}")} title={lab.title.clone()} aria-current={current} onclick={opens(id, &props.dispatch)}>{ name }{ progress::mark(id) }</a></li>
         })
     };
-    html! { <div><b>{ path.title }</b><ol>{ for path.labs.iter().filter_map(step) }</ol></div> }
+    html! { <div><b>{ path.title }</b><ol>{ for path.labs.iter().filter_map(step) }</ol>{ super::challenge::list(path, &props.dispatch) }</div> }
 }
 
 fn search_results(index: &loading::Index, wanted: &str, props: &GalleryProps) -> Html {
@@ -174,29 +175,13 @@ fn group(title: String, labs: Vec<&Listed>, props: &GalleryProps) -> Html {
     }
 }
 
-/// Opens a lab in place. Clicks with a modifier key are left to the browser.
-fn opens(id: &str, props: &GalleryProps) -> Callback<MouseEvent> {
-    let (id, dispatch) = (id.to_owned(), props.dispatch.clone());
-    Callback::from(move |event: MouseEvent| {
-        if !(event.ctrl_key() || event.meta_key() || event.shift_key()) {
-            event.prevent_default();
-            loading::visit(
-                format!("lab={id}"),
-                String::new(),
-                HistoryMode::Push,
-                dispatch.clone(),
-            );
-        }
-    })
-}
-
 fn card(lab: &Listed, props: &GalleryProps) -> Html {
     let current = (props.lab.as_ref() == Some(&lab.id)).then_some("page");
     html! {
         <li key={lab.id.clone()}>
-            <a class="card" href={format!("?lab={}", lab.id)} aria-current={current} onclick={opens(&lab.id, props)}>
+            <a class="card" href={format!("?lab={}", lab.id)} aria-current={current} onclick={opens(&lab.id, &props.dispatch)}>
                 <img src={format!("./labs/{}.svg", lab.id)} alt="" loading="lazy" />
-                <b>{ &lab.title }</b>
+                <b>{ &lab.title }{ progress::mark(&lab.id) }</b>
                 <span>{ &lab.claim }</span>
             </a>
         </li>

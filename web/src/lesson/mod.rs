@@ -1,9 +1,15 @@
-//! Labs: the gallery, the story and its tries.
+//! Labs: the gallery, the story and its steps.
 
+pub(crate) mod autoplay;
 pub(crate) mod banner;
+pub(crate) mod challenge;
 pub(crate) mod gallery;
 pub(crate) mod glossary;
 pub(crate) mod loading;
+pub(crate) mod path;
+pub(crate) mod progress;
 pub(crate) mod reveal;
 pub(crate) mod state;
+mod step_controls;
+pub(crate) mod steps;
 pub(crate) mod story;

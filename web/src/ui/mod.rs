@@ -5,6 +5,7 @@ pub(crate) mod first_paint;
 pub(crate) mod focus;
 pub(crate) mod icon;
 pub(crate) mod listener;
+pub(crate) mod lock;
 pub(crate) mod modal;
 pub(crate) mod observer;
 pub(crate) mod pointer;

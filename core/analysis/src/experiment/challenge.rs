@@ -54,7 +54,7 @@ pub fn grade(
     let design = facing_its_faults(Design::new(solution)?)?;
     let run = |seed| {
         on_run(seed);
-        design.run_for(seed, &[])
+        design.run_for_grade(seed)
     };
     let runs: Vec<_> = (1..=seeds).map(run).collect();
     let slos = design.plan().goals.iter().enumerate();

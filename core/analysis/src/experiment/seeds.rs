@@ -17,7 +17,7 @@ use netsplit_base::summary::{Better, Holds, Metric};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::{Goal, Plan};
-use netsplit_engine::recording::Level;
+use netsplit_engine::recording::{Level, Recording};
 use netsplit_model::evaluation;
 use netsplit_model::runner::{objective_of, record};
 use netsplit_model::scenario::{Document, change};
@@ -83,10 +83,25 @@ impl Design {
         self.answer(seed, Some(&ids))
     }
 
+    /// Like [`Self::run`], but a fault that finds no leader to hit counts as missed too.
+    pub(super) fn run_for_grade(&self, seed: u32) -> Answers {
+        let recording = record(&self.0, seed, Level::Totals);
+        let mut answers = self.evaluate(&recording, None);
+        let mut leaders = recording.resolved_targets.iter().flat_map(|one| &one.found);
+        if leaders.any(Vec::is_empty) {
+            let missed = (FAULTS_HIT.to_owned(), Holds::Undecided);
+            answers.holds.push(missed);
+        }
+        answers
+    }
+
     fn answer(&self, seed: u32, ids: Option<&[&str]>) -> Answers {
+        self.evaluate(&record(&self.0, seed, Level::Totals), ids)
+    }
+
+    fn evaluate(&self, recording: &Recording, ids: Option<&[&str]>) -> Answers {
         let plan = &self.0;
-        let recording = record(plan, seed, Level::Totals);
-        let facts = Facts::new(plan, &recording);
+        let facts = Facts::new(plan, recording);
         let mut metrics = evaluation::measure_only(&facts, ids);
         let is_required = |id: &str| ids.is_none() || plan.wants(id);
         let mut verdicts = evaluation::check_only(&facts, &is_required);
@@ -103,7 +118,7 @@ impl Design {
                 .into_iter()
                 .map(|verdict| (verdict.name, verdict.holds)),
         );
-        if !evaluation::missed_faults(plan, &recording).is_empty() {
+        if !evaluation::missed_faults(plan, recording).is_empty() {
             holds.push((FAULTS_HIT.to_owned(), Holds::Undecided));
         }
         if recording.truncated.is_some() {

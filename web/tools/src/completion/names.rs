@@ -52,6 +52,7 @@ pub(super) fn values(document: &Value, path: &[String]) -> Names {
         ["nodes", node, "transactions", ..] => {
             defined(&document["nodes"][node]["values"], "column")
         }
+        ["challenge", "editable", _, "path"] => editable_paths(document),
         [.., "registry"] | [.., "registers", "at"] => nodes(document, |kind| kind == "registry"),
         [.., "select"] => [nodes(document, |_| true), calls(document)].concat(),
         [.., "publish" | "takes" | "confirms" | "returns"] => topics(document),
@@ -84,6 +85,19 @@ fn nodes(document: &Value, is_wanted: fn(&str) -> bool) -> Names {
     all.filter(|(_, kind)| is_wanted(kind))
         .map(|(name, kind)| (name.to_owned(), kind.to_owned()))
         .collect()
+}
+
+/// The settings that a challenge most often unlocks.
+fn editable_paths(document: &Value) -> Names {
+    let mut all = Vec::new();
+    for (name, kind) in nodes(document, |kind| kind == "service") {
+        all.extend(["replicas", "queue"].map(|key| (format!("nodes.{name}.{key}"), kind.clone())));
+    }
+    for (name, kind) in calls(document) {
+        let policies = ["timeout", "retry", "breaker", "bulkhead"];
+        all.extend(policies.map(|key| (format!("calls.{name}.{key}"), kind.clone())));
+    }
+    all
 }
 
 fn topics(document: &Value) -> Names {

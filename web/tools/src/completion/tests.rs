@@ -37,6 +37,13 @@ fn a_draft_gets_the_keys_and_values_of_its_variant() {
     for (path, list, offered, withheld) in [
         ("", "keys", "slos v", "objectives nodes"),
         ("nodes.new", "keys", "kind", "replicas"),
+        ("challenge", "keys", "editable hints", "path"),
+        (
+            "challenge.editable.0.path",
+            "values",
+            "nodes.max.replicas calls.users->max.retry",
+            "max",
+        ),
         (
             "nodes.max",
             "keys",

@@ -5,11 +5,12 @@ use netsplit_base::params::{Field, Issue, Issues, listed, shorten};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::validate::declaration;
 use super::{Editable, KEY, contains, matches};
+use crate::node_kinds::{self, contract::Site};
 use crate::scenario::change::typed;
 use crate::scenario::document::get;
-use crate::scenario::parameter::find;
-use crate::scenario::{Call, Document, Scenario, defaults};
+use crate::scenario::{Call, Document, Kind, Scenario, defaults};
 
 /// Settings that never change a result, as the path of their parent and their key.
 const PRESENTATION: [(&str, &str); 8] = [
@@ -102,8 +103,17 @@ fn locked_part(
         rules,
     };
     let mut full = scenario.write();
+    // A call without an entry has the default policies, which must be within the limits too.
+    for (name, node) in &scenario.nodes {
+        for callee in node_kinds::of(node).callees(Site::new(scenario, name, node_kinds::of)) {
+            let call = &mut full["calls"][format!("{name}->{callee}")];
+            if call.is_null() {
+                *call = defaults::<Call>().write();
+            }
+        }
+    }
     mask.apply(&mut full, "", issues);
-    mask.drop_default_calls(&mut full);
+    mask.drop_default_calls(&mut full["calls"]);
     full[KEY] = document.challenge().write();
     Ok(full)
 }
@@ -139,23 +149,20 @@ impl Mask<'_> {
     }
 
     /// An entry of `calls` with default policies equals no entry, except that it gives a load balancer its backend.
-    fn drop_default_calls(&self, full: &mut Value) {
-        for name in self.scenario.calls.keys() {
+    fn drop_default_calls(&self, calls: &mut Value) {
+        let Value::Object(calls) = calls else { return };
+        calls.retain(|name, call| {
             let caller = name.split("->").next().unwrap_or_default();
             let mut default = defaults::<Call>().write();
             self.apply(&mut default, &join("calls", name), None);
-            if self.document.value()["nodes"][caller]["kind"] != "balancer"
-                && let Value::Object(calls) = &mut full["calls"]
-                && calls.get(name) == Some(&default)
-            {
-                calls.remove(name);
-            }
-        }
+            let kind = self.scenario.nodes.get(caller).map(|node| &node.kind);
+            *call != default || matches!(kind, Some(Kind::Balancer(_)))
+        });
     }
 
     fn check_range(&self, rule: &Editable, path: &str, found: &Value) -> Result<(), String> {
         let is_limited = rule.min.is_some() || rule.max.is_some();
-        let Some(param) = find(self.scenario, path).filter(|_| is_limited) else {
+        let Some(param) = declaration(self.scenario, path).filter(|_| is_limited) else {
             return Ok(());
         };
         let (min, max) = rule.range(param.kind)?;

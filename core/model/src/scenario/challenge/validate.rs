@@ -59,12 +59,10 @@ fn check_rule(rule: &Editable, challenge: &Challenge, scenario: &Scenario) -> Re
     if keys[if has_values { 1 } else { 2 }..].contains(&"*") {
         return refuse("* only as the name of a node or call, and not with `values`");
     }
-    if has_values {
-        return Ok(());
-    }
-    let param = declaration(scenario, &keys);
-    let kind = param.as_ref().map(|param| param.kind);
-    if keys.get(2).is_none_or(|key| NEED_VALUES.contains(key)) || kind == Some(Kind::Distribution) {
+    let kind = declaration(scenario, &rule.path).map(|param| param.kind);
+    let needs_values =
+        keys.get(2).is_none_or(|key| NEED_VALUES.contains(key)) || kind == Some(Kind::Distribution);
+    if needs_values && !has_values {
         return refuse(
             "`values` for a whole node or call, a handler, a fallback, a price or a service time",
         );
@@ -74,14 +72,15 @@ fn check_rule(rule: &Editable, challenge: &Challenge, scenario: &Scenario) -> Re
     let is_addable = |other: &Editable| contains(&other.path, &rule.path);
     match kind {
         Some(kind) => rule.range(kind).map(drop),
-        None if others.any(is_addable) => Ok(()),
+        None if needs_values || others.any(is_addable) => Ok(()),
         None => Err(unknown_path(scenario, &rule.path)),
     }
 }
 
 /// The declaration of the first setting that a path matches.
-fn declaration(scenario: &Scenario, keys: &[&str]) -> Option<Param> {
-    let (name, rest) = (keys[1], &keys[2..]);
+pub(super) fn declaration(scenario: &Scenario, path: &str) -> Option<Param> {
+    let keys: Vec<_> = path.split('.').collect();
+    let (name, rest) = (*keys.get(1)?, &keys[2..]);
     let is_match = |own: &&String| name == "*" || *own == name;
     let find = |own: &String| scenario.find(&[&[keys[0], own], rest].concat());
     let names = scenario.nodes.keys().chain(scenario.calls.keys());

@@ -1,0 +1,229 @@
+// The goals, grade and hints of a challenge. web/src/lesson/challenge.rs sets the attributes and executes the commands.
+
+/**
+ * @typedef {{ name: string, runs: ["yes" | "no" | "undecided", string | null][] }} Requirement
+ * @typedef {{ grade?: { passed: boolean, requirements: Requirement[] }, locked?: string, problems?: string[] }} Result
+ * @typedef {{ path: string, min?: unknown, max?: unknown }} Editable
+ * @typedef {{ editable: Editable[], hints?: string[], explanation?: string }} Rules
+ */
+
+/** @param {string} file */
+const beside = (file) => new URL(`./${file}${new URL(import.meta.url).search}`, import.meta.url).href;
+
+/** @type {typeof import("./import-form.js")} */
+const { element } = await import(beside("import-form.js"));
+
+/** @type {{ ToolsWorker: new (name: string) => { request(job: object, onProgress: (seed: number) => void): Promise<Result>, cancel(): void } }} */
+const { ToolsWorker } = await import(new URL("./PROGRAM.js", import.meta.url).href);
+
+document.head.append(element("link", { rel: "stylesheet", href: beside("challenge.css") }));
+
+const worker = new ToolsWorker("the grader");
+
+const OUTCOMES = { yes: ["✓", "passed"], no: ["✕", "failed"], undecided: ["?", "inconclusive"] };
+
+/** @type {(label: string, onclick: () => void, className?: string) => HTMLButtonElement} */
+const button = (label, onclick, className = "") => element("button", { type: "button", className, onclick }, label);
+
+/** @param {string} text */
+const item = (text) => element("li", {}, text);
+
+/** @param {Editable} rule */
+function describeRule({ path, min, max }) {
+  const limits = `${min === undefined ? "" : `, at least ${min}`}${max === undefined ? "" : `, at most ${max}`}`;
+  return element("li", {}, element("code", {}, path), limits);
+}
+
+/**
+ * A sentence with the hash of a challenge's locked part, by which its author recognises it in a solution.
+ * @param {string} locked
+ */
+async function describeCode(locked) {
+  if (!crypto.subtle) return "The challenge code needs a page that is served over HTTPS.";
+  const hash = new Uint8Array(await crypto.subtle.digest("SHA-256", new TextEncoder().encode(locked)));
+  const code = Array.from(hash.slice(0, 8), (byte) => byte.toString(16).padStart(2, "0")).join("");
+  return `Challenge code: ${code}. It changes if the rules or a locked setting change.`;
+}
+
+class Challenge extends HTMLElement {
+  static observedAttributes = ["solution", "labels", "link"];
+
+  /** @type {string[]} The name and arguments of the last command. */
+  command = [];
+  /** @type {Result} The result for the current design. */
+  #result = {};
+  /** @type {object | undefined} Identifies the grading in progress. */
+  #job;
+  #shownHints = 0;
+  #goals = element("ul", { className: "goals", ariaLabel: "Goals" });
+  #status = element("p", { role: "status" });
+  #outcome = element("div", { className: "outcome" });
+  #hints = element("ol", { className: "hints", ariaLive: "polite" });
+  #hintButton = button("", () => this.#revealHint());
+  #editable = element("ul");
+  #link = element("input", { type: "text", readOnly: true, ariaLabel: "Link to this solution", onfocus: () => this.#link.select() });
+
+  connectedCallback() {
+    const check = button("Check solution", () => this.#grade(true), "primary");
+    const actions = element("div", { className: "actions" }, check, this.#hintButton);
+    this.replaceChildren(this.#goals, actions, this.#status, this.#outcome, this.#hints, this.#rules());
+    this.#link.value = this.getAttribute("link") ?? "";
+    this.#reset();
+    if (this.hasAttribute("replay") && !this.#isDraft) this.#grade(false);
+  }
+
+  disconnectedCallback() {
+    this.#cancel();
+  }
+
+  /** @type {(name: string, before: string | null, value: string | null) => void} */
+  attributeChangedCallback(name, before, value) {
+    if (!this.hasChildNodes() || before === value) return;
+    if (name === "solution") this.#reset();
+    else if (name === "labels") this.#drawGoals();
+    else this.#link.value = value ?? "";
+  }
+
+  /** True while an author edits the challenge. */
+  get #isDraft() {
+    return !this.hasAttribute("challenge");
+  }
+
+  get #text() {
+    return this.getAttribute(this.#isDraft ? "solution" : "challenge") ?? "";
+  }
+
+  /** @returns {{ objectives: { want: string }[], challenge: Rules }} */
+  get #scenario() {
+    return JSON.parse(this.#text);
+  }
+
+  /** @param {string[]} command */
+  #send(...command) {
+    this.command = command;
+    this.dispatchEvent(new Event("change", { bubbles: true }));
+  }
+
+  #cancel() {
+    if (this.#job) worker.cancel();
+    this.#job = undefined;
+  }
+
+  /** Discards the grade, which belongs to one design. */
+  #reset() {
+    this.#cancel();
+    this.#result = {};
+    this.#report("ungraded", this.#isDraft ? "You are editing this challenge. Its link opens it locked." : "");
+    this.#outcome.replaceChildren();
+    this.#editable.replaceChildren(...this.#scenario.challenge.editable.map(describeRule));
+    this.#drawGoals();
+    this.#drawHints();
+  }
+
+  /** @type {(state: string, text: string) => void} */
+  #report(state, text) {
+    this.dataset.grade = state;
+    this.#status.textContent = text;
+  }
+
+  /** @param {boolean} isOwn False for a solution from a link, which does not count as solved in this browser. */
+  async #grade(isOwn) {
+    this.#reset();
+    const job = (this.#job = { method: "grade", challenge: this.#text, solution: this.getAttribute("solution") });
+    this.#report("running", "Checking…");
+    /** @type {Result} */
+    const result = await worker
+      .request(job, (seed) => this.#report("running", `Checking seed ${seed}…`))
+      .catch((reason) => ({ problems: [String(reason)] }));
+    const code = result.locked && !this.hasAttribute("start") && (await describeCode(result.locked));
+    if (this.#job !== job) return;
+    [this.#job, this.#result] = [undefined, result];
+    this.#drawResult();
+    if (code) this.#outcome.append(element("p", { className: "hint code" }, code));
+    if (isOwn && result.grade?.passed) this.#send("solved");
+  }
+
+  #drawResult() {
+    const { grade, problems = [] } = this.#result;
+    this.#drawGoals();
+    if (!grade) {
+      this.#report("refused", "This design could not be graded.");
+      this.#outcome.append(element("ul", { className: "refused" }, ...problems.map(item)));
+    } else if (grade.passed) {
+      this.#report("passed", `Solved. Every goal is met on all ${grade.requirements[0].runs.length} seeds.`);
+      this.#drawSuccess();
+    } else {
+      this.#report("failed", "Not solved yet. Every goal must be met on every seed. Select a seed to see its run.");
+    }
+  }
+
+  #drawSuccess() {
+    const copy = button("Copy link", async () => {
+      try {
+        await navigator.clipboard.writeText(this.#link.value);
+        copy.textContent = "Copied";
+      } catch {
+        this.#link.focus();
+        copy.textContent = "Press Ctrl+C";
+      }
+    });
+    this.#outcome.append(element("p", {}, this.#scenario.challenge.explanation ?? ""), element("div", { className: "actions" }, this.#link, copy));
+    const href = this.getAttribute("next");
+    if (href) this.#outcome.append(element("a", { className: "onward", href }, "Next challenge"));
+  }
+
+  #drawGoals() {
+    const labels = JSON.parse(this.getAttribute("labels") ?? "{}");
+    const requirements = this.#result.grade?.requirements ?? this.#scenario.objectives.map(({ want }) => ({ name: want, runs: [] }));
+    this.#goals.replaceChildren(...requirements.map((one) => this.#goal(labels?.[one.name] ?? one.name, one)));
+  }
+
+  /** @type {(label: string, requirement: Requirement) => HTMLElement} */
+  #goal(label, { runs }) {
+    const goal = element("li", {}, label);
+    const miss = runs.findIndex(([outcome]) => outcome !== "yes");
+    if (runs.length) {
+      const [outcome] = runs[Math.max(miss, 0)];
+      goal.prepend(element("b", { className: outcome, role: "img", ariaLabel: OUTCOMES[outcome][1] }, OUTCOMES[outcome][0]));
+    }
+    if (miss < 0) return goal;
+    const [outcome, value] = runs[miss];
+    const passes = runs.filter(([own]) => own === "yes").length;
+    const seed = button(`Seed ${miss + 1}`, () => this.#send("seed", String(miss + 1)), "link");
+    goal.append(element("small", {}, `Met on ${passes} of ${runs.length} seeds. `, seed, `: ${(outcome === "no" && value) || OUTCOMES[outcome][1]}`));
+    return goal;
+  }
+
+  #revealHint() {
+    if (this.#hintButton.ariaDisabled === "true") return;
+    this.#shownHints += 1;
+    this.#drawHints();
+    this.#hints.lastElementChild?.scrollIntoView({ block: "nearest" });
+  }
+
+  #drawHints() {
+    const { hints = [] } = this.#scenario.challenge;
+    // Screen readers announce every inserted hint, so only an author's edits replace them.
+    if (this.#isDraft) this.#hints.replaceChildren();
+    this.#hints.append(...hints.slice(this.#hints.children.length, this.#shownHints).map(item));
+    const textContent = `Hint ${Math.min(this.#shownHints + 1, hints.length)} of ${hints.length}`;
+    Object.assign(this.#hintButton, { textContent, hidden: !hints.length, ariaDisabled: String(this.#shownHints >= hints.length) });
+  }
+
+  #rules() {
+    const text = "The check simulates your design with several random seeds. Load, faults and SLOs are locked, so only a better design passes. You may change:";
+    const links = element("p", { className: "actions" }, element("a", { href: new URL("./docs/challenges/", import.meta.url).href }, "Write your own"));
+    if (!this.#isDraft) links.prepend(button("Edit a copy", () => this.#editCopy(), "link"));
+    const href = this.getAttribute("start");
+    if (href) links.prepend(element("a", { href }, "Start over"));
+    return element("details", {}, element("summary", {}, "Rules"), element("p", {}, text), this.#editable, links);
+  }
+
+  /** Without its id, the copy cannot count as a built-in challenge. */
+  #editCopy() {
+    const copy = { ...this.#scenario, id: undefined };
+    this.#send("edit", JSON.stringify({ ...copy, challenge: undefined }), JSON.stringify(copy, null, 2));
+  }
+}
+
+customElements.define("netsplit-challenge", Challenge);

@@ -1,0 +1,69 @@
+// Finding, solving, sharing and writing a challenge.
+
+import assert from "node:assert/strict";
+import { afterRun, button, dialog, node, openGallery, settled, shared, shows, slider, typed, violations } from "../page.mjs";
+import { replaceText, text } from "../workspace.mjs";
+
+/** @typedef {import("playwright-core").Page} Page */
+
+/** @type {(page: Page, grade: string) => Promise<void>} */
+async function expectGrade(page, grade) {
+  const panel = page.locator("netsplit-challenge:is([data-grade=passed], [data-grade=failed], [data-grade=refused])");
+  assert.equal(await panel.getAttribute("data-grade"), grade, await panel.innerText());
+}
+
+/** @type {(page: Page, grade: string) => Promise<void>} */
+async function check(page, grade) {
+  await button(page, "Check solution").click();
+  await expectGrade(page, grade);
+}
+
+/** @type {(page: Page, name: string, value: string) => Promise<void>} */
+async function enter(page, name, value) {
+  await typed(page, name).fill(value);
+  await afterRun(page, () => page.keyboard.press("Enter"));
+}
+
+/** @type {Record<string, (world: import("../harness.mjs").World) => Promise<void>>} */
+export const tests = {
+  "a challenge is found, solved, remembered and graded again from its link": async (world) => {
+    const page = await world.open();
+    await openGallery(page);
+    await afterRun(page, () => dialog(page).getByRole("link", { name: "Keep a majority" }).click());
+    assert.ok(await slider(page, "global.load").isDisabled());
+    await check(page, "failed");
+    await button(page, "Hint 1 of 3").click();
+    assert.equal(await page.locator(".hints li").count(), 1);
+    assert.deepEqual(await violations(page), []);
+    await enter(page, "replicas", "5");
+    await enter(page, "timeout", "200ms");
+    await check(page, "passed");
+    const link = await page.getByLabel("Link to this solution").inputValue();
+    await page.getByRole("link", { name: "Next challenge" }).click();
+    await shows(page.locator(".challenge h1"), "old leader");
+    await page.getByRole("link", { name: "Keep a majority, solved" }).waitFor();
+    await page.goto(link);
+    await expectGrade(page, "passed");
+    await enter(page, "replicas", "4");
+    await page.locator("[data-grade=ungraded]").waitFor();
+  },
+
+  "the workspace refuses a challenge's shortcuts, and an edited copy opens locked": async (world) => {
+    const page = await world.open("?lab=challenge-dual-write");
+    await node(page, "orders").click();
+    await button(page, /^duplicate$/i).click();
+    await shows(page.locator(".messages"), "this challenge does not allow");
+    await page.getByText("Rules", { exact: true }).click();
+    await button(page, "Edit a copy").click();
+    await shows(page.locator("netsplit-challenge"), "You are editing");
+    await settled(page);
+    const lighter = (await text(page)).replace("60/s", "5/s");
+    await afterRun(page, () => replaceText(page, lighter));
+    await check(page, "failed");
+    const code = await page.locator(".challenge .code").innerText();
+    const student = await world.open(await shared(page));
+    await expectGrade(student, "failed");
+    assert.equal(await student.locator(".challenge .code").innerText(), code);
+    assert.ok(await slider(student, "global.load").isDisabled());
+  },
+};

@@ -1,0 +1,293 @@
+//! Challenges: the start fails, the solution in the last hint passes, and shortcuts fail or are refused.
+//!
+//! `challenges.json` lists solutions and permitted designs that fail. Without `--full`, only the first of each is graded.
+
+use netsplit_core::editor::{self, Edit};
+use netsplit_core::experiment::challenge::{Grade, grade};
+use netsplit_core::link::Link;
+use netsplit_core::params::Issues;
+use netsplit_core::presets::{self, LEARNING_PATHS};
+use netsplit_core::scenario::{self, Document, Locks};
+use netsplit_core::summary::Holds;
+use serde_json::{Value, json};
+
+fn graded(challenge: &Document, solution: &Document) -> Result<Grade, Issues> {
+    grade(challenge, solution, &|_| ())
+}
+
+/// Applies a setting or a workspace edit.
+fn after_step(document: &Document, step: &str) -> Result<Document, Issues> {
+    if let Some((name, value)) = step.split_once('=') {
+        let mut changed = document.clone();
+        scenario::apply(&mut changed, name, value)?;
+        return Ok(changed);
+    }
+    let edit = match step.split(' ').collect::<Vec<_>>()[..] {
+        ["add", kind, at] => Edit::Add {
+            kind: kind.into(),
+            at: Some(at.into()),
+        },
+        ["connect", from, to] => Edit::Connect {
+            from: from.into(),
+            to: to.into(),
+        },
+        ["zone", node, zone] => Edit::Zone {
+            node: node.into(),
+            zone: zone.into(),
+        },
+        ["remove", part] => Edit::Remove(part.into()),
+        _ => panic!("unknown step {step}"),
+    };
+    Ok(editor::edit(document, &edit)?.document)
+}
+
+/// Applies steps as the page does, which refuses any step that breaks a lock.
+fn after_steps(start: &Document, steps: &str) -> Result<Document, Issues> {
+    steps.split("; ").try_fold(start.clone(), |document, step| {
+        let next = after_step(&document, step)?;
+        start.check_solution(&next).map(|()| next)
+    })
+}
+
+fn with(document: &Document, path: &str, value: Value) -> Document {
+    let mut changed = document.clone();
+    changed.set(path, value).unwrap();
+    changed
+}
+
+#[test]
+fn each_path_has_three_challenges_and_ends_in_the_workspace() {
+    let mut all = presets::challenges().iter();
+    for path in LEARNING_PATHS {
+        assert_eq!(path.challenges.len(), 3);
+        for (index, (id, title)) in path.challenges.iter().enumerate() {
+            let start = all.next().unwrap().document();
+            let (scenario, locks) = (start.scenario().unwrap(), Locks::of(&start).unwrap());
+            assert_eq!(
+                (scenario.id.as_deref(), &*scenario.title),
+                (Some(*id), *title)
+            );
+            assert_eq!(locks.in_workspace, index == 2, "{id}");
+            assert!(
+                scenario
+                    .controls
+                    .iter()
+                    .all(|one| !locks.is_locked(&one.name)),
+                "{id}"
+            );
+            assert!(
+                locks.is_locked("global.load") && locks.is_locked("faults"),
+                "{id}"
+            );
+            assert!(
+                scenario
+                    .objectives
+                    .iter()
+                    .any(|slo| slo.want.starts_with("cost <=")),
+                "{id}"
+            );
+        }
+    }
+    assert_eq!(all.next(), None);
+}
+
+#[test]
+fn only_solutions_pass_when_their_links_are_graded() {
+    let cases: Value = serde_json::from_str(include_str!("challenges.json")).unwrap();
+    let count = if netsplit_tests::is_full() {
+        usize::MAX
+    } else {
+        1
+    };
+    let mut wrong = Vec::new();
+    for preset in presets::challenges() {
+        let (id, start) = (preset.id, preset.document());
+        assert!(!graded(&start, &start).unwrap().passed, "{id}");
+        for (list, passes) in [("solutions", true), ("failures", false)] {
+            for steps in cases[id][list].as_array().unwrap().iter().take(count) {
+                let result = after_steps(&start, steps.as_str().unwrap()).and_then(|document| {
+                    let link = Link {
+                        document,
+                        ..Link::follow(&format!("?lab={id}"))?
+                    };
+                    let link = Link::follow(&link.address())?;
+                    graded(&link.original, &link.document)
+                });
+                if !result.as_ref().is_ok_and(|grade| grade.passed == passes) {
+                    wrong.push(format!("{id}, {steps}: {result:?}"));
+                }
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+/// Settings that make a challenge easier without improving its design.
+fn easier_settings(start: &Document) -> Vec<(String, Value)> {
+    let mut all = json!({
+        "global.load": 0.1, "duration": "4.5s", "warm_up": "10.5s", "cool_down": "10.5s", "network.latency": "0ms",
+        "faults": [], "faults.0.enabled": false, "faults.0.lasts": "1ms", "objectives": [{ "want": "conservation" }],
+        "nodes.free": { "kind": "service", "price": "$0" }, "nodes.cache": { "kind": "cache" },
+        "challenge.seeds": 2, "challenge.editable": [{ "path": "nodes.*.concurrency" }], "challenge": null,
+    });
+    let scenario = start.scenario().unwrap();
+    for name in scenario.nodes.keys() {
+        if scenario.workload.contains_key(name) {
+            all[format!("workload.{name}.rate")] = json!("1/s");
+            continue;
+        }
+        all[format!("nodes.{name}")] = Value::Null;
+        all[format!("nodes.{name}.price")] = json!("$0");
+        all[format!("nodes.{name}.concurrency")] = json!(999);
+        match start.get(&format!("nodes.{name}.handlers")) {
+            Some(_) => all[format!("nodes.{name}.handlers.any")] = json!([{ "work": "0ms" }]),
+            None => all[format!("nodes.{name}.fsync")] = json!("0.01ms"),
+        }
+    }
+    for call in scenario.calls.keys() {
+        all[format!("calls.{call}.fallback")] = json!("static");
+    }
+    all.as_object().unwrap().clone().into_iter().collect()
+}
+
+#[test]
+fn shortcuts_are_refused_even_in_a_link_that_carries_the_whole_challenge() {
+    for preset in presets::challenges() {
+        let start = preset.document();
+        let assert_refused = |name: &str, easier: &Document| {
+            // Such a link is its own original.
+            let error = graded(easier, easier).expect_err(name).to_string();
+            let is_about_the_rules =
+                error.contains("this challenge") || error.contains("challenge.editable");
+            assert!(is_about_the_rules, "{}, {name}: {error}", preset.id);
+        };
+        for (path, value) in easier_settings(&start) {
+            assert_refused(&path, &with(&start, &path, value));
+        }
+        for name in start.scenario().unwrap().nodes.keys() {
+            let node = start.value()["nodes"][name].clone();
+            let copied = with(&start, "nodes.renamed", node);
+            assert_refused(name, &with(&copied, &format!("nodes.{name}"), Value::Null));
+        }
+        let link = Link::open(&format!("lab={}&global.load=0.1", preset.id), "");
+        assert_eq!(
+            link.problems[0].problem,
+            "this challenge does not allow changing global.load"
+        );
+        assert_eq!(link.document, start);
+    }
+}
+
+#[test]
+fn workspace_edits_stay_within_the_listed_values() {
+    for (id, steps) in [
+        ("black-friday", "remove gateway->suggestions"),
+        ("black-friday", "connect users catalog"),
+        ("read-heavy", "add cache db; nodes.cache.price=$0"),
+        ("read-heavy", "add cache db; nodes.cache.work=0ms"),
+        ("read-heavy", "add cache db; nodes.cache.store=none"),
+        (
+            "read-heavy",
+            "add cache db; calls.cache->db.fallback=static",
+        ),
+        ("read-heavy", "nodes.db.replication.lag=0s"),
+        ("region-outage", "zone db moon/a"),
+        ("region-outage", "zone west east/a"),
+        ("region-outage", "calls.east->db.retry.attempts=100"),
+        ("stale-leader", "timeout=4s"),
+        ("dual-write", "remove orders->db"),
+    ] {
+        let start = presets::named(&format!("challenge-{id}"))
+            .unwrap()
+            .document();
+        let error = after_steps(&start, steps).expect_err(steps).to_string();
+        assert!(error.contains("this challenge"), "{steps}: {error}");
+    }
+}
+
+/// The example in the manual.
+fn example() -> Document {
+    let page = include_str!("../../docs/challenges.md");
+    let yaml = page.split("```yaml\n").nth(1).unwrap().split("```").next();
+    netsplit_core::input::scenario(yaml.unwrap()).unwrap()
+}
+
+#[test]
+fn an_own_challenge_is_graded_and_identified_by_its_locked_part() {
+    let start = example();
+    let steps = "nodes.app.replicas=2; calls.users->app.retry.attempts=2; nodes.app.label=Shop";
+    let solution = after_steps(&start, steps).unwrap();
+    assert!(!graded(&start, &start).unwrap().passed);
+    assert!(graded(&start, &solution).unwrap().passed);
+    assert_eq!(start.locked_part(), solution.locked_part());
+    assert_ne!(
+        start.locked_part(),
+        with(&start, "faults", json!([])).locked_part()
+    );
+    for timeout in [json!("3s"), Value::Null] {
+        let unlimited = with(&solution, "calls.users->app.timeout", timeout);
+        let error = graded(&unlimited, &unlimited).unwrap_err().to_string();
+        assert!(error.contains("expected 100ms to 2s"), "{error}");
+    }
+    let unlisted = with(&solution, "calls", Value::Null);
+    assert!(graded(&start, &unlisted).is_err());
+}
+
+#[test]
+fn an_inconclusive_slo_or_a_fault_without_a_target_is_no_pass() {
+    let events = presets::named("challenge-fast-checkout")
+        .unwrap()
+        .document();
+    let own = with(&events, "id", Value::Null);
+    let idle = with(&own, "objectives", json!([{ "want": "no-event-lost" }]));
+    let grade = graded(&idle, &idle).unwrap();
+    assert_eq!(
+        (grade.passed, grade.requirements[0].runs[0].0),
+        (false, Holds::Undecided)
+    );
+    let dodged = with(&example(), "faults.0.target", json!("app/2"));
+    assert!(graded(&dodged, &dodged).is_err());
+    let raft = presets::named("challenge-majority").unwrap().document();
+    let late = graded(&raft, &after_steps(&raft, "timeout=6s").unwrap()).unwrap();
+    let condition = late.requirements.last().unwrap();
+    assert_eq!(condition.name, "Every fault hits an instance");
+}
+
+#[test]
+fn invalid_rules_are_reported() {
+    for (rule, part) in [
+        (json!({ "path": "workload.users.rate" }), "always locked"),
+        (json!({ "path": "" }), "always locked"),
+        (json!({ "path": "nodes.app" }), "`values`"),
+        (json!({ "path": "nodes.app.price" }), "`values`"),
+        (json!({ "path": "nodes.app.*" }), "* only"),
+        (json!({ "path": "nodes.app.replcas" }), "replicas"),
+        (
+            json!({ "path": "nodes.app.replcas", "values": [1, 2] }),
+            "replicas",
+        ),
+        (json!({ "path": "nodes.app.replicas", "max": "1s" }), "unit"),
+        (
+            json!({ "path": "nodes.app.replicas", "min": 3, "max": 2 }),
+            "in order",
+        ),
+    ] {
+        let invalid = with(&example(), "challenge.editable", json!([rule]));
+        let error = invalid.scenario().expect_err(part).to_string();
+        assert!(
+            error.starts_with("challenge.editable.0") && error.contains(part),
+            "{error}"
+        );
+    }
+    assert!(
+        with(&example(), "objectives", json!([]))
+            .scenario()
+            .is_err()
+    );
+    let alias = with(
+        &example(),
+        "challenge.editable",
+        json!([{ "path": "nodes.app.threads" }]),
+    );
+    after_steps(&alias, "nodes.app.concurrency=3").unwrap();
+}

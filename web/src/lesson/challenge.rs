@@ -1,0 +1,152 @@
+//! The challenge panel, which takes the place of a lab's story. `static/challenge.js` draws its goals, grade and hints.
+
+use netsplit_core::presets::{LEARNING_PATHS, LearningPath};
+use netsplit_core::scenario::read_json;
+use netsplit_core::session::{Design, Source};
+use netsplit_core::summary::Summary;
+use serde_json::Value;
+use yew::prelude::*;
+
+use super::path::{href, opens};
+use super::progress;
+use crate::browser::scripts;
+use crate::evidence::verdicts::slo_badge_name;
+use crate::store::{Action, Dispatch, Handle, HistoryMode};
+use crate::ui::script::use_script;
+use crate::ui::shared::Shared;
+
+/// The panel, if the scenario is a challenge.
+pub(crate) fn draw(state: &Handle) -> Option<Html> {
+    state.original.locks().or(state.design().locks())?;
+    let link = (state.stem.0 == state.run).then(|| state.link(false, &[]));
+    Some(html! {
+        <Panel key={state.history.now().origin.number} original={state.original.clone()} design={state.design().clone()}
+            summary={state.summary.clone()} {link} is_start={state.lab.is_some() && !state.is_changed()} dispatch={state.dispatcher()} />
+    })
+}
+
+/// The challenges of a learning path, for the gallery.
+pub(super) fn list(path: &LearningPath, dispatch: &Dispatch) -> Html {
+    let item = |(id, title): &(&str, &str)| {
+        html! { <li><a href={href(id)} onclick={opens(id, dispatch)}>{ *title }{ progress::mark(id) }</a></li> }
+    };
+    html! { <><h4>{ "Challenges" }</h4><ol class="g-challenges">{ for path.challenges.iter().map(item) }</ol></> }
+}
+
+#[derive(Properties, PartialEq)]
+struct PanelProps {
+    /// The challenge as it was opened. While an author adds the section, this has none, and nothing is locked.
+    original: Shared<Design>,
+    design: Shared<Design>,
+    summary: Option<Shared<Summary>>,
+    /// The link to the design; `None` while it is computed.
+    link: Option<String>,
+    /// True for an unchanged built-in challenge. Any other link may hold a solution, and is graded when it opens.
+    is_start: bool,
+    dispatch: Dispatch,
+}
+
+#[component]
+fn Panel(props: &PanelProps) -> Html {
+    let has_failed = use_script("challenge");
+    let position = *use_memo((), |()| position(&props.original));
+    let is_replay = *use_memo((), |()| !props.is_start);
+    let locks = props.original.locks();
+    let dispatch = props.dispatch.clone();
+    use_effect_with(
+        locks.is_some_and(|locks| locks.in_workspace),
+        move |opens| {
+            if *opens {
+                dispatch.dispatch(Action::Editor(true));
+            }
+        },
+    );
+    let (dispatch, redraw) = (props.dispatch.clone(), use_force_update());
+    let id = position.map(|(path, index)| path.challenges[index].0);
+    let onchange = move |event: Event| {
+        handle(&event, id, &dispatch);
+        redraw.force_update();
+    };
+    let next = position.and_then(|(path, index)| path.challenges.get(index + 1));
+    html! {
+        <aside class="story challenge" aria-label="Challenge">
+            <div class="intro">
+                { navigation(position, &props.dispatch) }
+                <h1>{ &props.design.outline.title }</h1>
+                <p class="task">{ &props.design.outline.claim }</p>
+                if has_failed {
+                    <p class="refused" role="alert">{ "The challenge could not be loaded. Check your network connection, then reload the page." }</p>
+                }
+                <netsplit-challenge challenge={locks.map(|_| props.original.text().to_owned())} solution={props.design.text().to_owned()}
+                    labels={props.summary.as_deref().map(labels)} link={props.link.clone()} replay={is_replay.then_some("")}
+                    start={id.map(href)} next={next.map(|(id, _)| href(id))} {onchange} />
+            </div>
+        </aside>
+    }
+}
+
+/// The path of a built-in challenge, and its index there. The id comes from the scenario, because a long link names no lab.
+fn position(challenge: &Design) -> Option<(&'static LearningPath, usize)> {
+    let scenario = read_json(challenge.locks().and(Some(challenge.text()))?.as_bytes()).ok()?;
+    LEARNING_PATHS.iter().find_map(|path| {
+        let index = path
+            .challenges
+            .iter()
+            .position(|(id, _)| scenario["id"] == *id)?;
+        Some((path, index))
+    })
+}
+
+fn navigation(position: Option<(&LearningPath, usize)>, dispatch: &Dispatch) -> Html {
+    let Some((path, current)) = position else {
+        return html! { <p class="kicker">{ "Challenge" }</p> };
+    };
+    let link = |(index, (id, title)): (usize, &(&str, &str))| {
+        let is_solved = progress::is_complete(id);
+        let label = format!(
+            "Challenge {}: {title}{}",
+            index + 1,
+            if is_solved { ", solved" } else { "" }
+        );
+        html! {
+            <a href={href(id)} class={is_solved.then_some("done")} title={label.clone()} aria-label={label}
+                aria-current={(index == current).then_some("page")} onclick={opens(id, dispatch)}>{ index + 1 }</a>
+        }
+    };
+    html! {
+        <nav class="path" aria-label="Challenges">
+            <b>{ path.title }{ " challenge" }</b>
+            { for path.challenges.iter().enumerate().map(link) }
+        </nav>
+    }
+}
+
+/// The label of each SLO by its text, as JSON.
+fn labels(summary: &Summary) -> String {
+    let mut labels = Value::Null;
+    for slo in &summary.objectives {
+        labels[&slo.want] = slo_badge_name(summary, &slo.want)
+            .unwrap_or_default()
+            .into();
+    }
+    labels.to_string()
+}
+
+/// Executes the command that the element reports with a `change` event.
+fn handle(event: &Event, id: Option<&str>, dispatch: &Dispatch) {
+    let command = scripts::texts_of(event, "command");
+    match command.as_slice() {
+        [name] if name == "solved" => id.into_iter().for_each(progress::complete),
+        [name, seed] if name == "seed" => {
+            dispatch.dispatch(Action::Seed(seed.parse().unwrap_or(1)))
+        }
+        [name, unlocked, whole] if name == "edit" => {
+            let (name, text) = ("Challenge".to_owned(), unlocked.clone());
+            dispatch.dispatch(Action::Open(Source::File { name, text }, HistoryMode::Push));
+            dispatch.dispatch(Action::Write(whole.clone(), Ok(whole.clone())));
+            dispatch.dispatch(Action::EndGesture);
+            dispatch.dispatch(Action::Editor(true));
+        }
+        _ => {}
+    }
+}

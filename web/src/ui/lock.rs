@@ -1,0 +1,29 @@
+//! Disables the fields that a challenge locks.
+
+use netsplit_core::session::Design;
+use yew::prelude::*;
+
+const REASON: &str = "A challenge is solved by changing the design. Its load, faults, network, SLOs, prices and service times are fixed.";
+
+/// True if `original` is a challenge that locks this control or path.
+pub(crate) fn is_locked(original: &Design, name: &str) -> bool {
+    original.locks().is_some_and(|locks| locks.is_locked(name))
+}
+
+/// The fields of a control or path, disabled if it is locked.
+pub(crate) fn guard(original: &Design, name: &str, fields: Html) -> Html {
+    if is_locked(original, name) {
+        locked(fields)
+    } else {
+        fields
+    }
+}
+
+pub(crate) fn locked(fields: Html) -> Html {
+    html! {
+        <fieldset class="locked" disabled=true title={REASON}>
+            <legend>{ "Locked by the challenge" }</legend>
+            { fields }
+        </fieldset>
+    }
+}
