@@ -2,8 +2,10 @@
 //!
 //! Each is `index.html` as Trunk has built it, with what stands between `<!-- lab:NAME -->` and `<!-- /lab -->` replaced.
 
-use netsplit_core::presets::family_title;
+use netsplit_core::link::DEFAULT_LAB;
+use netsplit_core::presets::{LEARNING_PATHS, family_title};
 use netsplit_core::scenario::{SourceColumn, SourceRow, SourceTable, Story};
+use netsplit_core::session::{WELCOME, introduction_pages};
 use netsplit_picture::layout::Direction;
 use netsplit_picture::svg;
 
@@ -19,7 +21,7 @@ const PAGE: (f64, f64) = (840.0, 380.0);
 /// # Errors
 /// A sentence, if the template lacks one of the places.
 pub(crate) fn first(template: &str, lab: &Lab, site: &SiteUrl) -> Result<String, String> {
-    filled(template, lab, None, &site.tags("", lab))
+    filled(template, lab, None, &site.tags(lab))
 }
 
 /// The page of a lab, two folders below that of the site.
@@ -27,8 +29,7 @@ pub(crate) fn first(template: &str, lab: &Lab, site: &SiteUrl) -> Result<String,
 /// # Errors
 /// The same.
 pub(crate) fn of(template: &str, lab: &Lab, site: &SiteUrl) -> Result<String, String> {
-    let preview = site.tags(&format!("labs/{}/", lab.listed.id), lab);
-    filled(template, lab, Some(head(lab)), &preview)
+    filled(template, lab, Some(head(lab)), &site.tags(lab))
 }
 
 /// A hand-written page in `folder`, with the navigation bar. It keeps the placeholder, so that it can be filled again.
@@ -51,7 +52,9 @@ fn filled(
         &format!("{}\n  <!-- lab:head -->", preview.trim_start()),
         1,
     );
-    let base = head.as_ref().map(|_| "<base href=\"../../\">".to_owned());
+    // The base stays at the root of the site while the address bar moves between lab pages.
+    let root = if head.is_some() { "../../" } else { "./" };
+    let base = Some(format!("<base href=\"{root}\">"));
     let parts = [
         ("base", base),
         ("head", head),
@@ -89,51 +92,73 @@ fn head(lab: &Lab) -> String {
     )
 }
 
+/// The title and the first step. The buttons are placeholders until the page has loaded.
 fn intro(lab: &Lab) -> String {
     format!(
-        "<p class=\"kicker\">{}</p>
+        "{}
           <h1>{}</h1>
-          <p class=\"claim\">{}</p>",
-        escaped(&family_title(&lab.listed.family)),
+          <div class=\"step\">
+            <div class=\"step-bar\"><button class=\"square\" aria-label=\"Back\" disabled></button><p>Introduction</p><button class=\"onward\" disabled>Next</button></div>
+            <p class=\"step-text\">{}</p>
+          </div>",
+        kicker(lab),
         escaped(&lab.listed.title),
-        escaped(&lab.listed.claim)
+        escaped(introduction_pages(&lab.listed.claim)[0])
     )
 }
 
-/// The rest of the story, as the page tells it.
+/// The line above the title: the welcome, the learning path or the lab's family.
+fn kicker(lab: &Lab) -> String {
+    let id = lab.listed.id.as_str();
+    if id == DEFAULT_LAB {
+        return format!("<p class=\"welcome\">{WELCOME}</p>");
+    }
+    match LEARNING_PATHS.iter().find(|path| path.labs.contains(&id)) {
+        Some(path) => format!("<p class=\"path\"><b>{}</b></p>", path.title),
+        None => format!(
+            "<p class=\"kicker\">{}</p>",
+            escaped(&family_title(&lab.listed.family))
+        ),
+    }
+}
+
+/// The rest of the story, collapsed as on the page.
 fn notes(story: &Story) -> String {
     let cues = story.cues.iter();
     let cues: Vec<String> = cues.map(|cue| format!("{} {}", cue.at, cue.says)).collect();
-    let parts = [
-        wrapped("<p class=\"whole\">", &escaped(&story.claim), "</p>"),
-        wrapped(
-            "<section class=\"try\"><h2>Try</h2>",
-            &list("ol", story.tries.0.iter().map(|one| one.says.as_str())),
-            "</section>",
-        ),
-        story.table.as_ref().map_or_else(String::new, compared),
-        wrapped(
-            "<section><h2>What to watch</h2><p>",
-            &escaped(&story.watch),
-            "</p></section>",
-        ),
-        wrapped(
-            "<section><h2>Cues</h2>",
-            &list("ul", cues.iter().map(String::as_str)),
-            "</section>",
-        ),
-        wrapped(
-            "<details><summary>Not modelled</summary>",
-            &list("ul", story.not_modelled.iter().map(String::as_str)),
-            "</details>",
-        ),
+    let about = [
+        wrapped("<p class=\"claim\">", &escaped(&story.claim), "</p>"),
+        wrapped("<p>", &escaped(&story.watch), "</p>"),
         wrapped(
             "<p class=\"source\">Source: ",
             &escaped(&story.source),
             "</p>",
         ),
     ];
-    parts.concat()
+    let sections = [
+        (
+            "All steps",
+            list("ol", story.tries.0.iter().map(|one| one.says.as_str())),
+        ),
+        ("About this lab", about.concat()),
+        (
+            "Published and simulated results",
+            story.table.as_ref().map_or_else(String::new, compared),
+        ),
+        ("Key moments", list("ul", cues.iter().map(String::as_str))),
+        (
+            "Not modelled",
+            list("ul", story.not_modelled.iter().map(String::as_str)),
+        ),
+    ];
+    let section = |(title, content): (&str, String)| {
+        wrapped(
+            &format!("<details><summary>{title}</summary>"),
+            &content,
+            "</details>",
+        )
+    };
+    sections.map(section).concat()
 }
 
 /// The table of the source, with measured values below its words.
@@ -149,9 +174,7 @@ fn compared(table: &SourceTable) -> String {
     };
     let titles: String = table.columns.iter().map(title).collect();
     let rows: String = table.rows.iter().map(row).collect();
-    format!(
-        "<section class=\"compared\"><h2>Published results compared with this simulation</h2><table><tr><td></td>{titles}</tr>{rows}</table></section>"
-    )
+    format!("<table class=\"compared\"><tr><td></td>{titles}</tr>{rows}</table>")
 }
 
 /// Text between tags; nothing for none.
@@ -212,7 +235,7 @@ mod tests {
     fn the_first_page_keeps_its_head() {
         let lab = Lab::of(&presets::first()).unwrap();
         let page = first(TEMPLATE, &lab, &SiteUrl::default()).unwrap();
-        assert!(page.contains("<title>own</title>") && !page.contains("<base"));
+        assert!(page.contains("<title>own</title>") && page.contains("<base href=\"./\">"));
         assert_eq!(page.matches("property=\"og:image\"").count(), 1);
     }
 

@@ -231,14 +231,25 @@ export const cursor = async (page) => Number(await timeline(page).getAttribute("
 /** The end of the timeline, in simulated seconds. */
 export const end = async (page) => Number(await timeline(page).getAttribute("aria-valuemax"));
 
-/** A thing to try, by its place in the story, and the list entry that it stands in. */
-export const offer = (page, place) => page.locator(`[data-try="${place}"]`);
-export const entry = (page, place) => page.locator("li").filter({ has: offer(page, place) });
+/** Goes to the try with this index through the list of all steps, and waits for its run. */
+export async function goToTry(page, index) {
+  const item = page.locator(`[data-try="${index}"]`);
+  if (!(await item.isVisible())) await page.getByText("All steps", { exact: true }).click();
+  await item.click();
+  await page.locator(`.step[data-step="${index + 1}"]`).waitFor();
+  await settled(page);
+}
+
+/** Chooses an item of the analysis menu. */
+export async function analyse(page, name, press = (target) => target.click()) {
+  await press(button(page, "Compare and analyse"));
+  await press(button(page.locator(".analysis"), name));
+}
 
 /** What is said of the part that is selected. */
 export const inspector = (page) => page.locator("section.inspector");
 
-/** The button of a sheet; only phones have them: `Try`, `Controls`, `Charts`. */
+/** The button of a sheet; only phones have them: `About`, `Controls`, `Charts`. */
 export const sheet = (page, name) => page.getByRole("navigation", { name: "More" }).getByRole("button", { name, exact: true });
 
 /** A tab of the panel below the diagram. */

@@ -118,6 +118,18 @@ fn a_story_has_at_most_four_sentences() {
     }
 }
 
+#[test]
+fn a_step_has_at_most_two_sentences() {
+    for preset in presets::all() {
+        let document = preset.document();
+        for one in &document.scenario().expect("a preset").story.tries.0 {
+            let pages = netsplit_core::session::introduction_pages(&one.says);
+            let is_short = pages.len() == 1 && one.says.len() <= 200;
+            assert!(is_short, "{}: {}", preset.id, one.says);
+        }
+    }
+}
+
 /// The figures that a lab shows beside what its source says are those of the default seed.
 #[test]
 fn tables_of_sources_show_what_is_measured() {

@@ -17,6 +17,8 @@ mod past;
 mod prefetch;
 mod request;
 mod settings;
+mod slow_motion;
+mod steps;
 #[cfg(test)]
 mod tests;
 
@@ -30,6 +32,9 @@ pub use outline::{Offer, Outline};
 pub use prefetch::Hint;
 pub use request::{EarlyFrame, Reading, Request, Response};
 pub use settings::drop_defaults;
+pub use slow_motion::{MAX_SPEED, MIN_SPEED, SpeedProfile};
+#[doc(hidden)]
+pub use steps::{TrySetting, WELCOME, introduction_pages};
 
 use netsplit_analysis::experiment::Inquiry;
 use netsplit_analysis::views::{Explanation, WantedRequests};

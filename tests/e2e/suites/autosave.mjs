@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { firefoxCannot } from "../harness.mjs";
-import { afterRun, alert, button, dialog, settled, shared, slider, tree, violations } from "../page.mjs";
+import { afterRun, alert, analyse, button, dialog, settled, shared, slider, tree, violations } from "../page.mjs";
 import { SHOP, append, text, write } from "../workspace.mjs";
 
 /** Frozen: later releases must open these versions. */
@@ -77,13 +77,13 @@ export const tests = {
 
   "the design before a reset can be restored, and a reload keeps a comparison": async (world) => {
     const page = await world.open(tree(2, 1));
-    await button(page, "Pin this run").click();
+    await analyse(page, "Pin this run");
     await afterRun(page, () => slider(page, "rate").press("End"));
     await page.waitForURL(/baseline=[^&]*rate/);
     await saved(page);
     await page.reload();
     await saved(page);
-    await button(page, "Stop comparing").click();
+    await analyse(page, "Stop comparing");
     await afterRun(page, () => slider(page, "rate").press("Home"));
     await afterRun(page, () => button(page, /^reset$/i).click());
     await button(page, "My designs").click();

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { deflateRawSync } from "node:zlib";
-import { BUTTON, afterRun, button, dialog, metrics, sheet, small, violations } from "../page.mjs";
+import { BUTTON, afterRun, analyse, button, dialog, metrics, sheet, small, violations } from "../page.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
 /** @typedef {{ open: (link: string, options?: object) => Promise<Page> }} World */
@@ -29,7 +29,7 @@ const press = (page, name) => card(page).getByRole("button", { name, exact: true
 export const tests = {
   "the cheapest replica count is found, applied and undone": async (world) => {
     const page = await world.open(link([{ want: "p99 <= 100ms" }]));
-    await button(page, "Find the cheapest").click();
+    await analyse(page, "Find the cheapest");
     await press(page, "Search");
     await card(page).getByText("Cheapest confirmed design: nodes.app.replicas=3").waitFor();
     await card(page).getByText("The design passed on 20 of 20 fresh seeds.").waitFor();
@@ -50,7 +50,7 @@ export const tests = {
   "on a phone, a bad range is refused, a search is cancelled, and no design may pass": async (world) => {
     const page = await world.open(link([{ want: "p99 <= 10ms" }]), { viewport: { width: 390, height: 844 } });
     await sheet(page, "Controls").click();
-    await button(page, "Find the cheapest").click();
+    await analyse(page, "Find the cheapest");
     const values = card(page).getByLabel("Values");
     await values.fill("5..it's");
     await press(page, "Search");

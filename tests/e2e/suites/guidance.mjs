@@ -1,14 +1,14 @@
 // Advice on what is open, and the way to a design of one's own.
 
 import assert from "node:assert/strict";
-import { LAB, afterRun, button, dialog, nodes, violations } from "../page.mjs";
+import { LAB, afterRun, analyse, button, dialog, nodes, violations } from "../page.mjs";
 
 const PHONE = { viewport: { width: 390, height: 780 } };
 
 export const tests = {
   "advice says what a change is worth, makes it, and compares": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
-    await button(page, "Advice").click();
+    await analyse(page, "Advice");
     await dialog(page).locator(".worth li", { hasText: /^(As configured|If )/ }).first().waitFor();
     // This waits for hundreds of simulations, not for the page.
     await dialog(page).getByText("Measuring the effect of the fix").last().waitFor({ state: "detached", timeout: 120_000 });
@@ -22,17 +22,17 @@ export const tests = {
   "advice recovers from a failed download": async (world) => {
     const page = await world.open("?lab=start");
     await page.route("**/netsplit-tools-*.wasm", (route) => route.abort(), { times: 1 });
-    await button(page, "Advice").click();
+    await analyse(page, "Advice");
     await dialog(page).getByText("The advisor could not be downloaded").waitFor();
     await page.keyboard.press("Escape");
-    await button(page, "Advice").click();
+    await analyse(page, "Advice");
     await dialog(page).locator(".failures > li").first().waitFor();
     world.complaints = world.complaints.filter((complaint) => !complaint.includes("ERR_FAILED"));
   },
 
   "advice starts from a failed SLO, with its cause and cure": async (world) => {
     const page = await world.open("?lab=start");
-    await button(page, "Advice").click();
+    await analyse(page, "Advice");
     const failure = dialog(page).locator(".failures > li").first();
     await failure.getByText(/"availability >= 95%" failed/).waitFor();
     await failure.getByText(/^Cause: the fault faults\.crash/).waitFor();

@@ -23,12 +23,12 @@ async function read(world) {
     await page.goto(world.address(`labs/${id}/`));
     const named = await page.locator("#shell h1").innerText();
     assert.equal(await page.title(), `${named} - Netsplit`);
-    assert.ok((await page.locator("#shell .claim").innerText()).length > 20, "the claim is there");
+    assert.ok((await page.locator("#shell .step-text").innerText()).length > 20, "the claim is there");
     const box = await page.locator("#shell .stage .at-wide svg").boundingBox();
     assert.ok(box.width > 200 && box.height > 80, `the diagram is ${box.width} x ${box.height}`);
     const meta = (name) => page.locator(`meta[property="og:${name}"]`).getAttribute("content");
     assert.equal(await meta("title"), named);
-    assert.equal(await meta("description"), await page.locator("#shell .claim").innerText());
+    assert.equal(await meta("description"), await page.locator("#shell .claim").textContent());
   }
 }
 read.minutes = 5;

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { PATIENCE, SITE, World, serve } from "../harness.mjs";
-import { afterRun, button, metrics, slider, state } from "../page.mjs";
+import { afterRun, analyse, button, metrics, slider, state } from "../page.mjs";
 
 export const tests = {
   "after Make available offline, every lab and the tools open without a connection": async ({ browser }) => {
@@ -36,9 +36,9 @@ export const tests = {
       await page.waitForFunction(() => document.documentElement.dataset.state === "ready");
       assert.deepEqual(await metrics(page), numbers);
       await afterRun(page, () => slider(page, "rate").press("ArrowRight"));
-      await button(page, "Check 30 seeds").click();
+      await analyse(page, "Check 30 seeds");
       await page.locator("[data-compared]").first().waitFor();
-      await button(page, "Advice").click();
+      await analyse(page, "Advice");
       await page.getByRole("heading", { name: /^Recommendations/ }).waitFor();
       await page.goto(world.address("?lab=quorum"));
       await page.waitForFunction(() => document.documentElement.dataset.state === "ready");

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { firefoxCannot } from "../harness.mjs";
-import { BUTTON, CONTROL, LAB, afterRun, button, metrics, settled, slider, violations } from "../page.mjs";
+import { BUTTON, CONTROL, LAB, afterRun, analyse, button, metrics, settled, slider, violations } from "../page.mjs";
 
 const WIDE = { viewport: { width: 1900, height: 1000 } };
 
@@ -25,7 +25,7 @@ async function share(page) {
 export const tests = {
   "A stands beside B, at the same moment": async (world) => {
     const page = await world.open(`?lab=${LAB}`, WIDE);
-    await button(page, /^Pin this run/).click();
+    await analyse(page, /^Pin this run/);
     await page.getByText("Change a setting").waitFor();
     await afterRun(page, () => slider(page, CONTROL.name).press("Home"));
     await page.locator(".between").getByText(CONTROL.low, { exact: false }).first().waitFor();

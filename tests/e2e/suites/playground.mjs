@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { deflateRawSync } from "node:zlib";
-import { afterRun, button, control, diagram, dialog, inspector, metrics, node, offer, sheet, slider, small, typed, violations } from "../page.mjs";
+import { afterRun, button, control, diagram, dialog, goToTry, inspector, metrics, node, sheet, slider, small, typed, violations } from "../page.mjs";
 
 const DESKTOP = { viewport: { width: 1440, height: 900 } };
 const PHONE = { viewport: { width: 390, height: 844 } };
@@ -100,14 +100,16 @@ export const tests = {
     assert.deepEqual(await metrics(page), before);
   },
 
-  "a try reveals its answer, the values before it, and the view that it opens": async (world) => {
+  "a step shows the default values, and its answer and view on request": async (world) => {
     const page = await world.open(link(), DESKTOP);
     const { p50 } = await metrics(page);
-    assert.equal(await page.locator(".answer").count(), 0);
-    await afterRun(page, () => offer(page, 0).click());
+    await goToTry(page, 0);
+    assert.equal(await page.locator(".answer").isVisible(), false);
+    await page.getByText("Show the answer").click();
     await page.getByText("Yes, by four hops.").waitFor();
-    assert.equal(await page.locator("[data-metric=p50] .before").textContent(), `before: ${p50} ms`);
-    await offer(page, 1).click();
+    assert.equal(await page.locator("[data-metric=p50] .before").textContent(), `default: ${p50} ms`);
+    await goToTry(page, 1);
+    await button(page, "Open log").click();
     await inSight(page, ".panel .tabs");
     await inSight(page, ".panel .log");
   },
@@ -127,9 +129,9 @@ export const tests = {
   "learning paths and the navigation bar lead on": async (world) => {
     const page = await world.open("?lab=quorum", PHONE);
     const path = page.getByRole("navigation", { name: "Learning path" });
-    await path.getByText("Replication, 2 of 5").waitFor();
-    await path.getByRole("link", { name: "Next" }).click();
-    await path.getByText("Replication, 3 of 5").waitFor();
+    await path.locator("[aria-current]", { hasText: "2" }).waitFor();
+    await path.getByRole("link", { name: "Lab 3" }).click();
+    await path.locator("[aria-current]", { hasText: "3" }).waitFor();
     const site = page.getByRole("navigation", { name: "Site" });
     await site.getByRole("button", { name: "Menu" }).click();
     const addresses = await site.getByRole("link").evaluateAll((links) => links.map((one) => one.href));

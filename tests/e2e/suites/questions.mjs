@@ -1,7 +1,7 @@
 // Questions that people come with, each answered on the page by mouse, by keyboard and by touch.
 
 import assert from "node:assert/strict";
-import { afterRun, button, cursor, dialog, inspector, metrics, node, settled, sheet, typed } from "../page.mjs";
+import { afterRun, analyse, button, cursor, dialog, inspector, metrics, node, settled, sheet, typed } from "../page.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
@@ -31,10 +31,10 @@ const QUESTIONS = {
     await attempts.fill("4");
     await afterRun(page, () => attempts.press("Enter"));
     await open(page, "Controls");
-    await press(button(page, "Pin this run as baseline A"));
+    await analyse(page, "Pin this run as baseline A", press);
     await afterRun(page, () => press(page.locator('[data-add="calls.lb->app.retry.budget"]')));
     assert.ok(await difference(page, "amplification"), "the tiles compare both");
-    await press(button(page, "Check 30 seeds"));
+    await analyse(page, "Check 30 seeds", press);
     await page.locator("[data-compared=amplification]").waitFor();
   },
 
@@ -43,7 +43,7 @@ const QUESTIONS = {
     // A phone shows two tiles, and p99 is the third.
     if (options?.isMobile) await press(button(page, "more metrics"));
     await open(page, "Controls");
-    await press(button(page, "Pin this run as baseline A"));
+    await analyse(page, "Pin this run as baseline A", press);
     await press(process(page, 2));
     await press(inspector(page).getByRole("button", { name: "until end", exact: true }));
     await afterRun(page, () => press(inspector(page).getByRole("button", { name: "Slow", exact: true })));

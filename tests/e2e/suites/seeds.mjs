@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { PATIENCE } from "../harness.mjs";
-import { BUTTON, CONTROL, LAB, afterRun, button, sheet, slider, typed, violations } from "../page.mjs";
+import { BUTTON, CONTROL, LAB, afterRun, analyse, button, sheet, slider, typed, violations } from "../page.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 } };
 
@@ -25,9 +25,9 @@ const type = (page, value) =>
 export const tests = {
   "two designs are compared on 30 seeds": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
-    await button(page, /^Pin this run/).click();
+    await analyse(page, /^Pin this run/);
     await type(page, CONTROL.low);
-    await button(page, "Check 30 seeds").click();
+    await analyse(page, "Check 30 seeds");
     await ended(page);
     await card(page).getByText("30 seeds", { exact: true }).waitFor();
     const words = await card(page).locator(".better, .worse, .chance").allInnerTexts();
@@ -44,8 +44,7 @@ export const tests = {
   "a check is made and cancelled by the keyboard": async (world) => {
     const page = await world.open(`?lab=${LAB}`, PHONE);
     await sheet(page, "Controls").press("Enter");
-    await button(page, "Check 30 seeds").focus();
-    await page.keyboard.press("Enter");
+    await analyse(page, "Check 30 seeds", (target) => target.press("Enter"));
     await within(page, "Cancel").waitFor();
     assert.ok(await card(page).evaluate((card) => card === document.activeElement), "the answer has the focus");
     await page.keyboard.press("Tab");
@@ -60,7 +59,7 @@ export const tests = {
 
   "a study of truncated runs is inconclusive, and has no means": async (world) => {
     const page = await world.open(`?lab=${LAB}&workload.users.rate=1000000/s`);
-    await button(page, "Check 30 seeds").click();
+    await analyse(page, "Check 30 seeds");
     await card(page).getByRole("alert").getByText(/^Some results are inconclusive because runs were truncated/).waitFor();
     await card(page).locator("[data-judged] td", { hasText: "inconclusive" }).first().waitFor();
     assert.equal(await compared(page, "availability").count(), 0);
@@ -68,7 +67,7 @@ export const tests = {
 
   "a sweep shows where an objective tips, and sets its control": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
-    await button(page, "Sweep a control").click();
+    await analyse(page, "Sweep a control");
     await ended(page);
     await card(page).getByText(/^On average, .+ passes at /).first().waitFor();
     assert.deepEqual(await violations(page), []);
@@ -89,7 +88,7 @@ export const tests = {
 
   "a sweep runs again for another metric": async (world) => {
     const page = await world.open(`?lab=${LAB}&rate=200/s`);
-    await button(page, "Sweep a control").click();
+    await analyse(page, "Sweep a control");
     await ended(page);
     const finished = await card(page).locator(".says").innerText();
     await card(page).getByLabel("Metric").selectOption("offered");
@@ -102,7 +101,7 @@ export const tests = {
   "a study says that it is loading, and recovers from a failed download": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
     const requested = new Promise((resolve) => page.route("**/netsplit-tools-*.wasm", resolve, { times: 1 }));
-    await button(page, "Check 30 seeds").click();
+    await analyse(page, "Check 30 seeds");
     await card(page).getByText("Loading the analysis tools").waitFor();
     await (await requested).abort();
     await card(page).getByText("the analysis tools could not be downloaded").waitFor();
@@ -113,7 +112,7 @@ export const tests = {
 
   "a sweep has another range and more seeds": async (world) => {
     const page = await world.open(`?lab=${LAB}&rate=200/s`);
-    await button(page, "Sweep a control").click();
+    await analyse(page, "Sweep a control");
     await card(page).getByLabel("Control", { exact: true }).selectOption("rate");
     const from = card(page).getByLabel("from");
     await from.fill("5 parsecs");
@@ -129,7 +128,7 @@ export const tests = {
 
   "two controls make a map, and a cell sets both": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
-    await button(page, "Sweep a control").click();
+    await analyse(page, "Sweep a control");
     await card(page).getByLabel("Second control").selectOption({ index: 1 });
     await ended(page);
     assert.deepEqual(await violations(page), []);
@@ -143,14 +142,14 @@ export const tests = {
 
   "a failure is found, made small, and opens at its evidence": async (world) => {
     const page = await world.open("?lab=start");
-    await button(page, "Find a failure").click();
+    await analyse(page, "Find a failure");
     const found = page.locator("[data-found]");
     await found.waitFor();
     await ended(page);
     assert.deepEqual(await violations(page), []);
     await afterRun(page, () => found.getByRole("button", { name: "Open the failing run" }).click());
     // It is only asked of what is violated.
-    await button(page, "When was failure inevitable?").click();
+    await analyse(page, "When was failure inevitable?");
     await card(page).getByText(/^(The failure (was determined between|does not depend on the seed|became more likely over time)|No single moment determined)/).waitFor();
     await values(page).first().focus();
     await page.keyboard.press("Enter");

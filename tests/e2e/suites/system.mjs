@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { deflateRawSync, gzipSync } from "node:zlib";
 import { firefoxCannot } from "../harness.mjs";
-import { BUTTON, LAB, afterRun, button, dialog, end, inspector, metrics, node, settled, slider, small, typed, violations } from "../page.mjs";
+import { BUTTON, LAB, afterRun, analyse, button, dialog, end, inspector, metrics, node, settled, slider, small, typed, violations } from "../page.mjs";
 
 /** Zipkin traces, ten a second, in which `front` calls `back`. */
 function traces(count = 100, first = 0) {
@@ -151,14 +151,14 @@ export const tests = {
 
   "the stress test ranks findings, opens a run and applies a fix": async (world) => {
     const page = await world.open(link({ ...small(), duration: "6s", objectives: [{ want: "availability >= 90%" }] }));
-    await button(page, "What breaks it?").click();
+    await analyse(page, "What breaks it?");
     const finding = dialog(page).locator(".findings > li", { hasText: "Single point of failure" }).first();
     await finding.getByText("Breaks the SLO availability >= 90%").waitFor();
     await dialog(page).getByRole("progressbar").waitFor({ state: "hidden", timeout: 120_000 });
     assert.deepEqual(await violations(page), []);
     await afterRun(page, () => finding.getByRole("button", { name: "Open this run" }).click());
-    await page.getByRole("button", { name: "Swap A and B" }).waitFor();
-    await button(page, "What breaks it?").click();
+    await page.locator(".between").waitFor();
+    await analyse(page, "What breaks it?");
     await dialog(page).getByText("results of the last stress test").waitFor();
     await afterRun(page, () => button(page, "Apply the fix").click());
     assert.equal(await dialog(page).count(), 0);

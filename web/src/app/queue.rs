@@ -3,7 +3,7 @@
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::session::{Amended, Intention, Source};
 
-use crate::store::{FieldInput, HistoryMode, LoadError, PendingChange, State};
+use crate::store::{FieldInput, HistoryMode, LoadError, PendingChange, State, Step};
 use crate::ui::shared::Shared;
 
 impl State {
@@ -30,7 +30,10 @@ impl State {
     fn process_queue(&mut self) {
         while let Some(change) = self.queue.first().cloned() {
             match &*change {
-                PendingChange::Amend(..) | PendingChange::Reset | PendingChange::Swap
+                PendingChange::Amend(..)
+                | PendingChange::Reset
+                | PendingChange::Step(_)
+                | PendingChange::Swap
                     if self.invalid_draft().is_some() && !change.opens() =>
                 {
                     self.protect_draft();
@@ -44,7 +47,8 @@ impl State {
                 PendingChange::SetOwnership(ownership) => self.own(ownership),
                 PendingChange::EndGesture => self.end_gesture(),
                 PendingChange::Seed(seed) => self.edit(self.design().clone(), *seed, None),
-                PendingChange::Reset => self.edit_to(self.original.clone()),
+                PendingChange::Reset => self.reset(),
+                PendingChange::Step(step) => self.enter_default_step(*step),
                 PendingChange::Undo => self.navigate_history(|state| state.history.undo()),
                 PendingChange::Redo => self.navigate_history(|state| state.history.redo()),
                 PendingChange::Swap => self.swap(),
@@ -105,7 +109,9 @@ impl State {
                 self.edit_to(design.into());
                 self.finish_edit(intention, new, &dropped);
             }
-            (Amended::Changed(design), Intention::Try(index)) => self.tried(*index, design.into()),
+            (Amended::Changed(design), Intention::Try(index)) => {
+                self.enter_step(Step::Try(*index), design.into())
+            }
             (Amended::Changed(design), _) => self.edit(design.into(), self.seed(), gesture),
         }
     }

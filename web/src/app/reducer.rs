@@ -16,6 +16,7 @@ impl Reducible for State {
     fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
         let mut state = (*self).clone();
         state.checkpoint_before(&action);
+        state.interrupt_autoplay(&action);
         match action {
             Action::Open(source, mode) => {
                 state.enqueue(PendingChange::Amend(Intention::Open(source), mode));
@@ -37,7 +38,9 @@ impl Reducible for State {
             Action::SetOwnership(ownership) => {
                 state.enqueue(PendingChange::SetOwnership(ownership));
             }
-            Action::Try(index) => state.request_change(Intention::Try(index)),
+            Action::Step(step) => state.enqueue(self.change_for(step)),
+            Action::Show(shown) => state.show(&shown),
+            Action::Autoplay => state.start_autoplay(),
             Action::InjectFault(fault) => {
                 state.request_change(Intention::Intervene(fault, self.cursor));
             }
@@ -102,6 +105,10 @@ impl State {
             ..opened
         };
         self.workspace = before.workspace;
+        self.lesson.opens_views = before.lesson.opens_views;
+        if let Some(change) = self.linked_step(link) {
+            self.queue.insert(0, Shared::new(change));
+        }
         self.history.now_mut().origin.change().number = self.run;
         if mode == HistoryMode::Undoable {
             let mut history = before.history;
@@ -143,9 +150,11 @@ impl State {
                 self.note_cost(run, summary.events);
                 self.cursor = self.cursor.min(summary.duration);
                 self.refresh_evidence(&summary);
+                self.refresh_cues(&summary);
                 self.summary = Some(Shared::new(*summary));
                 self.frame = Some(Shared::new(frame));
                 self.issues = Shared::default();
+                self.update_step_results();
                 self.open_pending_verdict();
                 self.find_chart();
                 self.continue_comparison();

@@ -8,7 +8,7 @@ use crate::ui::is_phone;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Sheet {
-    /// Things to try and to watch.
+    /// The list of steps and the lab's notes.
     Story,
     Controls,
     /// The run over time.
@@ -17,7 +17,7 @@ pub(crate) enum Sheet {
 
 /// Each sheet with its label and the CSS class that the page has while it is open.
 const SHEETS: [(Sheet, &str, &str); 3] = [
-    (Sheet::Story, "Try", "sheet-story"),
+    (Sheet::Story, "About", "sheet-story"),
     (Sheet::Controls, "Controls", "sheet-controls"),
     (Sheet::Charts, "Charts", "sheet-charts"),
 ];
@@ -53,18 +53,17 @@ pub(crate) fn use_sheet(state: &Handle) -> Open {
     let asked = evidence
         .map(|proof| proof.badge.clone())
         .or(state.chart.clone());
-    // A try may ask again for the tab that is already chosen.
-    let revealed = Some(state.reveal).filter(|(_, target)| *target == Reveal::Panel);
     use_effect_with((state.tab, asked), move |(tab, asked)| {
         if *tab != Tab::Charts || asked.is_some() {
             open.set(Some(Sheet::Charts));
         }
     });
     let open = sheet.setter();
-    use_effect_with(revealed, move |revealed| {
-        if revealed.is_some() {
-            open.set(Some(Sheet::Charts));
-        }
+    use_effect_with(state.reveal, move |reveal| match reveal {
+        // A step may ask again for the tab that is already chosen.
+        (_, Reveal::Panel) => open.set(Some(Sheet::Charts)),
+        (1.., Reveal::Results) => open.set(None),
+        _ => {}
     });
     use_effect_with(*sheet, |sheet| {
         if let Some(sheet) = sheet {

@@ -23,6 +23,9 @@ pub(crate) struct ControlProps {
     pub control: ControlState,
     /// The pending or rejected value, if any.
     pub entry: Option<FieldInput>,
+    /// True for the copy of a control in the step card.
+    #[prop_or_default]
+    pub in_step: bool,
     pub dispatch: Dispatch,
 }
 
@@ -74,7 +77,8 @@ impl ControlProps {
     fn id(&self, part: &str) -> String {
         let safe = |c: char| if c.is_ascii_alphanumeric() { c } else { '-' };
         let name: String = self.control.name.chars().map(safe).collect();
-        format!("c-{part}-{name}")
+        let place = if self.in_step { "step" } else { "c" };
+        format!("{place}-{part}-{name}")
     }
 }
 
@@ -121,7 +125,8 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
         Editor::Flag | Editor::Text | Editor::Part => Html::default(),
     };
     html! {
-        <div class={classes!("field", changed.then_some("changed"))} data-control={control.name.clone()}>
+        <div class={classes!("field", changed.then_some("changed"))} data-control={(!props.in_step).then(|| control.name.clone())}
+            data-step-control={props.in_step.then(|| control.name.clone())}>
             <div class="row">
                 <span class="label" id={props.id("label")} title={control.help.clone()}>{ &control.label }</span>
                 if changed {

@@ -1,5 +1,6 @@
 //! The side panel: sliders, the inspector and faults.
 
+pub(crate) mod analysis;
 pub(crate) mod faults;
 pub(crate) mod field;
 pub(crate) mod inspector;

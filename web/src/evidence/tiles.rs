@@ -16,7 +16,7 @@ pub(crate) struct TilesProps {
     pub summary: Shared<Summary>,
     /// The run to compare with.
     pub baseline: Option<Shared<Baseline>>,
-    /// Ids of the metrics that the last try highlights.
+    /// Ids of the metrics that the current step highlights.
     pub highlighted: Shared<Vec<String>>,
     /// The cursor, in seconds.
     pub cursor: f64,
@@ -26,9 +26,9 @@ pub(crate) struct TilesProps {
     /// Ids of the metrics that the story shows first; empty for the default tiles.
     #[prop_or_default]
     pub featured: Vec<String>,
-    /// Results of the run before a try.
+    /// Results with the default settings, during a step that changes them.
     #[prop_or_default]
-    pub before: Option<Shared<Summary>>,
+    pub defaults: Option<Shared<Summary>>,
     /// `None` if there is no panel for the tiles to link to.
     pub dispatch: Option<Dispatch>,
 }
@@ -100,7 +100,7 @@ fn order(metrics: &[Metric], featured: &[String], highlighted: &[String]) -> Vec
 fn tile(metric: &Metric, props: &TilesProps) -> Html {
     html! {
         <Tile key={metric.id.clone()} metric={metric.clone()} summary={props.summary.clone()} baseline={props.baseline.clone()}
-            before={props.before.clone()} highlighted={props.highlighted.contains(&metric.id)} cursor={props.cursor} dispatch={props.dispatch.clone()} />
+            defaults={props.defaults.clone()} highlighted={props.highlighted.contains(&metric.id)} cursor={props.cursor} dispatch={props.dispatch.clone()} />
     }
 }
 
@@ -127,7 +127,7 @@ struct TileProps {
     metric: Metric,
     summary: Shared<Summary>,
     baseline: Option<Shared<Baseline>>,
-    before: Option<Shared<Summary>>,
+    defaults: Option<Shared<Summary>>,
     highlighted: bool,
     cursor: f64,
     dispatch: Option<Dispatch>,
@@ -147,9 +147,9 @@ fn Tile(props: &TileProps) -> Html {
     html! {
         <div class={classes!("tile", props.highlighted.then_some("pointed"))} data-metric={metric.id.clone()}>
             <button type="button" class="name" aria-describedby={id.clone()}>{ &metric.name }</button>
-            <p class="value"><span class="v">{ number }</span>{ " " }<small>{ unit }</small>{ why(props) }</p>
-            <div class="course" ref={node_ref}>{ draw_sparkline(props, width) }</div>
-            { before_try(props) }
+            <p class="value"><span class="v">{ number }</span>{ " " }<small>{ unit }</small></p>
+            <div class="trend"><div class="course" ref={node_ref}>{ draw_sparkline(props, width) }</div>{ why(props) }</div>
+            { default_value(props) }
             { difference(props) }
             <div class="tip" role="tooltip" {id}>
                 <b>{ &metric.name }</b>
@@ -174,8 +174,8 @@ fn why(props: &TileProps) -> Html {
         }
     };
     html! {
-        <>{ " " }<button type="button" class="link" aria-controls="tab-body" aria-label={format!("{}: why?", props.metric.name)}
-            onclick={open}>{ "why?" }</button></>
+        <button type="button" class="link" aria-controls="tab-body" aria-label={format!("{}: why?", props.metric.name)}
+            onclick={open}>{ "why?" }</button>
     }
 }
 
@@ -203,20 +203,20 @@ fn draw_sparkline(props: &TileProps, width: f64) -> Html {
     scene::draw(&scene, vec![("aria-hidden", "true".to_owned())])
 }
 
-/// The value before a try, next to the value after it.
-fn before_try(props: &TileProps) -> Html {
-    let Some(before) = &props.before else {
+/// The value with the default settings.
+fn default_value(props: &TileProps) -> Html {
+    let Some(defaults) = &props.defaults else {
         return Html::default();
     };
     let metric = &props.metric;
     let print = |value: Option<f64>| {
         value.map_or_else(|| "no value".to_owned(), |value| metric.unit.print(value))
     };
-    let then = print(before.metric(&metric.id).and_then(|metric| metric.value));
+    let then = print(defaults.metric(&metric.id).and_then(|metric| metric.value));
     let text = if then == print(metric.value) {
-        "unchanged".to_owned()
+        "as default".to_owned()
     } else {
-        format!("before: {then}")
+        format!("default: {then}")
     };
     html! { <p class="d before">{ text }</p> }
 }

@@ -7,6 +7,7 @@ use yew::prelude::*;
 
 use super::loading;
 use crate::browser::address;
+use crate::ui::shared::Shared;
 
 /// A word of the glossary.
 #[derive(Clone, PartialEq, Debug, Deserialize)]
@@ -27,8 +28,21 @@ pub(crate) fn fetch(take: impl FnOnce(Vec<Term>) + 'static) {
     });
 }
 
+#[derive(Properties, PartialEq)]
+pub(crate) struct ExplainedProps {
+    pub text: String,
+    pub place: &'static str,
+    pub glossary: Shared<Vec<Term>>,
+}
+
+/// Text with tooltips. As a component, it searches the glossary only when the text changes.
+#[component]
+pub(crate) fn Explained(props: &ExplainedProps) -> Html {
+    explained(&props.text, props.place, &props.glossary)
+}
+
 /// Adds a tooltip to the first occurrence of each term. `place` is a unique prefix for element ids.
-pub(crate) fn explained(text: &str, place: &str, glossary: &[Term]) -> Html {
+fn explained(text: &str, place: &str, glossary: &[Term]) -> Html {
     let mut parts = Vec::new();
     let mut end = 0;
     for (from, to, index) in uses(text, glossary) {

@@ -1,64 +1,138 @@
-//! State transitions for tries, which change settings, move the cursor and open views.
+//! State transitions for steps, which change settings, move the cursor and open views.
 
-use netsplit_core::figures::DIAGRAM;
 use netsplit_core::params::shorten;
 use netsplit_core::scenario::Shown;
-use netsplit_core::session::{Design, Offer};
+use netsplit_core::session::{Design, Intention, Opened};
+use netsplit_core::summary::Holds;
 
-use crate::store::history::Snapshot;
-use crate::store::{EvidenceAction, OpenVerdict, Reveal, Selection, State, WANTED};
+use crate::store::{
+    EvidenceAction, HistoryMode, OpenVerdict, PendingChange, Reveal, Selection, State, Step, Tab,
+    WANTED,
+};
 use crate::ui::shared::Shared;
 
 impl State {
-    /// For each try, true if it was done.
-    pub(crate) fn done(&self) -> Vec<bool> {
-        let done = &self.history.now().done;
-        let tries = 0..self.outline.tries.len() as u32;
-        tries.map(|index| done.contains(&index)).collect()
+    pub(super) fn has_settings(&self, index: u32) -> bool {
+        let mut settings = self.design().try_settings().iter();
+        settings.any(|setting| setting.index == index)
     }
 
-    /// Applies the try with this index as one undo step.
-    pub(crate) fn tried(&mut self, index: u32, design: Shared<Design>) {
-        let outline = self.outline.clone();
-        let mut edit = Snapshot {
-            design,
-            ..self.history.now().clone()
+    /// The change that goes to a step. Only a try with settings needs the worker.
+    pub(crate) fn change_for(&self, step: Step) -> PendingChange {
+        match step {
+            Step::Try(index) if self.has_settings(index) => {
+                PendingChange::Amend(Intention::Try(index), HistoryMode::Push)
+            }
+            _ => PendingChange::Step(step),
+        }
+    }
+
+    /// The change for a link's `step`. If that try has no settings, the link's own settings remain.
+    pub(crate) fn linked_step(&mut self, link: &Opened) -> Option<PendingChange> {
+        let (_, number) = link.view.iter().find(|(name, _)| name == "step")?;
+        let index = number.parse::<u32>().ok()?.checked_sub(1)?;
+        self.lesson.is_linked = true;
+        Some(PendingChange::Amend(
+            Intention::Try(index),
+            HistoryMode::Push,
+        ))
+    }
+
+    /// Goes to a step that describes the default settings. Turning a page of the introduction changes only the text.
+    pub(crate) fn enter_default_step(&mut self, step: Step) {
+        match (self.position().step, step) {
+            (Step::Introduction(from), Step::Introduction(to)) if from != to => {
+                self.history.now_mut().position.step = step;
+                self.reveal(Reveal::Results);
+            }
+            _ => self.enter_step(step, self.position().base.clone()),
+        }
+    }
+
+    /// Goes to a step with its design, as one undo step.
+    pub(crate) fn enter_step(&mut self, step: Step, design: Shared<Design>) {
+        let mut edit = self.history.now().clone();
+        edit.position.step = step;
+        edit.position.described = match step {
+            Step::Try(index) if self.has_settings(index) => design.clone(),
+            _ => edit.position.base.clone(),
         };
-        if !edit.done.contains(&index) {
-            edit.done.push(index);
-        }
-        let (run, before) = (self.run, self.summary.clone());
+        edit.design = design;
+        let (run, is_linked) = (self.run, std::mem::take(&mut self.lesson.is_linked));
         self.take(edit, None);
-        if let Some(one) = outline.tries.get(index as usize) {
-            self.show_all(one);
+        if is_linked && self.run == run && self.moves > 0 {
+            // A link that was copied during a step has the step's settings, and its own time and view.
+            return self.update_highlights();
         }
-        self.before_try = before.filter(|_| self.run != run);
+        if !is_linked {
+            self.close_views();
+        }
+        self.refresh_step();
+        self.show_step();
     }
 
-    fn show_all(&mut self, one: &Offer) {
-        self.clear_highlights();
+    /// Pauses and clears the view, so that a step looks the same from either direction. An embed keeps its author's figure.
+    fn close_views(&mut self) {
+        let mut figures = self.outline.tries.iter().map(|one| &one.figure);
+        if !self.lesson.opens_views || figures.any(|figure| *figure == self.chosen_figure) {
+            self.chosen_figure = None;
+        }
+        (self.selection, self.tab) = (None, Tab::Charts);
+        (self.playing, self.lesson.is_autoplaying) = (false, false);
+        self.open_verdict(None);
+        self.seek(self.lesson.opens_at);
+    }
+
+    fn show_step(&mut self) {
         self.reveal(Reveal::Results);
+        let Some(one) = self.current_try().cloned() else {
+            return;
+        };
         if let Some(at) = one.at {
             self.seek(at);
         }
-        for shown in &one.shows {
-            match shown {
-                Shown::Metric(id) => self.highlighted.change().push(id.clone()),
-                Shown::Verdict(id) => self.pending_verdict = Some(id.clone()),
-                Shown::Tab(tab) => {
-                    self.open_tab(*tab);
-                    self.reveal(Reveal::Panel);
-                }
-                Shown::Select(name) => {
-                    self.selection = Some(Selection::named(name));
-                    self.chosen_figure = Some(DIAGRAM.to_owned());
-                }
+        if let Some(id) = one.figure {
+            self.choose_figure(id);
+        }
+        if self.lesson.opens_views {
+            one.shows.iter().for_each(|shown| self.show(shown));
+        }
+        self.lesson.awaits_evidence = Some(self.moves);
+        self.update_step_results();
+    }
+
+    /// Opens a view that a step refers to. The figure stays.
+    pub(crate) fn show(&mut self, shown: &Shown) {
+        match shown {
+            Shown::Metric(_) => {}
+            Shown::Verdict(id) => {
+                self.pending_verdict = Some(id.clone());
+                self.open_pending_verdict();
+            }
+            Shown::Tab(tab) => {
+                self.open_tab(*tab);
+                self.reveal(Reveal::Panel);
+            }
+            Shown::Select(name) => self.selection = Some(Selection::named(name)),
+        }
+    }
+
+    /// Keeps a default run for comparison, and seeks to the evidence of a failed verdict that the step highlights.
+    pub(crate) fn update_step_results(&mut self) {
+        let Some(summary) = self.summary.clone().filter(|_| self.is_current()) else {
+            return;
+        };
+        let base = self.position().base.clone();
+        if **self.design() == *base && !self.is_preview() {
+            self.lesson.default_run = Some((base, self.seed(), summary.clone()));
+        }
+        if self.lesson.awaits_evidence.take() == Some(self.moves) {
+            let verdicts = self.highlighted.iter().filter_map(|id| summary.verdict(id));
+            let mut failed = verdicts.filter(|verdict| verdict.holds == Holds::No);
+            if let Some(evidence) = failed.find_map(|verdict| verdict.evidence.as_ref()) {
+                self.seek(evidence.at);
             }
         }
-        if let Some(id) = &one.figure {
-            self.choose_figure(id.clone());
-        }
-        self.open_pending_verdict();
     }
 
     /// Reports an error if the link names an unknown chart.

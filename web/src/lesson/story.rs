@@ -1,106 +1,113 @@
-//! The story of the lab: its claim, things to try and to watch, things that are not modelled.
+//! The lesson column: the lab's title, its current step and its notes.
 
-use netsplit_core::presets::LEARNING_PATHS;
-use netsplit_core::session::{Offer, Outline};
+use netsplit_core::link::DEFAULT_LAB;
+use netsplit_core::session::{Offer, Outline, WELCOME};
 use netsplit_core::time::Span;
 use yew::prelude::*;
 
-use super::glossary::{self, Term};
-use super::loading;
-use crate::browser::address;
-use crate::store::{Action, Dispatch, HistoryMode};
+use super::glossary::{self, Explained, Term};
+use super::{path, progress, steps};
+use crate::store::{Action, Dispatch, Handle, Step};
 use crate::ui::shared::Shared;
 
-#[derive(Properties, PartialEq)]
-pub(crate) struct StoryProps {
-    /// Id of the lab, if the scenario is one.
-    #[prop_or_default]
-    pub lab: Option<String>,
-    pub outline: Shared<Outline>,
-    pub glossary: Shared<Vec<Term>>,
-    /// True if the design differs from the one that the story describes.
-    pub changed: bool,
-    /// For each try, true if it was done.
-    pub done: Vec<bool>,
-    pub dispatch: Dispatch,
-}
-
-#[component]
-pub(crate) fn Story(props: &StoryProps) -> Html {
-    let story = &props.outline;
+pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>) -> Html {
+    let (story, dispatch) = (&state.outline, state.dispatcher());
+    let is_finished = state
+        .try_index()
+        .is_some_and(|index| index as usize + 1 == story.tries.len());
+    let finished = state.lab.as_deref().filter(|_| is_finished);
+    let end = finished.map(|lab| path::onward(lab, &dispatch));
     html! {
         <aside class="story" aria-label="About this lab">
             <div class="intro">
-                { learning_path(props).unwrap_or_else(|| html! { <p class="kicker">{ &story.family }</p> }) }
+                <Kicker lab={state.lab.clone()} family={story.family.clone()} {is_finished} dispatch={dispatch.clone()} />
                 <h1>{ &story.title }</h1>
-                <p class="claim">{ with_glossary(props, &story.claim, "claim") }</p>
-                if props.changed {
-                    <p class="hint">{ "The description above applies to the lab's default settings, which you have changed." }</p>
+                if story.tries.is_empty() {
+                    <p class="claim"><Explained text={story.claim.clone()} place="claim" glossary={glossary.clone()} /></p>
+                } else {
+                    { steps::draw(state, glossary, end.unwrap_or_default()) }
                 }
             </div>
-            <div class="notes">
-                // Small screens truncate the claim above, so it is repeated in full.
-                <p class="whole">{ with_glossary(props, &story.claim, "whole") }</p>
-                if !story.tries.is_empty() {
-                    <section class="try">
-                        <h2>{ "Try" }</h2>
-                        <ol>{ for story.tries.iter().enumerate().map(|(index, one)| offer(props, index, one)) }</ol>
-                    </section>
-                }
-                if !story.rows.is_empty() {
-                    { compared(story) }
-                }
-                if !story.watch.is_empty() {
-                    <section><h2>{ "What to watch" }</h2><p>{ with_glossary(props, &story.watch, "watch") }</p></section>
-                }
-                { cues(props) }
-                if !story.not_modelled.is_empty() {
-                    <details>
-                        <summary>{ "Not modelled" }</summary>
-                        <ul>{ for story.not_modelled.iter().map(|what| html! { <li key={what.clone()}>{ what }</li> }) }</ul>
-                    </details>
-                }
-                if !story.source.is_empty() {
-                    <p class="source">{ "Source: " }{ &story.source }</p>
-                }
-            </div>
+            <Notes outline={story.clone()} glossary={glossary.clone()} current={state.try_index()} {dispatch} />
         </aside>
     }
 }
 
-/// The position of the lab on its learning path, with links to its neighbours.
-fn learning_path(props: &StoryProps) -> Option<Html> {
-    let lab = props.lab.as_deref()?;
-    let (path, index) = LEARNING_PATHS.iter().find_map(|path| {
-        let index = path.labs.iter().position(|id| *id == lab)?;
-        Some((path, index))
-    })?;
-    let link = |index: Option<usize>, rel: &'static str, label: &'static str| {
-        let query = format!("lab={}", path.labs.get(index?)?);
-        let (href, dispatch) = (
-            format!("{}?{query}", address::base()),
-            props.dispatch.clone(),
-        );
-        let onclick = Callback::from(move |event: MouseEvent| {
-            if !(event.ctrl_key() || event.meta_key() || event.shift_key()) {
-                event.prevent_default();
-                loading::visit(
-                    query.clone(),
-                    String::new(),
-                    HistoryMode::Push,
-                    dispatch.clone(),
-                );
-            }
-        });
-        Some(html! { <a {href} {rel} {onclick}>{ label }</a> })
+#[derive(Properties, PartialEq)]
+struct KickerProps {
+    lab: Option<String>,
+    family: String,
+    /// True on the last step, which completes the lab.
+    is_finished: bool,
+    dispatch: Dispatch,
+}
+
+/// The line above the title: the welcome, the learning path or the lab's family.
+#[component]
+fn Kicker(props: &KickerProps) -> Html {
+    // Stored during the render, so that the path already shows it.
+    use_memo(props.lab.clone().filter(|_| props.is_finished), |lab| {
+        if let Some(lab) = lab {
+            progress::complete(lab);
+        }
+    });
+    let lab = props.lab.as_deref();
+    if lab == Some(DEFAULT_LAB) {
+        return html! { <p class="welcome">{ WELCOME }</p> };
+    }
+    lab.and_then(|lab| path::navigation(lab, &props.dispatch))
+        .unwrap_or_else(|| html! { <p class="kicker">{ &props.family }{ lab.map(progress::mark).unwrap_or_default() }</p> })
+}
+
+#[derive(Properties, PartialEq)]
+struct NotesProps {
+    outline: Shared<Outline>,
+    glossary: Shared<Vec<Term>>,
+    /// Index of the current try.
+    current: Option<u32>,
+    dispatch: Dispatch,
+}
+
+/// The rest of the story, collapsed.
+#[component]
+fn Notes(props: &NotesProps) -> Html {
+    let story = &props.outline;
+    let paragraph = |text: &String, place: &'static str| html! { <p><Explained text={text.clone()} {place} glossary={props.glossary.clone()} /></p> };
+    let about = html! {
+        <>
+            { paragraph(&story.claim, "whole") }
+            { paragraph(&story.watch, "watch") }
+            if !story.source.is_empty() { <p class="source">{ "Source: " }{ &story.source }</p> }
+        </>
     };
-    Some(html! {
-        <nav class="path" aria-label="Learning path">
-            <b>{ format!("{}, {} of {}", path.title, index + 1, path.labs.len()) }</b>
-            { link(index.checked_sub(1), "prev", "Previous").unwrap_or_default() }
-            { link(Some(index + 1), "next", "Next").unwrap_or_default() }
-        </nav>
-    })
+    let limits = story
+        .not_modelled
+        .iter()
+        .map(|what| html! { <li>{ what }</li> });
+    html! {
+        <div class="notes">
+            { section("All steps", story.tries.len(), all_steps(props)) }
+            { section("About this lab", story.claim.len() + story.watch.len() + story.source.len(), about) }
+            { section("Published and simulated results", story.rows.len(), compared(story)) }
+            { section("Key moments", story.cues.len(), cues(props)) }
+            { section("Not modelled", story.not_modelled.len(), html! { <ul class="limits">{ for limits }</ul> }) }
+        </div>
+    }
+}
+
+/// A collapsed section, or nothing if its content has a length of zero.
+fn section(title: &'static str, length: usize, content: Html) -> Html {
+    html! { if length > 0 { <details><summary>{ title }</summary>{ content }</details> } }
+}
+
+fn all_steps(props: &NotesProps) -> Html {
+    let item = |(index, one): (u32, &Offer)| {
+        let dispatch = props.dispatch.clone();
+        let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Step(Step::Try(index)));
+        let current = (props.current == Some(index)).then_some("step");
+        html! { <li><button type="button" class="do" data-try={index.to_string()} aria-current={current} {onclick}>{ &one.says }</button></li> }
+    };
+    html! { <ol>{ for (0..).zip(&props.outline.tries).map(item) }</ol> }
 }
 
 /// The table that compares published and simulated results.
@@ -113,22 +120,11 @@ fn compared(table: &Outline) -> Html {
         html! { <tr><th scope="row">{ name }</th>{ for cells }</tr> }
     };
     html! {
-        <section class="compared">
-            <h2>{ "Published results compared with this simulation" }</h2>
-            <table>
-                <tr><td></td>{ for table.columns.iter().map(|one| html! { <th scope="col">{ one }</th> }) }</tr>
-                { for table.rows.iter().map(row) }
-            </table>
-        </section>
+        <table class="compared">
+            <tr><td></td>{ for table.columns.iter().map(|one| html! { <th scope="col">{ one }</th> }) }</tr>
+            { for table.rows.iter().map(row) }
+        </table>
     }
-}
-
-/// Renders text with tooltips once the glossary has loaded.
-fn with_glossary(props: &StoryProps, text: &str, place: &str) -> Html {
-    if props.glossary.is_empty() {
-        return html! { { text } };
-    }
-    glossary::explained(text, place, &props.glossary)
 }
 
 /// Fetches the glossary after the first paint.
@@ -144,43 +140,8 @@ pub(crate) fn use_glossary(is_drawn: bool) -> Shared<Vec<Term>> {
     (*glossary).clone()
 }
 
-/// Renders a try as a button, or as text if it has no action.
-fn offer(props: &StoryProps, index: usize, one: &Offer) -> Html {
-    if !one.acts {
-        return html! {
-            <li key={index}>
-                { &one.says }
-                if !one.answer.is_empty() {
-                    <details><summary>{ "Show the answer" }</summary><p class="answer">{ &one.answer }</p></details>
-                }
-            </li>
-        };
-    }
-    let is_done = props.done.get(index) == Some(&true);
-    let dispatch = props.dispatch.clone();
-    let act = move |_: MouseEvent| dispatch.dispatch(Action::Try(index as u32));
-    html! {
-        <li key={index} class={classes!(is_done.then_some("done"))}>
-            <button type="button" class="do" data-try={index.to_string()} onclick={act}>
-                { &one.says }
-                if is_done {
-                    <span class="unseen">{ " (done)" }</span>
-                }
-            </button>
-            <div aria-live="polite">
-                if is_done && !one.answer.is_empty() {
-                    <p class="answer">{ &one.answer }</p>
-                }
-            </div>
-        </li>
-    }
-}
-
-fn cues(props: &StoryProps) -> Html {
+fn cues(props: &NotesProps) -> Html {
     let cues = &props.outline.cues;
-    if cues.is_empty() {
-        return Html::default();
-    }
     let cue = |index: usize, (at, says): &(f64, String)| {
         let (at, dispatch) = (*at, props.dispatch.clone());
         let seek = move |_| dispatch.dispatch(Action::Seek(at));
@@ -191,10 +152,5 @@ fn cues(props: &StoryProps) -> Html {
             </li>
         }
     };
-    html! {
-        <section>
-            <h2>{ if props.changed { "Key moments (with the lab's default settings)" } else { "Cues" } }</h2>
-            <ul class="cues">{ for cues.iter().enumerate().map(|(index, one)| cue(index, one)) }</ul>
-        </section>
-    }
+    html! { <ul class="cues">{ for cues.iter().enumerate().map(|(index, one)| cue(index, one)) }</ul> }
 }

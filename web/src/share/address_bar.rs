@@ -52,6 +52,7 @@ pub(crate) fn use_address(state: &Handle, embed: &Embed) {
             state.stem.1.clone(),
             state.names.clone(),
             state.moves,
+            state.try_index(),
             state.playing,
             state.view_params(),
             follows,
@@ -71,5 +72,7 @@ pub(crate) fn use_address(state: &Handle, embed: &Embed) {
 
 /// Writes the current view to the URL.
 fn follow(state: &State) {
-    address::replace(&state.address(state.moves > 0, state.view_params()));
+    let mut view = state.view_params();
+    view.extend(state.step_param());
+    address::replace(&state.address(state.moves > 0, view));
 }

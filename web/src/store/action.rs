@@ -3,11 +3,13 @@
 use netsplit_core::editor::Edit;
 use netsplit_core::frame::Frame;
 use netsplit_core::panel::Sought;
+use netsplit_core::scenario::Shown;
 use netsplit_core::session::{Response, Source};
 use netsplit_core::views::WantedRequests;
 
 use super::{
-    ActiveSlider, Dialog, EvidenceAction, HistoryMode, LoadError, Ownership, Selection, Tab, Topic,
+    ActiveSlider, Dialog, EvidenceAction, HistoryMode, LoadError, Ownership, Selection, Step, Tab,
+    Topic,
 };
 use crate::browser::theme::Theme;
 use crate::ui::shared::Shared;
@@ -46,8 +48,12 @@ pub enum Action {
     Write(String, Result<String, String>),
     /// Follows [`Self::Open`] for the user's own design. It has no effect if opening fails.
     SetOwnership(Ownership),
-    /// Applies the try with this index.
-    Try(u32),
+    /// Goes to a step of the story and applies its settings.
+    Step(Step),
+    /// Opens a view that a step refers to.
+    Show(Shown),
+    /// Starts the playback of a first visit.
+    Autoplay,
     /// Injects a fault at the cursor. The fault is JSON without `at`.
     InjectFault(String),
     /// Removes the fault with this index.

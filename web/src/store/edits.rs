@@ -3,6 +3,7 @@
 use netsplit_core::session::Design;
 
 use super::history::Snapshot;
+use super::lesson::Position;
 use super::{Reveal, State};
 use crate::ui::shared::Shared;
 
@@ -22,10 +23,16 @@ impl State {
     }
 
     /// Records a snapshot, and starts a run if its design or seed has changed.
-    pub(crate) fn take(&mut self, edit: Snapshot, gesture: Option<&str>) {
+    pub(crate) fn take(&mut self, mut edit: Snapshot, gesture: Option<&str>) {
         let now = self.history.now();
         let runs = !edit.runs_as(now);
-        if runs || edit.done != now.done || edit.source != now.source {
+        // An author's steps must start from the edited design, or Next would discard it.
+        if self.editing.is_some()
+            && (self.lab.is_none() || edit.design.outline.tries != self.original.outline.tries)
+        {
+            edit.position = Position::start(&edit.design);
+        }
+        if runs || edit.position.step != now.position.step || edit.source != now.source {
             self.history.edit(edit, gesture);
         }
         if runs {
@@ -46,17 +53,15 @@ impl State {
             (self.selection, self.study, self.chosen_figure) = (None, None, None);
             self.unpin();
         }
-        self.clear_highlights();
+        self.refresh_step();
     }
 
     /// Resets the state that depends on the design, and starts a run.
     pub(crate) fn edited(&mut self) {
-        if *self.outline != *self.design().outline {
-            self.outline = self.design().outline.clone().into();
-        }
+        self.refresh_outline();
         self.entries = Shared::default();
         self.pending_comparison = None;
-        self.clear_highlights();
+        self.refresh_step();
         self.rerun();
     }
 
@@ -68,11 +73,22 @@ impl State {
         self.broken = false;
     }
 
-    /// Clears the highlights, pending verdict and previous results of the last try.
-    pub(crate) fn clear_highlights(&mut self) {
-        self.highlighted = Shared::default();
+    /// Restores the original design, and returns to the introduction, which describes it.
+    pub(crate) fn reset(&mut self) {
+        let edit = Snapshot {
+            design: self.original.clone(),
+            position: Position::start(&self.original),
+            ..self.history.now().clone()
+        };
+        self.take(edit, None);
+        self.refresh_step();
+    }
+
+    /// Updates the highlights, and stops waiting for the evidence of earlier settings.
+    pub(crate) fn refresh_step(&mut self) {
+        self.update_highlights();
         self.pending_verdict = None;
-        self.before_try = None;
+        self.lesson.awaits_evidence = None;
     }
 
     /// Asks the page to scroll a view into view.

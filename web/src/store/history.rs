@@ -4,6 +4,7 @@ use std::cell::{Cell, RefCell};
 
 use netsplit_core::session::Design;
 
+use super::lesson::Position;
 use super::{SourceText, TYPING_GESTURE};
 use crate::ui::shared::Shared;
 
@@ -28,8 +29,7 @@ pub(crate) struct Snapshot {
     pub(crate) design: Shared<Design>,
     pub(crate) source: Option<Shared<SourceText>>,
     pub(crate) seed: u32,
-    /// Indices of the applied tries.
-    pub(crate) done: Vec<u32>,
+    pub(crate) position: Position,
     /// The origin differs between steps only after an undoable opening.
     pub(crate) origin: Shared<Origin>,
 }
@@ -58,7 +58,7 @@ impl History {
                 design,
                 source: None,
                 seed,
-                done: Vec::new(),
+                position: Position::start(&origin.original),
                 origin: Shared::new(origin),
             },
             past: Vec::new(),

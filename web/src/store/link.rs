@@ -42,13 +42,15 @@ impl State {
     /// The absolute URL of the current settings. If `at` is true, it includes the view and the cursor.
     pub fn link(&self, at: bool, view: &[(&str, String)]) -> String {
         let is_diagram = view.contains(&("view", "diagram".to_owned()));
+        let step = self.step_param().filter(|_| view.is_empty());
         let view = view
             .iter()
             .map(|(name, value)| ((*name).to_owned(), value.clone()));
         let mut seen = if at { self.view_params() } else { Vec::new() };
+        seen.extend(step);
         // A figure in the link would take the place of the diagram.
         seen.retain(|(name, _)| !(is_diagram && name == "figure"));
-        address::base() + &self.address(at, view.chain(seen).collect())
+        address::absolute(&self.address(at, view.chain(seen).collect()))
     }
 
     /// The relative URL of the current settings and baseline. If `at` is true, it includes the cursor.

@@ -7,6 +7,7 @@ pub mod evidence;
 pub mod faults;
 pub(crate) mod figure;
 pub(crate) mod history;
+pub(crate) mod lesson;
 pub(crate) mod link;
 pub(crate) mod pending;
 pub(crate) mod preview;
@@ -20,19 +21,22 @@ use netsplit_core::frame::Frame;
 use netsplit_core::link::Stem;
 use netsplit_core::panel::{LogLine, Sought, StateTable};
 use netsplit_core::params::{Issues, Kind};
-use netsplit_core::session::{Design, Opened, Outline};
+use netsplit_core::session::{Design, Opened, Outline, SpeedProfile};
+pub use netsplit_core::session::{MAX_SPEED, MIN_SPEED};
 use netsplit_core::summary::Summary;
 use netsplit_core::views::{Explanation, WantedRequests};
 
 use crate::browser::theme::Theme;
 use crate::ui::shared::Shared;
 use history::{History, Origin};
+use lesson::Lesson;
 use pending::EarlyPicture;
 use scale::Scale;
 
 pub use action::Action;
 pub use evidence::{EvidenceAction, EvidenceView, OpenVerdict, WANTED, Window};
 pub use faults::{FaultList, PART_SLIDERS, plain_control};
+pub use lesson::Step;
 pub use netsplit_core::scenario::Tab;
 pub use source::{Ownership, SourceText};
 pub use step::HistoryMode;
@@ -47,15 +51,6 @@ pub(crate) type Handle = yew::UseReducerHandle<State>;
 
 /// Milliseconds after the last move at which a slider or the cursor counts as settled.
 pub(crate) const DEBOUNCE_MS: u32 = 250;
-
-/// Playback time of a whole run at the default speed, in seconds.
-const WHOLE_RUN: f64 = 20.0;
-
-/// Lowest speed at which a run plays.
-pub const MIN_SPEED: f64 = 0.01;
-
-/// Highest speed at which a run plays.
-pub const MAX_SPEED: f64 = 100.0;
 
 /// State of the page.
 #[derive(Clone, PartialEq, Debug)]
@@ -135,7 +130,7 @@ pub struct State {
     pub why: Option<(u32, Shared<Explanation>)>,
     /// Selects the requests that are shown as waterfalls.
     pub requests: WantedRequests,
-    /// Ids of the metrics that the last try highlights.
+    /// Ids of the metrics and verdicts that the current step highlights.
     pub highlighted: Shared<Vec<String>>,
     /// The verdict to open when the run completes.
     pub(crate) pending_verdict: Option<String>,
@@ -159,8 +154,7 @@ pub struct State {
     pub(crate) full_events: u64,
     /// Number of the last shortened run; 0 before the first.
     pub(crate) preview_run: u32,
-    /// Results of the run before the last try, until the next change.
-    pub before_try: Option<Shared<Summary>>,
+    pub(crate) lesson: Lesson,
     /// The view to scroll into view, and a counter that increases with each request to do so.
     pub reveal: (u32, Reveal),
     /// The colour theme.
@@ -207,7 +201,7 @@ pub struct ActiveSlider {
 /// A view that a link or a try opens.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Reveal {
-    /// The tiles and the figure.
+    /// The step, the tiles and the figure.
     Results,
     /// The explanation of a verdict.
     Verdict,
@@ -394,7 +388,10 @@ impl State {
             first_run: 1,
             full_events: 0,
             preview_run: 0,
-            before_try: None,
+            lesson: Lesson {
+                opens_at: link.first_moment,
+                ..Lesson::default()
+            },
             reveal: (0, Reveal::Results),
             theme: Theme::Auto,
             broken: false,
@@ -441,7 +438,7 @@ impl State {
 
     /// Simulated seconds per second of playback.
     pub fn speed(&self) -> f64 {
-        let usual = (self.duration() / WHOLE_RUN).clamp(MIN_SPEED, MAX_SPEED);
+        let usual = SpeedProfile::default_speed(self.duration());
         self.chosen_speed.unwrap_or(usual)
     }
 

@@ -3,7 +3,7 @@
 use netsplit_core::session::{Intention, Reading};
 
 use super::faults::{FaultList, PartSlider};
-use super::{Ownership, State, Topic};
+use super::{Ownership, State, Step, Topic};
 
 /// A queued change to the settings.
 #[derive(Debug)]
@@ -17,6 +17,8 @@ pub(crate) enum PendingChange {
     EndGesture,
     Seed(u32),
     Reset,
+    /// A step of the story that has no settings.
+    Step(Step),
     Undo,
     Redo,
     Swap,
@@ -65,10 +67,14 @@ impl State {
             PendingChange::Write(_, Ok(json)) => Intention::Write(json.clone()),
             _ => return None,
         };
+        let original = match intention {
+            Intention::Try(_) => &self.position().base,
+            _ => &self.original,
+        };
         Some(Reading::Amend {
             intention,
             scenario: self.design().text().to_owned(),
-            original: self.original.text().to_owned(),
+            original: original.text().to_owned(),
             seed: self.seed(),
         })
     }

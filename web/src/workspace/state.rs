@@ -81,7 +81,7 @@ impl State {
     pub(crate) fn checkpoint_before(&mut self, action: &Action) {
         let replaces_design = matches!(
             action,
-            Action::Reset | Action::Try(_) | Action::Swap | Action::Compare(..)
+            Action::Reset | Action::Step(_) | Action::Swap | Action::Compare(..)
         );
         let is_first_undo = matches!(action, Action::Undo) && !self.can_redo();
         self.workspace.checkpoints += u32::from(replaces_design || is_first_undo);

@@ -16,8 +16,8 @@ use serde_json::json;
 use yew::Reducible;
 
 use crate::store::{
-    Action, EvidenceAction, FieldInput, HistoryMode, OpenVerdict, Range, Selection, State, Tab,
-    Topic, Window,
+    Action, EvidenceAction, FieldInput, HistoryMode, OpenVerdict, Range, Selection, State, Step,
+    Tab, Topic, Window,
 };
 use crate::studies::state::Sweep;
 use crate::workers::reader::queries::Query;
@@ -305,22 +305,22 @@ fn marks_are_the_cues_and_faults_around_the_cursor() {
 #[test]
 fn a_try_is_applied_and_undone_as_one_step() {
     let state = opened().after(set("rate", "300/s", false));
-    let tried = state.after(Action::Try(0));
+    let tried = state.after(Action::Step(Step::Try(0)));
     assert_eq!(
         (value(&tried, "attempts"), tried.cursor),
         ("2".to_owned(), 15.0)
     );
     assert_eq!(value(&tried, "rate"), "150/s", "it begins from the lab");
-    assert_eq!(tried.done(), [true, false, false]);
+    assert_eq!(tried.try_index(), Some(0));
     assert_eq!(*tried.highlighted, ["availability"]);
     let undone = tried.after(Action::Undo);
     assert_eq!(
         (value(&undone, "attempts"), value(&undone, "rate")),
         ("1".to_owned(), "300/s".to_owned())
     );
-    assert_eq!(undone.done(), [false; 3]);
+    assert_eq!(undone.try_index(), None);
     assert!(undone.highlighted.is_empty());
-    assert_eq!(undone.after(Action::Redo).done(), [true, false, false]);
+    assert_eq!(undone.after(Action::Redo).try_index(), Some(0));
 }
 
 /// The first lab with two tries: one changes only the view, and one opens a verdict.
@@ -341,17 +341,18 @@ fn with_other_tries() -> Rc<State> {
 fn a_try_that_only_looks_runs_nothing() {
     let state = with_other_tries();
     let run = state.run;
-    let state = state.after(Action::Try(0));
+    let state = state.after(Action::Step(Step::Try(0)));
     assert_eq!((state.run, state.cursor), (run, 6.0));
-    assert_eq!(state.selection, Some(Selection::Node("app".to_owned())));
-    assert!(state.done()[0] && state.can_undo());
+    assert!(state.try_index() == Some(0) && state.can_undo());
     let state = state.after(Action::Undo);
-    assert!(!state.done()[0] && state.run == run);
+    assert!(state.try_index().is_none() && state.run == run);
 }
 
 #[test]
-fn the_verdict_of_a_try_is_opened_when_its_run_is_there() {
-    let state = with_other_tries().after(Action::Try(1));
+fn an_embed_opens_the_verdict_of_a_try_when_its_run_arrives() {
+    let mut embedded = (*with_other_tries()).clone();
+    embedded.lesson.opens_views = true;
+    let state = Rc::new(embedded).after(Action::Step(Step::Try(1)));
     assert!(state.evidence_view.proof.is_none());
     let verdict = Verdict {
         id: "conservation".to_owned(),

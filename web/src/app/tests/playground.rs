@@ -62,22 +62,46 @@ fn an_unknown_figure_in_a_link_is_reported() {
 }
 
 #[test]
-fn editing_comparing_and_selecting_tries_show_the_diagram() {
-    let state = || with_figure("").after(ran(1, 0.0));
-    for action in [Action::Editor(true), Action::Pin, Action::Try(0)] {
-        assert_eq!(state().after(action).wanted_figure(), DIAGRAM);
+fn editing_and_comparing_show_the_diagram() {
+    for action in [Action::Editor(true), Action::Pin] {
+        let state = with_figure("").after(ran(1, 0.0));
+        assert_eq!(state.after(action).wanted_figure(), DIAGRAM);
     }
-    assert_eq!(state().after(Action::Try(1)).wanted_figure(), "queue:db");
-    assert_eq!(state().after(Action::Try(2)).reveal.1, Reveal::Panel);
 }
 
 #[test]
-fn the_run_before_a_try_is_kept_until_the_next_change() {
+fn a_step_shows_its_own_figure_or_that_of_the_story() {
+    let mut state = with_figure("").after(ran(1, 0.0));
+    for (index, figure) in (0..).zip(["queue", "queue:db", "queue"]) {
+        state = state.after(Action::Step(Step::Try(index)));
+        assert_eq!(
+            (state.wanted_figure(), state.reveal.1),
+            (figure, Reveal::Results)
+        );
+    }
+}
+
+#[test]
+fn steps_compare_with_the_default_run_of_the_same_seed() {
     let state = opened().after(ran(1, 0.0));
-    let before = state.summary.clone();
-    let state = state.after(Action::Try(0)).after(ran(2, 0.0));
-    assert_eq!(state.before_try, before);
-    assert!(state.after(Action::Seed(5)).before_try.is_none());
+    let defaults = state.summary.clone();
+    let state = state.after(Action::Step(Step::Try(0))).after(ran(2, 0.0));
+    let state = state.after(Action::Step(Step::Try(1))).after(ran(3, 0.0));
+    assert_eq!(state.default_results(), defaults);
+    assert!(state.after(Action::Seed(5)).default_results().is_none());
+}
+
+#[test]
+fn steps_start_from_the_design_that_was_edited_in_the_workspace() {
+    let state = with_figure("").after(Action::Editor(true));
+    let state = state
+        .after(set("rate", "200/s", false))
+        .after(Action::Editor(false));
+    let state = state.after(set("rate", "300/s", false));
+    assert_eq!(
+        value(&state.after(Action::Step(Step::Try(0))), "rate"),
+        "200/s"
+    );
 }
 
 #[test]

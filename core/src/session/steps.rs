@@ -1,0 +1,88 @@
+//! A story as steps: the pages of its introduction, and the settings of its tries.
+
+use netsplit_model::scenario::{ControlState, Document, Try, parameters};
+use serde::{Deserialize, Serialize};
+
+/// The line that introduces Netsplit above the first lab.
+pub const WELCOME: &str = "Netsplit simulates distributed systems in your browser.";
+
+const SENTENCES_PER_PAGE: usize = 2;
+
+/// Splits an introduction into pages of two sentences. An empty text has one page.
+pub fn introduction_pages(text: &str) -> Vec<&str> {
+    let (mut pages, mut start, mut sentences) = (Vec::new(), 0, 0);
+    for (index, window) in text.as_bytes().windows(3).enumerate() {
+        if matches!(window, [b'.' | b'?' | b'!', b' ' | b'\n', b'A'..=b'Z']) {
+            sentences += 1;
+            if sentences % SENTENCES_PER_PAGE == 0 {
+                pages.push(&text[start..=index]);
+                start = index + 2;
+            }
+        }
+    }
+    pages.push(&text[start..]);
+    pages
+}
+
+/// One entry of a try's `set`.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct TrySetting {
+    /// Index of the try.
+    pub index: u32,
+    /// Name of the control, or path of the parameter.
+    pub name: String,
+    /// The value as written.
+    pub value: String,
+    /// True if the previous try sets the same value.
+    pub is_kept: bool,
+    /// The editor of a parameter that is set by its path, while its value differs from the original.
+    pub parameter: Option<ControlState>,
+}
+
+pub(super) fn settings(tries: &[Try], document: &Document, original: &Document) -> Vec<TrySetting> {
+    let mut all: Vec<TrySetting> = Vec::new();
+    for (index, one) in tries.iter().enumerate() {
+        let previous = tries[..index].last();
+        for (name, value) in &one.set {
+            let parameter = match all.iter().find(|earlier| earlier.name == *name) {
+                Some(earlier) => earlier.parameter.clone(),
+                None => changed_parameter(name, document, original),
+            };
+            all.push(TrySetting {
+                index: index as u32,
+                name: name.clone(),
+                value: value
+                    .as_str()
+                    .map_or_else(|| value.to_string(), str::to_owned),
+                is_kept: previous.is_some_and(|previous| previous.set.get(name) == Some(value)),
+                parameter,
+            });
+        }
+    }
+    all
+}
+
+/// Unchanged parameters are skipped, because listing them would slow down every slider.
+fn changed_parameter(path: &str, document: &Document, original: &Document) -> Option<ControlState> {
+    let (parent, _) = path.rsplit_once('.')?;
+    if parent == "global" || document.get(path) == original.get(path) {
+        return None;
+    }
+    let mut siblings = parameters(document, original, parent).into_iter();
+    siblings.find(|parameter| parameter.name == path)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pages_end_after_two_sentences() {
+        assert_eq!(introduction_pages(""), [""]);
+        assert_eq!(
+            introduction_pages("It takes 1.5 µs, e.g. here. Why? It waits."),
+            ["It takes 1.5 µs, e.g. here. Why?", "It waits."]
+        );
+    }
+}

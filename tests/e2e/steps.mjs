@@ -1,0 +1,61 @@
+// Walks through the steps of a lab and checks what is in sight.
+
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { SITE } from "./harness.mjs";
+import { settled } from "./page.mjs";
+
+export const SCREENS = {
+  laptop: { viewport: { width: 1280, height: 720 } },
+  phone: { viewport: { width: 390, height: 844 }, ...(process.env.FIREFOX ? {} : { hasTouch: true }) },
+};
+
+/** Presses `next` or `back`, and waits for the step and its run. It does not scroll, which is the page's job. */
+export async function go(page, direction) {
+  const before = await page.locator(".step").getAttribute("style");
+  await page.locator(`[data-go=${direction}]`).dispatchEvent("click");
+  await page.waitForFunction((progress) => document.querySelector(".step").getAttribute("style") !== progress, before);
+  await settled(page);
+}
+
+/** The selectors of all that a step must show. `one` is its try in the lab file, and `previous` the try before it. */
+function required(story, one = {}, previous = {}) {
+  const figure = (one.figure ?? story.figure ?? "diagram") === "diagram" ? ".main .stage" : ".main .canvas";
+  const shows = one.shows ?? [];
+  const metrics = shows.filter(({ metric }) => metric).map(({ metric }) => `[data-metric="${metric}"] .value`);
+  const changed = Object.keys(one.set ?? {}).filter((name) => one.set[name] !== previous.set?.[name]);
+  // Beyond three controls, and for the run's duration, the step lists its settings as text.
+  const control = (name) => (changed.length > 3 || name === "duration" ? ".step-controls .hint" : `[data-step-control="${name}"]`);
+  const verdicts = shows.some(({ verdict }) => verdict) ? [".badge.pointed"] : [];
+  return [".step-bar", ".step-text", figure, ...metrics, ...verdicts, ...changed.map(control)];
+}
+
+/** Runs in the page. Returns the selectors that match nothing, or an element with an edge that is off screen or covered. */
+async function outOfSight(selectors) {
+  const isInSight = (element) => {
+    const { left, right, top, bottom } = element.getBoundingClientRect();
+    const [x, y] = [(left + right) / 2, (top + bottom) / 2];
+    const edges = [[x, top + 4], [x, bottom - 3], [left + 3, y], [right - 3, y]];
+    return edges.every((point) => element.contains(document.elementFromPoint(...point)));
+  };
+  const isHidden = (selector) => !document.querySelector(selector) || ![...document.querySelectorAll(selector)].every(isInSight);
+  if (innerWidth > 820 && document.querySelector(".badge.bad")) selectors.push(".badge.bad");
+  // The page scrolls a few frames after the run has arrived.
+  for (let frame = 0; frame < 30 && (frame < 3 || selectors.some(isHidden)); frame += 1) await new Promise(requestAnimationFrame);
+  return selectors.filter(isHidden);
+}
+
+/** Steps through the open lab and returns its problems. NETSPLIT_SHOTS names a folder for a screenshot of each step. */
+export async function walk(page, lab) {
+  const { story } = JSON.parse(readFileSync(path.join(SITE, "labs", `${lab}.json`), "utf8"));
+  const problems = [];
+  for (let step = 0; step < story.tries.length; ) {
+    await go(page, "next");
+    step = Number(await page.locator(".step").getAttribute("data-step"));
+    const hidden = await page.evaluate(outOfSight, required(story, story.tries[step - 1], story.tries[step - 2]));
+    const name = `${page.viewportSize().width}-${lab}-${step}`;
+    problems.push(...hidden.map((selector) => `${name}: ${selector} is out of sight`));
+    if (process.env.NETSPLIT_SHOTS) await page.screenshot({ path: path.join(process.env.NETSPLIT_SHOTS, `${name}.jpg`) });
+  }
+  return problems;
+}

@@ -1,0 +1,134 @@
+// A lab's steps, the first visit and the tutorial.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { FULL, firefoxCannot } from "../harness.mjs";
+import { BUTTON, LAB, afterRun, button, cursor, dialog, goToTry, inspector, labs, metrics, openGallery, settled, shows, slider, tab, typed, view, violations } from "../page.mjs";
+import { SCREENS, go, walk } from "../steps.mjs";
+import { replaceText, write } from "../workspace.mjs";
+
+const atStep = (page, number) => page.locator(`.step[data-step="${number}"]`).waitFor();
+
+/** Checks one lab, or every lab with `--full`. */
+function inSight(screen, sample) {
+  const test = async (world) => {
+    world.prefetches = false;
+    const page = await world.open(`?lab=${sample}`, screen);
+    const ids = FULL ? await labs(page) : [];
+    const problems = await walk(page, sample);
+    for (const lab of ids.filter((id) => id !== sample)) {
+      await page.goto(world.address(`?lab=${lab}`));
+      await settled(page);
+      problems.push(...(await walk(page, lab)));
+    }
+    assert.deepEqual(problems, []);
+  };
+  return Object.assign(test, FULL ? { minutes: 15 } : {});
+}
+
+async function firstVisit(world, reducedMotion) {
+  const page = await world.fresh();
+  if (!process.env.FIREFOX) await page.emulateMedia({ reducedMotion });
+  await page.goto(world.address());
+  await settled(page);
+  await shows(page.locator(".welcome"), /Netsplit simulates/);
+  return page;
+}
+
+export const tests = {
+  "figure, control and number are in sight on a laptop (one lab; all with --full)": inSight(SCREENS.laptop, "partitioning"),
+  "figure, control and number are in sight on a phone (one lab; all with --full)": inSight(SCREENS.phone, "quorum"),
+
+  "a first visit plays, leads into a learning path and is remembered": async (world) => {
+    const page = await firstVisit(world, "no-preference");
+    await button(page, BUTTON.pause).waitFor();
+    await page.locator("[data-go=next]").press("Enter");
+    for (const number of [1, 2, 3]) {
+      await afterRun(page, () => page.keyboard.press("Enter"));
+      await atStep(page, number);
+    }
+    assert.deepEqual(await violations(page, ".story"), []);
+    await page.keyboard.press("Enter");
+    await shows(page.getByRole("navigation", { name: "Learning path" }), /Resilience/);
+    await page.goto(world.address());
+    await settled(page);
+    assert.equal(await cursor(page), 15);
+    await openGallery(page);
+    const completed = dialog(page).locator("a", { has: page.getByRole("img", { name: "completed" }) });
+    assert.equal(await completed.getAttribute("href"), "?lab=start");
+  },
+
+  "a first visit is paused if motion is reduced, and an embed stores nothing": async (world) => {
+    firefoxCannot("reduce motion");
+    const page = await firstVisit(world, "reduce");
+    assert.equal(await cursor(page), 15);
+    await page.goto(world.address("?lab=start&step=3&embed=1"));
+    await settled(page);
+    assert.equal(await page.evaluate(() => localStorage.length), 0);
+  },
+
+  "links, Undo and Restore return to a step's run": async (world) => {
+    const page = await world.open(`?lab=${LAB}&step=2`);
+    await atStep(page, 2);
+    const second = await metrics(page);
+    await go(page, "next");
+    const third = await metrics(page);
+    assert.deepEqual([await typed(page, "timeout").inputValue(), await cursor(page)], ["100ms", 12]);
+    assert.notEqual(third.p99, second.p99);
+    await page.waitForURL(/step=3/);
+    const copied = page.url().replace("t=12s", "t=13s");
+    await afterRun(page, () => button(page, BUTTON.undo).click());
+    await atStep(page, 2);
+    assert.deepEqual(await metrics(page), second);
+    await page.goto(copied);
+    await settled(page);
+    await atStep(page, 3);
+    assert.deepEqual([await metrics(page), await cursor(page)], [third, 13]);
+    await afterRun(page, () => page.locator("[data-step-control=timeout] [type=range]").press("PageUp"));
+    await page.waitForURL((url) => !url.searchParams.has("step"));
+    await afterRun(page, () => page.locator("[data-go=restore]").click());
+    assert.deepEqual(await metrics(page), third);
+  },
+
+  "evidence opens on request, and Back restores the default run": async (world) => {
+    const page = await world.open("?lab=raft-partition");
+    const [defaults, opening] = [await metrics(page), await cursor(page)];
+    await goToTry(page, 1);
+    const evidence = await cursor(page);
+    await page.locator(".badge.bad.pointed").click();
+    await view(page).waitFor();
+    assert.equal(await tab(page, "Operations").getAttribute("aria-selected"), "true");
+    assert.equal(await cursor(page), evidence);
+    await go(page, "back");
+    assert.deepEqual([await metrics(page), await cursor(page)], [defaults, 6]);
+    await button(page, "Inspect Database").click();
+    await inspector(page).waitFor();
+    assert.ok(await page.locator(".mechanism").isVisible(), "the figure stays");
+    await afterRun(page, () => slider(page, "election").press("PageUp"));
+    await go(page, "back");
+    assert.deepEqual([await metrics(page), await cursor(page)], [defaults, opening]);
+  },
+
+  "a link opens a tab and selects": async (world) => {
+    const page = await world.open(`?lab=${LAB}&tab=log&select=lb->app`);
+    assert.equal(await tab(page, "Log").getAttribute("aria-selected"), "true");
+    await inspector(page).waitFor();
+  },
+
+  "the tutorial's scenarios give its numbers in the workspace": async (world) => {
+    const tutorial = readFileSync(new URL("../../../docs/tutorial.md", import.meta.url), "utf8");
+    const [healthy, broken, fixed] = [...tutorial.matchAll(/```json\n(.*?)```/gs)].map(([, text]) => text);
+    const page = await write(await world.open(), healthy);
+    const isQuoted = async (metric) => {
+      const value = await page.locator(`[data-metric=${metric}] .value`).textContent();
+      assert.ok(tutorial.includes(`is ${value}`), value);
+    };
+    await isQuoted("p99");
+    const hung = fixed.replace('"crash"', '"pause"');
+    for (const [text, metric, failed] of [[broken, "availability", 1], [hung.replace("100ms", "1s"), "p99", 1], [hung, "availability", 0]]) {
+      await afterRun(page, () => replaceText(page, text));
+      await isQuoted(metric);
+      assert.equal(await page.locator(".badge.bad", { hasText: /[≤≥]/ }).count(), failed);
+    }
+  },
+};

@@ -1,0 +1,80 @@
+//! Links along the learning paths.
+
+use netsplit_core::link::DEFAULT_LAB;
+use netsplit_core::presets::{LEARNING_PATHS, LearningPath};
+use yew::prelude::*;
+
+use super::{loading, progress};
+use crate::browser::address;
+use crate::store::{Action, Dialog, Dispatch, HistoryMode};
+
+/// The path that contains a lab, and the lab's index on it.
+fn find(lab: &str) -> Option<(&'static LearningPath, usize)> {
+    LEARNING_PATHS.iter().find_map(|path| {
+        let index = path.labs.iter().position(|id| *id == lab)?;
+        Some((path, index))
+    })
+}
+
+/// Opens a lab in place. Clicks with a modifier key are left to the browser.
+pub(crate) fn opens(id: &str, dispatch: &Dispatch) -> Callback<MouseEvent> {
+    let (query, dispatch) = (format!("lab={id}"), dispatch.clone());
+    Callback::from(move |event: MouseEvent| {
+        if !(event.ctrl_key() || event.meta_key() || event.shift_key()) {
+            event.prevent_default();
+            loading::visit(
+                query.clone(),
+                String::new(),
+                HistoryMode::Push,
+                dispatch.clone(),
+            );
+        }
+    })
+}
+
+pub(super) fn href(id: &str) -> String {
+    format!("{}?lab={id}", address::base())
+}
+
+/// The position of a lab on its path, with a link to each lab of the path.
+pub(crate) fn navigation(lab: &str, dispatch: &Dispatch) -> Option<Html> {
+    let (path, current) = find(lab)?;
+    let link = |(index, id): (usize, &&str)| {
+        let is_complete = progress::is_complete(id);
+        let label = format!(
+            "Lab {}: {id}{}",
+            index + 1,
+            if is_complete { ", completed" } else { "" }
+        );
+        html! {
+            <a href={href(id)} class={is_complete.then_some("done")} title={label.clone()} aria-label={label}
+                aria-current={(index == current).then_some("page")} onclick={opens(id, dispatch)}>{ index + 1 }</a>
+        }
+    };
+    Some(html! {
+        <nav class="path" aria-label="Learning path">
+            <b>{ path.title }</b>
+            { for path.labs.iter().enumerate().map(link) }
+        </nav>
+    })
+}
+
+/// The way on from a lab's last step: the next lab or first challenge of its path, or else the gallery. The first lab leads into the first path.
+pub(crate) fn onward(lab: &str, dispatch: &Dispatch) -> Html {
+    let next = match find(lab) {
+        Some((path, index)) => path.labs.get(index + 1),
+        None => LEARNING_PATHS[0]
+            .labs
+            .first()
+            .filter(|_| lab == DEFAULT_LAB),
+    };
+    if let Some(id) = next {
+        return html! { <a class="onward" href={href(id)} onclick={opens(id, dispatch)}>{ "Next lab" }</a> };
+    }
+    if let Some((id, _)) = find(lab).and_then(|(path, _)| path.challenges.first()) {
+        return html! { <a class="onward" href={href(id)} onclick={opens(id, dispatch)}>{ "Challenge" }</a> };
+    }
+    let dispatch = dispatch.clone();
+    let onclick = move |_: MouseEvent| dispatch.dispatch(Action::ShowDialog(Some(Dialog::Labs)));
+    html! { <button type="button" class="onward" aria-haspopup="dialog" {onclick}>{ "More labs" }</button> }
+}
