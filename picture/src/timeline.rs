@@ -13,6 +13,8 @@ use crate::time_axis::{RIGHT, TimeAxis};
 const BAR: f64 = 8.0;
 /// Space below the bar, for the ticks and their words.
 const BELOW: f64 = 24.0;
+/// More faults than this share one row of labels.
+const MANY: usize = 3;
 
 /// Content of a timeline.
 #[derive(Clone, Copy, Debug, Default)]
@@ -52,10 +54,15 @@ pub fn draw(options: &TimelineOptions<'_>) -> Scene {
     scene.elements.extend(track(&axis, bar, options));
     scene.elements.extend(ticks(&axis, bar));
     scene.elements.extend(points(&axis, bar, options));
-    // The labels stand still while the playhead passes behind them.
+    // The playhead passes behind the labels.
     scene.push(playhead(&axis, bar, options.cursor));
     let labels = labels(&axis, top, options.width, active);
-    let faults = spans::labels_above(&axis, options.faults, labels);
+    // Of many labels only some fit. A fault at the cursor goes first, or its neighbour's label would seem to describe it.
+    let is_first =
+        |fault: &FaultSpan| active > MANY && (fault.from..fault.to).contains(&options.cursor);
+    let (mut faults, others): (Vec<_>, Vec<_>) = options.faults.iter().cloned().partition(is_first);
+    faults.extend(others);
+    let faults = spans::labels_above(&axis, &faults, labels);
     scene.elements.extend(faults);
     scene
 }
@@ -65,7 +72,7 @@ fn labels(axis: &TimeAxis, top: f64, width: f64, faults: usize) -> Labels {
     let rows: Vec<f64> = [top - 9.0, top - 22.0]
         .into_iter()
         .filter(|base| *base >= 19.0)
-        .take(if faults > 3 { 1 } else { 2 })
+        .take(if faults > MANY { 1 } else { 2 })
         .collect();
     Labels::new(&rows, axis.left.min(2.0), width - RIGHT.min(2.0))
 }

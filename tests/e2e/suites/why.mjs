@@ -22,7 +22,7 @@ async function asked(world, options = {}) {
 export const tests = {
   "the tile of p99 leads to the server that is to blame": async (world) => {
     const page = await asked(world);
-    assert.match(await answer(page).innerText(), /Servers 1/);
+    assert.match(await answer(page).innerText(), /Server 1/);
     assert.equal(await tab(page, "Latencies").getAttribute("aria-selected"), "true");
     assert.equal(await answer(page).locator("svg").count(), 2, "two bars, and a waterfall");
     assert.deepEqual(await violations(page), []);

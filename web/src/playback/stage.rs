@@ -1,6 +1,6 @@
 //! The main card: a mechanism figure or the architecture diagram, and the switcher between them.
 
-use netsplit_core::figures::{DIAGRAM, FigureName};
+use netsplit_core::figures::{Body, DIAGRAM, Figure, FigureName};
 use yew::prelude::*;
 
 use super::comparison::SideBySide;
@@ -35,10 +35,25 @@ fn figure(state: &Handle) -> Html {
             <div class="canvas">
                 if let Some(figure) = figure.clone() { { interactive(state, figure) } }
             </div>
-            // Focusable, because a long caption scrolls.
-            <figcaption tabindex="0">{ for figure.iter().map(|figure| figure.description.clone()) }</figcaption>
+            // The other families draw their caption into the figure.
+            if matches!(state.wanted_figure().split(':').next(), Some("queue" | "log")) {
+                // Focusable, because a long caption scrolls.
+                <figcaption tabindex="0">{ for figure.iter().map(|figure| caption(figure)) }</figcaption>
+            }
         </figure>
     }
+}
+
+/// The description without the parts that the figure draws as its heading.
+fn caption(figure: &Figure) -> String {
+    let mut text = figure.description.clone();
+    if let Body::Queue(queue) = &figure.body {
+        let failures = queue.failures.iter().map(|(text, _)| text);
+        for drawn in failures.chain([&queue.traffic]) {
+            text = text.replace(&format!("{drawn}; "), "");
+        }
+    }
+    text
 }
 
 /// The diagram, with that of A beside it once a run is pinned.
