@@ -89,8 +89,8 @@ async function matchesCli(lab, folder, ...args) {
   await frame.page().waitForFunction(isSame, [await lab.elementHandle(), summary]);
   const report = await run(folder, ...args);
   for (const [id, shown] of Object.entries(await metrics(frame))) {
-    const [, printed] = new RegExp(`^  ${id} +(.+?)  `, "m").exec(report);
-    assert.equal(shown.replaceAll(/\s/g, ""), printed.replaceAll(/\s/g, ""), id);
+    const [, printed] = new RegExp(`^  ${id} +([^ ]+)`, "m").exec(report);
+    assert.equal(shown, printed, id);
   }
 }
 
