@@ -14,6 +14,8 @@
 mod expectation;
 mod keys;
 mod resolve;
+#[cfg(test)]
+mod tests;
 mod text;
 
 use netsplit_base::params::{Issue, Issues};

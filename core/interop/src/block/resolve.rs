@@ -21,6 +21,14 @@ pub(super) fn resolve(block: &Block, source: &str) -> Result<Resolved, Issues> {
     let mut document = with_settings(&original, &keys.set, &root)?;
     if let Some(steps) = &listed {
         document.set("story.tries", steps.iter().map(to_try).collect())?;
+        if keys.lab.is_some() {
+            // The lab's introduction would come before the first step.
+            document.set("story.claim", Value::Null)?;
+        }
+        if keys.lab.is_some() {
+            // The lab's introduction leads to its own steps, and quotes its default settings.
+            document.set("story.claim", "".into())?;
+        }
     }
     let scenario = document.scenario()?;
     let shows_steps = (keys.steps.as_bool()).unwrap_or(listed.is_some() || keys.lab.is_none());
@@ -239,6 +247,13 @@ fn link(
     if keys.lab.is_some() && !is_whole {
         link.lab.clone_from(&keys.lab);
         link.original = original.clone();
+    } else if !keys.set.is_empty() {
+        // The page would take these for descriptions of this run.
+        link.document.set("story.cues", Value::Null)?;
+        if keys.lab.is_some() {
+            link.document.set("story.claim", Value::Null)?;
+        }
+        link.original = link.document.clone();
     }
     link.seed = keys.seed.unwrap_or(DEFAULT_SEED);
     link.at = keys.t.map(Span::as_secs);
