@@ -8,6 +8,7 @@ mod latency;
 mod limits;
 mod model;
 mod optimize;
+mod render;
 mod report;
 mod search;
 mod seeds;
@@ -33,6 +34,7 @@ pub(crate) use latency::Latency;
 pub(crate) use limits::{max_events, run_limits};
 pub(crate) use model::Model;
 pub(crate) use optimize::Optimize;
+pub(crate) use render::Render;
 pub(crate) use report::Report;
 pub(crate) use search::{Inevitable, Search};
 pub(crate) use seeds::{Compare, Output, Sweep};
@@ -77,6 +79,8 @@ pub(crate) enum Command {
     Why(Why),
     /// Exports a run as a history, CSV, trace or diagram.
     Record(Record),
+    /// Draws the diagram, a figure or a chart as SVG, still or animated.
+    Render(Render),
     /// Compares two designs on the same seeds.
     Compare(Compare),
     /// Runs a design over ranges of parameter values.
@@ -136,6 +140,7 @@ Getting started:
   netsplit search mine.json                      find faults that break the design
   netsplit optimize mine.json --over NAME=1..40  find the cheapest design that meets the SLOs
   netsplit link mine.json                        share it
+  netsplit render mine.json > mine.svg           draw it for a README
   netsplit export mine.json --as envoy           export its timeouts, retries and limits
   netsplit import envoy.yaml --as envoy          import policies from a real system
   netsplit check jepsen.log                      check a real system's history

@@ -1,50 +1,82 @@
 //! Scenes as SVG text.
 
+mod animation;
+
 use crate::geometry::Rect;
+use crate::number::print;
 use crate::scene::{Element, Scene};
 use crate::theme::{self, Theme};
 
 /// The scene as an `svg` element that takes its look from the style sheet of the page.
 pub fn to_text(scene: &Scene) -> String {
-    written(scene, |_| {})
+    written(scene, 1.0, |out| shapes(out, scene))
 }
 
 /// The scene as a file of its own: on a ground, with the style sheet inside, every colour resolved.
 ///
 /// Programs that set papers know no variables of CSS, so none are left.
 pub fn standalone(scene: &Scene, theme: Theme) -> String {
-    styled(scene, &theme::resolved(theme))
+    styled(scene, &theme::resolved(theme), 1.0, |out| {
+        shapes(out, scene);
+    })
 }
 
 /// The same for browsers: light or dark, as the page around it.
 pub fn in_both_themes(scene: &Scene) -> String {
-    let [light, dark] = [Theme::Light, Theme::Dark].map(theme::resolved);
-    styled(
-        scene,
-        &format!("{light}\n@media (prefers-color-scheme: dark) {{\n{dark}\n}}"),
-    )
+    styled(scene, &both_themes(), 1.0, |out| shapes(out, scene))
 }
 
-fn styled(scene: &Scene, style: &str) -> String {
-    written(scene, |out| {
+/// A file that plays its frames in a loop, and shows the frame at index `still` where nothing may move. A single frame gives a
+/// static picture. Without a theme, it follows the reader's colour scheme.
+#[doc(hidden)]
+pub fn file(frames: &[Scene], still: usize, theme: Option<Theme>, scale: f64) -> String {
+    let style = theme.map_or_else(both_themes, theme::resolved);
+    if let [scene] = frames {
+        return styled(scene, &style, scale, |out| shapes(out, scene));
+    }
+    let style = style + &animation::style(frames.len(), still);
+    styled(&frames[still], &style, scale, |out| {
+        animation::write(out, frames, still);
+    })
+}
+
+fn both_themes() -> String {
+    let [light, dark] = [Theme::Light, Theme::Dark].map(theme::resolved);
+    format!("{light}\n@media (prefers-color-scheme: dark) {{\n{dark}\n}}")
+}
+
+fn styled(scene: &Scene, style: &str, scale: f64, content: impl FnOnce(&mut String)) -> String {
+    written(scene, scale, |out| {
         out.push_str("<style>");
         out.push_str(style);
         out.push_str("</style>\n");
         let sheet = Rect::new(0.0, 0.0, scene.width, scene.height);
         element(out, &Element::rect("p-ground", sheet, 0.0));
+        content(out);
     })
 }
 
-fn written(scene: &Scene, preamble: impl FnOnce(&mut String)) -> String {
-    let mut out = String::from("<svg xmlns=\"http://www.w3.org/2000/svg\"");
-    attributes(&mut out, &scene.attributes());
-    out.push_str(">\n");
-    preamble(&mut out);
-    for shape in &scene.elements {
-        element(&mut out, shape);
+fn written(scene: &Scene, scale: f64, content: impl FnOnce(&mut String)) -> String {
+    let mut root = scene.attributes();
+    for (name, value) in &mut root {
+        match *name {
+            "width" => *value = print(scene.width * scale),
+            "height" => *value = print(scene.height * scale),
+            _ => {}
+        }
     }
+    let mut out = String::from("<svg xmlns=\"http://www.w3.org/2000/svg\"");
+    attributes(&mut out, &root);
+    out.push_str(">\n");
+    content(&mut out);
     out.push_str("</svg>\n");
     out
+}
+
+fn shapes(out: &mut String, scene: &Scene) {
+    for shape in &scene.elements {
+        element(out, shape);
+    }
 }
 
 fn element(out: &mut String, shape: &Element) {

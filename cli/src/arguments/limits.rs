@@ -7,10 +7,11 @@ use netsplit_core::params::Bytes;
 use netsplit_core::scenario::RunLimits;
 
 /// The commands that simulate.
-const SIMULATING: [&str; 12] = [
+const SIMULATING: [&str; 13] = [
     "run",
     "why",
     "record",
+    "render",
     "compare",
     "sweep",
     "optimize",

@@ -19,6 +19,7 @@ mod open;
 mod optimize;
 mod products;
 mod record;
+mod render;
 mod report;
 mod run;
 mod schema;
@@ -45,6 +46,7 @@ pub(crate) fn obey(command: &Command) -> Result<Holds, Issues> {
         Command::Why(why) => why::why(why),
         Command::Claims(claims) => claims::claims(claims),
         Command::Record(record) => return record::record(record),
+        Command::Render(render) => return render::render(render),
         Command::Compare(compare) => return compare::compare(compare),
         Command::Sweep(sweep) => return sweep::sweep(sweep),
         Command::Optimize(optimize) => return optimize::optimize(optimize),

@@ -7,6 +7,7 @@ mod claims;
 mod completions;
 #[path = "../../../tests/doc_pages.rs"]
 mod doc_pages;
+mod documents;
 mod editing;
 mod export;
 mod files;
@@ -21,6 +22,7 @@ mod positions;
 mod progress;
 mod refusals;
 mod released_flags;
+mod render;
 mod run;
 mod said;
 mod search;

@@ -5,12 +5,11 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use netsplit_core::frame::Frame;
-use netsplit_core::session::Request;
+use netsplit_core::session::{Request, SpeedProfile};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
 use yew::UseReducerDispatcher;
 
-use super::slow_motion::SpeedProfile;
 use crate::browser::{matches_media, now, window};
 use crate::store::{Action, State};
 use crate::ui::shared::Shared;

@@ -65,7 +65,7 @@ pub(crate) fn use_playing(
             from: state.cursor,
             duration: state.duration(),
             speed: *speed,
-            profile: crate::playback::slow_motion::SpeedProfile::of(&state.outline),
+            profile: netsplit_core::session::SpeedProfile::of(&state.outline),
         };
         let next = playing.then(|| Player::start(playback, client, state.dispatcher()));
         // Dropping the previous player stops it.

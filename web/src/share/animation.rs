@@ -5,13 +5,12 @@ use std::rc::Rc;
 
 use js_sys::futures::spawn_local;
 use js_sys::{Array, Uint8Array};
-use netsplit_core::session::{Design, Request, Response};
+use netsplit_core::session::{Design, Request, Response, SpeedProfile};
 use netsplit_core::summary::Summary;
 use netsplit_picture::diagram::{self, Marks};
-use netsplit_picture::geometry::Point;
+use netsplit_picture::export::{FOOTER_HEIGHT, with_timestamp};
 use netsplit_picture::layout::{Direction, Layout};
-use netsplit_picture::lettering::Face;
-use netsplit_picture::scene::{Anchor, Element, Scene};
+use netsplit_picture::scene::Scene;
 use netsplit_picture::{figure, svg};
 use web_sys::Blob;
 use yew::prelude::*;
@@ -20,8 +19,6 @@ use super::gif::GifWriter;
 use super::images::{self, Format};
 use crate::browser;
 use crate::browser::theme::Theme;
-use crate::playback::slow_motion::SpeedProfile;
-use crate::ui::moment;
 use crate::ui::shared::Shared;
 use crate::workers::session::{Report, SessionClient};
 
@@ -43,15 +40,14 @@ const LAST_FRAME_DELAY: u16 = 150;
 /// Target width in pixels, and the maximum scale used to reach it.
 const WIDTH: (f64, f64) = (960.0, 1.5);
 
-/// Height of the timestamp line, in diagram units.
-const FOOTER_HEIGHT: f64 = 26.0;
-
 #[derive(Clone, Properties, PartialEq)]
 pub(crate) struct AnimationProps {
     pub design: Shared<Design>,
     pub seed: u32,
     /// Results of its run.
     pub summary: Shared<Summary>,
+    /// The slow motion around the cues of that run.
+    pub profile: SpeedProfile,
     /// The time range in seconds.
     pub stretch: (f64, f64),
     /// The theme of the page.
@@ -110,17 +106,14 @@ pub(crate) fn Animation(props: &AnimationProps) -> Html {
     html! { <p class="hint" role="status">{ message }</p> }
 }
 
-/// The instants of the frames. They lie closer together around cues, as in playback.
+/// The instants of the frames.
 fn instants(props: &AnimationProps) -> Vec<f64> {
-    let ((from, to), profile) = (props.stretch, SpeedProfile::of(&props.design.outline));
     let count = if props.format == Format::Gif {
         PICTURES
     } else {
         1
     };
-    let step = profile.distance(from, to) / (PICTURES - 1) as f64;
-    let instant = |index| profile.advance(from, step * index as f64).min(to);
-    (0..count).map(instant).collect()
+    props.profile.instants(props.stretch, count)
 }
 
 impl Job {
@@ -239,18 +232,4 @@ impl Job {
         browser::download(&format!("{}.gif", images::file_stem(&props.title)), &blob);
         Some(ExportStatus::Saved(file.len()))
     }
-}
-
-/// Adds a timestamp below a scene.
-fn with_timestamp(mut scene: Scene, at: f64) -> Scene {
-    let place = Point::new(scene.width - 12.0, scene.height + FOOTER_HEIGHT / 2.0);
-    scene.height += FOOTER_HEIGHT;
-    scene.push(Element::words(
-        "",
-        Face::Name,
-        place,
-        Anchor::End,
-        moment(at),
-    ));
-    scene
 }

@@ -1,8 +1,12 @@
 //! Slow motion: playback slows down around cues, so that an event of a few milliseconds can be watched.
 
-use netsplit_core::session::Outline;
+use super::Outline;
 
-use crate::store::{MAX_SPEED, MIN_SPEED};
+/// Lowest speed at which a run plays.
+pub const MIN_SPEED: f64 = 0.01;
+
+/// Highest speed at which a run plays.
+pub const MAX_SPEED: f64 = 100.0;
 
 /// Playback time of a whole run at the default speed, without slow motion, in seconds.
 const RUN_SECONDS: f64 = 20.0;
@@ -30,16 +34,22 @@ struct Zone {
 
 /// The speed factor at each instant of a run. Where zones overlap, the slowest applies.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct SpeedProfile(Vec<Zone>);
+pub struct SpeedProfile(Vec<Zone>);
 
 impl SpeedProfile {
-    pub(crate) fn of(outline: &Outline) -> Self {
+    /// The speed at which a run of this duration plays by default.
+    pub fn default_speed(duration: f64) -> f64 {
+        (duration / RUN_SECONDS).clamp(MIN_SPEED, MAX_SPEED)
+    }
+
+    /// The profile of a run with these cues.
+    pub fn of(outline: &Outline) -> Self {
         Self::new(outline.duration, &outline.cues, &outline.slow_motion)
     }
 
     /// `events` holds the start and duration of the cues that have a duration.
-    pub(crate) fn new(duration: f64, cues: &[(f64, String)], events: &[(f64, f64)]) -> Self {
-        let normal = (duration / RUN_SECONDS).clamp(MIN_SPEED, MAX_SPEED);
+    pub fn new(duration: f64, cues: &[(f64, String)], events: &[(f64, f64)]) -> Self {
+        let normal = Self::default_speed(duration);
         let mut zones = Vec::new();
         for &(at, _) in cues {
             let mut to = at + CUE_MARGINS.1 * normal;
@@ -79,19 +89,19 @@ impl SpeedProfile {
     }
 
     /// True if playback is slowed down at this instant.
-    pub(crate) fn is_slow(&self, at: f64) -> bool {
+    pub fn is_slow(&self, at: f64) -> bool {
         self.segment(at).0 < 1.0
     }
 
     /// The time range of the event at this instant, with its lead-in and both ends. The last cue wins.
-    pub(crate) fn event(&self, at: f64) -> Option<(f64, f64)> {
+    pub fn event(&self, at: f64) -> Option<(f64, f64)> {
         let is_here = |zone: &&Zone| zone.is_event && zone.from <= at && at <= zone.to;
         let zone = self.0.iter().rfind(is_here)?;
         Some((zone.from, zone.to))
     }
 
     /// The instant reached from `at` while normal playback would cover `distance` seconds of the run.
-    pub(crate) fn advance(&self, mut at: f64, mut distance: f64) -> f64 {
+    pub fn advance(&self, mut at: f64, mut distance: f64) -> f64 {
         loop {
             let (factor, end) = self.segment(at);
             let cost = (end - at) / factor;
@@ -103,8 +113,15 @@ impl SpeedProfile {
         }
     }
 
+    /// The instants of the frames of an animation. They lie closer together around cues, as in playback.
+    pub fn instants(&self, (from, to): (f64, f64), count: usize) -> Vec<f64> {
+        let step = self.distance(from, to) / (count.max(2) - 1) as f64;
+        let instant = |index| self.advance(from, step * index as f64).min(to);
+        (0..count).map(instant).collect()
+    }
+
     /// The inverse of [`Self::advance`].
-    pub(crate) fn distance(&self, mut from: f64, to: f64) -> f64 {
+    pub fn distance(&self, mut from: f64, to: f64) -> f64 {
         let mut distance = 0.0;
         while from < to {
             let (factor, end) = self.segment(from);
@@ -117,11 +134,7 @@ impl SpeedProfile {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_core::link::Link;
-    use netsplit_core::session::Opened;
-
     use super::*;
-    use crate::store::State;
 
     fn profile(duration: f64, at: f64, length: Option<f64>) -> SpeedProfile {
         let events: Vec<_> = length.map(|length| (at, length)).into_iter().collect();
@@ -130,10 +143,9 @@ mod tests {
 
     #[test]
     fn an_event_takes_four_seconds_at_the_default_speed() {
-        let state = State::open(&Opened::of(&Link::open("lab=start", "")).unwrap());
         for length in [0.000_2, 0.005, 1.0] {
-            let profile = profile(state.duration(), 5.0, Some(length));
-            let seconds = profile.distance(5.0, 5.0 + length) / state.speed();
+            let profile = profile(30.0, 5.0, Some(length));
+            let seconds = profile.distance(5.0, 5.0 + length) / SpeedProfile::default_speed(30.0);
             assert!((seconds - 4.0).abs() < 1e-6, "{length}: {seconds}");
         }
     }

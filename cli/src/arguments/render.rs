@@ -1,0 +1,103 @@
+//! Arguments of `render`.
+
+use std::path::PathBuf;
+
+use clap::Args;
+use netsplit_core::link::Link;
+use netsplit_core::params::Issues;
+use netsplit_core::products;
+use netsplit_core::scenario::changed;
+use netsplit_core::time::Span;
+
+use super::Selection;
+
+/// Draws a run.
+#[derive(Args)]
+#[command(after_help = "\
+The SVG needs no script, font or other file. A link's figure, chart, step, times and theme apply unless a flag overrides them.
+
+Examples:
+  netsplit render mine.json > design.svg
+  netsplit render start --figure diagram --at 15s -o crash.svg
+  netsplit render start --set attempts=2 --chart latency -o latency.svg
+  netsplit render raft-election --animate --from 4s --to 6s -o election.svg
+
+Exit codes: 0 if the picture was written, 2 if the input is invalid, 3 if the run was truncated.")]
+pub(crate) struct Render {
+    /// The scenario.
+    #[command(flatten)]
+    pub(crate) selection: Selection,
+    /// Draws a figure, such as "queue:app", or "diagram" for the architecture. Defaults to the figure that the page opens with.
+    #[arg(long, value_name = "ID")]
+    pub(crate) figure: Option<String>,
+    /// Draws a chart, such as "latency".
+    #[arg(long, value_name = "ID", conflicts_with = "figure")]
+    pub(crate) chart: Option<String>,
+    /// The simulated time to draw, such as 12s; for an animation, its still frame. Defaults to the time that the page opens at.
+    #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
+    pub(crate) at: Option<Span>,
+    /// Writes a looping animation that plays in an HTML image or a README.
+    #[arg(long)]
+    pub(crate) animate: bool,
+    /// The start of the animation. Defaults to the start of the run.
+    #[arg(
+        long,
+        value_name = "TIME",
+        requires = "animate",
+        allow_hyphen_values = true
+    )]
+    pub(crate) from: Option<Span>,
+    /// The end of the animation. Defaults to the end of the run.
+    #[arg(
+        long,
+        value_name = "TIME",
+        requires = "animate",
+        allow_hyphen_values = true
+    )]
+    pub(crate) to: Option<Span>,
+    /// The colours; "auto" follows the reader's colour scheme. Defaults to light.
+    #[arg(long, value_parser = ["light", "dark", "auto"])]
+    pub(crate) theme: Option<String>,
+    /// The width in pixels. Defaults to 840, or to the diagram's own width.
+    #[arg(long, value_name = "N", value_parser = pixels::<320>, allow_negative_numbers = true)]
+    pub(crate) width: Option<f64>,
+    /// The height in pixels. Defaults to 380, or to the diagram's own height.
+    #[arg(long, value_name = "N", value_parser = pixels::<250>, allow_negative_numbers = true)]
+    pub(crate) height: Option<f64>,
+    /// Writes to a file instead of standard output.
+    #[arg(long, short, value_name = "FILE")]
+    pub(crate) output: Option<PathBuf>,
+}
+
+impl Render {
+    /// Reads the scenario. A link's `step` supplies its settings, time and figure, and `--set` applies on top.
+    ///
+    /// # Errors
+    /// Everything that is wrong with the scenario or with a setting.
+    pub(crate) fn load(&self) -> Result<Link, Issues> {
+        let mut link = self.selection.load()?;
+        let scenario = link.document.scenario()?;
+        let index = link
+            .shown("step")
+            .and_then(|step| step.parse::<usize>().ok()?.checked_sub(1));
+        if let Some(step) = index.and_then(|index| scenario.story.tries.0.get(index)) {
+            link.document = changed(&link.original, &step.set)?.with_limits(super::run_limits());
+            products::apply_settings(&mut link.document, &self.selection.set)?;
+            link.at = link.at.or(step.at.map(Span::as_secs));
+            link.view
+                .extend(step.figure.clone().map(|id| ("figure".to_owned(), id)));
+        }
+        Ok(link)
+    }
+}
+
+fn pixels<const MIN: u32>(text: &str) -> Result<f64, String> {
+    const MAX: u32 = 4000;
+    let number = text
+        .parse::<u32>()
+        .ok()
+        .filter(|size| (MIN..=MAX).contains(size));
+    number
+        .map(f64::from)
+        .ok_or_else(|| format!("expected a whole number from {MIN} to {MAX}"))
+}

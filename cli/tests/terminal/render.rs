@@ -1,0 +1,96 @@
+//! `render`.
+
+use serde_json::json;
+
+use crate::said::{changed, file, netsplit, scenario};
+
+fn render(arguments: &[&str]) -> String {
+    let said = netsplit(&[&["render"], arguments].concat());
+    assert_eq!(said.code, 0, "{arguments:?}: {}", said.err);
+    said.out
+}
+
+#[test]
+fn every_kind_of_picture_is_self_contained_and_keeps_text_as_text() {
+    let app =
+        json!({ "kind": "service", "label": "<a>&", "handlers": { "any": [{ "work": "5ms" }] } });
+    let design = file("render-kinds.json", changed("/nodes/app", app).as_bytes());
+    assert!(render(&[&design]).contains("&lt;a&gt;&amp;</text>"));
+    for subject in ["--figure=diagram", "--figure=queue", "--chart=latency"] {
+        for mode in ["--at=1s", "--animate"] {
+            let svg = render(&[&design, subject, mode, "--width=500"]);
+            let root = svg.lines().next().unwrap_or_default();
+            assert!(
+                root.starts_with("<svg ") && root.contains(" width=\"500\""),
+                "{root}"
+            );
+            assert_eq!(svg.contains("@keyframes"), mode == "--animate");
+            assert_eq!(svg.matches("<g").count(), svg.matches("</g>").count());
+            for forbidden in ["<a>", "<script", "href", "url("] {
+                assert!(!svg.contains(forbidden), "{subject} {mode}: {forbidden}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_link_draws_the_same_picture_as_flags() {
+    let flags = render(&[
+        "start",
+        "--set=attempts=2",
+        "--figure=diagram",
+        "--at=14s",
+        "--theme=dark",
+    ]);
+    assert!(flags == render(&["?lab=start&attempts=2&view=diagram&t=14s&theme=dark"]));
+    assert!(flags == render(&["?lab=start&step=1&figure=diagram&t=14s&theme=dark"]));
+    assert!(flags != render(&["?lab=start&figure=diagram&t=14s&theme=dark"]));
+}
+
+#[test]
+fn an_animation_covers_its_range_and_has_one_still_frame() {
+    let design = file("render-range.json", scenario().to_string().as_bytes());
+    let svg = render(&[&design, "--animate", "--from=1s", "--to=2s", "--at=1.5s"]);
+    let is_hidden = |time: &str| {
+        let (before, _) = svg
+            .split_once(&format!(">{time} s<"))
+            .expect("it has this frame");
+        let (_, range) = before.rsplit_once("<g style").expect("the time changes");
+        range.contains(" opacity=\"0\"")
+    };
+    assert_eq!(
+        ["1.000", "1.500", "2.000"].map(is_hidden),
+        [true, false, true]
+    );
+    assert_eq!(svg.matches(">users</text>").count(), 1);
+}
+
+#[test]
+fn a_file_is_written_only_on_success() {
+    let design = file("render-refused.json", scenario().to_string().as_bytes());
+    let output = file("render-refused.svg", b"earlier");
+    let written = || std::fs::read_to_string(&output).expect("the file exists");
+    for (flags, code, message) in [
+        ("--figure ring", 2, "expected one of diagram, "),
+        ("--chart latncy", 2, "latency"),
+        ("--chart latency --figure queue", 2, "cannot be used with"),
+        ("--at 4s", 2, "from 0s to 3s, found 4s"),
+        ("--from 1s", 2, "--animate"),
+        ("--animate --from 2s --to 1s", 2, "before 1s, found 2s"),
+        ("--width 10", 2, "from 320 to 4000"),
+        ("--max-events 100", 3, "resource limit"),
+    ] {
+        let mut arguments = vec!["render", &design, "-o", &output];
+        arguments.extend(flags.split(' '));
+        let said = netsplit(&arguments);
+        assert!(
+            said.code == code && said.err.contains(message),
+            "{flags}: {}",
+            said.err
+        );
+        assert_eq!(written(), "earlier");
+    }
+    assert_eq!(netsplit(&["render", &design, "-o", &design]).code, 2);
+    assert_eq!(render(&[&design, "-o", &output]), "");
+    assert!(written() == render(&[&design]));
+}

@@ -1,0 +1,149 @@
+//! Pictures of a whole run for files. The command line and the Python package draw with this module.
+
+use std::sync::Arc;
+
+use netsplit_base::params::{Issue, shorten};
+use netsplit_base::time::Instant;
+use netsplit_model::figures::DIAGRAM;
+use netsplit_model::replay::Replay;
+use netsplit_model::runner::Run;
+use netsplit_model::scenario::Document;
+
+use crate::chart::{self, ChartOptions};
+use crate::diagram::{self, Marks};
+use crate::figure;
+use crate::geometry::Point;
+use crate::layout::{Direction, Layout};
+use crate::lettering::Face;
+use crate::scene::{Anchor, Element, Scene};
+
+/// The default size of a figure or chart, in pixels.
+const SIZE: (f64, f64) = (840.0, 380.0);
+
+/// The height that [`with_timestamp`] adds.
+pub const FOOTER_HEIGHT: f64 = 26.0;
+
+/// Draws the diagram, figures and charts of one run.
+pub struct Renderer<'a> {
+    run: &'a Run,
+    replay: Replay,
+    layout: Layout,
+    size: (f64, f64),
+}
+
+impl<'a> Renderer<'a> {
+    /// Figures and charts are laid out for the given size. The diagram has its own size, and takes the direction that fits best.
+    ///
+    /// # Errors
+    /// If the run was truncated.
+    pub fn new(
+        document: &Document,
+        run: &'a Run,
+        width: Option<f64>,
+        height: Option<f64>,
+    ) -> Result<Self, Issue> {
+        if let Some(reason) = &run.summary.truncated {
+            return Err(Issue::whole(format!(
+                "cannot draw a truncated run. {reason}"
+            )));
+        }
+        let positions = document.positions();
+        let layout =
+            |direction| Layout::with_positions(&run.summary.topology, direction, &positions);
+        let [across, down] = [Direction::Across, Direction::Down].map(layout);
+        // Text stays readable down to this scale, so a slightly narrow box keeps the horizontal layout.
+        let scale =
+            |layout: &Layout| scale_to_fit((layout.width, layout.height), width, height).min(0.75);
+        Ok(Self {
+            run,
+            replay: Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording)),
+            layout: if scale(&down) > scale(&across) {
+                down
+            } else {
+                across
+            },
+            size: (width.unwrap_or(SIZE.0), height.unwrap_or(SIZE.1)),
+        })
+    }
+
+    /// A figure, or the architecture diagram for [`DIAGRAM`], `at` seconds into the run.
+    ///
+    /// # Errors
+    /// If the run has no such figure.
+    pub fn figure(&self, id: &str, at: f64) -> Result<Scene, Issue> {
+        let at = Instant::from_secs(at);
+        if id == DIAGRAM {
+            let (topology, frame) = (&self.run.summary.topology, self.replay.frame(at));
+            return Ok(diagram::draw(
+                topology,
+                &self.layout,
+                &frame,
+                &Marks::default(),
+            ));
+        }
+        let shown = self.replay.figure(id, at).ok_or_else(|| {
+            let ids = self.replay.figures().into_iter().map(|name| name.id);
+            not_found("figure", id, [DIAGRAM.to_owned()].into_iter().chain(ids))
+        })?;
+        Ok(figure::draw(&shown, self.size.0, self.size.1))
+    }
+
+    /// A chart with its title and legend. With a cursor, the legend has the values at that time.
+    ///
+    /// # Errors
+    /// If the run has no such chart.
+    pub fn chart(&self, id: &str, cursor: Option<f64>) -> Result<Scene, Issue> {
+        let summary = &self.run.summary;
+        let ids = || summary.charts.iter().map(|chart| chart.id.clone());
+        let shown = summary.charts.iter().find(|chart| chart.id == id);
+        let shown = shown.ok_or_else(|| not_found("chart", id, ids()))?;
+        let mut options = ChartOptions {
+            width: self.size.0,
+            height: self.size.1,
+            cursor,
+            duration: summary.duration,
+            window: summary.window,
+            faults: &summary.faults,
+            ..ChartOptions::default()
+        };
+        let heading = chart::figure(shown, &options).height - options.height;
+        options.height = (options.height - heading).max(options.height / 3.0);
+        Ok(chart::figure(shown, &options))
+    }
+}
+
+/// The error lists every id, because no other command does.
+fn not_found(noun: &str, id: &str, known: impl Iterator<Item = String>) -> Issue {
+    let known = known.collect::<Vec<_>>().join(", ");
+    Issue::whole(format!(
+        "{noun}: expected one of {known}, found {:?}",
+        shorten(id)
+    ))
+}
+
+/// The largest factor by which a size stays within the given limits; 1 without any.
+pub fn scale_to_fit(size: (f64, f64), width: Option<f64>, height: Option<f64>) -> f64 {
+    let factors = [
+        width.map(|max| max / size.0),
+        height.map(|max| max / size.1),
+    ];
+    factors
+        .into_iter()
+        .flatten()
+        .reduce(f64::min)
+        .unwrap_or(1.0)
+}
+
+/// Adds the simulated time below a frame of an animation.
+pub fn with_timestamp(mut scene: Scene, at: f64) -> Scene {
+    let place = Point::new(scene.width - 12.0, scene.height + FOOTER_HEIGHT / 2.0);
+    scene.height += FOOTER_HEIGHT;
+    scene.push(Element::words(
+        "",
+        Face::Name,
+        place,
+        Anchor::End,
+        format!("{at:.3} s"),
+    ));
+    scene
+}

@@ -1,0 +1,163 @@
+//! Scenes as one animated SVG. It has no script, so it plays in an `<img>`.
+//!
+//! A shape is written once for each range of frames in which it does not change. A single CSS animation counts the frames, and
+//! each range derives its opacity from that count. Print, reduced motion and viewers without CSS animation show one still frame.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+use std::ops::Range;
+
+use super::element;
+use crate::scene::{Element, Scene, Shape};
+
+const FRAMES_PER_SECOND: f64 = 8.0;
+
+/// The pause before the animation repeats, in frames.
+const PAUSE: usize = 12;
+
+/// One shape through consecutive frames. Only the children of a group may differ between them.
+struct Track<'a> {
+    start: usize,
+    markup: String,
+    shapes: Vec<&'a Element>,
+}
+
+impl Track<'_> {
+    fn frames(&self) -> Range<usize> {
+        self.start..self.start + self.shapes.len()
+    }
+}
+
+/// The rules that play this many frames.
+pub(super) fn style(count: usize, still: usize) -> String {
+    let total = (count + PAUSE) as f64;
+    let mut keyframes = String::new();
+    for frame in 0..count {
+        let _ = write!(
+            keyframes,
+            "{:.3}%{{--frame:{frame}}}",
+            frame as f64 * 100.0 / total
+        );
+    }
+    let seconds = total / FRAMES_PER_SECOND;
+    format!(
+        "
+@keyframes p-play {{{keyframes}}}
+@media screen and (prefers-reduced-motion: no-preference) {{
+.p-film {{ --frame: {still}; animation: p-play {seconds}s step-end infinite; }}
+.p-film [style] {{ opacity: calc((var(--frame) + 1 - var(--a)) * (var(--b) - var(--frame))); }}
+}}"
+    )
+}
+
+/// Writes the shapes of all frames.
+pub(super) fn write(out: &mut String, frames: &[Scene], still: usize) {
+    let frames: Vec<_> = frames.iter().map(|scene| &scene.elements[..]).collect();
+    out.push_str("<g class=\"p-film\">\n");
+    write_siblings(out, &frames, 0, still);
+    out.push_str("</g>\n");
+}
+
+fn write_siblings(out: &mut String, frames: &[&[Element]], start: usize, still: usize) {
+    for together in tracks(frames, start).chunk_by(|a, b| a.frames() == b.frames()) {
+        let range = together[0].frames();
+        let is_partial = range.len() < frames.len();
+        if is_partial {
+            let hidden = if range.contains(&still) {
+                ""
+            } else {
+                " opacity=\"0\""
+            };
+            let _ = write!(
+                out,
+                "<g style=\"--a:{};--b:{}\"{hidden}>",
+                range.start, range.end
+            );
+        }
+        for track in together {
+            out.push_str(&track.markup);
+            if matches!(track.shapes[0].shape, Shape::Group(_)) {
+                let children: Vec<_> = track.shapes.iter().map(|one| one.children()).collect();
+                write_siblings(out, &children, track.start, still);
+                out.push_str("</g>\n");
+            }
+        }
+        if is_partial {
+            out.push_str("</g>");
+        }
+    }
+}
+
+/// Merges sibling lists into one, in which the shapes of each frame keep their painting order.
+fn tracks<'a>(frames: &[&'a [Element]], start: usize) -> Vec<Track<'a>> {
+    let mut merged: Vec<Track<'a>> = Vec::new();
+    for (frame, shapes) in (start..).zip(frames) {
+        let mut live: BTreeMap<String, Vec<usize>> = BTreeMap::new();
+        for (index, track) in merged.iter().enumerate() {
+            if track.frames().end == frame {
+                live.entry(track.markup.clone()).or_default().push(index);
+            }
+        }
+        let (mut earlier, mut next) = (std::mem::take(&mut merged).into_iter(), 0);
+        for shape in *shapes {
+            let markup = markup(shape);
+            let same = live.get(&markup).map_or(&[][..], Vec::as_slice);
+            if let Some(&index) = same.get(same.partition_point(|index| *index < next)) {
+                merged.extend(earlier.by_ref().take(index + 1 - next));
+                next = index + 1;
+            } else {
+                merged.push(Track {
+                    start: frame,
+                    markup,
+                    shapes: Vec::new(),
+                });
+            }
+            let last = merged.len() - 1;
+            merged[last].shapes.push(shape);
+        }
+        merged.extend(earlier);
+    }
+    merged
+}
+
+/// A shape, or the opening tag of a group. Tooltips and labels are left out: they change often, and an `<img>` has none.
+fn markup(shape: &Element) -> String {
+    let mut out = String::new();
+    if let Shape::Group(group) = &shape.shape {
+        out.push_str("<g");
+        super::attributes(&mut out, &[("class", shape.class.to_string())]);
+        super::attributes(&mut out, group.data.as_slice());
+        out.push('>');
+    } else {
+        element(
+            &mut out,
+            &Element {
+                title: None,
+                ..shape.clone()
+            },
+        );
+    }
+    out
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_frame_keeps_its_shapes_in_order() {
+        let shapes = |names: &str| -> Vec<_> {
+            names
+                .chars()
+                .map(|name| Element::path("", name.into()))
+                .collect()
+        };
+        let frames = ["abc", "axbc", "acb", "aabb", "a", "cab"].map(shapes);
+        let merged = tracks(&frames.each_ref().map(Vec::as_slice), 3);
+        for (frame, expected) in (3..).zip(&frames) {
+            let shown = merged.iter().filter(|one| one.frames().contains(&frame));
+            assert!(shown.map(|one| one.shapes[0]).eq(expected), "frame {frame}");
+        }
+        assert!(merged.iter().any(|track| track.frames() == (3..9)));
+    }
+}
