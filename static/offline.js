@@ -42,6 +42,9 @@ async function answer(event) {
     const here = await found(request);
     // A copy has no address, so a script keeps the query that it was requested with.
     if (here) return new Response(here.body, here);
+    // The address bar shows a lab's own page even if that was never loaded. The first page opens the same link.
+    const query = request.mode === "navigate" && /\/labs\/[^/]+\/(\?lab=.*)/.exec(request.url)?.[1];
+    if (query) return Response.redirect(self.registration.scope + query);
     throw error;
   }
 }

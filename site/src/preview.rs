@@ -44,15 +44,14 @@ impl SiteUrl {
         }
     }
 
-    /// The preview tags of the page at `path`. A relative image address resolves against the page's base, the site root.
-    pub(crate) fn tags(&self, path: &str, lab: &Lab) -> String {
+    /// The preview tags of a lab's page. A relative image address resolves against the page's base, the site root.
+    ///
+    /// There is no `og:url`: a preview would link to that address, and lose the settings of the shared link.
+    pub(crate) fn tags(&self, lab: &Lab) -> String {
         let root = self.0.as_deref().unwrap_or_default();
         let (id, title) = (&lab.listed.id, escaped(&lab.listed.title));
-        let url = self.0.as_ref().map_or_else(String::new, |root| {
-            format!("\n  <meta property=\"og:url\" content=\"{root}{path}\">")
-        });
         format!(
-            r#"{url}
+            r#"
   <meta property="og:image" content="{root}labs/{id}.png">
   <meta property="og:image:width" content="{WIDTH}">
   <meta property="og:image:height" content="{HEIGHT}">
@@ -71,10 +70,10 @@ mod tests {
     fn the_site_url_makes_addresses_absolute() {
         let lab = Lab::of(&presets::first()).unwrap();
         let site = SiteUrl::parse("https://example.org/netsplit").unwrap();
-        let tags = site.tags("labs/start/", &lab);
-        assert!(tags.contains("og:url\" content=\"https://example.org/netsplit/labs/start/\""));
+        let tags = site.tags(&lab);
+        assert!(!tags.contains("og:url"));
         assert!(tags.contains("content=\"https://example.org/netsplit/labs/start.png\""));
-        let relative = SiteUrl::default().tags("", &lab);
+        let relative = SiteUrl::default().tags(&lab);
         assert!(relative.contains("content=\"labs/start.png\"") && !relative.contains("og:url"));
     }
 

@@ -60,8 +60,11 @@ export const tests = {
       assert.deepEqual(names.filter((name) => /^(netsplit-tools|labs\/(?!quorum|index\.json))/.test(name)), []);
       assert.deepEqual(world.complaints, []);
       site.close();
-      await reopens(page, world.address("?lab=quorum"));
-      assert.deepEqual(await metrics(page), numbers);
+      for (const link of [page.url(), world.address("?lab=quorum")]) {
+        await reopens(page, link);
+        assert.deepEqual(await metrics(page), numbers);
+      }
+      await reopens(page, world.address("labs/start/?lab=start"));
     }),
 
   "an idle visit to the heaviest lab is within its budget": async ({ browser }) => {
