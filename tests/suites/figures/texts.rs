@@ -77,7 +77,7 @@ fn check_run(document: &Document, place: &str) {
     let has_failures = requests.any(|one| one.outcome.is_some() && !one.is_success());
     let tells = |words| events.iter().any(|one| one.says.contains(words));
     assert_eq!(
-        tells(" requests fail") || tells("One request fails"),
+        tells(" requests fail ") || tells("One request fails"),
         has_failures,
         "{place}"
     );
