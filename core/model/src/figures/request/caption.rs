@@ -280,10 +280,9 @@ impl Request<'_> {
     }
 
     fn hedge(&self) -> Option<Caption> {
-        let hedges = self
-            .attempts
-            .iter()
-            .filter(|(call, attempt)| call.is_hedge(attempt));
+        let hedges = self.attempts.iter().filter(|(call, attempt)| {
+            call.is_hedge(attempt) && attempt.sent < self.own.operation.completed
+        });
         let (call, hedge) = hedges.max_by_key(|(call, _)| call.to - call.from)?;
         let first = call.attempts.first()?;
         let (slow, second) = (self.label(first.to?), self.label(hedge.to?));
@@ -330,7 +329,15 @@ impl Request<'_> {
             task.calls.len(),
             duration(Span(busy / rounds)),
         );
+        let ended = task
+            .calls
+            .iter()
+            .filter(|call| self.own.journey.calls[**call].to <= task.left)
+            .count();
         let reason = match rounds {
+            1 if ended < calls => format!(
+                "{name} made {calls} calls in parallel and waited for only {ended} of them."
+            ),
             1 => format!("{name} made {calls} calls in parallel and waited {round} for them."),
             _ => format!(
                 "{name} made {calls} calls for one request, in {rounds} sequential round trips of {round} on average."

@@ -139,7 +139,8 @@ impl<'a> Builder<'a> {
                 } else {
                     Tone::Plain
                 };
-                (format!("{} after {time}", other.word()), tone)
+                let time = if from == to { "" } else { &time };
+                (joined(other.word(), " after ", time), tone)
             }
         }
     }
@@ -387,6 +388,13 @@ impl<'a> Builder<'a> {
             return;
         };
         let lane = &mut self.lanes[index];
+        if matches!(task.payload, Some(Payload::Event(_)))
+            && notes
+                .iter()
+                .any(|note| matches!(note.fact, Fact::Duplicate))
+        {
+            "same event again".clone_into(&mut text);
+        }
         if task.token() > 0 {
             text = format!("token {}: {text}", task.token());
         }

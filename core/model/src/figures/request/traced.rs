@@ -41,7 +41,8 @@ impl Traced<'_> {
         while let Some(call) = calls.pop() {
             for attempt in &call.attempts {
                 all.push((call, attempt));
-                for nested in self.task(attempt).map_or(&[][..], |task| &task.calls) {
+                let nested = self.task(attempt).map_or(&[][..], |task| &task.calls);
+                for nested in nested.iter().rev() {
                     calls.push(&self.journey.calls[*nested]);
                 }
             }
@@ -83,11 +84,13 @@ impl Traced<'_> {
             self.outage(task.process, self.served(attempt))
                 .map(|own| (own.from, own.to)),
         );
-        for (stop, resume) in stops {
-            for (from, to, spent) in std::mem::take(&mut phases) {
-                phases.extend([(from, to.min(stop), spent), (from.max(resume), to, spent)]);
+        netsplit_base::sort::by_key(&mut stops, |(from, _)| *from);
+        for (mut from, to, spent) in std::mem::take(&mut phases) {
+            for &(stop, resume) in &stops {
+                phases.push((from, to.min(stop), spent));
+                from = from.max(resume);
             }
-            phases.retain(|(from, to, _)| from < to);
+            phases.push((from, to, spent));
         }
         phases.retain(|(from, to, _)| from < to);
         phases
