@@ -113,7 +113,7 @@ class Challenge extends HTMLElement {
   #reset() {
     this.#cancel();
     this.#result = {};
-    this.#report("ungraded", this.#isDraft ? "You are editing this challenge. Its link opens it locked." : "");
+    this.#report("ungraded", this.#isDraft ? "You are editing this challenge. Its link opens it locked." : "Change the design with the controls, then check it.");
     this.#outcome.replaceChildren();
     this.#editable.replaceChildren(...this.#scenario.challenge.editable.map(describeRule));
     this.#drawGoals();

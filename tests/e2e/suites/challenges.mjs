@@ -51,7 +51,8 @@ export const tests = {
   "the workspace refuses a challenge's shortcuts, and an edited copy opens locked": async (world) => {
     const page = await world.open("?lab=challenge-dual-write");
     await node(page, "orders").click();
-    await button(page, /^duplicate$/i).click();
+    assert.ok(await button(page, /^duplicate$/i).isDisabled());
+    await page.getByLabel("Connect to").selectOption("shipping");
     await shows(page.locator(".messages"), "this challenge does not allow");
     await page.getByText("Rules", { exact: true }).click();
     await button(page, "Edit a copy").click();

@@ -82,7 +82,7 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
             // A lab is for breaking things, so there the failure sliders come first.
             if !props.editing { { for sliders.clone() } }
             <Parameters key={name.to_owned()} paths={props.selection.paths()} design={props.design.clone()} original={props.original.clone()}
-                entries={props.entries.clone()} editing={props.editing} {presets} calls={calls_of(props)} dispatch={props.dispatch.clone()}>
+                entries={props.entries.clone()} editing={props.editing && !is_challenge} {presets} calls={calls_of(props)} dispatch={props.dispatch.clone()}>
                 { interventions(props, &possible, &duration) }
                 if props.editing { { for sliders } }
                 if rows.is_empty() {

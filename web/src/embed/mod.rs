@@ -119,9 +119,9 @@ fn controls(state: &Handle, embed: &Embed) -> Html {
     }
     html! {
         if !shown.is_empty() {
-            <section class="controls e-controls" aria-label="Controls">{ for shown.into_iter().map(|control| html! {
+            <section class="controls e-controls" aria-label="Controls">{ for shown.into_iter().map(|control| crate::ui::lock::guard(&state.original, &control.name, html! {
                 <Control key={control.name.clone()} control={control.clone()} entry={FieldInput::find(&state.entries, &control.name)} dispatch={state.dispatcher()} />
-            }) }</section>
+            })) }</section>
         }
     }
 }

@@ -103,7 +103,8 @@ fn use_list() -> (UseStateHandle<List>, Callback<MouseEvent>) {
 
 /// Ranked search results, or all labs by family if the query is empty.
 fn families(index: &loading::Index, wanted: &str, props: &GalleryProps) -> Html {
-    if !wanted.trim().is_empty() {
+    // The learning paths list the challenges.
+    if !wanted.trim().is_empty() && !wanted.trim().starts_with("chall") {
         return search_results(index, wanted, props);
     }
     let all = index.labs.as_slice();

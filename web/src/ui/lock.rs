@@ -3,7 +3,7 @@
 use netsplit_core::session::Design;
 use yew::prelude::*;
 
-const REASON: &str = "A challenge is solved by changing the design. Its load, faults, network, SLOs, prices and service times are fixed.";
+pub(crate) const REASON: &str = "Locked, so that only a better design solves the challenge. Its Rules list the settings that you may change.";
 
 /// True if `original` is a challenge that locks this control or path.
 pub(crate) fn is_locked(original: &Design, name: &str) -> bool {

@@ -35,7 +35,7 @@ pub(crate) fn draw(state: &Handle, results: Html) -> Html {
     html! {
         <section class={classes!("workspace", state.workspace.shows_text.then_some("with-text"))} id="editor" aria-label="Edit the design">
             { heading(state) }
-            <Palette selection={state.selection.clone()} {dispatch} />
+            <Palette selection={state.selection.clone()} original={state.original.clone()} {dispatch} />
             <div class="panes">
                 if state.workspace.shows_text { { text::draw(state) } }
                 <div class="canvas-pane">

@@ -1,11 +1,14 @@
 //! The buttons that add a node.
 
 use netsplit_core::editor::{Edit, Part, palette};
+use netsplit_core::session::Design;
 use netsplit_picture::diagram::outline;
 use netsplit_picture::geometry::Point;
 use yew::prelude::*;
 
 use crate::store::{Dispatch, Selection};
+use crate::ui::lock;
+use crate::ui::shared::Shared;
 
 /// The number of node kinds that are shown at first.
 const COMMON_KINDS: usize = 7;
@@ -14,6 +17,8 @@ const COMMON_KINDS: usize = 7;
 pub(super) struct PaletteProps {
     /// The node or call at which a node is added.
     pub selection: Option<Selection>,
+    /// The scenario as it was opened. A challenge limits the nodes that may be added.
+    pub original: Shared<Design>,
     pub dispatch: Dispatch,
 }
 
@@ -30,8 +35,11 @@ pub(super) fn Palette(props: &PaletteProps) -> Html {
             kind: part.kind.clone(),
             at,
         };
+        let is_locked = |name: &str| lock::is_locked(&props.original, &format!("nodes.{name}"));
+        let disabled = is_locked(&part.kind) && is_locked(&format!("{}2", part.kind));
+        let title = if disabled { lock::REASON } else { &part.says };
         html! {
-            <button key={part.kind.clone()} type="button" data-kind={part.kind.clone()} title={part.says.clone()} onclick={super::on_click(&props.dispatch, add)}>
+            <button key={part.kind.clone()} type="button" data-kind={part.kind.clone()} {disabled} title={title.to_owned()} onclick={super::on_click(&props.dispatch, add)}>
                 { sign(&part.kind) }{ &part.title }
             </button>
         }

@@ -8,7 +8,7 @@ use super::inline_field::InlineField;
 use super::on_click;
 use super::zones::ZonePicker;
 use crate::store::{Action, Handle, Selection};
-use crate::ui::chosen;
+use crate::ui::{chosen, lock};
 
 pub(super) fn actions(state: &Handle) -> Html {
     let Some(selection) = &state.selection else {
@@ -27,13 +27,16 @@ pub(super) fn actions(state: &Handle) -> Html {
     let Some((_, label)) = state.design().nodes.iter().find(|(own, _)| *own == name) else {
         return Html::default();
     };
+    let is_locked = |key: &str| lock::is_locked(&state.original, &format!("nodes.{name}{key}"));
+    let (disabled, title) = (is_locked(""), is_locked("").then_some(lock::REASON));
+    let has_zones = !(is_locked(".zones") && is_locked(".zone"));
     html! {
         <>
             <InlineField key={name.clone()} label="Name" path={format!("nodes.{name}.label")} value={label.clone()} dispatch={dispatch.clone()} />
             { connector(state, &name) }
-            <button type="button" onclick={on_click(&dispatch, Edit::Duplicate(name.clone()))}>{ "Duplicate" }</button>
-            <button type="button" onclick={remove}>{ "Remove" }</button>
-            <ZonePicker design={state.design().clone()} node={name} {dispatch} />
+            <button type="button" {disabled} {title} onclick={on_click(&dispatch, Edit::Duplicate(name.clone()))}>{ "Duplicate" }</button>
+            <button type="button" {disabled} {title} onclick={remove}>{ "Remove" }</button>
+            if has_zones { <ZonePicker design={state.design().clone()} node={name} {dispatch} /> }
         </>
     }
 }
