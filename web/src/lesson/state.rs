@@ -123,7 +123,7 @@ impl State {
             return;
         };
         let base = self.position().base.clone();
-        if **self.design() == *base && !self.is_preview() {
+        if **self.design() == *base && !self.is_preview() && summary.truncated.is_none() {
             self.lesson.default_run = Some((base, self.seed(), summary.clone()));
         }
         if self.lesson.awaits_evidence.take() == Some(self.moves) {

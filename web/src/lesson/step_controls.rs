@@ -89,7 +89,7 @@ pub(super) fn draw(state: &Handle) -> Html {
                     entry={FieldInput::find(&state.entries, &control.name)} dispatch={state.dispatcher()} />
             }) }</>
             if !others.is_empty() {
-                <p class="hint">{ others.join(" \u{b7} ") }</p>
+                <p class="hint">{ "With " }{ others.join(" \u{b7} ") }</p>
             }
         </div>
     }

@@ -35,6 +35,9 @@ pub(crate) struct DiagramProps {
     /// Largest height in pixels of a narrow diagram; a taller one scrolls.
     #[prop_or_default]
     pub narrow_height: Option<f64>,
+    /// True if a wide diagram must share one screen with a step and its numbers.
+    #[prop_or_default]
+    pub fits_screen: bool,
     pub dispatch: Dispatch,
 }
 
@@ -59,7 +62,7 @@ const MAX_WIDE_HEIGHT: f64 = 820.0;
 const MAX_NARROW_HEIGHT: f64 = 2400.0;
 
 /// Larger systems are drawn as on the canvas, with compact nodes.
-const MAX_DETAILED_NODES: usize = 20;
+pub(crate) const MAX_DETAILED_NODES: usize = 20;
 
 /// Space around the picture in pixels.
 const MARGIN: f64 = 14.0;
@@ -70,7 +73,12 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
     let narrow = width < NARROW;
     let layout = use_layout(props, width);
     let whole = use_state_eq(|| None);
-    let fit = Fit::of(&layout, width, *whole, props.narrow_height);
+    let room = use_memo(width, |_| room_on_screen());
+    let fit = if props.fits_screen && !narrow {
+        Fit::within(&layout, (width, *room), *whole)
+    } else {
+        Fit::of(&layout, width, *whole, props.narrow_height)
+    };
     let focus = use_focus(props);
     use_scroll_to_node(&place, &layout, &fit, focus);
     let select = {
@@ -114,6 +122,13 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
             </div>
         </div>
     }
+}
+
+/// The height in pixels that the header, verdicts, tiles and timeline leave for the diagram.
+fn room_on_screen() -> f64 {
+    const OTHERS: f64 = 410.0;
+    const MIN: f64 = 300.0;
+    (f64::from(crate::browser::root().client_height()) - OTHERS).max(MIN)
 }
 
 /// The memoized layout of the topology.
@@ -216,6 +231,24 @@ struct Fit {
 }
 
 impl Fit {
+    /// Shrinks a diagram into a box. One that would become unreadable scrolls instead.
+    fn within(layout: &Layout, (width, height): (f64, f64), whole: Option<bool>) -> Self {
+        let fitting = (width / layout.width).min((height - MARGIN) / layout.height);
+        let too_small = fitting < 0.98;
+        let part = too_small && !whole.unwrap_or(fitting >= MIN_SCALE);
+        let scale = match (part, whole) {
+            (true, None) => MIN_SCALE,
+            (true, Some(_)) => 1.0,
+            (false, _) => fitting.min(MAX_SCALE),
+        };
+        Self {
+            scale,
+            height: (layout.height * scale + MARGIN).max(HEIGHTS.0).min(height),
+            too_small,
+            part,
+        }
+    }
+
     fn of(layout: &Layout, width: f64, whole: Option<bool>, narrow_height: Option<f64>) -> Self {
         let high = |scale: f64| layout.height * scale + 2.0 * MARGIN;
         let max_height = match layout.direction {

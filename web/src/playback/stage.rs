@@ -11,7 +11,7 @@ use crate::ui::chosen;
 use crate::ui::shared::Shared;
 
 /// Height in pixels of the visible part of a phone's diagram.
-const PHONE_DIAGRAM: f64 = 300.0;
+const PHONE_DIAGRAM: f64 = 264.0;
 
 pub(crate) fn draw(state: &Handle) -> Html {
     let (shows_figure, dispatch) = (state.shows_figure(), state.dispatcher());
@@ -66,7 +66,8 @@ fn diagrams(state: &Handle) -> Html {
     let evidence = summary.map_or_else(Vec::new, |summary| evidence(summary, frame.at));
     let diagram = html! {
         <Diagram key={state.lab.clone().unwrap_or_default()} {topology} {frame} {evidence} selection={selection.clone()}
-            current={!state.is_stale()} positions={state.design().positions().to_vec()} narrow_height={PHONE_DIAGRAM} dispatch={dispatch.clone()} />
+            current={!state.is_stale()} positions={state.design().positions().to_vec()} narrow_height={PHONE_DIAGRAM}
+            fits_screen={!state.outline.tries.is_empty() && state.baseline.is_none()} dispatch={dispatch.clone()} />
     };
     match state.baseline.clone() {
         Some(baseline) => {
