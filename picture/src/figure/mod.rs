@@ -29,7 +29,7 @@ pub fn draw(figure: &Figure, width: f64, height: f64) -> Scene {
 pub fn draw_interactive(figure: &Figure, width: f64, height: f64) -> Scene {
     let (mut scene, targets) = paint(figure, width, height);
     scene.interactive = true;
-    scene.elements.extend(targets.elements());
+    scene.elements = targets.layers(scene.elements);
     scene
 }
 
@@ -45,5 +45,12 @@ fn paint(figure: &Figure, width: f64, height: f64) -> (Scene, targets::Targets) 
         Body::Request(state) => request::draw(&mut canvas, state),
         _ => {}
     }
-    canvas.finish(format!("{}. {}", figure.name.title, figure.description))
+    let (title, description) = (&figure.name.title, &figure.description);
+    canvas.finish(match &figure.body {
+        Body::Request(trace) => {
+            let (headline, reason) = (&trace.caption.headline, &trace.caption.reason);
+            format!("{title}. {headline}. {reason} {description}")
+        }
+        _ => format!("{title}. {description}"),
+    })
 }

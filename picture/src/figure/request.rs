@@ -83,7 +83,7 @@ pub(super) fn draw(canvas: &mut Canvas, trace: &RequestTrace) {
 
 fn layout(lanes: &[Lane], area: Rect) -> Rows {
     let max = |of: fn(&Lane) -> f64| lanes.iter().map(of).fold(0.0, f64::max);
-    let labels = max(waterfall::label_width).min(area.width * 0.33);
+    let labels = max(waterfall::label_width).clamp(76.0, area.width * 0.33);
     let from = lanes[0].from;
     let to = max(waterfall::end).min(from + (max(|lane| lane.to) - from) * OVERRUN);
     Rows {
@@ -94,6 +94,9 @@ fn layout(lanes: &[Lane], area: Rect) -> Rows {
 
 /// Grid lines, labelled with the time since the start of the first request.
 fn axis(canvas: &mut Canvas, axis: &TimeAxis, area: Rect) {
+    let start = format!("at {:.2} s", axis.from);
+    let corner = Point::new(area.x, area.bottom() + 8.0);
+    canvas.text(Text::SMALL, corner, axis.left - area.x - 8.0, &start);
     let step = nice(axis.duration * 55.0 / (axis.right - axis.left));
     for index in 0..=(axis.duration / step) as u32 {
         let elapsed = f64::from(index) * step;
