@@ -51,7 +51,9 @@ fn after_steps(start: &Document, steps: &str) -> Result<Document, Issues> {
 
 fn with(document: &Document, path: &str, value: Value) -> Document {
     let mut changed = document.clone();
-    changed.set(path, value).unwrap();
+    changed
+        .set(path, value)
+        .expect("the challenge and its solution are valid");
     changed
 }
 
@@ -61,8 +63,16 @@ fn each_path_has_three_challenges_and_ends_in_the_workspace() {
     for path in LEARNING_PATHS {
         assert_eq!(path.challenges.len(), 3);
         for (index, (id, title)) in path.challenges.iter().enumerate() {
-            let start = all.next().unwrap().document();
-            let (scenario, locks) = (start.scenario().unwrap(), Locks::of(&start).unwrap());
+            let start = all
+                .next()
+                .expect("the challenge and its solution are valid")
+                .document();
+            let (scenario, locks) = (
+                start
+                    .scenario()
+                    .expect("the challenge and its solution are valid"),
+                Locks::of(&start).expect("the challenge and its solution are valid"),
+            );
             assert_eq!(
                 (scenario.id.as_deref(), &*scenario.title),
                 (Some(*id), *title)
@@ -93,7 +103,8 @@ fn each_path_has_three_challenges_and_ends_in_the_workspace() {
 
 #[test]
 fn only_solutions_pass_when_their_links_are_graded() {
-    let cases: Value = serde_json::from_str(include_str!("challenges.json")).unwrap();
+    let cases: Value = serde_json::from_str(include_str!("challenges.json"))
+        .expect("the challenge and its solution are valid");
     let count = if netsplit_tests::is_full() {
         usize::MAX
     } else {
@@ -102,10 +113,26 @@ fn only_solutions_pass_when_their_links_are_graded() {
     let mut wrong = Vec::new();
     for preset in presets::challenges() {
         let (id, start) = (preset.id, preset.document());
-        assert!(!graded(&start, &start).unwrap().passed, "{id}");
+        assert!(
+            !graded(&start, &start)
+                .expect("the challenge and its solution are valid")
+                .passed,
+            "{id}"
+        );
         for (list, passes) in [("solutions", true), ("failures", false)] {
-            for steps in cases[id][list].as_array().unwrap().iter().take(count) {
-                let result = after_steps(&start, steps.as_str().unwrap()).and_then(|document| {
+            for steps in cases[id][list]
+                .as_array()
+                .expect("the challenge and its solution are valid")
+                .iter()
+                .take(count)
+            {
+                let result = after_steps(
+                    &start,
+                    steps
+                        .as_str()
+                        .expect("the challenge and its solution are valid"),
+                )
+                .and_then(|document| {
                     let link = Link {
                         document,
                         ..Link::follow(&format!("?lab={id}"))?
@@ -130,7 +157,9 @@ fn easier_settings(start: &Document) -> Vec<(String, Value)> {
         "nodes.free": { "kind": "service", "price": "$0" }, "nodes.cache": { "kind": "cache" },
         "challenge.seeds": 2, "challenge.editable": [{ "path": "nodes.*.concurrency" }], "challenge": null,
     });
-    let scenario = start.scenario().unwrap();
+    let scenario = start
+        .scenario()
+        .expect("the challenge and its solution are valid");
     for name in scenario.nodes.keys() {
         if scenario.workload.contains_key(name) {
             all[format!("workload.{name}.rate")] = json!("1/s");
@@ -147,7 +176,11 @@ fn easier_settings(start: &Document) -> Vec<(String, Value)> {
     for call in scenario.calls.keys() {
         all[format!("calls.{call}.fallback")] = json!("static");
     }
-    all.as_object().unwrap().clone().into_iter().collect()
+    all.as_object()
+        .expect("the challenge and its solution are valid")
+        .clone()
+        .into_iter()
+        .collect()
 }
 
 #[test]
@@ -164,7 +197,12 @@ fn shortcuts_are_refused_even_in_a_link_that_carries_the_whole_challenge() {
         for (path, value) in easier_settings(&start) {
             assert_refused(&path, &with(&start, &path, value));
         }
-        for name in start.scenario().unwrap().nodes.keys() {
+        for name in start
+            .scenario()
+            .expect("the challenge and its solution are valid")
+            .nodes
+            .keys()
+        {
             let node = start.value()["nodes"][name].clone();
             let copied = with(&start, "nodes.renamed", node);
             assert_refused(name, &with(&copied, &format!("nodes.{name}"), Value::Null));
@@ -198,7 +236,7 @@ fn workspace_edits_stay_within_the_listed_values() {
         ("dual-write", "remove orders->db"),
     ] {
         let start = presets::named(&format!("challenge-{id}"))
-            .unwrap()
+            .expect("the challenge and its solution are valid")
             .document();
         let error = after_steps(&start, steps).expect_err(steps).to_string();
         assert!(error.contains("this challenge"), "{steps}: {error}");
@@ -208,17 +246,31 @@ fn workspace_edits_stay_within_the_listed_values() {
 /// The example in the manual.
 fn example() -> Document {
     let page = include_str!("../../docs/challenges.md");
-    let yaml = page.split("```yaml\n").nth(1).unwrap().split("```").next();
-    netsplit_core::input::scenario(yaml.unwrap()).unwrap()
+    let yaml = page
+        .split("```yaml\n")
+        .nth(1)
+        .expect("the challenge and its solution are valid")
+        .split("```")
+        .next();
+    netsplit_core::input::scenario(yaml.expect("the challenge and its solution are valid"))
+        .expect("the challenge and its solution are valid")
 }
 
 #[test]
 fn an_own_challenge_is_graded_and_identified_by_its_locked_part() {
     let start = example();
     let steps = "nodes.app.replicas=2; calls.users->app.retry.attempts=2; nodes.app.label=Shop";
-    let solution = after_steps(&start, steps).unwrap();
-    assert!(!graded(&start, &start).unwrap().passed);
-    assert!(graded(&start, &solution).unwrap().passed);
+    let solution = after_steps(&start, steps).expect("the challenge and its solution are valid");
+    assert!(
+        !graded(&start, &start)
+            .expect("the challenge and its solution are valid")
+            .passed
+    );
+    assert!(
+        graded(&start, &solution)
+            .expect("the challenge and its solution are valid")
+            .passed
+    );
     assert_eq!(start.locked_part(), solution.locked_part());
     assert_ne!(
         start.locked_part(),
@@ -236,20 +288,29 @@ fn an_own_challenge_is_graded_and_identified_by_its_locked_part() {
 #[test]
 fn an_inconclusive_slo_or_a_fault_without_a_target_is_no_pass() {
     let events = presets::named("challenge-fast-checkout")
-        .unwrap()
+        .expect("the challenge and its solution are valid")
         .document();
     let own = with(&events, "id", Value::Null);
     let idle = with(&own, "objectives", json!([{ "want": "no-event-lost" }]));
-    let grade = graded(&idle, &idle).unwrap();
+    let grade = graded(&idle, &idle).expect("the challenge and its solution are valid");
     assert_eq!(
         (grade.passed, grade.requirements[0].runs[0].0),
         (false, Holds::Undecided)
     );
     let dodged = with(&example(), "faults.0.target", json!("app/2"));
     assert!(graded(&dodged, &dodged).is_err());
-    let raft = presets::named("challenge-majority").unwrap().document();
-    let late = graded(&raft, &after_steps(&raft, "timeout=6s").unwrap()).unwrap();
-    let condition = late.requirements.last().unwrap();
+    let raft = presets::named("challenge-majority")
+        .expect("the challenge and its solution are valid")
+        .document();
+    let late = graded(
+        &raft,
+        &after_steps(&raft, "timeout=6s").expect("the challenge and its solution are valid"),
+    )
+    .expect("the challenge and its solution are valid");
+    let condition = late
+        .requirements
+        .last()
+        .expect("the challenge and its solution are valid");
     assert_eq!(condition.name, "Every fault hits an instance");
 }
 
@@ -289,5 +350,6 @@ fn invalid_rules_are_reported() {
         "challenge.editable",
         json!([{ "path": "nodes.app.threads" }]),
     );
-    after_steps(&alias, "nodes.app.concurrency=3").unwrap();
+    after_steps(&alias, "nodes.app.concurrency=3")
+        .expect("the challenge and its solution are valid");
 }

@@ -82,9 +82,10 @@ fn drawing_problems(shown: &Figure) -> Vec<String> {
 fn target_problems(document: &Document, shown: &Figure) -> Vec<String> {
     let mut document = document.clone();
     let mut has_process = false;
-    for element in figure::draw_interactive(shown, 840.0, 380.0).elements {
-        if let Shape::Group(group) = element.shape
-            && let Some(("data-part", part)) = group.data
+    let scene = figure::draw_interactive(shown, 840.0, 380.0);
+    for element in scene.elements.iter().flat_map(Element::children) {
+        if let Shape::Group(group) = &element.shape
+            && let Some(("data-part", part)) = &group.data
         {
             let ends: Vec<_> = part.split("->").map(|end| [end]).collect();
             has_process |= ends.len() == 1;

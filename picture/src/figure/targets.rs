@@ -42,22 +42,34 @@ impl Targets {
         }
     }
 
-    /// The buttons, with processes in front. The first process is the only tab stop.
-    pub(super) fn elements(self) -> impl Iterator<Item = Element> {
-        let tab_stop = self.connections.len();
-        let all = self.connections.into_iter().chain(self.processes);
-        all.enumerate().map(move |(index, target)| {
-            let group = Group {
-                data: Some(("data-part", target.id.clone())),
-                role: Some("button"),
-                tabindex: Some(if index == tab_stop { 0 } else { -1 }),
-                ..Group::of(target.shapes)
-            };
-            Element::group("p-press", group)
-                .keyed(target.id)
-                .titled(target.label)
-        })
+    /// The drawing, the connections and the processes, from back to front. The first process is the only tab stop.
+    ///
+    /// Separate groups keep a virtual DOM from moving a button when the drawing changes, which would drop its focus.
+    pub(super) fn layers(self, drawing: Vec<Element>) -> Vec<Element> {
+        let layers = [
+            drawing,
+            buttons(self.connections, -1),
+            buttons(self.processes, 0),
+        ];
+        layers
+            .map(|layer| Element::group("", Group::of(layer)))
+            .into()
     }
+}
+
+fn buttons(targets: Vec<Target>, first_tabindex: i32) -> Vec<Element> {
+    let buttons = targets.into_iter().enumerate().map(|(index, target)| {
+        let group = Group {
+            data: Some(("data-part", target.id.clone())),
+            role: Some("button"),
+            tabindex: Some(if index == 0 { first_tabindex } else { -1 }),
+            ..Group::of(target.shapes)
+        };
+        Element::group("p-press", group)
+            .keyed(target.id)
+            .titled(target.label)
+    });
+    buttons.collect()
 }
 
 fn add(targets: &mut Vec<Target>, id: String, label: String, shape: Element) {

@@ -27,6 +27,7 @@ mod grid;
 #[cfg(test)]
 mod growth;
 mod measure;
+mod narrow;
 mod neighbours;
 mod order;
 mod placement;

@@ -101,10 +101,12 @@ async function illegible(root) {
   const size = (element) => parseFloat(getComputedStyle(element).fontSize) * (element.getScreenCTM?.().a ?? 1);
   const tiny = [...root.querySelectorAll(".e-frame *")].filter((element) => hasText(element) && size(element) < 10.99);
   const isCut = (svg) => svg.getBoundingClientRect().height > svg.parentElement.clientHeight + 1;
+  const pane = root.querySelector(".e-pane > *");
   return [
     ...tiny.map((element) => `"${element.textContent}" has ${size(element)} px`),
     (root.scrollHeight > innerHeight + 1 || root.scrollWidth > innerWidth) && `the content is ${root.scrollWidth}x${root.scrollHeight}`,
     [...root.querySelectorAll(".e-pane svg.p-scene")].some(isCut) && "a picture is cut off",
+    pane.scrollWidth > pane.clientWidth + 1 && `the picture is ${pane.scrollWidth} px wide`,
   ].filter(Boolean);
 }
 
@@ -123,7 +125,7 @@ const sharing = Object.entries(HOSTS).map(([name, host]) => [
   }),
 ]);
 
-const LABS = FULL ? JSON.parse(readFileSync(path.join(SITE, "labs/index.json"), "utf8")).map(({ id }) => id) : ["start", "quorum"];
+const LABS = FULL ? JSON.parse(readFileSync(path.join(SITE, "labs/index.json"), "utf8")).map(({ id }) => id) : ["start", "saga-orchestration"];
 const legible = onPost({ body: "", options: { viewport: { width: 360, height: 700 } } }, async (page) => {
   const problems = [];
   for (const attributes of LABS.flatMap((id) => [`lab="${id}" view="diagram"`, `lab="${id}" view="both" steps`])) {

@@ -1,7 +1,9 @@
 // Shared links as chat apps read them: without scripts, from a static host.
 
 import assert from "node:assert/strict";
-import { metrics, settled, shared, title } from "../page.mjs";
+import { metrics, settled, shared } from "../page.mjs";
+
+const title = (page) => page.locator(".story h1, h1.crumb").first();
 
 /** @type {(html: string, name: string) => string | undefined} */
 const tag = (html, name) => new RegExp(`property="og:${name}" content="([^"]*)"`).exec(html)?.[1];

@@ -110,7 +110,7 @@ impl State {
                 self.finish_edit(intention, new, &dropped);
             }
             (Amended::Changed(design), Intention::Try(index)) => {
-                self.enter_step(Step::Try(*index), design.into())
+                self.enter_step(Step::Try(*index), design.into());
             }
             (Amended::Changed(design), _) => self.edit(design.into(), self.seed(), gesture),
         }

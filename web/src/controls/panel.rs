@@ -30,7 +30,7 @@ pub(crate) fn draw(state: &Handle, paint_stage: PaintStage) -> Html {
             { inspector(state, paint_stage) }
             { group(state, "controls", "Controls", &own) }
             if state.selection.is_none() {
-                <p class="hint">{ "Select a node or call in the architecture diagram to inspect it" }{ if is_challenge { "." } else { " or inject a fault." } }</p>
+                <p class="hint">{ "Select a node or call in the architecture diagram to inspect it" }{ if is_challenge { "." } else { ". Click a process in any figure to inject a fault." } }</p>
             }
             { lock::guard(&state.original, "faults", faults(state)) }
             if is_challenge { { lock::locked(sliders("conditions")) } }

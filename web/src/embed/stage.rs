@@ -11,7 +11,7 @@ use yew::prelude::*;
 use super::options::{Embed, Pictures};
 use crate::browser::host;
 use crate::evidence::panel::Panel;
-use crate::playback::diagram::{Positions, layout, mark};
+use crate::playback::diagram::{MAX_DETAILED_NODES, Positions, layout, mark};
 use crate::playback::figure::interactive;
 use crate::store::{Baseline, Handle, Selection, Tab};
 use crate::ui::first_paint::PaintStage;
@@ -80,17 +80,19 @@ struct FittedDiagramProps {
 
 /// The architecture diagram, in the direction that needs less shrinking.
 ///
-/// A hosted embed grows instead, because the smallest text is 11 pixels at full size. Its layout must not depend on its height.
+/// A hosted embed grows instead, because the smallest text is 11 pixels at full size.
 #[component]
 fn FittedDiagram(props: &FittedDiagramProps) -> Html {
     let (node_ref, (width, height)) = use_size();
     let grows = host::is_present();
-    let height = if grows { f64::INFINITY } else { height };
     let scale = move |layout: &Layout| (width / layout.width).min(height / layout.height);
     let topology = &props.topology;
     let layout = use_memo(
         (width, height, topology.clone(), props.positions.clone()),
         |_| {
+            if grows {
+                return unscaled_layout(topology, width, &props.positions);
+            }
             let within = |direction, width| layout(topology, direction, width, &props.positions);
             let [mut across, down] =
                 [Direction::Across, Direction::Down].map(|way| within(way, width));
@@ -127,6 +129,24 @@ fn FittedDiagram(props: &FittedDiagramProps) -> Html {
     ];
     html! {
         <div class="e-diagram" {tabindex} ref={node_ref}>{ scene::draw(&drawn, attributes) }</div>
+    }
+}
+
+/// The layout for a box that takes the diagram's height: left to right if that fits, and otherwise the narrower direction.
+fn unscaled_layout(topology: &Topology, width: f64, positions: &Positions) -> Layout {
+    let across = layout(topology, Direction::Across, width, positions).cropped(width);
+    if across.width <= width {
+        return across;
+    }
+    let down = if positions.is_empty() && topology.nodes.len() <= MAX_DETAILED_NODES {
+        Layout::column(topology, width)
+    } else {
+        layout(topology, Direction::Down, width, positions).cropped(width)
+    };
+    if down.width < across.width {
+        down
+    } else {
+        across
     }
 }
 

@@ -138,7 +138,7 @@ fn handle(event: &Event, id: Option<&str>, dispatch: &Dispatch) {
     match command.as_slice() {
         [name] if name == "solved" => id.into_iter().for_each(progress::complete),
         [name, seed] if name == "seed" => {
-            dispatch.dispatch(Action::Seed(seed.parse().unwrap_or(1)))
+            dispatch.dispatch(Action::Seed(seed.parse().unwrap_or(1)));
         }
         [name, unlocked, whole] if name == "edit" => {
             let (name, text) = ("Challenge".to_owned(), unlocked.clone());

@@ -91,14 +91,14 @@ pub(super) fn FaultMenu(props: &FaultMenuProps) -> Html {
     let (x, y) = target.anchor;
     html! {
         <dialog class="fault-menu" aria-label={target.label.clone()} style={format!("--x:{x:.0}px;--y:{y:.0}px")} ref={node_ref}
-            onclick={on_backdrop} oncancel={close.reform(|_| None)}>
+            onclick={move |event| on_backdrop.emit(event).unwrap_or_default()} oncancel={close.reform(|_| None)}>
             <div>
                 <p><b>{ &target.label }</b>{ format!(" at {:.2} s", run.cursor) }</p>
-                { recovery_buttons(&target.part, run, &on_action) }
+                if run.design.locks().is_none() { { recovery_buttons(&target.part, run, &on_action) } }
                 if options.is_empty() {
                     <p>{ "No fault applies here." }</p>
                 } else {
-                    { fault_buttons::draw(&options, true, &duration, &on_action) }
+                    { crate::ui::lock::guard(&run.design, "faults", fault_buttons::draw(&options, true, &duration, &on_action)) }
                 }
             </div>
         </dialog>

@@ -84,6 +84,8 @@ fn FigureView(props: &FigureProps) -> Html {
         }
         target(&event, None).inspect(|_| event.prevent_default())
     });
+    let onclick = move |event| onclick.emit(event).unwrap_or_default();
+    let onkeydown = move |event| onkeydown.emit(event).unwrap_or_default();
     html! {
         <div class="figure" data-figure={props.figure.name.id.clone()} ref={node_ref} {onclick} {onkeydown}>
             { for drawn.map(|drawn| scene::draw(&drawn, Vec::new())) }

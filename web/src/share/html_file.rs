@@ -14,11 +14,12 @@ pub(super) fn HtmlFile(props: &EmbeddingProps) -> Html {
     let onclick = move |_: MouseEvent| {
         let controls = all_controls(state.design());
         let names: Vec<_> = controls.iter().map(|one| one.name.as_str()).collect();
-        let view = [
+        let mut view = vec![
             ("embed", "1".to_owned()),
             ("view", "both".to_owned()),
             ("controls", names.join(",")),
         ];
+        view.extend(state.step_param().map(|(_, number)| ("step", number)));
         let link = state.link(moment, &view);
         let name = format!("{}.html", state.lab.as_deref().unwrap_or("scenario"));
         let set_status = set_status.clone();

@@ -1,0 +1,66 @@
+//! Layouts for a column of text on a phone, which may be narrower than the smallest sheet.
+
+use netsplit_base::topology::Topology;
+
+use super::grid::Grid;
+use super::{
+    Direction, Layout, MARGIN, Spacing, ZONE_HEADING, bounds, extent, measure, order, rank, stack,
+    tag,
+};
+use crate::geometry::Rect;
+
+/// At this pressure, a layer holds one box of the usual width.
+const MAX_PRESSURE: u32 = 6;
+
+impl Layout {
+    /// A top-down layout that is as tall as necessary to fit `width` without scaling, or else the narrowest one.
+    pub fn column(topology: &Topology, width: f64) -> Self {
+        let calls = rank::calls(topology);
+        let mut narrowest = Self::within(topology, Direction::Down, width).cropped(width);
+        for pressure in 0..=MAX_PRESSURE {
+            if narrowest.width <= width {
+                break;
+            }
+            let boxes = measure::boxes(topology, Spacing::Close);
+            let mut grid = Grid::of(topology, &boxes, &calls, Direction::Down, pressure);
+            order::order(&mut grid);
+            stack::stack(&mut grid, &calls);
+            let room = width.max(200.0) - 2.0 * MARGIN;
+            let next = Self::on(topology, grid, boxes, room);
+            let next = next.retagged(topology, room).cropped(width);
+            if next.width < narrowest.width {
+                narrowest = next;
+            }
+        }
+        narrowest
+    }
+
+    /// Places the tags again, within `room` pixels instead of the whole sheet.
+    fn retagged(self, topology: &Topology, room: f64) -> Self {
+        let rects: Vec<_> = self.boxes.iter().map(|node| node.rect).collect();
+        let curves: Vec<_> = self
+            .wires
+            .into_iter()
+            .map(|wire| Some(wire?.curve))
+            .collect();
+        let sheet = bounds(&rects, &curves, self.direction, room);
+        let within = Rect::around(sheet.center(), room, sheet.height);
+        let wires = tag::tagged(topology, curves, &rects, within);
+        Self::framed(self.boxes, wires, self.direction, ZONE_HEADING)
+    }
+
+    /// Removes empty space on both sides, down to `width`.
+    #[must_use]
+    pub fn cropped(mut self, width: f64) -> Self {
+        let content = extent(&self.boxes, &self.wires).width + MARGIN;
+        let width = width.max(content).min(self.width);
+        let dx = (width - self.width) / 2.0;
+        for node in &mut self.boxes {
+            node.shift(dx, 0.0);
+        }
+        for wire in self.wires.iter_mut().flatten() {
+            wire.shift(dx, 0.0);
+        }
+        Self { width, ..self }
+    }
+}
