@@ -127,6 +127,8 @@ const sharing = Object.entries(HOSTS).map(([name, host]) => [
 
 const LABS = FULL ? JSON.parse(readFileSync(path.join(SITE, "labs/index.json"), "utf8")).map(({ id }) => id) : ["start", "saga-orchestration"];
 const legible = onPost({ body: "", options: { viewport: { width: 360, height: 700 } } }, async (page) => {
+  // The scroll bar of a phone takes no space.
+  await page.addStyleTag({ content: "html { scrollbar-width: none }" });
   const problems = [];
   for (const attributes of LABS.flatMap((id) => [`lab="${id}" view="diagram"`, `lab="${id}" view="both" steps`])) {
     await page.evaluate((html) => (document.body.innerHTML = html), block("", `${attributes} height="420"`));

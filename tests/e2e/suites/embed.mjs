@@ -218,7 +218,8 @@ export const tests = {
   },
 
   "an element in a blog of another origin shows the run, as high as it says": async (world) => {
-    const page = await posted(world, { lab: LAB, [CONTROL.name]: CONTROL.high, height: 420, title: "A lab" });
+    // A chart fits this height. The lab's diagram would make the element grow.
+    const page = await posted(world, { lab: LAB, [CONTROL.name]: CONTROL.high, view: "charts", height: 420, title: "A lab" });
     await frameOf(page).waitFor();
     await page.waitForTimeout(500);
     assert.equal(await height(page), 420);
@@ -231,8 +232,8 @@ export const tests = {
     const page = await posted(world, { link: `?lab=${LAB}` });
     await frameOf(page).waitFor();
     assert.equal(await height(page), 560);
-    await page.locator("netsplit-lab").evaluate((element) => element.setAttribute("height", "450"));
-    await page.waitForFunction(() => document.querySelector("netsplit-lab").clientHeight === 450);
+    await page.locator("netsplit-lab").evaluate((element) => element.setAttribute("height", "650"));
+    await page.waitForFunction(() => document.querySelector("netsplit-lab").clientHeight === 650);
     const requested = page.evaluate(() => new Promise((resolve) => addEventListener("message", ({ data }) => data.height && resolve(data))));
     await page.locator("netsplit-lab").evaluate((element) => element.removeAttribute("height"));
     assert.deepEqual(await requested, { netsplit: "resize", height: 560 });
