@@ -36,6 +36,12 @@ async function firstVisit(world, reducedMotion) {
 }
 
 export const tests = {
+  "a story narrates only its own seed": async (world) => {
+    const narration = async (seed) => (await world.open(`?lab=raft-election&t=5.16s&seed=${seed}`)).locator(".t-narration");
+    await shows(await narration(1), /Split vote/);
+    await shows(await narration(2), /becomes leader/);
+  },
+
   "figure, control and number are in sight on a laptop (one lab; all with --full)": inSight(SCREENS.laptop, "partitioning"),
   "figure, control and number are in sight on a phone (one lab; all with --full)": inSight(SCREENS.phone, "quorum"),
 

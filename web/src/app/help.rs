@@ -80,6 +80,14 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
             <p>
                 { "Diamonds on the timeline mark this run's key moments (cues). Playback slows down around each of these moments. To step through a very short event, such as an election, use the slider that appears below the clock." }
             </p>
+            { further_reading() }
+        </Modal>
+    }
+}
+
+fn further_reading() -> Html {
+    html! {
+        <>
             <h3>{ "Learn more" }</h3>
             <p>
                 { "Hover over a term with a dotted underline to see its definition, or read " }<a href="./glossary/">{ "the glossary" }</a>{ ". " }
@@ -90,6 +98,6 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
                 <a href="./check/">{ "The history checker" }</a>{ " checks the consistency of a history recorded from a real system, for example by Jepsen." }
             </p>
             <p class="source">{ format!("Netsplit {}, engine {}", env!("CARGO_PKG_VERSION"), netsplit_core::ENGINE) }</p>
-        </Modal>
+        </>
     }
 }

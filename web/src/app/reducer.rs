@@ -2,7 +2,9 @@
 
 use std::rc::Rc;
 
+use netsplit_core::frame::Frame;
 use netsplit_core::session::{Intention, Opened, Response};
+use netsplit_core::summary::Summary;
 use yew::Reducible;
 
 use crate::store::{
@@ -145,20 +147,7 @@ impl State {
                 run,
                 summary,
                 frame,
-            } => {
-                self.shown = run;
-                self.note_cost(run, summary.events);
-                self.cursor = self.cursor.min(summary.duration);
-                self.refresh_evidence(&summary);
-                self.refresh_cues(&summary);
-                self.summary = Some(Shared::new(*summary));
-                self.frame = Some(Shared::new(frame));
-                self.issues = Shared::default();
-                self.update_step_results();
-                self.open_pending_verdict();
-                self.find_chart();
-                self.continue_comparison();
-            }
+            } => self.receive_run(run, *summary, frame),
             // The previous run stays on screen, and the worker can still be queried about it.
             Response::Refused { issues, .. } => {
                 self.playing = false;
@@ -208,6 +197,21 @@ impl State {
             | Response::Why { .. }
             | Response::Written { .. } => {}
         }
+    }
+
+    fn receive_run(&mut self, run: u32, summary: Summary, frame: Frame) {
+        self.shown = run;
+        self.note_cost(run, summary.events);
+        self.cursor = self.cursor.min(summary.duration);
+        self.refresh_evidence(&summary);
+        self.refresh_cues(&summary);
+        self.summary = Some(Shared::new(summary));
+        self.frame = Some(Shared::new(frame));
+        self.issues = Shared::default();
+        self.update_step_results();
+        self.open_pending_verdict();
+        self.find_chart();
+        self.continue_comparison();
     }
 
     fn worker_failed(&mut self, why: String) {

@@ -86,7 +86,5 @@ mod tests {
     fn a_story_narrates_only_its_own_run() {
         assert!(line("lab=start", 14.0).contains("one request in three fails"));
         assert!(line("lab=start&attempts=2", 14.0).ends_with("no request fails"));
-        assert!(line("lab=raft-election", 5.16).starts_with("Split vote"));
-        assert!(line("lab=raft-election&seed=2", 5.16).contains("becomes leader"));
     }
 }

@@ -325,24 +325,29 @@ impl Selection {
     }
 }
 
-impl State {
-    /// The initial state for a link.
-    pub fn open(link: &Opened) -> Self {
-        let (design, seed) = link.first.clone();
-        let pending_comparison = link.second.clone();
-        let origin = Origin {
+impl Origin {
+    fn of(link: &Opened) -> Self {
+        Self {
             lab: link.lab.clone(),
             original: link.original.clone().into(),
             is_own: false.into(),
             version: None.into(),
             number: 0,
-        };
+        }
+    }
+}
+
+impl State {
+    /// The initial state for a link.
+    pub fn open(link: &Opened) -> Self {
+        let (design, seed) = link.first.clone();
+        let pending_comparison = link.second.clone();
         let mut state = Self {
             cursor: link.at.unwrap_or(link.first_moment),
             lab: link.lab.clone(),
             original: link.original.clone().into(),
             outline: design.outline.clone().into(),
-            history: History::new(design.into(), seed, origin),
+            history: History::new(design.into(), seed, Origin::of(link)),
             queue: Vec::new(),
             amend_count: 0,
             stem: Default::default(),
