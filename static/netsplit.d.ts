@@ -985,6 +985,28 @@ export type Scenario = {
     /** Relative weights of the callee's instances for `weighted` load balancing, listed in instance order. Each weight must be between 0.001 and 1,000. An instance without an entry in `weights` has weight 1. */
     weights?: number[];
   }>;
+  /** Makes the scenario a challenge: a solution must meet every SLO on several seeds, and may change only the settings in `editable`. The budget is an SLO too, such as `cost <= $300`. */
+  challenge?: {
+    /** The settings that a solution may change. Every other setting that affects a run is locked. */
+    editable: {
+      /** The largest value that a solution may use. */
+      max?: unknown;
+      /** The smallest value that a solution may use. */
+      min?: unknown;
+      /** Path of a setting or a group of settings, such as `nodes.app.replicas` or `calls.*.retry`. `*` matches every node or call. */
+      path: string;
+      /** The only values that a solution may use, including the initial one; `null` allows leaving the setting out. A list of names, such as `zones`, may contain any of them. A whole node, a handler, a fallback, a price or a service time needs `values`. */
+      values?: unknown[];
+    }[];
+    /** The explanation that the page shows once the challenge is solved. Default: `""`. */
+    explanation?: string;
+    /** Hints, which the page reveals one at a time. Put the most specific hint last. */
+    hints?: string[];
+    /** A solution must meet every SLO on each seed from 1 to this number. Range: 2 to 100. Default: `5`. */
+    seeds?: number;
+    /** Opens the challenge in the workspace, where the diagram can be edited. Default: `false`. */
+    workspace?: boolean;
+  } | null;
   /** Statements about the lab's results, which are tested over many runs with different random seeds. */
   claims?: {
     /** An SLO that the lab is claimed to meet; `share` sets the minimum percentage of runs that must meet it. */

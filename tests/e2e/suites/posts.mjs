@@ -156,6 +156,17 @@ export const tests = {
       await read(page, world.blog);
     }),
 
+  "the manual's script steers an element and quotes its result": (world) =>
+    withBlog(world, async (page, folder) => {
+      const manual = readFileSync(new URL("../../../docs/element.md", import.meta.url), "utf8");
+      const html = /^```html\n(.*?)^```/ms.exec(manual)[1].replace("https://YOUR-HOST/netsplit/", world.address());
+      const [, script] = /^```javascript\n(.*?)^```/ms.exec(manual);
+      writeFileSync(path.join(folder, "index.html"), `<!doctype html><output></output>${html}<script>${script}</script>`);
+      await page.goto(world.blog);
+      await page.locator("output", { hasText: /100\s%/ }).waitFor();
+      assert.equal(await typed(await started(page.locator("netsplit-lab")), "attempts").inputValue(), "3");
+    }),
+
   "the blocks of the manual run": async (world) => {
     const page = await world.fresh();
     for (const name of livePages()) {

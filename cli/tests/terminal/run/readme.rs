@@ -177,3 +177,23 @@ fn the_claims_of_every_live_block_hold() {
         }
     }
 }
+
+/// An example passes, unless the next block shows the output of its failure.
+#[test]
+fn quoted_markdown_gives_the_documented_result() {
+    let mut checked = 0;
+    for page in pages() {
+        let blocks = page.blocks.iter().enumerate();
+        for (index, (_, text)) in blocks.filter(|(_, block)| block.0 == "markdown") {
+            let path = crate::said::file("quoted-post.md", text.as_bytes());
+            let said = netsplit(&["claims", &path]);
+            let next = page.blocks.get(index + 1);
+            match next.filter(|block| block.1.starts_with("post.md:")) {
+                Some((_, shown)) => assert_eq!(&said.out.replace(&path, "post.md"), shown),
+                None => assert_eq!(said.code, 0, "{}{}", said.out, said.err),
+            }
+            checked += 1;
+        }
+    }
+    assert!(checked > 0);
+}

@@ -94,6 +94,7 @@ const NONE_LABELS: &[(&str, &str, &str)] = &[
     ("controls.", "*", "not set"),
     ("claims.", "*", "not set"),
     ("story.", "*", "not set"),
+    ("challenge", "*", "not set"),
     ("id", "id", "not set"),
 ];
 

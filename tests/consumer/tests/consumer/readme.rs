@@ -9,9 +9,21 @@ use crate::doc_pages::pages;
 /// The file that includes pages as doctests.
 const DOCTESTS: &str = include_str!("../../src/lib.rs");
 
-/// `rust` runs as a doctest, `jsonc` is checked here, `sh` and `json` run in the tests of the command line, `python` in
-/// those of the Python package, the others end to end.
-const TESTED: [&str; 8] = ["rust", "jsonc", "sh", "json", "js", "mjs", "html", "python"];
+/// `rust` runs as a doctest, `jsonc` is checked here, `sh`, `json`, `netsplit` and `markdown` run in the tests of the
+/// command line, `python` in those of the Python package, the others end to end.
+const TESTED: [&str; 11] = [
+    "rust",
+    "jsonc",
+    "sh",
+    "json",
+    "netsplit",
+    "markdown",
+    "javascript",
+    "js",
+    "mjs",
+    "html",
+    "python",
+];
 
 /// Output and the configuration of other tools, which only the manual may show.
 const QUOTED: [&str; 2] = ["text", "yaml"];
@@ -45,9 +57,9 @@ fn block_fragments(block: &str) -> Vec<Value> {
 /// A validator for each subschema that a fragment can show. Its top-level required fields become optional.
 fn validators(root: &Value, schema: &Value) -> Vec<Validator> {
     let mut found = Vec::new();
-    // Maps of plain values are left out: they would accept a misspelt field.
+    // Maps of plain values and untyped lists are left out: they would accept a misspelt field.
     let is_specific = schema.get("properties").is_some()
-        || schema["type"] == "array"
+        || (schema["type"] == "array" && schema["items"] != true)
         || schema["additionalProperties"]["type"] == "array";
     if let (true, Some(keywords)) = (is_specific, schema.as_object()) {
         let mut keywords = keywords.clone();

@@ -44,7 +44,7 @@ fn a_follower_that_misses_compacted_entries_installs_a_snapshot() {
     else {
         panic!("a Raft store has a consensus figure");
     };
-    assert_eq!(figure.caption.headline, "R1 has installed a snapshot");
+    assert_eq!(figure.caption.headline, "db/1 has installed a snapshot");
     let follower = &figure.members[0];
     assert_eq!(follower.snapshot_index, Some(follower.last_index));
 }
