@@ -201,3 +201,26 @@ fn every_part_that_is_left_out_can_be_added_and_taken_away_again() {
         }
     }
 }
+
+#[test]
+fn a_choice_shows_the_option_that_was_chosen() {
+    let mut wrong = Vec::new();
+    for preset in presets::all() {
+        let document = preset.document();
+        for (index, control) in controls(&document, &document).iter().enumerate() {
+            let Editor::Choice { options } = &control.editor else {
+                continue;
+            };
+            for option in options {
+                let shown = controls(&changed(&document, &control.name, option), &document);
+                if shown[index].text != *option {
+                    wrong.push(format!(
+                        "{}: {option} shows as {}",
+                        preset.id, shown[index].text
+                    ));
+                }
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}

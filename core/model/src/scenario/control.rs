@@ -325,12 +325,15 @@ fn extract(template: &str, kind: Kind, text: &str) -> Option<f64> {
 fn current(control: &Control, scenario: &Scenario, full: &Value) -> String {
     const CUSTOM: &str = "custom";
     if !control.options.is_empty() {
-        let chosen = control.options.iter().find(|option| {
+        let matching = control.options.iter().rev().filter(|option| {
             option
                 .set
                 .iter()
                 .all(|(path, value)| has(get(full, path).unwrap_or(&Value::Null), value))
         });
+        // An option that only adds to another matches together with it. The first of the most specific ones wins.
+        let chosen =
+            matching.max_by_key(|option| option.set.values().map(count_values).sum::<usize>());
         return chosen.map_or_else(|| CUSTOM.to_owned(), |option| option.name.clone());
     }
     let path = control.path.as_deref().unwrap_or_default();
@@ -344,6 +347,15 @@ fn current(control: &Control, scenario: &Scenario, full: &Value) -> String {
             magnitude.map_or_else(|| CUSTOM.to_owned(), |magnitude| kind.print(magnitude))
         }
         None => find(scenario, path).map_or_else(String::new, |param| print(param.kind, value)),
+    }
+}
+
+/// The number of values in a JSON tree.
+fn count_values(value: &Value) -> usize {
+    1 + match value {
+        Value::Object(fields) => fields.values().map(count_values).sum(),
+        Value::Array(items) => items.iter().map(count_values).sum(),
+        _ => 0,
     }
 }
 
