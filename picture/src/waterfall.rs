@@ -136,12 +136,12 @@ impl Rows {
         }
         let pitch = height / lane.calls.len() as f64;
         let strand = (pitch * 0.6).max(1.0);
-        for (index, &(from, to)) in lane.calls.iter().enumerate() {
-            all.push(Element::rect(
-                "p-fill-1",
-                rect(from, to, top + index as f64 * pitch, strand),
-                0.0,
-            ));
+        for (index, segments) in lane.calls.iter().enumerate() {
+            let visible = segments.iter().skip(1).filter(|own| self.is_visible(own));
+            for &(from, to, spent) in segments.iter().take(1).chain(visible) {
+                let bar = rect(from, to, top + index as f64 * pitch, strand);
+                all.push(Element::rect(class(spent), bar, 0.0));
+            }
         }
         if lane.tone == Tone::Bad {
             all.push(Element::rect("f-line f-bad", whole, 0.0));

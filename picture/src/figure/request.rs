@@ -126,13 +126,18 @@ fn legend(canvas: &mut Canvas, rows: &Rows, lanes: &[&Lane], hidden: usize, area
         );
         right -= Text::SMALL.width(&text) + 6.0;
     }
-    for (spent, name) in LEGEND {
+    let is_drawn = |spent: Spent| {
         let bars = lanes.iter().filter(|lane| !rows.is_point(lane));
-        let mut segments = bars.flat_map(|lane| &lane.segments);
+        let mut segments = bars.flat_map(|lane| lane.calls.iter().flatten().chain(&lane.segments));
+        segments.any(|own| own.2 == spent && rows.is_visible(own))
+    };
+    let entries = LEGEND.into_iter().filter(|(spent, _)| is_drawn(*spent));
+    let entries = entries.map(|(spent, name)| (waterfall::class(spent), name));
+    for (class, name) in entries.chain([("p-bar-up", "waiting for a call")]) {
         let width = 13.0 + Text::SMALL.width(name);
-        if at.x + width <= right && segments.any(|own| own.2 == spent && rows.is_visible(own)) {
+        if at.x + width <= right {
             canvas.push(Element::rect(
-                waterfall::class(spent),
+                class,
                 Rect::new(at.x, at.y - 5.0, 10.0, 10.0),
                 2.0,
             ));

@@ -1,6 +1,6 @@
 //! The request figure shows each mechanism and its fix, with numbers that agree with the scenario and the recording.
 
-use netsplit_core::figures::request::{Lane, RequestTrace};
+use netsplit_core::figures::request::{Lane, RequestTrace, Spent};
 use netsplit_core::figures::{Body, Figure};
 use netsplit_core::replay::Replay;
 use netsplit_core::time::Instant;
@@ -104,6 +104,11 @@ fn a_lost_update_reads_the_same_value_twice() {
         (2, 2, 2)
     );
     assert_eq!(reads[0].text, reads[1].text);
+    assert!(
+        ["checking", "savings"]
+            .iter()
+            .any(|account| reads[0].text.contains(account))
+    );
     assert!(reads[1].from < commits[0].to);
     Shown::opening(lab, &[("isolation", "snapshot")], "Write skew");
     Shown::opening(lab, &[("isolation", "serializable")], "Deadlock").row("aborted");
@@ -175,6 +180,9 @@ fn all_calls_of_a_chatty_page_are_drawn() {
         );
         let groups = shown.rows("calls");
         assert_eq!(groups.len(), rows);
+        let call = &groups[0].calls[0];
+        let network = call.iter().filter(|own| own.2 == Spent::Travel);
+        assert!(network.map(|own| own.1 - own.0).sum::<f64>() > 0.5 * (call[0].1 - call[0].0));
         assert_eq!(
             groups.iter().map(|lane| lane.calls.len()).sum::<usize>(),
             count

@@ -139,7 +139,12 @@ fn waiting(canvas: &mut Canvas, mut area: Rect, queue: &Queue, replica: &Replica
             start.shifted(area.width, 0.0),
         );
         if area.height >= 40.0 {
-            let label = format!("timeout {}", Unit::Seconds.print(timeout));
+            let whose = if queue.is_upstream_timeout {
+                "upstream "
+            } else {
+                ""
+            };
+            let label = format!("{whose}timeout {}", Unit::Seconds.print(timeout));
             let width = Text::SMALL.width(&label).min(area.width) + 4.0;
             let backing = Rect::new(start.x, start.y - 14.0, width, 13.0);
             canvas.rect(Paint::Ground, backing, 2.0);

@@ -47,6 +47,9 @@ pub struct Queue {
     pub dependencies: Vec<Stage>,
     /// The shortest timeout of the callers upstream, in seconds.
     pub timeout: Option<f64>,
+    /// True if that timeout is not the direct caller's.
+    #[serde(default)]
+    pub is_upstream_timeout: bool,
     /// True if any request of the run has to queue at the node.
     pub has_queue: bool,
     /// The capacity of one replica's queue; `None` is unbounded.

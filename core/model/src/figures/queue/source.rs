@@ -211,7 +211,7 @@ impl Index {
                 };
                 return Some((kind, 1.0 - part(own.arrived - at)));
             }
-            let is_good = own.succeeded.unwrap_or(false) && own.left < own.expires;
+            let is_good = own.succeeded.unwrap_or(false) && own.left <= own.ended;
             let kind = if is_good {
                 Message::Success
             } else {
@@ -286,14 +286,15 @@ impl Source for Index {
             (None, Some(node)) => gate::limiter(moment, settings, &self.attempts, node),
             (None, None) => self.route.and_then(gate_of),
         };
-        let timeouts = self.path.iter();
-        let timeouts = timeouts.filter_map(|route| settings.routes[usize::from(*route)].timeout);
+        let timeout_of = |route: u16| settings.routes[usize::from(route)].timeout;
+        let timeout = self.path.iter().copied().filter_map(timeout_of).min();
         let mut queue = Queue {
             node: self.stage(moment, settings, self.node, &self.calls),
             caller: self.route.map(caller),
             gate,
             dependencies: self.calls.iter().map(dependency).collect(),
-            timeout: timeouts.min().map(Span::as_secs),
+            timeout: timeout.map(Span::as_secs),
+            is_upstream_timeout: timeout != self.route.and_then(timeout_of),
             has_queue: self.has_queue,
             capacity: settings.nodes[self.node].pool.queue,
             traffic: "no traffic measured yet".to_owned(),

@@ -245,7 +245,7 @@ impl<'a> Builder<'a> {
 
     /// One row for many calls. The slowest call that failed, was retried or was hedged follows it, and so may the last to end.
     fn group(&mut self, calls: &[&Call], depth: u32, text: &str, shows_last: bool) {
-        let (shape, horizon) = (&self.own.plan.shape, self.own.horizon);
+        let (own, shape) = (self.own, &self.own.plan.shape);
         let Some(last) = calls.iter().max_by_key(|call| call.to) else {
             return;
         };
@@ -261,10 +261,8 @@ impl<'a> Builder<'a> {
             (text, Tone::Plain),
         );
         lane.target = Some((node.name.clone(), node.label.clone()));
-        for call in calls.iter().step_by(calls.len().div_ceil(MAX_STRANDS)) {
-            lane.calls
-                .push((call.from.as_secs(), call.to.min(horizon).as_secs()));
-        }
+        let sample = calls.iter().step_by(calls.len().div_ceil(MAX_STRANDS));
+        lane.calls = sample.map(|call| strand(own, call)).collect();
         let unusual = calls
             .iter()
             .filter(|call| call.attempts.len() > 1 || call.has_failed());
@@ -355,6 +353,14 @@ impl<'a> Builder<'a> {
                 Status::Paused => format!("paused {}; {}", duration(to - from), lane.text),
                 _ => format!("{}; {}", status.word(), lane.text),
             };
+        }
+        if attempt.outcome == Some(Outcome::Cancelled)
+            && lane
+                .segments
+                .iter()
+                .any(|own| own.2 == Spent::Work && own.1 > lane.to + BRIEF * self.scale)
+        {
+            lane.text.push_str("; work continues");
         }
         let (depth, throttled) = (lane.depth + 1, own.throttled(attempt));
         if let Some((first, last)) = throttled.first().zip(throttled.last()) {
@@ -472,6 +478,17 @@ impl<'a> Builder<'a> {
                 .push((task.left.as_secs(), lane.to, Spent::Rest));
         }
     }
+}
+
+/// How one call of a group spent its time. The first segment is the whole call, in the neutral colour of a wait.
+fn strand(own: &Traced<'_>, call: &Call) -> Vec<(f64, f64, Spent)> {
+    let seconds = |at: Instant| at.min(call.to).min(own.horizon).as_secs();
+    let mut phases = vec![(call.from, call.to, Spent::Backoff)];
+    for attempt in &call.attempts {
+        phases.extend(own.phases(attempt));
+    }
+    let segment = |(from, to, spent)| (seconds(from), seconds(to), spent);
+    phases.into_iter().map(segment).collect()
 }
 
 /// Joins two texts, either of which may be empty.

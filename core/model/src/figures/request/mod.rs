@@ -82,8 +82,8 @@ pub struct Lane {
     /// How the time was spent. Later segments cover earlier ones. Work can outlast the row if the caller gave up.
     /// [`Spent::Rest`] is the time for which a lock was held.
     pub segments: Vec<(f64, f64, Spent)>,
-    /// Start and end of each call, if the row is a group.
-    pub calls: Vec<(f64, f64)>,
+    /// The segments of each call, if the row is a group.
+    pub calls: Vec<Vec<(f64, f64, Spent)>>,
     /// A figure with room for N rows shows those with a rank below N.
     pub rank: u32,
 }

@@ -85,7 +85,9 @@ fn anomaly(first: &Ended, second: &Ended) -> Option<RaceKind> {
         return None;
     }
     missed(second, first).next()?;
-    if let Some(item) = missed(second, first).find(|item| written(second, *item).is_some()) {
+    let overwritten = missed(second, first).filter(|item| written(second, *item).is_some());
+    // Any of them shows the anomaly. Taking the last column shows the same one for every race.
+    if let Some(item) = overwritten.max() {
         return Some(RaceKind::LostUpdate(item));
     }
     let mut writes = first.writes.iter();
