@@ -190,7 +190,7 @@ class Challenge extends HTMLElement {
     const [outcome, value] = runs[miss];
     const passes = runs.filter(([own]) => own === "yes").length;
     const seed = button(`Seed ${miss + 1}`, () => this.#send("seed", String(miss + 1)), "link");
-    goal.append(element("small", {}, `Met on ${passes} of ${runs.length} seeds. `, seed, `: ${(outcome === "no" && value) || OUTCOMES[outcome][1]}`));
+    goal.append(element("small", {}, `Met on ${passes} of ${runs.length} seeds. `, seed, `: ${(outcome === "no" && value?.replaceAll(" ", "\u00a0")) || OUTCOMES[outcome][1]}`));
     return goal;
   }
 

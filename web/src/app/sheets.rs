@@ -76,7 +76,7 @@ pub(crate) fn use_sheet(state: &Handle) -> Open {
 /// Scrolls to the view that a sheet acts on, so that it stays in view above the sheet.
 fn show_above(sheet: Sheet) {
     let preferred = match sheet {
-        Sheet::Controls => ".main > .diagram",
+        Sheet::Controls => "netsplit-challenge, .main > .diagram",
         Sheet::Story => ".main > .tiles",
         Sheet::Charts => ".main > .verdicts",
     };

@@ -32,7 +32,8 @@ pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>, end: Html) -> H
         Some(one) => &one.says,
         None => pages.get(index as usize).copied().unwrap_or_default(),
     };
-    let progress = format!("--progress:{}%", 100 * (index + 1) / (first_try + tries));
+    let count = (first_try + tries - first).max(1);
+    let progress = format!("--progress:{}%", 100 * (index + 1 - first) / count);
     let number = state.try_index().map_or(0, |index| index + 1);
     html! {
         <section class="step" aria-label="Steps" data-step={number.to_string()} style={progress}>

@@ -58,7 +58,8 @@ fn InteractiveFigure(props: &InteractiveProps) -> Html {
         html! { <FaultMenu {target} {run} {on_close} /> }
     });
     let stepper = super::request_stepper::draw(&props.figure, &props.dispatch);
-    html! { <><FigureView figure={props.figure.clone()} {on_pick} />{ stepper }{ menu }</> }
+    // With a varying number of children, Yew would mount the figure again and drop its focus.
+    html! { <><FigureView figure={props.figure.clone()} {on_pick} />{ stepper }{ menu.unwrap_or_default() }</> }
 }
 
 #[derive(Properties, PartialEq)]

@@ -35,7 +35,7 @@ pub(super) fn draw(figure: &Figure, dispatch: &Dispatch) -> Html {
             { previous }
             <span>
                 { format!("{}/{count}", position + 1) }
-                <select aria-label="Request to follow" {onchange}>{ for trace.examples.iter().enumerate().map(option) }</select>
+                <select aria-label="Request to follow" title="Choose another request" {onchange}>{ for trace.examples.iter().enumerate().map(option) }</select>
             </span>
             { next }
         </div>

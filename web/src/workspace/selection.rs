@@ -11,7 +11,11 @@ use crate::store::{Action, Handle, Selection};
 use crate::ui::{chosen, lock};
 
 pub(super) fn actions(state: &Handle) -> Html {
+    let is_challenge = state.original.locks().is_some();
     let Some(selection) = &state.selection else {
+        if is_challenge {
+            return html! { <p class="hint">{ "Select a node or call to change it. Rules lists what this challenge allows." }</p> };
+        }
         return html! { <p class="hint">{ "Select a node or call to add a node there. Drag a node onto another to connect them." }</p> };
     };
     let (name, dispatch) = (selection.node_or_call().to_owned(), state.dispatcher());
@@ -20,7 +24,7 @@ pub(super) fn actions(state: &Handle) -> Html {
         return html! {
             <>
                 <button type="button" onclick={remove}>{ "Remove the call" }</button>
-                <span class="hint">{ "A new node is inserted into this call." }</span>
+                if !is_challenge { <span class="hint">{ "A new node is inserted into this call." }</span> }
             </>
         };
     }
