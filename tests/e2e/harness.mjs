@@ -171,6 +171,10 @@ export async function newProfile(browser, options = {}) {
 
 /** One test's world: fresh profiles, each of whose pages is watched. */
 export class World {
+  /** Worker events and unfinished requests, for the report of a failed test. */
+  workerLog = [];
+  pending = new Set();
+
   constructor(browser, { origin, blog }) {
     this.browser = browser;
     this.origin = origin;
@@ -228,6 +232,14 @@ export class World {
       if (!absent) this.complaints.push(`the console says (${message.type()}): ${message.text()}`);
     });
     page.on("pageerror", (error) => this.complaints.push(`an exception was not caught: ${error.message}`));
+    const began = performance.now();
+    const note = (what) => this.workerLog.push(`a worker ${what} after ${Math.round(performance.now() - began)} ms`);
+    page.on("worker", (worker) => {
+      note("started");
+      worker.on("close", () => note("ended"));
+    });
+    page.on("request", (request) => this.pending.add(request));
+    for (const event of ["requestfinished", "requestfailed"]) page.on(event, (request) => this.pending.delete(request));
     page.on("crash", () => this.complaints.push("the page crashed"));
     page.on("response", (response) => {
       if (response.status() >= 400 && !this.absent.test(response.url())) this.complaints.push(`${response.status()} for ${response.url()}`);

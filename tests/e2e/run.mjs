@@ -77,9 +77,10 @@ async function attempt({ name, test }, browser, site, warm) {
   }
 }
 
-function report(name, error, { complaints }, pages) {
+function report(name, error, { complaints, workerLog, pending }, pages) {
   const reasons = [error.message, ...complaints.filter((complaint) => !error.message.includes(complaint))];
   reasons.push(...(error.stack?.match(/e2e\/(suites\/\w+|page)\.mjs:\d+/g) ?? []).map((place) => `at ${place}`), ...pages);
+  reasons.push(...workerLog.slice(-6), ...[...pending].slice(-6).map((request) => `unfinished: ${request.url().slice(0, 120)}`));
   console.log(`FAILED  ${name}`);
   console.log(stripVTControlCharacters(reasons.join("\n")).trim().replaceAll(/^/gm, "        "));
 }

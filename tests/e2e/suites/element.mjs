@@ -263,7 +263,7 @@ export const tests = {
     const page = await world.fresh();
     await page.goto(pathToFileURL(path.join(SITE, "index.html")).href);
     assert.match(await page.getByRole("alert").innerText(), /Serve this folder over HTTP/);
-    // The browser refuses to preload a module from a file.
-    world.complaints = world.complaints.filter((complaint) => !/CORS|ERR_FAILED/.test(complaint));
+    // The browser refuses to preload a module from a file. In Firefox, a file's folder is another origin for `base-uri`.
+    world.complaints = world.complaints.filter((complaint) => !/CORS|ERR_FAILED|base-uri/.test(complaint));
   },
 };

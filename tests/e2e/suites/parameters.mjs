@@ -85,7 +85,7 @@ export const tests = {
     await afterRun(page, () => button(page, /^Errors$/).click());
     await afterRun(page, () => slider(page, "faults.1.share").press("End"));
     await selectCall(page, "lb->app");
-    await afterRun(page, () => inspector(page).getByRole("button", { name: "Latency", exact: true }).click());
+    await afterRun(page, () => inspector(page).getByRole("button", { name: "Slow", exact: true }).click());
     assert.equal(await alert(page).count(), 0);
   },
 };
