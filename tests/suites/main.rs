@@ -46,6 +46,8 @@ mod histories;
 #[cfg(not(target_arch = "wasm32"))]
 mod links;
 #[cfg(not(target_arch = "wasm32"))]
+mod metamorphic;
+#[cfg(not(target_arch = "wasm32"))]
 mod mistakes;
 #[cfg(not(target_arch = "wasm32"))]
 mod oracle;

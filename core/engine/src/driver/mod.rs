@@ -204,6 +204,12 @@ pub trait Driver {
         Vec::new()
     }
 
+    /// For a broker: the number of events that the subscriber on a route has yet to process.
+    #[doc(hidden)]
+    fn consumer_lag(&self, _route: u16) -> Option<u64> {
+        None
+    }
+
     /// True while it restores its state after a restart.
     fn is_recovering(&self) -> bool {
         false

@@ -21,6 +21,8 @@ pub struct DeploymentPlan {
     pub price: f64,
     /// The autoscaler, if there is one.
     pub autoscale: Option<AutoscalerSettings>,
+    /// The consumer lag per replica that the autoscaler aims for, in place of a utilisation.
+    pub target_lag: Option<u32>,
     /// The preStop delay and the grace period. Without them, a removed replica is killed at once.
     pub shutdown: Option<(Span, Span)>,
     /// Pairs of a fault and the number of replicas that it sets.
@@ -59,10 +61,14 @@ impl Release {
 }
 
 impl Plan {
+    pub(crate) fn deployment_of(&self, node: u16) -> Option<&DeploymentPlan> {
+        self.deployments.iter().find(|own| own.node == node)
+    }
+
     /// The processes of a node that exist at the start of the run.
     pub fn initial_processes(&self, node: u16) -> Range<u32> {
         let shape = &self.shape.topology.nodes[node as usize];
-        let deployment = self.deployments.iter().find(|own| own.node == node);
+        let deployment = self.deployment_of(node);
         shape.first..shape.first + deployment.map_or(shape.replicas, |own| own.replicas)
     }
 

@@ -11,6 +11,7 @@ mod extensions;
 mod fault;
 mod goal;
 mod health;
+mod lifecycle;
 mod message_times;
 mod notice;
 mod program;
@@ -35,6 +36,8 @@ pub use extensions::Extensions;
 pub use fault::{Change, Outages, PlannedFault, Rollout, Turns};
 pub use goal::{Catalogue, Comparison, Goal, check_type};
 pub use health::{CheckSettings, HealthCheckSettings};
+#[doc(hidden)]
+pub use lifecycle::LifecycleSettings;
 pub use message_times::MessageTimes;
 pub use notice::Notice;
 #[doc(hidden)]

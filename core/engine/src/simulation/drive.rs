@@ -40,7 +40,7 @@ impl Simulation {
     /// Lets every driver begin.
     pub(super) fn start_machines(&mut self) {
         for process in self.processes.ids() {
-            if self.deployments.is_launched(process) {
+            if self.processes.replica(process).is_launched() {
                 self.recover_machine(process);
             }
         }

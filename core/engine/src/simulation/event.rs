@@ -134,7 +134,7 @@ pub enum Event {
         /// Number of its starts and stops by then.
         starts: u32,
     },
-    /// A rolling update replaces the next processes, if enough others serve.
+    /// Never scheduled: rollouts use [`Event::Deployment`].
     RollOn {
         /// The fault that it is.
         fault: u32,
@@ -163,7 +163,7 @@ pub enum Event {
         /// The cause.
         cause: CrashCause,
     },
-    /// An event of the autoscaler or the rollout controller.
+    /// A timer of a controller or a replica.
     Deployment(DeploymentEvent),
     /// The first timer of a list expires.
     FirstTimer(TimerList),
@@ -251,20 +251,38 @@ pub enum ProbeStage {
     Failed,
 }
 
-/// A step of a deployment controller. `deployment` is an index into the plan's deployments.
+/// A timer of a lifecycle machine.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub enum DeploymentEvent {
+    /// A timer of the controller with this index.
+    Controller(u32, ControllerTimer),
+    /// A timer of the replica of this process.
+    Replica(u32, ReplicaTimer),
+}
+
+/// The timers of a controller.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub enum ControllerTimer {
     /// The controller compares the replicas with its goal.
-    Reconcile { deployment: u16 },
+    Reconcile,
     /// The autoscaler evaluates its metric.
-    Autoscale { deployment: u16 },
-    /// The analysis of a rollout checks a version.
-    Analyse { deployment: u16, version: u32 },
+    Autoscale,
+    /// The analysis of a rollout checks this version.
+    Analyse(u32),
+}
+
+/// The timers of a replica. A number is the generation that set the timer.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub enum ReplicaTimer {
     /// The process of a pending replica starts.
-    Launch { process: u32, generation: u32 },
-    /// Checks whether a terminating replica has drained its requests.
-    Drain { process: u32, generation: u32 },
+    Launch(u32),
+    /// A terminating replica checks whether it has drained its requests.
+    Drain(u32),
+    /// The removal of its endpoint reaches the callers.
+    Unlist,
 }
 
 /// A process goes down or up, by a fault that makes it fail at random.

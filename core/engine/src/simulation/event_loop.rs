@@ -16,11 +16,12 @@ use super::state::deployments::Deployments;
 use super::state::faults::Faults;
 use super::state::listings::Listings;
 use super::state::policies::CallPolicies;
-use super::state::probes::Probes;
 use super::state::processes::Processes;
+use super::state::replica::Input;
 use super::state::saga_steps::SagaSteps;
 use super::state::tasks::Tasks;
 use super::state::transport::Transport;
+use super::{controllers, replicas};
 use crate::kernel::{Class, Queue};
 use crate::plan::Plan;
 use crate::recording::{Budget, Level, Recorder, Recording};
@@ -62,7 +63,7 @@ impl Simulation {
             deployments: Deployments::new(&plan),
             tasks: Tasks::new(&plan),
             processes: Processes::new(&plan),
-            probes: Probes::new(&plan),
+            replica_effects: Vec::new(),
             sequences: Sequences::default(),
             saga_steps: SagaSteps::default(),
             recorder: Recorder::new(&plan, level),
@@ -75,9 +76,10 @@ impl Simulation {
             plan,
         };
         simulation.schedule_changes();
-        simulation.start_deployments();
+        replicas::remove_absent(&mut simulation);
+        controllers::start(&mut simulation);
         simulation.start_machines();
-        simulation.resume_processes();
+        replicas::resume(&mut simulation);
         simulation.start_clients();
         simulation
     }
@@ -240,19 +242,23 @@ impl Simulation {
                 gate,
                 number,
             } => self.wake_gate((process, route), gate, number),
-            Event::Booted { process, starts } => self.booted(process, starts),
-            Event::Probe { process, starts } => self.probe(process, starts),
             Event::HealthCheck(check, number) => self.send_health_check(check, number),
-            Event::Kubelet(id, stage) => self.run_probe(id, stage),
-            Event::Restart { process, starts } => self.restart(process, starts),
+            Event::Booted { process, starts } => {
+                replicas::step(self, process, Input::Booted { starts })
+            }
+            Event::Probe { process, starts } => replicas::probe_startup(self, process, starts),
+            Event::Kubelet(id, stage) => replicas::step(self, id.process, Input::Probe(id, stage)),
+            Event::Restart { process, starts } => {
+                replicas::step(self, process, Input::Restart { starts })
+            }
             Event::Crash {
                 process,
                 starts,
                 cause,
-            } => self.crash(process, starts, cause),
-            Event::Deployment(event) => self.step_deployment(event),
+            } => replicas::step(self, process, Input::Crash { starts, cause }),
+            Event::Deployment(event) => controllers::wake(self, event),
             Event::FirstTimer(list) => self.handle_first_timer(list),
-            Event::RollOn { fault } => self.roll_on(fault),
+            Event::RollOn { .. } => {}
             Event::Change(change) => self.change(change),
             Event::Outage(outage) => self.fail_or_return(outage),
         }

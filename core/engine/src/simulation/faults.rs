@@ -5,7 +5,9 @@ use std::sync::Arc;
 use super::event::Event;
 use super::run::Simulation;
 use super::state::faults::Targets;
+use super::state::replica::Input;
 use super::state::transport::Output;
+use super::{controllers, replicas};
 use crate::kernel::{Class, Effect, ProcessCondition};
 use crate::plan::{Change, Turns};
 use crate::recording::What;
@@ -30,15 +32,15 @@ impl Simulation {
 
     fn begin_fault(&mut self, fault: u32) {
         self.note_fault(fault, true);
-        if self.change_deployment(fault) {
-            return;
+        if let Some((index, input)) = controllers::input_of(&self.plan, fault) {
+            return controllers::step(self, index, input);
         }
         let hit = self.hit_by(fault);
         let planned = &self.plan.faults[fault as usize];
         if let Some(turns) = planned.turns {
             match turns {
                 Turns::Outages(_) => self.begin_outages(fault, &hit.processes),
-                Turns::Rollout(settings) => self.begin_rollout(fault, settings, &hit.processes),
+                Turns::Rollout(settings) => controllers::adopt(self, settings, &hit.processes),
             }
         } else if let Some(effect) = planned.effect {
             self.faults.apply(fault, effect, &hit);
@@ -126,8 +128,10 @@ impl Simulation {
         let renewed = self.faults.renew_processes(processes);
         let healed = self.faults.renew_links(links);
         for (process, old, new) in renewed {
-            let status = self.status_after(process, &old, &new);
-            if self.status_of(process, &old) != status && self.deployments.is_launched(process) {
+            let replica = self.processes.replica(process);
+            let node = &self.settings.nodes[self.processes[process].node as usize];
+            let status = replica.status(&new, node);
+            if replica.status(&old, node) != status && replica.is_launched() {
                 self.recorder.status(self.now, process, status);
             }
             self.change_process(process, old, new);
@@ -147,7 +151,7 @@ impl Simulation {
             (false, true) => {
                 self.processes[process].up_since = self.now;
                 self.recover_machine(process);
-                self.start_process(process);
+                replicas::step(self, process, Input::Started);
             }
             (true, true) | (false, false) => {}
         }
@@ -183,7 +187,7 @@ impl Simulation {
         self.drop_calls_of(process);
         self.crash_machine(process);
         self.drop_connections_of(process, host_is_there);
-        self.stop_starting(process);
+        replicas::step(self, process, Input::Exited);
         self.transport.forget_held_by(process);
     }
 }

@@ -5,9 +5,9 @@
 //! 1. Handlers add methods to [`Simulation`] and coordinate its parts. They call each other through it.
 //!    - `event_loop`: the public API and event dispatch; `budget` limits a run.
 //!    - `client` issues requests, `call` runs their attempts, `delivery` dispatches packets, and `task` executes them.
-//!    - `drive` runs protocol drivers; `timers`, `connections`, `startup` and `probes` serve single processes.
-//!    - `faults`, `outages` and `rollout` inject failures.
-//!    - `deployment` scales nodes and rolls out versions; `replica` creates and terminates their processes.
+//!    - `drive` runs protocol drivers; `timers` and `connections` serve single processes.
+//!    - `faults` and `outages` inject failures.
+//!    - `replicas` and `controllers` execute the effects of the lifecycle machines, `state::replica` and `state::controller`.
 //! 2. `run` defines [`Simulation`]: the clock, the event queue, the recorder and the parts below.
 //! 3. `state` defines the parts, and `event` the events. A part keeps its fields private and never sees [`Simulation`].
 //!
@@ -16,13 +16,12 @@
 //! | `Calls` | calls in flight, their cancellation index, results for drivers |
 //! | `CallPolicies` | load balancers, gates, retry limits, hedging, outlier detection, endpoint lists |
 //! | `Listings` | the processes that callers may pick |
-//! | `Deployments` | autoscalers, rollouts, the phase and version of each replica |
+//! | `Deployments` | the controllers that scale and roll out replicas |
 //! | `Tasks` | requests inside processes, worker pools, the run queue |
 //! | `Transport` | the network, payloads in flight, conversations |
-//! | `Faults` | active faults, process and link conditions, held events, rolling updates |
+//! | `Faults` | active faults, process and link conditions, held events |
 //! | `Clients` | arrival gaps, users, session state |
-//! | `Probes` | the readiness and liveness probes of each process |
-//! | `Processes` | drivers, clocks, timers, accepted connections and startup of each process |
+//! | `Processes` | drivers, clocks, timers, accepted connections and lifecycle of each process |
 //!
 //! The order of scheduled events and recorder calls determines the digest of a run. Handling an event must not allocate.
 
@@ -30,18 +29,15 @@ mod budget;
 mod call;
 mod client;
 mod connections;
+mod controllers;
 mod delivery;
-mod deployment;
 mod drive;
 mod event;
 mod event_loop;
 mod faults;
 mod outages;
-mod probes;
-mod replica;
-mod rollout;
+mod replicas;
 mod run;
-mod startup;
 mod state;
 mod task;
 mod timers;

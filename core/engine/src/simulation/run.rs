@@ -14,8 +14,8 @@ use super::state::deployments::Deployments;
 use super::state::faults::Faults;
 use super::state::listings::Listings;
 use super::state::policies::CallPolicies;
-use super::state::probes::Probes;
 use super::state::processes::Processes;
+use super::state::replica;
 use super::state::saga_steps::SagaSteps;
 use super::state::tasks::Tasks;
 use super::state::transport::Transport;
@@ -45,7 +45,8 @@ pub struct Simulation {
     pub(super) deployments: Deployments,
     pub(super) tasks: Tasks,
     pub(super) processes: Processes,
-    pub(super) probes: Probes,
+    /// The effects that are being executed. A nested step appends its own, and removes them when it is done.
+    pub(super) replica_effects: Vec<replica::Effect>,
     /// Sequence numbers of events, if a consumer uses them.
     pub(super) sequences: Sequences,
     pub(super) saga_steps: SagaSteps,

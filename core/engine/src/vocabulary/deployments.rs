@@ -47,6 +47,13 @@ pub enum DeploymentChange {
         /// The version of all replicas.
         version: u32,
     },
+    /// The replica stops, to restart with the same identity and disk.
+    Replaced {
+        /// Requests that were still in it.
+        aborted: u32,
+    },
+    /// A replica cannot be created yet, because terminating replicas hold all instance names.
+    Postponed,
 }
 
 impl DeploymentChange {
@@ -54,10 +61,16 @@ impl DeploymentChange {
     pub(super) fn says(self) -> Option<String> {
         Some(match self {
             Self::Created { version } => format!("is created with version {}", version + 1),
-            Self::Terminating | Self::Measured { .. } | Self::Removed { aborted: 0 } => {
+            Self::Terminating
+            | Self::Postponed
+            | Self::Measured { .. }
+            | Self::Removed { aborted: 0 } => {
                 return None;
             }
             Self::Removed { aborted } => format!("is killed (requests in flight: {aborted})"),
+            Self::Replaced { aborted } => {
+                format!("is restarted by a rollout (requests in flight: {aborted})")
+            }
             Self::Scaled { from, to } => format!("deployment scales from {from} to {to} replicas"),
             Self::Released { version } => format!("rollout of version {} starts", version + 1),
             Self::Checked {

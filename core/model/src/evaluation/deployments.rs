@@ -1,14 +1,15 @@
 //! Metrics, charts and log lines of autoscaling, rollouts and graceful shutdown.
 
 use netsplit_base::panel::{Mark, Tone};
+use netsplit_base::params::Path;
 use netsplit_base::summary::{Better, Line};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
     ChartDefinition, Course, Facts, MetricDefinition, Moment, Observer, Shown, no_note,
 };
-use netsplit_engine::plan::{DeploymentPlan, Plan};
-use netsplit_engine::recording::Observation;
+use netsplit_engine::plan::{DeploymentPlan, Notice, Plan};
+use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{DeploymentChange, Observed, ReportName, Status};
 
 use super::replica_counts::{ReplicaCounts, Steps};
@@ -96,7 +97,9 @@ const METRICS: [MetricDefinition; 7] = [
         applies: has_deployments,
         measure: |facts| {
             Some(total(facts, |change| match change {
-                DeploymentChange::Removed { aborted } => aborted,
+                DeploymentChange::Removed { aborted } | DeploymentChange::Replaced { aborted } => {
+                    aborted
+                }
                 _ => 0,
             }))
         },
@@ -245,10 +248,31 @@ fn autoscaler_lines(facts: &Facts<'_>) -> Vec<Line> {
         }
         let latest = |time| samples[samples.partition_point(|(at, _)| *at <= time) - 1].1;
         let label = &facts.plan.shape.topology.nodes[own.node as usize].label;
-        lines.push(line(facts, label.clone(), latest));
+        let metric = own.target_lag.map_or("", |_| ", consumer lag");
+        lines.push(line(facts, format!("{label}{metric}"), latest));
         lines.push(line(facts, format!("{label}, target"), |_| settings.target));
     }
     lines
+}
+
+/// The notice of a run in which the limit on terminating replicas delayed a new replica.
+pub(crate) fn postponed_replicas(plan: &Plan, recording: &Recording) -> Option<Notice> {
+    if !has_deployments(plan) {
+        return None;
+    }
+    let mut all = recording.observations.iter();
+    let seen =
+        all.find(|seen| matches!(seen.what, Observed::Deployment(DeploymentChange::Postponed)))?;
+    let node = plan.shape.processes[seen.process as usize].node;
+    let path = Path::root()
+        .child("nodes")
+        .child(&plan.shape.topology.nodes[node as usize].name);
+    let problem = "a new replica waited for a terminating replica to exit, because the simulation reserves a limited number of instances";
+    Some(Notice::new(
+        &path,
+        problem.to_owned(),
+        "expect earlier starts and a higher peak replica count in Kubernetes",
+    ))
 }
 
 fn tell(_: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {

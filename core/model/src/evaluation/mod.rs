@@ -20,6 +20,7 @@ mod tests;
 mod totals;
 
 #[doc(hidden)]
+pub(crate) use deployments::postponed_replicas;
 pub use missed_faults::missed_faults;
 #[doc(hidden)]
 pub use stores::{completion, deciding_history, session_history, users_of};

@@ -362,6 +362,12 @@ pub trait NodeKind: SharedFields {
     /// The processes that it expands into.
     fn hosting(&self) -> Hosting<'_>;
 
+    /// The price of its initial instances, in dollars a month. A failover monitor is free.
+    fn monthly_cost(&self) -> f64 {
+        let hosting = self.hosting();
+        hosting.price.0 * f64::from(hosting.processes() - u32::from(self.has_failover_monitor()))
+    }
+
     /// True if its last process is a monitor or controller that decides on failover.
     fn has_failover_monitor(&self) -> bool {
         false

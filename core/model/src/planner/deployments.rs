@@ -1,22 +1,31 @@
 //! Finds the services whose replicas change during a run, and the number of processes that each needs.
 
 use netsplit_base::params::{Issues, Path, shorten};
-use netsplit_engine::plan::{DeploymentPlan, PlannedFault, Release};
-use netsplit_machines::traffic::RolloutSettings;
+use netsplit_base::time::Span;
+use netsplit_engine::plan::{DeploymentPlan, PlannedFault, Release, Settings, Shape};
+use netsplit_machines::traffic::{RolloutSettings, Strategy};
 
-use crate::node_kinds;
 use crate::node_kinds::contract::{Hosting, Site};
 use crate::node_kinds::service::params::{Autoscale, RolloutStrategy, Service};
+use crate::node_kinds::{self, LagTarget};
 use crate::scenario::{FaultKind, Kind, Node, Rollout, Scenario, Set};
 
 /// The range of a service's `replicas`.
 const REPLICAS: std::ops::RangeInclusive<u32> = 1..=1000;
+
+/// The most instance names that a service reserves for terminating replicas. Each costs links to all callers and callees.
+const MAX_TERMINATING: u32 = 100;
 
 fn service<'a>(scenario: &'a Scenario, name: &str) -> Option<&'a Service> {
     match &scenario.nodes.get(name)?.kind {
         Kind::Service(service) => Some(service),
         _ => None,
     }
+}
+
+/// True if a strategy governs a `rollout` fault, in place of its `serve`.
+pub(super) fn has_strategy(scenario: &Scenario, rollout: &Rollout) -> bool {
+    service(scenario, &rollout.target).is_some_and(|own| own.rollout.is_some())
 }
 
 /// The name of the strategy by which a `rollout` fault replaces its target.
@@ -65,10 +74,49 @@ pub(crate) fn hosting<'a>(scenario: &'a Scenario, name: &str, node: &'a Node) ->
         let counts = faults.filter_map(|fault| scale_of(scenario, &fault.kind, name));
         let counts = counts.chain(service.autoscale.as_ref().map(|own| own.max));
         let max = counts.fold(service.replicas, u32::max);
-        let rollout = service.rollout.as_ref();
-        hosting.replicas = max + rollout.map_or(0, |own| own.settings(scenario, name).surge(max));
+        hosting.replicas = max + spare_instances(scenario, name, service, max);
     }
     hosting
+}
+
+/// The instances that rollouts need beyond `max` replicas: the surge, or a full set for each version that may still be terminating.
+fn spare_instances(scenario: &Scenario, name: &str, service: &Service, max: u32) -> u32 {
+    let Some(settings) = service
+        .rollout
+        .as_ref()
+        .map(|own| own.settings(scenario, name))
+    else {
+        return 0;
+    };
+    let (surge, shutdown) = (settings.surge(max), service.shutdown.as_ref());
+    let Some(shutdown) = shutdown.filter(|_| settings.strategy != Strategy::Recreate) else {
+        return surge;
+    };
+    let faults = scenario.faults.iter().filter(|fault| fault.is_enabled());
+    let releases =
+        faults.filter(|fault| matches!(&fault.kind, FaultKind::Rollout(own) if own.target == name));
+    let outlasts_analysis = settings
+        .analysis
+        .is_some_and(|own| shutdown.delay > own.interval);
+    let versions = (releases.count() as u32 * (1 + u32::from(outlasts_analysis))).min(2);
+    (versions * max).clamp(surge, surge + MAX_TERMINATING)
+}
+
+/// Tells the engine which nodes have endpoint lists, and which processes are failover monitors.
+pub(super) fn set_lifecycles(scenario: &Scenario, shape: &Shape, settings: &mut Settings) {
+    for (index, node) in (0..).zip(scenario.nodes.values()) {
+        if matches!(node.kind, Kind::Service(_)) {
+            settings.edit_lifecycle(index, |own| {
+                own.has_endpoints = true;
+                if node_kinds::only_consumes(scenario, shape, index) {
+                    own.endpoint_delay = Span::ZERO;
+                }
+            });
+        } else if node_kinds::of(node).has_failover_monitor() {
+            let last = shape.topology.nodes[index as usize].processes().next_back();
+            settings.edit_lifecycle(index, |own| own.monitor = last);
+        }
+    }
 }
 
 /// Reports faults that cannot scale or roll out their target.
@@ -124,8 +172,15 @@ pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<Deplo
         (plan.node, plan.replicas, plan.price) = (node, service.replicas, service.price.0);
         plan.autoscale = service.autoscale.as_ref().map(Autoscale::settings);
         plan.shutdown = service.shutdown.as_ref().map(|own| (own.delay, own.grace));
-        let mut is_needed =
-            plan.autoscale.is_some() || plan.shutdown.is_some() || service.rollout.is_some();
+        if let Some(settings) = &mut plan.autoscale {
+            plan.target_lag = scenario
+                .extension::<LagTarget>(&format!("nodes.{name}.autoscale"))
+                .lag;
+            if plan.target_lag.is_some() {
+                // Lag is reported as a percentage of its target.
+                settings.target = 1.0;
+            }
+        }
         for (place, planned) in (0..).zip(faults) {
             let fault = &scenario.faults[planned.origin as usize];
             if !fault.is_enabled() {
@@ -133,16 +188,16 @@ pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<Deplo
             }
             if let Some(count) = scale_of(scenario, &fault.kind, name) {
                 plan.scales.push((place, count));
-                is_needed = true;
             } else if let FaultKind::Rollout(rollout) = &fault.kind
                 && rollout.target == *name
             {
                 plan.releases
                     .push(release(scenario, place, rollout, service));
-                is_needed |= has_defects(rollout);
             }
         }
-        is_needed.then_some(plan)
+        let is_configured =
+            plan.autoscale.is_some() || plan.shutdown.is_some() || service.rollout.is_some();
+        (is_configured || !plan.scales.is_empty() || !plan.releases.is_empty()).then_some(plan)
     };
     (0..)
         .zip(scenario.nodes.keys())

@@ -55,8 +55,7 @@ pub(super) fn resolve(
     settings: &mut Vec<Arc<Settings>>,
     tables: &mut Tables,
 ) -> Result<Resolved, Issues> {
-    let mut hits = 0;
-    let mut issues = Issues::default();
+    let (mut hits, mut issues) = (0, Issues::default());
     check_names(scenario, &mut issues);
     let mut resolved = Resolved::default();
     for (place, (index, fault)) in chaos::all(scenario, shape).iter().enumerate() {
@@ -67,6 +66,7 @@ pub(super) fn resolve(
         let mut finder = Finder {
             scenario,
             shape,
+            settings: &settings[0],
             until: to,
             path: &path,
             issues: &mut issues,
@@ -346,6 +346,7 @@ struct Finder<'a> {
     until: Instant,
     scenario: &'a Scenario,
     shape: &'a Shape,
+    settings: &'a Settings,
     path: &'a Path,
     issues: &'a mut Issues,
     notices: &'a mut Vec<Notice>,
@@ -452,8 +453,11 @@ impl Finder<'_> {
     /// Hits processes in turn. One of them must be allowed to be missing.
     fn replace(&mut self, rollout: &scenario::Rollout) -> Hit {
         let hit = self.hit_servers(Effect::Crash, &rollout.target);
-        let found = hit.processes.len();
-        if (1..=rollout.serve as usize).contains(&found) {
+        let replicas = self.settings.without_monitors(self.shape, &hit.processes);
+        let found = replicas.len();
+        if (1..=rollout.serve as usize).contains(&found)
+            && !deployments::has_strategy(self.scenario, rollout)
+        {
             self.notices.push(Notice::irreplaceable(self.path, found));
         }
         hit

@@ -59,7 +59,9 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
     issues.or(())?;
     let shape = layout::shape(scenario)?;
     let mut tables = Tables::default();
-    let mut settings = vec![Arc::new(settings::resolve(scenario, &shape, &mut tables)?)];
+    let mut initial = settings::resolve(scenario, &shape, &mut tables)?;
+    deployments::set_lifecycles(scenario, &shape, &mut initial);
+    let mut settings = vec![Arc::new(initial)];
     let mut resolved = faults::resolve(scenario, &shape, &mut settings, &mut tables)?;
     zone_outages::add_monitors(scenario, &shape, &mut resolved.faults);
     let mut notices = resolved.notices;
@@ -102,8 +104,7 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
         price: scenario
             .nodes
             .values()
-            .map(|node| node_kinds::of(node).hosting())
-            .map(|hosting| hosting.price.0 * f64::from(hosting.processes()))
+            .map(|node| node_kinds::of(node).monthly_cost())
             .sum(),
         limits: RunLimits::default(),
     })

@@ -67,7 +67,8 @@ fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
         .resolved_targets
         .iter()
         .flat_map(|resolved_targets| resolved_targets.notices(plan));
-    let missed = evaluation::missed_faults(plan, recording);
+    let mut missed = evaluation::missed_faults(plan, recording);
+    missed.extend(evaluation::postponed_replicas(plan, recording));
     let planned = plan.notices.iter().chain(&missed).map(ToString::to_string);
     let sampled = (recording.sampled > 0).then(|| {
         format!(

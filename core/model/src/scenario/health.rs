@@ -28,7 +28,7 @@ declare! {
 
 declare! {
     /// A readiness or liveness probe, with the defaults of Kubernetes. It runs on the replica's host, so network faults do not
-    /// affect it. It starts after the startup probe has passed.
+    /// affect it. It starts with the replica's process, or after the startup probe has passed.
     pub struct Probe {
         /// Whether the probe opens a TCP connection or sends an HTTP request.
         check: CheckType = CheckType::Http;

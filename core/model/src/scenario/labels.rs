@@ -52,6 +52,7 @@ const NONE_LABELS: &[(&str, &str, &str)] = &[
         "automatic",
     ),
     ("nodes.", "pods percent max_poll_interval", "not set"),
+    ("nodes.", "lag", "scales on utilisation"),
     ("nodes.", "shutdown", "killed at once"),
     ("nodes.", "rollout", "replaced in place"),
     ("nodes.", "analysis", "only for a canary"),

@@ -251,13 +251,10 @@ pub(super) fn no_graceful_shutdown(system: &System<'_>) -> Vec<Finding> {
 
 pub(super) fn no_readiness(system: &System<'_>) -> Vec<Finding> {
     each_service(system, |index, name, parameters| {
-        let gates = [
-            &parameters["readiness"],
-            &parameters["startup"],
-            &parameters["rollout"]["analysis"],
-        ];
+        let gates = [&parameters["readiness"], &parameters["rollout"]["analysis"]];
         let mut callers = system.calls().filter(|call| call.to == index);
         let is_checked = gates.iter().any(|gate| !gate.is_null())
+            || parameters["startup"].is_object() && parameters["startup"]["probe"] != false
             || callers.all(|call| has_health_check(system, &call));
         let changer = replica_changer(parameters).filter(|_| !is_checked)?;
         let problem = format!(

@@ -29,7 +29,7 @@ impl Simulation {
     /// Schedules the first checks of a process that starts, each at a random phase.
     pub(in crate::simulation) fn start_health_checks(&mut self, process: u32) {
         let shape = Arc::clone(&self.shape);
-        let starts = self.processes[process].startup.starts;
+        let starts = self.processes.replica(process).starts();
         for &route in &shape.routes_of[self.processes[process].node as usize] {
             let Some(settings) = self.check_of(route) else {
                 continue;
@@ -65,13 +65,14 @@ impl Simulation {
             callee,
             starts,
         } = check;
-        let is_current = self.processes[process].startup.starts == starts;
+        let is_current = self.processes.replica(process).starts() == starts;
         let Some(settings) = self.check_of(route).filter(|_| is_current) else {
             return;
         };
         let plan = self.shape.routes[route as usize];
         let target = self.shape.topology.nodes[plan.to as usize].first + callee;
-        if self.listings.applies(target, Unlisted::Absent) || !self.deployments.is_launched(target)
+        if self.listings.applies(target, Unlisted::Absent)
+            || !self.processes.replica(target).is_launched()
         {
             self.policies.health_checks(process, route).reset(callee);
             let next = Event::HealthCheck(check, number + 1);
@@ -155,7 +156,7 @@ impl Simulation {
             process,
             route,
             callee,
-            starts: self.processes[process].startup.starts,
+            starts: self.processes.replica(process).starts(),
         };
         let next = Event::HealthCheck(check, number + 1);
         self.schedule_locally(process, settings.interval, next);

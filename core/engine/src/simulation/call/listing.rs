@@ -14,9 +14,6 @@ impl Simulation {
     pub fn set_listed(&mut self, process: u32, reason: Unlisted, listed: bool) {
         let plan = self.shape.processes[process as usize];
         self.listings.set(process, plan, reason, listed);
-        if reason == Unlisted::NotReady {
-            self.notify_controller(process);
-        }
     }
 
     /// Adds to `avoid` the replicas that a caller believes to be unlisted or down, and the `broken` ones unless no other is listed.

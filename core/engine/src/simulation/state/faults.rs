@@ -1,14 +1,11 @@
 //! Active faults, and the conditions of processes and links that result from them.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
-
 use netsplit_base::luck::{self};
 use netsplit_base::sort;
 use netsplit_base::time::Span;
-use netsplit_machines::traffic::RolloutSettings;
 
 use crate::kernel::{ActiveEffects, Conditions, Effect, LinkCondition, ProcessCondition};
-use crate::plan::{Outages, Plan, Release, ResolvedTarget, Rollout};
+use crate::plan::{Outages, Plan, Release, ResolvedTarget};
 use crate::simulation::event::{Event, Outage};
 use crate::vocabulary::Status;
 
@@ -25,16 +22,6 @@ const SUPERVISOR: u32 = u32::MAX;
 /// Sentinel fault index for the effects of a deployment: the absence of a replica, or the defects of its version.
 const DEPLOYMENT: u32 = u32::MAX - 1;
 
-/// A rolling update that is under way.
-struct RolloutState {
-    settings: Rollout,
-    target: BTreeSet<u32>,
-    /// Processes of the target that serve.
-    serving: u32,
-    /// Those that are still old.
-    old: VecDeque<u32>,
-}
-
 /// The active faults and their effects.
 pub(crate) struct Faults {
     /// Derived from `effects` by [`Self::renew_processes`] and [`Self::renew_links`].
@@ -42,8 +29,6 @@ pub(crate) struct Faults {
     effects: ActiveEffects,
     /// The targets of each fault while it is active.
     active: Vec<Option<Targets>>,
-    /// Rolling updates in progress, by fault.
-    rollouts: BTreeMap<u32, RolloutState>,
     /// The number of paused processes.
     paused: u32,
     /// By process: events that arrived while it was paused.
@@ -58,7 +43,6 @@ impl Faults {
             conditions: Conditions::usual(processes, links),
             effects: ActiveEffects::none(processes, links),
             active: vec![None; plan.faults.len()],
-            rollouts: BTreeMap::new(),
             paused: 0,
             held: vec![Vec::new(); processes],
             held_count: 0,
@@ -205,55 +189,6 @@ impl Faults {
 
     pub(crate) fn held_count(&self) -> u64 {
         self.held_count
-    }
-
-    /// Starts a rolling update of `target`. `old` lists the processes that serve.
-    pub(crate) fn begin_rollout(
-        &mut self,
-        fault: u32,
-        settings: Rollout,
-        target: &[u32],
-        old: VecDeque<u32>,
-    ) {
-        let rollout = RolloutState {
-            settings,
-            target: target.iter().copied().collect(),
-            serving: old.len() as u32,
-            old,
-        };
-        self.rollouts.insert(fault, rollout);
-    }
-
-    /// Counts a process that starts or stops serving. Returns the rolling updates that include it.
-    pub(crate) fn count_serving(&mut self, process: u32, change: i32) -> Vec<u32> {
-        let all = self.rollouts.iter_mut();
-        let affected = all.filter(|(_, rollout)| rollout.target.contains(&process));
-        let affected = affected.map(|(fault, rollout)| {
-            rollout.serving = rollout.serving.saturating_add_signed(change);
-            *fault
-        });
-        affected.collect()
-    }
-
-    /// The next process that a rolling update may stop, and its boot time. Removes a finished update.
-    pub(crate) fn next_to_replace(
-        &mut self,
-        fault: u32,
-        is_starting: impl Fn(u32) -> bool,
-    ) -> Option<(u32, Span)> {
-        let rollout = self.rollouts.get_mut(&fault)?;
-        let Some(&next) = rollout.old.front() else {
-            self.rollouts.remove(&fault);
-            return None;
-        };
-        // A process that does not serve can be replaced at any time.
-        let serves = self.conditions.processes[next as usize].is_running() && !is_starting(next);
-        let limits = RolloutSettings::in_place(rollout.settings.serve);
-        if serves && limits.spare(rollout.target.len() as u32, rollout.serving) == 0 {
-            return None;
-        }
-        rollout.old.pop_front();
-        Some((next, rollout.settings.boot))
     }
 }
 

@@ -8,7 +8,8 @@
 //! | `executions` | executed writes, to recognise duplicates |
 //! | `transport`, `interned` | the network and the payloads in flight |
 //! | `faults` | active faults and their effects |
-//! | `process`, `processes`, `process_index`, `probes`, `deployments` | instances, their probes and their lifecycle |
+//! | `process`, `processes`, `process_index` | instances |
+//! | `replica`, `controller`, `deployments` | the lifecycle of each instance, autoscaling and rollouts |
 //! | `clients`, `versions`, `dependencies` | users and their session guarantees |
 //! | `saga_steps` | the saga steps that callees have executed |
 
@@ -16,6 +17,7 @@ pub(super) mod attempt_timers;
 pub(super) mod call;
 pub(super) mod calls;
 pub(super) mod clients;
+pub(super) mod controller;
 pub(super) mod cpu;
 mod dependencies;
 pub(super) mod deployments;
@@ -25,10 +27,10 @@ mod forks;
 mod interned;
 pub(super) mod listings;
 pub(super) mod policies;
-pub(super) mod probes;
 pub(super) mod process;
 mod process_index;
 pub(super) mod processes;
+pub(super) mod replica;
 pub(super) mod saga_steps;
 pub(super) mod task;
 pub(super) mod tasks;

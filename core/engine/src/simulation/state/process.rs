@@ -1,9 +1,8 @@
-//! The state of a process: its driver, clock, timers, connections and startup.
+//! The state of a process: its driver, clock, timers and connections.
 
 use std::collections::BTreeMap;
 
 use netsplit_base::time::{Instant, Span};
-use netsplit_machines::resilience::StartupProbe;
 
 use super::cpu::Cpu;
 use crate::driver::Driver;
@@ -25,10 +24,6 @@ pub(crate) struct Process {
     pub(crate) timers: Option<Timers>,
     /// Connections that others hold to it.
     pub(crate) connections: Connections,
-    /// True after SIGTERM: it refuses new requests.
-    pub(crate) is_draining: bool,
-    /// How its starts went.
-    pub(crate) startup: Startup,
     /// Its CPU, if its threads share one.
     pub(crate) cpu: Option<Box<Cpu>>,
 }
@@ -44,8 +39,6 @@ impl Process {
             clock: Clock::default(),
             timers: plan.clock_may_drift(index).then(Timers::default),
             connections: Connections::default(),
-            is_draining: false,
-            startup: Startup::default(),
             cpu: cpu.map(|settings| Box::new(Cpu::new(settings))),
         }
     }
@@ -78,38 +71,6 @@ impl Machine {
             working: 0,
             records: 0,
         })
-    }
-}
-
-/// State of the starts of a process.
-#[derive(Default)]
-pub(crate) struct Startup {
-    /// True while it is not ready.
-    is_going_on: bool,
-    /// Number of starts and stops of the process: plans made before the last one are void.
-    pub(crate) starts: u32,
-    pub(crate) probe: StartupProbe,
-}
-
-impl Startup {
-    /// True while the process runs but is not ready.
-    #[inline]
-    pub(crate) fn is_starting(&self) -> bool {
-        self.is_going_on
-    }
-
-    pub(crate) fn begin(&mut self) {
-        self.is_going_on = true;
-    }
-
-    pub(crate) fn finish(&mut self) {
-        self.is_going_on = false;
-    }
-
-    /// Invalidates pending startup events. Returns true if the process was serving.
-    pub(crate) fn stop(&mut self) -> bool {
-        self.starts += 1;
-        !std::mem::take(&mut self.is_going_on)
     }
 }
 

@@ -6,23 +6,27 @@ use netsplit_base::time::Instant;
 
 use super::faults::Faults;
 use super::process::{Machine, Process};
+use super::replica::Replica;
 use super::tasks::Tasks;
 use crate::driver::Driver;
-use crate::plan::{Plan, Settings};
+use crate::plan::{Plan, Settings, Shape};
 use crate::recording::{Recorder, Unfinished};
 
 /// The processes, indexed by their number.
 pub(crate) struct Processes {
     all: Vec<Process>,
+    /// The lifecycle of each process.
+    pub(crate) replicas: Vec<Replica>,
     /// Records on the disks of all processes.
     records: u64,
 }
 
 impl Processes {
     pub(crate) fn new(plan: &Plan) -> Self {
-        let all = (0..plan.shape.processes.len() as u32).map(|index| Process::new(plan, index));
+        let ids = 0..plan.shape.processes.len() as u32;
         Self {
-            all: all.collect(),
+            all: ids.clone().map(|id| Process::new(plan, id)).collect(),
+            replicas: ids.map(|id| Replica::new(plan, id)).collect(),
             records: 0,
         }
     }
@@ -41,17 +45,21 @@ impl Processes {
         self[process].clock.shows(now)
     }
 
+    #[inline]
+    pub(crate) fn replica(&self, process: u32) -> &Replica {
+        &self.replicas[process as usize]
+    }
+
     /// True if a process runs but is not ready.
     #[inline]
     pub(crate) fn is_starting(&self, process: u32) -> bool {
-        self[process].startup.is_starting()
+        self.replica(process).is_starting()
     }
 
     /// True if a process runs but does not listen, because it is starting or draining.
     #[inline]
     pub(crate) fn refuses(&self, process: u32) -> bool {
-        let own = &self[process];
-        own.startup.is_starting() || own.is_draining
+        self.replica(process).refuses()
     }
 
     #[inline]
@@ -105,6 +113,19 @@ impl Processes {
         let running = replicas.filter(|process| faults.process(*process).is_running());
         let leaders = running.filter_map(|process| Some((self.driver(process)?.leads()?, process)));
         leaders.max().map(|(_, process)| process)
+    }
+
+    /// The consumer lag of a node over all its brokers; `None` while one of them has no leader to report it.
+    pub(crate) fn consumer_lag(&self, node: u16, shape: &Shape, faults: &Faults) -> Option<u64> {
+        let mut total = 0;
+        for (route, own) in (0..).zip(&shape.routes).filter(|(_, own)| own.to == node) {
+            let callers = shape.topology.nodes[own.from as usize].processes();
+            let lag = |process| self.driver(process)?.consumer_lag(route);
+            if lag(callers.start).is_some() {
+                total += lag(self.leader(callers, faults)?)?;
+            }
+        }
+        Some(total)
     }
 
     /// Records the work that drivers have in progress when the run ends.

@@ -1,4 +1,4 @@
-//! The Kubernetes Horizontal Pod Autoscaler (HPA), for one utilisation metric.
+//! The Kubernetes Horizontal Pod Autoscaler (HPA), for one utilisation or external metric.
 //!
 //! ```text
 //! pods -> recommendation: ceil(ready pods x utilisation / target) -> stabilisation -> rate limit -> [min, max]
@@ -181,6 +181,22 @@ impl Autoscaler {
 
     /// Evaluates the pods of a workload that should have `current` replicas. Call it once per period.
     pub fn step(&mut self, now: Instant, current: u32, pods: &[Pod]) -> ScalingDecision {
+        self.decide(now, current, self.recommend(current, pods))
+    }
+
+    /// Evaluates an external metric such as consumer lag. `demand` is its value divided by the target per pod (`AverageValue`).
+    pub fn step_external(&mut self, now: Instant, current: u32, demand: f64) -> ScalingDecision {
+        let holds = self.is_tolerated(demand / f64::from(current));
+        let wanted = if holds { current } else { round_up(demand) };
+        self.decide(now, current, Some((wanted, percent(demand, current))))
+    }
+
+    fn decide(
+        &mut self,
+        now: Instant,
+        current: u32,
+        recommendation: Option<(u32, u32)>,
+    ) -> ScalingDecision {
         let AutoscalerSettings { min, max, .. } = self.settings;
         if self.recommendations.is_empty() {
             self.recommendations.push_back((now, current));
@@ -188,7 +204,7 @@ impl Autoscaler {
         let (mut replicas, mut utilisation) = (current, None);
         if current > 0 {
             if (min..=max).contains(&current)
-                && let Some((recommended, percent)) = self.recommend(current, pods)
+                && let Some((recommended, percent)) = recommendation
             {
                 self.remember(now, recommended);
                 (replicas, utilisation) = (self.limit(now, current), Some(percent));

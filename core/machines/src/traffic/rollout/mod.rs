@@ -7,7 +7,7 @@
 //! ```
 //!
 //! The controller is level-triggered: [`Deployment::reconcile`] compares a census of the replicas with the goal and returns the
-//! difference. Terminating replicas count towards the surge until they have exited.
+//! difference. Terminating replicas do not count towards the surge; only `Recreate` waits until they have exited.
 //!
 //! Sources: Kubernetes documentation, "Deployments" (`maxSurge`, `maxUnavailable`, `Recreate`); Argo Rollouts documentation, "Canary",
 //! `BlueGreen` and "Analysis".
@@ -339,7 +339,7 @@ impl Progress {
     fn changes(&self, census: Census, desired: u32, goal: u32) -> (i64, i64) {
         let (new, old) = (i64::from(census.new), i64::from(census.old));
         let existing = new + old + i64::from(census.terminating);
-        let room = (i64::from(desired + self.settings.surge(desired)) - existing).max(0);
+        let room = (i64::from(desired + self.settings.surge(desired)) - new - old).max(0);
         let missing = i64::from(goal) - new;
         match self.settings.strategy {
             Strategy::Recreate if existing > new => (missing.min(0), -old),

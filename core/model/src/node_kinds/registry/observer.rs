@@ -146,6 +146,7 @@ impl Lists {
                     let is_gone = opinion == Opinion::Failed;
                     if of == seen.process {
                         self.comes_or_goes(seen.at, is_gone, own);
+                        own.is_leaving &= is_gone;
                     } else {
                         self.is_listed(seen.at, !is_gone, own);
                     }

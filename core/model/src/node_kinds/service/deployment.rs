@@ -77,11 +77,12 @@ declare! {
     /// Graceful shutdown: a replica that is removed leaves its load balancers and its registry, drains its requests, and then leaves
     /// its consumer group.
     pub struct Shutdown {
-        /// How long a terminating replica keeps accepting requests after it is removed from load balancing (the Kubernetes preStop
-        /// delay).
+        /// How long a terminating replica keeps accepting requests (the Kubernetes preStop delay). Requests fail unless this delay is
+        /// longer than the service's `endpoint_delay`.
         delay: Span = Span::ZERO, in 0.0..=3600.0, @fixed;
         /// Termination grace period: the total time that a replica has to shut down, including the preStop `delay`. A replica that
-        /// still has requests in flight at the end of the grace period is killed.
+        /// still has requests in flight at the end of the grace period is killed. A longer preStop delay is cut short, and the
+        /// replica then has 2 s to finish its requests.
         grace: Span = Span::from_millis(30_000), in 0.0..=3600.0, @fixed;
     }
 }
@@ -220,18 +221,6 @@ impl ScalingLimits {
             ScalingSelect::Disabled => SelectPolicy::Disabled,
         };
         rules
-    }
-}
-
-impl Shutdown {
-    pub(super) fn check(&self, path: &Path, issues: &mut Issues) {
-        let Self { delay, grace } = self;
-        if delay > grace {
-            let problem = format!(
-                "expected a shutdown delay of at most {grace} (the grace period includes the delay), found {delay}"
-            );
-            issues.add(&path.child("delay"), problem);
-        }
     }
 }
 

@@ -5,6 +5,7 @@ mod cpu;
 mod crashes;
 mod deployment;
 mod handlers;
+pub(crate) mod lifecycle;
 mod observer;
 pub mod params;
 mod plan;

@@ -68,13 +68,14 @@ node! {
 }
 
 declare! {
-    /// A Kubernetes-style startup probe. A new replica refuses requests until it passes a probe, which requires its initial
-    /// connections to be open. A replica that fails too many probes is restarted: immediately the first time, then with
+    /// A Kubernetes-style startup probe. A new replica refuses requests until it passes a probe, which requires its boot to be
+    /// complete and its initial connections to be open. A replica that fails too many probes is restarted: immediately the first time, then with
     /// exponential backoff (CrashLoopBackOff).
     pub struct Startup {
-        /// Boot time of a replica. A replica opens its pooled connections only after it has booted.
+        /// Boot time of a replica. A replica opens its pooled connections only after it has booted. A boot that takes longer than
+        /// `delay` + `period` × `failures` ends in a crash loop.
         takes: Distribution = Distribution::Constant(Span::from_millis(2_000));
-        /// Initial delay: the time between a replica finishing its boot and its first startup probe.
+        /// Initial delay: the time from the start of a replica to its first startup probe.
         delay: Span = Span::ZERO, in 0.0..=3600.0;
         /// Interval between startup probes.
         period: Span = Span::from_millis(10_000), in 0.001..=3600.0;

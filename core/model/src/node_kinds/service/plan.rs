@@ -11,7 +11,9 @@ use netsplit_machines::resilience::ProbeSettings;
 use netsplit_machines::traffic::Pace;
 
 use super::params::{Autoscale, Cpu, Service, Startup};
-use super::{authentication, handlers, registration, repeated_transactions, unused_limits};
+use super::{
+    authentication, handlers, lifecycle, registration, repeated_transactions, unused_limits,
+};
 use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site, slots};
 use crate::planner::{endpoints, health};
 use crate::scenario::{Deed, RequestType, Step};
@@ -36,9 +38,6 @@ impl Service {
     fn check_deployment(&self, path: &Path, issues: &mut Issues) {
         if let Some(autoscale) = &self.autoscale {
             autoscale.check(self.cpu.is_some(), &path.child("autoscale"), issues);
-        }
-        if let Some(shutdown) = &self.shutdown {
-            shutdown.check(&path.child("shutdown"), issues);
         }
         if let Some(rollout) = &self.rollout {
             rollout.check(&path.child("rollout"), issues);
@@ -145,6 +144,7 @@ impl NodeKind for Service {
     fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
         let mut notices = handlers::notices(self, site, path);
         notices.extend(authentication::notice(self, site, path));
+        notices.extend(lifecycle::slow_boot(self, site, path));
         notices.extend(unused_limits::notices(self, site, path));
         notices.extend(repeated_transactions::notices(self, site, path));
         let registers = self.registers.as_ref();

@@ -16,11 +16,14 @@ use netsplit_engine::plan::{Settings, Shape};
 use serde_json::{Map, Value};
 
 use super::{Scenario, defaults};
-use crate::node_kinds::RolloutPercentages;
+use crate::node_kinds::{EndpointRemoval, LagTarget, RolloutPercentages, StartupProbeSwitch};
 pub(crate) use storage::check;
 
 /// Every extension, each as `&PhantomData::<Type>`.
 const EXTENSIONS: &[&dyn Registered] = &[
+    &PhantomData::<EndpointRemoval>,
+    &PhantomData::<LagTarget>,
+    &PhantomData::<StartupProbeSwitch>,
     &PhantomData::<RolloutPercentages>,
     #[cfg(test)]
     &PhantomData::<tests::PoolKeys>,

@@ -199,10 +199,8 @@ fn data(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String> {
 }
 
 fn most_expensive(system: &System<'_>) -> Option<String> {
-    let prices = system.nodes().map(|(_, node, kind)| {
-        let hosting = kind.hosting();
-        (&node.name, hosting.price.0 * f64::from(hosting.processes()))
-    });
+    let nodes = system.nodes();
+    let prices = nodes.map(|(_, node, kind)| (&node.name, kind.monthly_cost()));
     let (name, price) = prices.max_by(|one, other| one.1.total_cmp(&other.1))?;
     Some(format!(
         "{name} is the most expensive node, at {} a month",

@@ -332,6 +332,12 @@ impl Driver for BrokerDriver {
         self.groups.get(&place)?.owner(partition)
     }
 
+    fn consumer_lag(&self, route: u16) -> Option<u64> {
+        let all = self.subscriptions.iter().zip(&self.settings.subscriptions);
+        let own = all.filter(|(_, plan)| plan.route == route);
+        Some(own.map(|(own, _)| own.backlog() as u64).sum())
+    }
+
     fn leads(&self) -> Option<u64> {
         match &self.log {
             Log::Memory | Log::Disk(_) => Some(0),

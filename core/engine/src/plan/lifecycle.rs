@@ -1,0 +1,60 @@
+//! Lifecycle settings that the released [`NodeSettings`](super::NodeSettings) has no field for.
+
+use netsplit_base::time::Span;
+
+use super::{Settings, Shape};
+
+/// How the replicas of a node start, and how they leave load balancing. The values are fixed for a run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct LifecycleSettings {
+    /// False if callers address the replicas by identity and never drop one, as with a store.
+    pub has_endpoints: bool,
+    /// The time that the removal of an endpoint takes to reach the callers.
+    pub endpoint_delay: Span,
+    /// True if a replica whose process is down is removed even without a readiness probe.
+    pub remove_exited: bool,
+    /// False if no startup probe guards the boot.
+    pub startup_probe: bool,
+    /// The node's failover monitor: a process that is not a replica.
+    pub monitor: Option<u32>,
+}
+
+impl LifecycleSettings {
+    /// The default endpoint delay: half of kube-proxy's default `minSyncPeriod`.
+    pub const ENDPOINT_DELAY: Span = Span::from_millis(500);
+}
+
+#[doc(hidden)]
+impl Settings {
+    /// The lifecycle settings of a node.
+    pub fn lifecycle(&self, node: u16) -> LifecycleSettings {
+        let own = self.node_extensions(node.into()).get().copied();
+        own.unwrap_or(LifecycleSettings {
+            has_endpoints: false,
+            endpoint_delay: LifecycleSettings::ENDPOINT_DELAY,
+            remove_exited: false,
+            startup_probe: true,
+            monitor: None,
+        })
+    }
+
+    /// Changes the lifecycle settings of a node.
+    pub fn edit_lifecycle(&mut self, node: u16, edit: impl FnOnce(&mut LifecycleSettings)) {
+        let mut own = self.lifecycle(node);
+        edit(&mut own);
+        self.node_extensions_mut(node.into()).insert(own);
+    }
+
+    /// The processes that a rollout replaces: its target without failover monitors, unless the target is a single process.
+    pub fn without_monitors(&self, shape: &Shape, target: &[u32]) -> Vec<u32> {
+        let is_replica = |process: &u32| {
+            self.lifecycle(shape.processes[*process as usize].node)
+                .monitor
+                != Some(*process)
+        };
+        let all = target.iter().copied();
+        all.filter(|process| target.len() == 1 || is_replica(process))
+            .collect()
+    }
+}

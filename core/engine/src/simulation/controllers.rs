@@ -1,0 +1,161 @@
+//! Passes faults, timers and metrics to the controllers (`state::controller`) and executes their effects.
+
+use std::sync::Arc;
+
+use netsplit_base::time::Span;
+use netsplit_machines::traffic::RolloutSettings;
+
+use super::event::{ControllerTimer, DeploymentEvent, Event};
+use super::replicas;
+use super::run::Simulation;
+use super::state::controller::{Context, Controller, Effect, Input};
+use super::state::replica;
+use crate::plan::{Plan, Rollout};
+use crate::vocabulary::{Observed, Outcome, ReportName};
+
+/// Schedules the first step of each autoscaler.
+pub(super) fn start(run: &mut Simulation) {
+    for index in 0..run.plan.deployments.len() {
+        if let Some(settings) = run.plan.deployments[index].autoscale {
+            schedule(
+                run,
+                index as u32,
+                settings.period,
+                ControllerTimer::Autoscale,
+            );
+        }
+    }
+}
+
+/// The controller and its input, for a fault that scales a service or releases a version of it.
+pub(super) fn input_of(plan: &Plan, fault: u32) -> Option<(u32, Input<'static>)> {
+    (0..).zip(&plan.deployments).find_map(|(index, own)| {
+        if let Some((_, replicas)) = own.scales.iter().find(|(by, _)| *by == fault) {
+            return Some((index, Input::Scale(*replicas)));
+        }
+        let (version, release) = (1..)
+            .zip(&own.releases)
+            .find(|(_, own)| own.fault == fault)?;
+        let (settings, boot) = (release.settings, release.boot);
+        Some((
+            index,
+            Input::Release {
+                version,
+                settings,
+                boot,
+            },
+        ))
+    })
+}
+
+/// Starts a controller for the rollout of a target that is not a whole service.
+pub(super) fn adopt(run: &mut Simulation, rollout: Rollout, target: &[u32]) {
+    let mut processes = run.plan.settings[0].without_monitors(&run.shape, target);
+    processes.retain(|process| run.processes.replica(*process).is_live());
+    let index = run
+        .deployments
+        .add(Controller::new(&processes, None), &run.plan);
+    let release = Input::Release {
+        version: 1,
+        settings: RolloutSettings::in_place(rollout.serve),
+        boot: rollout.boot,
+    };
+    step(run, index, release);
+}
+
+/// Passes an expired timer to its controller or replica.
+#[inline(never)]
+pub(super) fn wake(run: &mut Simulation, event: DeploymentEvent) {
+    match event {
+        DeploymentEvent::Replica(process, timer) => {
+            replicas::step(run, process, replica::Input::Timer(timer));
+        }
+        DeploymentEvent::Controller(index, timer) => match timer {
+            ControllerTimer::Reconcile => step(run, index, Input::Reconcile),
+            ControllerTimer::Analyse(version) => step(run, index, Input::Analyse(version)),
+            ControllerTimer::Autoscale => sample(run, index),
+        },
+    }
+}
+
+/// Runs one step of a controller.
+pub(super) fn step(run: &mut Simulation, index: u32, input: Input<'_>) {
+    let first = run.deployments.effects.len();
+    let mut context = Context {
+        now: run.now,
+        replicas: &run.processes.replicas,
+        faults: &run.faults,
+        effects: &mut run.deployments.effects,
+    };
+    run.deployments.controllers[index as usize].step(input, &mut context);
+    for place in first..run.deployments.effects.len() {
+        execute(run, index, run.deployments.effects[place]);
+    }
+    run.deployments.effects.truncate(first);
+}
+
+fn execute(run: &mut Simulation, index: u32, effect: Effect) {
+    match effect {
+        Effect::Command(process, input) => {
+            if let replica::Input::Create { version, .. } = input
+                && !run.plan.deployments[index as usize].releases.is_empty()
+            {
+                let report = (ReportName::Version, u64::from(version) + 1);
+                run.recorder.report(run.now, process, &[report]);
+            }
+            replicas::step(run, process, input);
+        }
+        Effect::Schedule(wait, timer) => schedule(run, index, wait, timer),
+        Effect::Observe(change) => {
+            let node = run.plan.deployments[index as usize].node;
+            let first = run.shape.topology.nodes[node as usize].first;
+            run.recorder
+                .observe(run.now, first, Observed::Deployment(change));
+        }
+        Effect::Retire => run.deployments.retire(index),
+    }
+}
+
+fn schedule(run: &mut Simulation, index: u32, wait: Span, timer: ControllerTimer) {
+    let event = DeploymentEvent::Controller(index, timer);
+    run.schedule(run.now + wait, Event::Deployment(event));
+}
+
+/// Measures the metric of an autoscaler, and schedules the next sample.
+fn sample(run: &mut Simulation, index: u32) {
+    let plan = Arc::clone(&run.plan);
+    let own = &plan.deployments[index as usize];
+    let Some(period) = own.autoscale.map(|settings| settings.period) else {
+        return;
+    };
+    if let Some(target) = own.target_lag {
+        if let Some(lag) = run
+            .processes
+            .consumer_lag(own.node, &run.shape, &run.faults)
+        {
+            step(run, index, Input::Lag(lag as f64 / f64::from(target)));
+        }
+    } else {
+        let node = &run.settings.nodes[own.node as usize];
+        let threads = f64::from(node.pool.slots.unwrap_or(1));
+        let requested = node.cpu.map_or(threads, |cpu| cpu.request) * period.as_secs();
+        let processes = plan.shape.topology.nodes[own.node as usize].processes();
+        let totals: &Vec<_> = &processes.map(|process| run.cpu_time(process)).collect();
+        step(run, index, Input::Usage { totals, requested });
+    }
+    schedule(run, index, period, ControllerTimer::Autoscale);
+}
+
+impl Simulation {
+    /// Counts a finished attempt for the analysis of a rollout. The caller's view includes timeouts and refused connections.
+    #[inline(never)]
+    pub(super) fn record_for_analysis(&mut self, route: u16, callee: u32, outcome: Outcome) {
+        let node = self.shape.routes[route as usize].to;
+        let process = self.shape.topology.nodes[node as usize].first + callee;
+        if let Some(&owner) = self.deployments.watchers(process).first()
+            && let Some(version) = self.processes.replica(process).serving_version()
+        {
+            self.deployments.controllers[owner as usize].record(version, !outcome.is_sound());
+        }
+    }
+}

@@ -1,0 +1,150 @@
+//! Passes inputs to the replica state machines (`state::replica`) and executes their effects.
+
+use std::sync::Arc;
+
+use super::controllers;
+use super::event::{Event, ProbeId};
+use super::run::Simulation;
+use super::state::controller;
+use super::state::listings::Unlisted;
+use super::state::replica::{Context, Effect, Input};
+use crate::kernel::Class;
+use crate::packet::Packet;
+use crate::vocabulary::CrashCause;
+
+/// Takes the absent replicas down before the run begins.
+pub(super) fn remove_absent(run: &mut Simulation) {
+    let plan = Arc::clone(&run.plan);
+    for process in plan.absent_processes() {
+        run.faults.remove_process(process);
+        for (_, _, condition) in run.faults.renew_processes(&[process]) {
+            run.apply_to_cpu(process, &condition);
+        }
+        run.set_listed(process, Unlisted::Absent, false);
+        // A driver in its first life assumes that it ran before the run began.
+        if let Some(machine) = run.processes.machine(process) {
+            machine.life = 1;
+        }
+    }
+}
+
+/// Resumes the replicas that were up before the run began.
+pub(super) fn resume(run: &mut Simulation) {
+    for process in run.processes.ids() {
+        if run.processes.replica(process).is_launched() {
+            let connected = run.resume_gates(process);
+            step(run, process, Input::Resume { connected });
+        }
+    }
+}
+
+/// A startup probe is due.
+#[inline(never)]
+pub(super) fn probe_startup(run: &mut Simulation, process: u32, starts: u32) {
+    let connected = run.is_complete(process);
+    step(run, process, Input::StartupProbe { starts, connected });
+}
+
+/// Runs one step of a replica.
+#[inline(never)]
+pub(super) fn step(run: &mut Simulation, process: u32, input: Input) {
+    let (running, queued, parked) = run.tasks.load(process);
+    let own = run.shape.processes[process as usize];
+    let first = run.replica_effects.len();
+    let mut context = Context {
+        now: run.now,
+        node: &run.settings.nodes[own.node as usize],
+        condition: run.faults.process(process),
+        up_since: run.processes[process].up_since,
+        requests: running + queued + parked,
+        luck: run.luck,
+        entity: own.entity,
+        effects: &mut run.replica_effects,
+    };
+    run.processes.replicas[process as usize].step(input, &mut context);
+    for index in first..run.replica_effects.len() {
+        execute(run, process, run.replica_effects[index]);
+    }
+    run.replica_effects.truncate(first);
+}
+
+fn execute(run: &mut Simulation, process: u32, effect: Effect) {
+    match effect {
+        Effect::Schedule(wait, event) => run.schedule(run.now + wait, event),
+        Effect::Observe(what) => run.recorder.observe(run.now, process, what),
+        Effect::Status(status) => run.recorder.status(run.now, process, status),
+        Effect::Publish => {
+            for (reason, applies) in run.processes.replica(process).published() {
+                run.set_listed(process, reason, !applies);
+            }
+        }
+        Effect::Launch => launch(run, process),
+        Effect::Remove => {
+            run.faults.remove_process(process);
+            run.renew_conditions(&[process], &[]);
+        }
+        Effect::Start => {
+            run.faults.start_process(process);
+            run.renew_conditions(&[process], &[]);
+        }
+        Effect::Stop => {
+            run.faults.stop_process(process);
+            run.renew_conditions(&[process], &[]);
+        }
+        Effect::EndPauses => run.faults.end_pauses(process),
+        Effect::Initialise => {
+            run.close_lost_connections(process);
+            run.start_health_checks(process);
+        }
+        Effect::OpenConnections => run.start_gates(process),
+        Effect::CloseConnections => run.drop_connections_of(process, true),
+        Effect::Register => run.drive(process, |driver, run| driver.ready(run)),
+        Effect::Deregister => run.drive(process, |driver, run| driver.deregister(run)),
+        Effect::LeaveGroup => run.drive(process, |driver, run| driver.exit(run)),
+        Effect::SendProbe(id, endpoint) => {
+            let request = id.request(run.shape.processes[process as usize].entity);
+            run.accept_check(process, request, endpoint);
+        }
+        Effect::NotifyControllers => {
+            for place in 0..run.deployments.watchers(process).len() {
+                let index = run.deployments.watchers(process)[place];
+                controllers::step(run, index, controller::Input::ReplicaChanged);
+            }
+        }
+    }
+}
+
+fn launch(run: &mut Simulation, process: u32) {
+    let deployment = run.plan.deployment_of(run.processes[process].node);
+    let index = run.processes.replica(process).version().checked_sub(1);
+    let release = deployment
+        .zip(index)
+        .map(|(own, index)| &own.releases[index as usize]);
+    run.faults.add_process(process, release);
+    run.renew_conditions(&[process], &[]);
+    let condition = run.faults.process(process);
+    if !condition.is_running() {
+        run.recorder.status(run.now, process, condition.status());
+    }
+}
+
+impl Simulation {
+    /// Crashes a process at this instant, once the current event has been handled.
+    pub(super) fn schedule_crash(&mut self, process: u32, cause: CrashCause) {
+        let starts = self.processes.replica(process).starts();
+        let crash = Event::Crash {
+            process,
+            starts,
+            cause,
+        };
+        self.queue.schedule(self.now, Class::Fault, crash);
+    }
+
+    /// Takes the response to an HTTP probe. The result is an event, so that a process is never killed while it finishes a task.
+    #[cold]
+    pub(super) fn receive_probe_response(&mut self, packet: Packet) {
+        if let Some(result) = ProbeId::result(&packet, &self.processes.replicas) {
+            self.schedule(self.now, result);
+        }
+    }
+}

@@ -1,0 +1,337 @@
+//! The controller that scales a set of replicas and rolls out their versions. It takes an [`Input`] and returns [`Effect`]s.
+//!
+//! ```text
+//! `set` fault, autoscaler --> desired count --+
+//! `rollout` fault, analysis --> version ------+--> reconcile --> create, terminate or replace replicas
+//! a replica becomes ready, unready or exits --+
+//! ```
+//!
+//! The controller of a service owns its replicas, like a Deployment. Any other rollout target, such as a store or a zone, gets a
+//! controller whose replicas keep their identity, like a `StatefulSet`. A controller runs outside the simulated hosts, so no fault
+//! affects it.
+
+use std::cmp::Reverse;
+
+use netsplit_base::sort;
+use netsplit_base::time::{Instant, Span};
+use netsplit_machines::traffic::{
+    Autoscaler, Census, Deployment, Pod, RolloutSettings, ScalingDecision,
+};
+
+use super::faults::Faults;
+use super::replica::{self, Replica};
+use crate::plan::DeploymentPlan;
+use crate::simulation::event::ControllerTimer;
+use crate::vocabulary::DeploymentChange;
+
+/// An input of a [`Controller`].
+#[derive(Clone, Copy)]
+pub(crate) enum Input<'a> {
+    /// Sets the desired number of replicas.
+    Scale(u32),
+    /// Starts a rollout, whose replicas take `boot` to start their process.
+    Release {
+        version: u32,
+        settings: RolloutSettings,
+        boot: Span,
+    },
+    /// The phase or readiness of a replica has changed.
+    ReplicaChanged,
+    Reconcile,
+    /// Checks the error rate of a version, unless a later release has superseded it.
+    Analyse(u32),
+    /// A sample for the autoscaler: each replica's cumulative CPU time, and the CPU seconds that a replica requests per period.
+    Usage {
+        totals: &'a [Span],
+        requested: f64,
+    },
+    /// A sample for the autoscaler: the consumer lag, as a multiple of the target lag per replica.
+    Lag(f64),
+}
+
+/// An action for the simulator.
+#[derive(Clone, Copy)]
+pub(crate) enum Effect {
+    /// Passes an input to the replica of a process.
+    Command(u32, replica::Input),
+    Schedule(Span, ControllerTimer),
+    Observe(DeploymentChange),
+    /// The controller has no further work.
+    Retire,
+}
+
+/// The surroundings of a controller during one step, and the buffer for its effects.
+pub(crate) struct Context<'a> {
+    pub(crate) now: Instant,
+    /// By process.
+    pub(crate) replicas: &'a [Replica],
+    pub(crate) faults: &'a Faults,
+    pub(crate) effects: &'a mut Vec<Effect>,
+}
+
+struct Member {
+    process: u32,
+    /// Its version, as this controller numbers them.
+    version: u32,
+    /// Its cumulative CPU time at the autoscaler's last step.
+    cpu_time: Span,
+}
+
+pub(crate) struct Controller {
+    members: Vec<Member>,
+    /// False if it only replaces its members in place.
+    is_owner: bool,
+    goal: Deployment,
+    autoscaler: Option<Autoscaler>,
+    /// Boot time of the replicas that the latest rollout creates.
+    boot: Span,
+    /// True if the latest rollout starts a replica only after its predecessor has exited.
+    is_in_place: bool,
+    /// True while a reconciliation is scheduled.
+    is_dirty: bool,
+}
+
+impl Controller {
+    /// A controller of some processes. It owns them if they have a plan.
+    pub(crate) fn new(processes: &[u32], plan: Option<&DeploymentPlan>) -> Self {
+        let member = |&process: &u32| Member {
+            process,
+            version: 0,
+            cpu_time: Span::ZERO,
+        };
+        Self {
+            members: processes.iter().map(member).collect(),
+            is_owner: plan.is_some(),
+            goal: Deployment::new(plan.map_or(0, |own| own.replicas)),
+            autoscaler: plan.and_then(|own| own.autoscale).map(Autoscaler::new),
+            boot: Span::ZERO,
+            is_in_place: false,
+            is_dirty: false,
+        }
+    }
+
+    pub(crate) fn processes(&self) -> impl Iterator<Item = u32> {
+        self.members.iter().map(|own| own.process)
+    }
+
+    /// Counts a finished attempt for the analysis of a rollout.
+    pub(crate) fn record(&mut self, version: u32, failed: bool) {
+        self.goal.record(version, failed);
+    }
+
+    /// Handles an input, and appends the resulting effects to the context.
+    pub(crate) fn step(&mut self, input: Input<'_>, cx: &mut Context<'_>) {
+        match input {
+            Input::Scale(to) => self.scale(to, cx),
+            Input::Release {
+                version,
+                settings,
+                boot,
+            } => {
+                self.goal.release(version, settings);
+                (self.boot, self.is_in_place) = (boot, settings.min_available.is_some());
+                self.note(DeploymentChange::Released { version }, cx);
+                self.reconcile_later(cx);
+            }
+            Input::ReplicaChanged => self.reconcile_later(cx),
+            Input::Reconcile => self.reconcile(cx),
+            Input::Analyse(version) if version == self.goal.target() => self.analyse(cx),
+            Input::Analyse(_) => {}
+            Input::Usage { totals, requested } => {
+                let (pods, current) = (self.pods(totals, requested, cx), self.goal.desired());
+                let autoscaler = self.autoscaler.as_mut();
+                let decision = autoscaler.map(|own| own.step(cx.now, current, &pods));
+                self.autoscale(decision, cx);
+            }
+            Input::Lag(demand) => {
+                let (autoscaler, current) = (self.autoscaler.as_mut(), self.goal.desired());
+                let decision = autoscaler.map(|own| own.step_external(cx.now, current, demand));
+                self.autoscale(decision, cx);
+            }
+        }
+    }
+
+    fn note(&self, change: DeploymentChange, cx: &mut Context<'_>) {
+        if self.is_owner {
+            cx.effects.push(Effect::Observe(change));
+        }
+    }
+
+    fn scale(&mut self, to: u32, cx: &mut Context<'_>) {
+        let from = self.goal.desired();
+        if from != to {
+            self.goal.scale(to);
+            self.note(DeploymentChange::Scaled { from, to }, cx);
+            self.reconcile_later(cx);
+        }
+    }
+
+    /// Reconciles as the next event, because the simulator may still be changing processes.
+    fn reconcile_later(&mut self, cx: &mut Context<'_>) {
+        if !std::mem::replace(&mut self.is_dirty, true) {
+            cx.effects
+                .push(Effect::Schedule(Span::ZERO, ControllerTimer::Reconcile));
+        }
+    }
+
+    fn census(&self, replicas: &[Replica]) -> Census {
+        let mut census = Census::default();
+        for member in &self.members {
+            let replica = &replicas[member.process as usize];
+            if !replica.is_live() {
+                census.terminating += u32::from(!replica.is_absent());
+            } else if member.version == self.goal.target() {
+                census.new += 1;
+                census.new_ready += u32::from(replica.is_ready());
+            } else {
+                census.old += 1;
+            }
+        }
+        census
+    }
+
+    fn reconcile(&mut self, cx: &mut Context<'_>) {
+        self.is_dirty = false;
+        let census = self.census(cx.replicas);
+        if !self.is_owner {
+            if census.old == 0 {
+                return cx.effects.push(Effect::Retire);
+            }
+            self.goal.scale(census.new + census.old);
+        }
+        let adjustment = self.goal.reconcile(census);
+        let version = self.goal.target();
+        if adjustment.starts_analysis {
+            self.schedule_analysis(cx);
+        }
+        if adjustment.is_complete {
+            self.note(DeploymentChange::Completed { version }, cx);
+        }
+        self.switch_traffic(cx);
+        self.shrink(-adjustment.new, true, cx);
+        self.shrink(-adjustment.old, false, cx);
+        self.grow([adjustment.new, adjustment.old], cx);
+    }
+
+    /// Keeps traffic away from the idle set of a blue-green deployment.
+    fn switch_traffic(&self, cx: &mut Context<'_>) {
+        for member in self.members.iter().filter(|_| self.is_owner) {
+            let replica = &cx.replicas[member.process as usize];
+            let is_idle = !self.goal.is_active(member.version);
+            if replica.is_live() && replica.is_idle() != is_idle {
+                let input = replica::Input::SetIdle(is_idle);
+                cx.effects.push(Effect::Command(member.process, input));
+            }
+        }
+    }
+
+    /// Stops up to `count` new or old replicas: unready ones first, then the newest, then those with the highest number.
+    fn shrink(&mut self, count: i64, new: bool, cx: &mut Context<'_>) {
+        if count <= 0 {
+            return;
+        }
+        let (target, replicas) = (self.goal.target(), cx.replicas);
+        let replica = |index: usize| &replicas[self.members[index].process as usize];
+        let mut all: Vec<_> = (0..self.members.len()).collect();
+        all.retain(|&index| {
+            replica(index).is_live() && (self.members[index].version == target) == new
+        });
+        sort::by_key(&mut all, |&index| {
+            let own = replica(index);
+            (own.is_ready(), Reverse((own.created(), index)))
+        });
+        for index in all.into_iter().take(count as usize) {
+            let member = &mut self.members[index];
+            let input = if self.is_owner {
+                replica::Input::Terminate
+            } else {
+                member.version = target;
+                replica::Input::Replace { boot: self.boot }
+            };
+            cx.effects.push(Effect::Command(member.process, input));
+        }
+        self.reconcile_later(cx);
+    }
+
+    /// Creates new and old replicas, if possible on hosts that are up and under names that callers have dropped.
+    fn grow(&mut self, counts: [i64; 2], cx: &mut Context<'_>) {
+        let [new, old] = counts.map(|count| count.max(0) as usize);
+        if new + old == 0 {
+            return;
+        }
+        let process = |index: usize| self.members[index].process;
+        let mut absent: Vec<_> = (0..self.members.len()).collect();
+        absent.retain(|&index| cx.replicas[process(index) as usize].is_absent());
+        sort::by_key(&mut absent, |&index| {
+            let is_listed = cx.replicas[process(index) as usize].is_listed();
+            (
+                cx.faults.process(process(index)).host_down,
+                is_listed,
+                index,
+            )
+        });
+        let is_rolling = self.goal.is_rolling();
+        let is_expected = self.is_dirty || is_rolling && self.is_in_place;
+        if absent.len() < new + old && !is_expected {
+            self.note(DeploymentChange::Postponed, cx);
+        }
+        let boot = if is_rolling { self.boot } else { Span::ZERO };
+        for (place, index) in absent.into_iter().take(new + old).enumerate() {
+            let version = if place < new {
+                self.goal.target()
+            } else {
+                self.goal.stable()
+            };
+            let member = &mut self.members[index];
+            member.version = version;
+            let idle = replica::Input::SetIdle(!self.goal.is_active(version));
+            for input in [replica::Input::Create { version, boot }, idle] {
+                cx.effects.push(Effect::Command(member.process, input));
+            }
+        }
+    }
+
+    /// The live replicas, with their usage since the last sample.
+    fn pods(&mut self, totals: &[Span], requested: f64, cx: &Context<'_>) -> Vec<Pod> {
+        let mut pods = Vec::new();
+        for (member, &total) in self.members.iter_mut().zip(totals) {
+            let used = total - std::mem::replace(&mut member.cpu_time, total);
+            let replica = &cx.replicas[member.process as usize];
+            if replica.is_live() {
+                pods.push(replica.pod(cx.now, used.as_secs() / requested));
+            }
+        }
+        pods
+    }
+
+    fn autoscale(&mut self, decision: Option<ScalingDecision>, cx: &mut Context<'_>) {
+        let Some(decision) = decision else {
+            return;
+        };
+        if let Some(percent) = decision.utilisation {
+            self.note(DeploymentChange::Measured { percent }, cx);
+        }
+        self.scale(decision.replicas, cx);
+    }
+
+    fn schedule_analysis(&self, cx: &mut Context<'_>) {
+        if let Some(analysis) = self.goal.analysis() {
+            let timer = ControllerTimer::Analyse(self.goal.target());
+            cx.effects.push(Effect::Schedule(analysis.interval, timer));
+        }
+    }
+
+    fn analyse(&mut self, cx: &mut Context<'_>) {
+        let check = self.goal.check();
+        self.schedule_analysis(cx);
+        if let Some(check) = check {
+            let change = DeploymentChange::Checked {
+                requests: check.requests,
+                failures: check.failures,
+                passed: check.passed,
+            };
+            self.note(change, cx);
+            self.reconcile_later(cx);
+        }
+    }
+}

@@ -1,0 +1,344 @@
+//! The lifecycle of a replica, as that of a Kubernetes pod: a state machine that takes an [`Input`] and returns [`Effect`]s.
+//!
+//! ```text
+//! phase      absent -> pending -> running -> terminating -> absent, or running again if it is replaced in place
+//! container  down -> booting -> connecting -> serving -> draining; any exit leads back to down
+//! ```
+//!
+//! `startup` starts and restarts the container, `probes` checks it, `shutdown` stops it, and `endpoint` tells its callers.
+//! Every process has this machine. Without lifecycle settings, its container is only ever down or serving.
+
+mod endpoint;
+mod probes;
+mod shutdown;
+mod startup;
+
+use netsplit_base::luck::{Entity, Luck};
+use netsplit_base::time::{Instant, Span};
+use netsplit_machines::resilience::StartupProbe;
+use netsplit_machines::traffic::Pod;
+
+use crate::kernel::ProcessCondition;
+use crate::plan::{LifecycleSettings, NodeSettings, Plan};
+use crate::simulation::event::{DeploymentEvent, Event, ProbeId, ProbeStage, ReplicaTimer};
+use crate::vocabulary::{CrashCause, DeploymentChange, Observed, Status};
+use endpoint::Endpoint;
+use probes::Prober;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Phase {
+    Absent,
+    /// It exists, but its process has not been started yet.
+    Pending,
+    /// Its process has been started. A fault or the restart backoff may keep it down.
+    Running,
+    /// It has been shutting down since this time.
+    Terminating(Instant),
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Container {
+    Down,
+    Serving,
+    Booting,
+    /// It has booted, opens its connections and awaits its startup probe.
+    Connecting,
+    /// After SIGTERM: it refuses new requests and finishes the others.
+    Draining,
+}
+
+/// An input of a [`Replica`]. One with `starts` is void if the process has started or stopped since.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Input {
+    /// The run begins. `connected` is true if the process holds its initial connections.
+    Resume {
+        connected: bool,
+    },
+    /// Creates an absent replica, whose process starts after `boot`.
+    Create {
+        version: u32,
+        boot: Span,
+    },
+    /// Shuts the replica down and removes it.
+    Terminate,
+    /// Shuts the replica down, and starts it after `boot` with the same identity and disk.
+    Replace {
+        boot: Span,
+    },
+    /// Moves the replica into or out of the idle set of a blue-green deployment.
+    SetIdle(bool),
+    /// The process has come up.
+    Started,
+    /// The process has gone down.
+    Exited,
+    Booted {
+        starts: u32,
+    },
+    StartupProbe {
+        starts: u32,
+        connected: bool,
+    },
+    /// The restart backoff has ended.
+    Restart {
+        starts: u32,
+    },
+    Crash {
+        starts: u32,
+        cause: CrashCause,
+    },
+    Probe(ProbeId, ProbeStage),
+    Timer(ReplicaTimer),
+}
+
+/// An action for the simulator. Those that start or stop the process lead to [`Input::Started`] or [`Input::Exited`].
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Effect {
+    Schedule(Span, Event),
+    Observe(Observed),
+    Status(Status),
+    /// Shows callers the [published](Replica::published) state of the endpoint.
+    Publish,
+    /// Starts the first process of a replica, with the defects of its version.
+    Launch,
+    /// Stops the process until the next launch.
+    Remove,
+    Start,
+    Stop,
+    /// Ends `pause` faults, because the successor of a killed process does not inherit a hang.
+    EndPauses,
+    /// Resets the connections of the previous process, and starts the health checks of its callees.
+    Initialise,
+    OpenConnections,
+    CloseConnections,
+    /// Registers with a service registry or a consumer group.
+    Register,
+    /// Leaves the service registry.
+    Deregister,
+    LeaveGroup,
+    /// Queues an HTTP probe for an endpoint.
+    SendProbe(ProbeId, u16),
+    /// The phase or the readiness has changed.
+    NotifyControllers,
+}
+
+/// The surroundings of a replica during one step, and the buffer for its effects.
+pub(crate) struct Context<'a> {
+    pub(crate) now: Instant,
+    pub(crate) node: &'a NodeSettings,
+    pub(crate) condition: &'a ProcessCondition,
+    pub(crate) up_since: Instant,
+    /// Requests that are running or queued.
+    pub(crate) requests: u32,
+    pub(crate) luck: Luck,
+    pub(crate) entity: Entity,
+    pub(crate) effects: &'a mut Vec<Effect>,
+}
+
+impl Context<'_> {
+    #[inline(never)]
+    fn emit(&mut self, effect: Effect) {
+        self.effects.push(effect);
+    }
+
+    fn note(&mut self, change: DeploymentChange) {
+        self.emit(Effect::Observe(Observed::Deployment(change)));
+    }
+}
+
+/// The lifecycle state of one process.
+pub(crate) struct Replica {
+    process: u32,
+    settings: LifecycleSettings,
+    /// The preStop delay and the grace period.
+    shutdown: Option<(Span, Span)>,
+    phase: Phase,
+    container: Container,
+    version: u32,
+    /// The number of completed shutdowns. It invalidates the timers of a predecessor.
+    generation: u32,
+    /// The number of starts and stops of the process.
+    starts: u32,
+    /// True from its creation or replacement until its first completed startup.
+    is_new: bool,
+    is_idle: bool,
+    /// While it shuts down to be replaced in place: the boot time of its successor.
+    replacement: Option<Span>,
+    /// Time of its creation; `None` if that was before the run.
+    created: Option<Instant>,
+    /// Time at which its readiness last changed; `None` if that was before the run.
+    changed: Option<Instant>,
+    startup: StartupProbe,
+    probers: [Prober; 2],
+    endpoint: Endpoint,
+}
+
+impl Replica {
+    /// The replica at the start of a run: ready, or absent.
+    pub(crate) fn new(plan: &Plan, process: u32) -> Self {
+        let own = plan.shape.processes[process as usize];
+        let deployment = plan.deployment_of(own.node);
+        let exists = deployment.is_none_or(|deployment| own.replica < deployment.replicas);
+        let (phase, container) = if exists {
+            (Phase::Running, Container::Serving)
+        } else {
+            (Phase::Absent, Container::Down)
+        };
+        Self {
+            process,
+            settings: plan.settings[0].lifecycle(own.node),
+            shutdown: deployment.and_then(|own| own.shutdown),
+            phase,
+            container,
+            version: 0,
+            generation: 0,
+            starts: 0,
+            is_new: !exists,
+            is_idle: false,
+            replacement: None,
+            created: None,
+            changed: None,
+            startup: StartupProbe::default(),
+            probers: [Prober::new(); 2],
+            endpoint: Endpoint::new(exists),
+        }
+    }
+
+    /// Handles an input, and appends the resulting effects to the context.
+    pub(crate) fn step(&mut self, input: Input, cx: &mut Context<'_>) {
+        let (phase, was_ready) = (self.phase, self.is_ready());
+        match input {
+            Input::Booted { starts }
+            | Input::StartupProbe { starts, .. }
+            | Input::Restart { starts }
+            | Input::Crash { starts, .. }
+                if starts != self.starts => {}
+            Input::Timer(ReplicaTimer::Launch(generation) | ReplicaTimer::Drain(generation))
+                if generation != self.generation => {}
+            Input::Resume { connected } => self.resume(connected, cx),
+            Input::Create { version, boot } => self.create(version, boot, cx),
+            Input::Terminate => self.terminate(None, cx),
+            Input::Replace { boot } => self.terminate(Some(boot), cx),
+            Input::SetIdle(is_idle) => self.is_idle = is_idle,
+            Input::Started => self.started(cx),
+            Input::Exited => self.exited(cx),
+            Input::Booted { .. } => self.booted(cx),
+            Input::StartupProbe { connected, .. } => self.probe_startup(connected, cx),
+            Input::Restart { .. } => cx.emit(Effect::Start),
+            Input::Crash { cause, .. } => {
+                cx.emit(Effect::Observe(Observed::Killed(cause)));
+                self.kill(cx);
+            }
+            Input::Probe(id, stage) => self.advance_probe(id, stage, cx),
+            Input::Timer(ReplicaTimer::Launch(_)) => {
+                self.phase = Phase::Running;
+                cx.emit(Effect::Launch);
+            }
+            Input::Timer(ReplicaTimer::Drain(_)) => self.drain(cx),
+            Input::Timer(ReplicaTimer::Unlist) => {}
+        }
+        self.update_endpoint(cx);
+        if was_ready != self.is_ready() {
+            self.changed = Some(cx.now);
+        }
+        if (phase, was_ready) != (self.phase, self.is_ready()) {
+            cx.emit(Effect::NotifyControllers);
+        }
+    }
+
+    fn create(&mut self, version: u32, boot: Span, cx: &mut Context<'_>) {
+        (self.phase, self.version, self.is_new) = (Phase::Pending, version, true);
+        (self.created, self.changed) = (Some(cx.now), Some(cx.now));
+        cx.note(DeploymentChange::Created { version });
+        cx.emit(Effect::Status(Status::Starting));
+        self.set_timer(boot, ReplicaTimer::Launch(self.generation), cx);
+    }
+
+    fn set_timer(&self, wait: Span, timer: ReplicaTimer, cx: &mut Context<'_>) {
+        let event = DeploymentEvent::Replica(self.process, timer);
+        cx.emit(Effect::Schedule(wait, Event::Deployment(event)));
+    }
+
+    pub(crate) fn version(&self) -> u32 {
+        self.version
+    }
+
+    /// The version that answers its requests. Until a new replica has started, they were meant for its predecessor.
+    pub(crate) fn serving_version(&self) -> Option<u32> {
+        (!self.is_new).then_some(self.version)
+    }
+
+    pub(crate) fn starts(&self) -> u32 {
+        self.starts
+    }
+
+    pub(crate) fn created(&self) -> Option<Instant> {
+        self.created
+    }
+
+    pub(crate) fn is_idle(&self) -> bool {
+        self.is_idle
+    }
+
+    pub(crate) fn is_absent(&self) -> bool {
+        self.phase == Phase::Absent
+    }
+
+    fn is_terminating(&self) -> bool {
+        matches!(self.phase, Phase::Terminating(_))
+    }
+
+    /// True unless it is absent or pending.
+    pub(crate) fn is_launched(&self) -> bool {
+        !matches!(self.phase, Phase::Absent | Phase::Pending)
+    }
+
+    /// True if it exists and is not being removed.
+    pub(crate) fn is_live(&self) -> bool {
+        matches!(self.phase, Phase::Pending | Phase::Running) || self.replacement.is_some()
+    }
+
+    /// True if its process runs but does not listen yet.
+    #[inline]
+    pub(crate) fn is_starting(&self) -> bool {
+        matches!(self.container, Container::Booting | Container::Connecting)
+    }
+
+    /// True if its process runs but does not listen, because it is starting or draining.
+    #[inline]
+    pub(crate) fn refuses(&self) -> bool {
+        !matches!(self.container, Container::Down | Container::Serving)
+    }
+
+    /// True if its process runs and awaits no startup probe.
+    fn has_started(&self) -> bool {
+        self.container != Container::Down && !(self.is_starting() && self.settings.startup_probe)
+    }
+
+    /// True if a controller counts it as available.
+    pub(crate) fn is_ready(&self) -> bool {
+        self.phase == Phase::Running
+            && !self.is_new
+            && self.has_started()
+            && self.passes_readiness()
+    }
+
+    /// The status to display while its process is in a condition.
+    pub(crate) fn status(&self, condition: &ProcessCondition, node: &NodeSettings) -> Status {
+        let will_boot = self.container == Container::Down && node.startup.is_some();
+        match condition.status() {
+            Status::Up if self.is_terminating() => Status::Terminating,
+            Status::Up if self.is_starting() || will_boot => Status::Starting,
+            status => status,
+        }
+    }
+
+    /// The replica as the autoscaler sees it.
+    pub(crate) fn pod(&self, now: Instant, usage: f64) -> Pod {
+        let since = |time: Option<Instant>| time.map_or(Span(u64::MAX), |time| now - time);
+        let mut pod = Pod::ready((self.container != Container::Down).then_some(usage));
+        pod.age = self.is_launched().then(|| since(self.created));
+        pod.is_ready = self.is_ready();
+        pod.unchanged_for = since(self.changed);
+        pod
+    }
+}

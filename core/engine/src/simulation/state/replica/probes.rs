@@ -1,0 +1,199 @@
+//! Readiness and liveness probes, as a kubelet runs them.
+//!
+//! ```text
+//! due --> TCP: does the process listen?     --> passed, failed or timed out --> readiness: list or unlist the process
+//!         HTTP: a task, queued like others                                      liveness: restart it
+//! ```
+//!
+//! The kubelet runs on the host of the process, so a probe uses no link and crosses no partition. Its request has a loopback link
+//! number, which names the process and the probe. Only a startup probe holds these probes back while the process boots.
+
+use netsplit_base::luck::{DrawKey, Entity, Fortune, Purpose};
+use netsplit_base::time::{Instant, Span};
+use netsplit_machines::detection::Probe;
+
+use super::{Container, Context, Effect, Replica};
+use crate::packet::{Body, LOOPBACK, Packet, Request};
+use crate::plan::CheckSettings;
+use crate::simulation::event::{Event, ProbeId, ProbeKind, ProbeStage};
+use crate::vocabulary::{HealthChange, Observed};
+
+const KINDS: [ProbeKind; 2] = [ProbeKind::Readiness, ProbeKind::Liveness];
+
+/// One probe of one process. Its checks never overlap. A probe that is not configured always passes.
+#[derive(Clone, Copy)]
+pub(super) struct Prober {
+    state: Probe,
+    /// The number of the check that is due or in flight. Events of other numbers are stale.
+    number: u32,
+    /// When the latest check started.
+    started: Instant,
+}
+
+impl Prober {
+    pub(super) fn new() -> Self {
+        Self {
+            state: Probe::new(true),
+            number: 0,
+            started: Instant::ZERO,
+        }
+    }
+}
+
+impl ProbeId {
+    /// The request of an HTTP probe.
+    pub(crate) fn request(self, entity: Entity) -> Request {
+        let fortune = Fortune::of_request(entity, LOOPBACK + self.kind as u32, self.number);
+        Request {
+            link: LOOPBACK + (self.process * 2 + self.kind as u32) * 2,
+            attempt: self.number as u16,
+            ..Request::internal(fortune)
+        }
+    }
+
+    /// The result in the response to an HTTP probe, unless that check has ended.
+    pub(crate) fn result(packet: &Packet, replicas: &[Replica]) -> Option<Event> {
+        let index = ((packet.link - LOOPBACK) / 2) as usize;
+        let id = replicas[index / 2].current_probe(KINDS[index % 2]);
+        let stage = match packet.body {
+            Body::Response { outcome, .. } if outcome.is_success() => ProbeStage::Passed,
+            Body::Response { .. } => ProbeStage::Failed,
+            _ => return None,
+        };
+        (packet.attempt == id.number as u16).then_some(Event::Kubelet(id, stage))
+    }
+}
+
+fn settings(kind: ProbeKind, cx: &Context<'_>) -> Option<CheckSettings> {
+    match kind {
+        ProbeKind::Readiness => cx.node.readiness,
+        ProbeKind::Liveness => cx.node.liveness,
+    }
+}
+
+impl Replica {
+    pub(super) fn passes_readiness(&self) -> bool {
+        self.probers[ProbeKind::Readiness as usize].state.is_ready()
+    }
+
+    fn current_probe(&self, kind: ProbeKind) -> ProbeId {
+        ProbeId {
+            process: self.process,
+            kind,
+            number: self.probers[kind as usize].number,
+        }
+    }
+
+    /// Starts the probes of a process that was running before the run began: it is ready, and each probe has a random phase.
+    pub(super) fn resume_probes(&mut self, cx: &mut Context<'_>) {
+        for kind in KINDS {
+            let Some(settings) = settings(kind, cx) else {
+                continue;
+            };
+            if kind == ProbeKind::Readiness {
+                self.note_health(HealthChange::Ready, cx);
+            }
+            let key = DrawKey::ordinal(kind as u64);
+            let phase = cx.luck.draw(cx.entity, Purpose::Probe, key).uniform();
+            self.schedule_probe(kind, cx.now + settings.interval.scaled(phase), cx);
+        }
+    }
+
+    /// Starts the probes. The initial delay counts from the start of the process.
+    pub(super) fn start_probes(&mut self, cx: &mut Context<'_>) {
+        for kind in KINDS {
+            if let Some(settings) = settings(kind, cx) {
+                self.probers[kind as usize].state = Probe::new(kind == ProbeKind::Liveness);
+                self.schedule_probe(kind, cx.up_since + settings.delay, cx);
+            }
+        }
+    }
+
+    /// Stops the probes of a process that has exited or restarts.
+    ///
+    /// No kubelet reports the exit if the host is down. The readiness probe then continues, and its checks time out.
+    pub(super) fn stop_probes(&mut self, cx: &mut Context<'_>) {
+        self.probers[ProbeKind::Liveness as usize].number += 1;
+        if cx.node.readiness.is_none() || cx.condition.host_down {
+            return;
+        }
+        let prober = &mut self.probers[ProbeKind::Readiness as usize];
+        let was_ready = prober.number > 0 && prober.state.is_ready();
+        prober.number += 1;
+        prober.state = Probe::new(false);
+        if was_ready {
+            self.note_health(HealthChange::Exited, cx);
+        }
+    }
+
+    fn schedule_probe(&mut self, kind: ProbeKind, due: Instant, cx: &mut Context<'_>) {
+        self.probers[kind as usize].number += 1;
+        let event = Event::Kubelet(self.current_probe(kind), ProbeStage::Due);
+        cx.emit(Effect::Schedule(due.max(cx.now) - cx.now, event));
+    }
+
+    /// Advances a check, unless it has ended.
+    pub(super) fn advance_probe(&mut self, id: ProbeId, stage: ProbeStage, cx: &mut Context<'_>) {
+        let is_current = self.probers[id.kind as usize].number == id.number;
+        let Some(settings) = settings(id.kind, cx).filter(|_| is_current) else {
+            return;
+        };
+        match (stage, settings.endpoint) {
+            (ProbeStage::Due, _) => self.begin_probe(id, &settings, cx),
+            (ProbeStage::Arrived, Some(endpoint)) if self.container != Container::Down => {
+                cx.emit(Effect::SendProbe(id, endpoint));
+            }
+            (ProbeStage::Arrived, _) => {}
+            (ProbeStage::Passed, _) => self.finish_probe(id.kind, &settings, true, cx),
+            (ProbeStage::Failed, _) => self.finish_probe(id.kind, &settings, false, cx),
+        }
+    }
+
+    fn begin_probe(&mut self, id: ProbeId, settings: &CheckSettings, cx: &mut Context<'_>) {
+        if self.is_early(settings.delay, cx) {
+            return self.schedule_probe(id.kind, cx.now + settings.interval, cx);
+        }
+        self.probers[id.kind as usize].started = cx.now;
+        if self.container != Container::Down {
+            if self.is_starting() || settings.endpoint.is_none() {
+                return self.finish_probe(id.kind, settings, !self.is_starting(), cx);
+            }
+            // An event, because a paused process holds it.
+            let arrival = Event::Kubelet(id, ProbeStage::Arrived);
+            cx.emit(Effect::Schedule(Span::ZERO, arrival));
+        }
+        let timeout = Event::Kubelet(id, ProbeStage::Failed);
+        cx.emit(Effect::Schedule(settings.probe.timeout, timeout));
+    }
+
+    fn finish_probe(
+        &mut self,
+        kind: ProbeKind,
+        settings: &CheckSettings,
+        passed: bool,
+        cx: &mut Context<'_>,
+    ) {
+        let prober = &mut self.probers[kind as usize];
+        let has_changed = prober.state.ended(settings.probe, passed);
+        let due = prober.started + settings.interval;
+        self.schedule_probe(kind, due, cx);
+        if !has_changed {
+            return;
+        }
+        match kind {
+            ProbeKind::Readiness if passed => self.note_health(HealthChange::Ready, cx),
+            ProbeKind::Readiness => self.note_health(HealthChange::NotReady, cx),
+            // The kubelet does not restart a pod that is shutting down.
+            ProbeKind::Liveness if self.is_terminating() => {}
+            ProbeKind::Liveness => {
+                self.note_health(HealthChange::Killed, cx);
+                self.kill(cx);
+            }
+        }
+    }
+
+    fn note_health(&self, change: HealthChange, cx: &mut Context<'_>) {
+        let of = self.process;
+        cx.emit(Effect::Observe(Observed::Health { of, change }));
+    }
+}

@@ -1,0 +1,92 @@
+//! Graceful shutdown.
+//!
+//! ```text
+//! terminating: deregisters and keeps serving -> SIGTERM after the preStop delay: drains -> exits, or is killed after the grace period
+//! ```
+
+use netsplit_base::time::Span;
+use netsplit_machines::resilience::StartupProbe;
+
+use super::{Container, Context, Effect, Phase, Replica};
+use crate::simulation::event::ReplicaTimer;
+use crate::vocabulary::{DeploymentChange, Status};
+
+/// Bounds of the interval at which a draining process looks for requests in flight. It doubles, as in Go's `http.Server.Shutdown`.
+const POLL: (Span, Span) = (Span::from_millis(1), Span::from_millis(100));
+
+/// The time that the kubelet leaves between SIGTERM and SIGKILL when the preStop hook has used up the grace period.
+const MIN_DRAIN: Span = Span::from_millis(2_000);
+
+impl Replica {
+    /// The times from the start of a graceful shutdown to SIGTERM and to SIGKILL.
+    fn signals(&self) -> Option<(Span, Span)> {
+        let (delay, grace) = self.shutdown?;
+        let sigterm = delay.min(grace);
+        Some((sigterm, grace.max(sigterm + MIN_DRAIN.min(grace))))
+    }
+
+    /// Starts the shutdown. Without graceful shutdown, or if the process does not serve, it ends at once.
+    pub(super) fn terminate(&mut self, replacement: Option<Span>, cx: &mut Context<'_>) {
+        if replacement.is_some() && self.phase != Phase::Running {
+            return;
+        }
+        self.replacement = replacement;
+        if self.is_terminating() {
+            return;
+        }
+        let serves = self.container == Container::Serving;
+        let Some((sigterm, _)) = self.signals().filter(|_| serves) else {
+            return self.finish_shutdown(cx);
+        };
+        self.phase = Phase::Terminating(cx.now);
+        cx.note(DeploymentChange::Terminating);
+        if !cx.condition.stands_still() {
+            cx.emit(Effect::Status(Status::Terminating));
+            cx.emit(Effect::Deregister);
+        }
+        self.set_timer(sigterm, ReplicaTimer::Drain(self.generation), cx);
+    }
+
+    /// Refuses new requests, and ends the shutdown once the process is idle, has crashed or has used up its grace period.
+    pub(super) fn drain(&mut self, cx: &mut Context<'_>) {
+        let (Phase::Terminating(since), Some((sigterm, sigkill))) = (self.phase, self.signals())
+        else {
+            return;
+        };
+        if !matches!(self.container, Container::Serving | Container::Draining) {
+            return self.finish_shutdown(cx);
+        }
+        if !cx.condition.stands_still() {
+            if std::mem::replace(&mut self.container, Container::Draining) == Container::Serving {
+                cx.emit(Effect::CloseConnections);
+            }
+            if cx.requests == 0 {
+                cx.emit(Effect::LeaveGroup);
+                return self.finish_shutdown(cx);
+            }
+        }
+        let elapsed = cx.now - since;
+        if elapsed >= sigkill {
+            return self.finish_shutdown(cx);
+        }
+        let wait = (elapsed - sigterm)
+            .clamp(POLL.0, POLL.1)
+            .min(sigkill - elapsed);
+        self.set_timer(wait, ReplicaTimer::Drain(self.generation), cx);
+    }
+
+    fn finish_shutdown(&mut self, cx: &mut Context<'_>) {
+        self.generation += 1;
+        self.startup = StartupProbe::default();
+        let aborted = cx.requests;
+        if let Some(boot) = self.replacement.take() {
+            (self.phase, self.is_new, self.created) = (Phase::Running, true, Some(cx.now));
+            cx.note(DeploymentChange::Replaced { aborted });
+            return self.restart_after(boot, cx);
+        }
+        self.phase = Phase::Absent;
+        cx.note(DeploymentChange::Removed { aborted });
+        cx.emit(Effect::Status(Status::Absent));
+        cx.emit(Effect::Remove);
+    }
+}

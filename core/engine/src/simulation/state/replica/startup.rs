@@ -1,0 +1,148 @@
+//! Boot, the startup probe and restarts with backoff (`CrashLoopBackOff`).
+//!
+//! The startup probe runs from the start of the process. It passes once the process has booted and opened its connections.
+
+use netsplit_base::luck::{DrawKey, Purpose};
+use netsplit_base::time::Span;
+use netsplit_machines::resilience::{ProbeSettings, Probed};
+
+use super::{Container, Context, Effect, Replica};
+use crate::simulation::event::{Event, ReplicaTimer};
+use crate::vocabulary::{Observed, StartupChange};
+
+fn note(change: StartupChange, cx: &mut Context<'_>) {
+    if cx.node.startup.is_some() {
+        cx.emit(Effect::Observe(Observed::Startup(change)));
+    }
+}
+
+impl Replica {
+    /// The process was up before the run began. It restarts if it could not have passed its startup probe.
+    pub(super) fn resume(&mut self, connected: bool, cx: &mut Context<'_>) {
+        self.resume_probes(cx);
+        cx.emit(Effect::Initialise);
+        if !connected && cx.node.startup.is_some() && self.settings.startup_probe {
+            return self.restart_after(Span::ZERO, cx);
+        }
+        note(StartupChange::Done, cx);
+        if !connected {
+            cx.emit(Effect::OpenConnections);
+        }
+    }
+
+    pub(super) fn started(&mut self, cx: &mut Context<'_>) {
+        self.starts += 1;
+        self.stop_probes(cx);
+        let Some(startup) = &cx.node.startup else {
+            self.container = Container::Serving;
+            cx.emit(Effect::Register);
+            cx.emit(Effect::Initialise);
+            cx.emit(Effect::OpenConnections);
+            return self.finish_startup(cx);
+        };
+        self.container = Container::Booting;
+        cx.emit(Effect::Initialise);
+        note(StartupChange::Begun, cx);
+        let (process, starts) = (self.process, self.starts);
+        let key = DrawKey::ordinal(u64::from(starts));
+        let boot = startup
+            .takes
+            .sample(cx.luck.draw(cx.entity, Purpose::Boot, key));
+        cx.emit(Effect::Schedule(boot, Event::Booted { process, starts }));
+        if self.settings.startup_probe {
+            let delay = self.startup.started(cx.now, &startup.probe);
+            self.schedule_startup_probe(delay, cx);
+        } else {
+            self.finish_startup(cx);
+        }
+    }
+
+    pub(super) fn exited(&mut self, cx: &mut Context<'_>) {
+        self.starts += 1;
+        self.container = Container::Down;
+        note(StartupChange::Stopped, cx);
+        self.stop_probes(cx);
+        if self.is_terminating() {
+            self.set_timer(Span::ZERO, ReplicaTimer::Drain(self.generation), cx);
+        }
+    }
+
+    pub(super) fn booted(&mut self, cx: &mut Context<'_>) {
+        self.container = Container::Connecting;
+        cx.emit(Effect::OpenConnections);
+        if !self.settings.startup_probe {
+            self.listen(cx);
+        }
+    }
+
+    fn schedule_startup_probe(&self, wait: Span, cx: &mut Context<'_>) {
+        let (process, starts) = (self.process, self.starts);
+        cx.emit(Effect::Schedule(wait, Event::Probe { process, starts }));
+    }
+
+    /// True for a probe that finds the process booting when its initial delay ends. That probe does not count, so a boot may take
+    /// `delay + period x failures`, the limit that the Kubernetes documentation states.
+    pub(super) fn is_early(&self, delay: Span, cx: &Context<'_>) -> bool {
+        self.container == Container::Booting && cx.now <= cx.up_since + delay
+    }
+
+    pub(super) fn probe_startup(&mut self, connected: bool, cx: &mut Context<'_>) {
+        let settings = probe_settings(cx);
+        if self.is_early(settings.delay, cx) {
+            return self.schedule_startup_probe(settings.period, cx);
+        }
+        let responds = self.container == Container::Connecting && !cx.condition.stands_still();
+        match self
+            .startup
+            .probed(responds && connected, cx.now, &settings)
+        {
+            Probed::Serves => {
+                self.finish_startup(cx);
+                self.listen(cx);
+            }
+            Probed::Again(wait) => self.schedule_startup_probe(wait, cx),
+            Probed::Restart(wait) => {
+                note(StartupChange::GivenUp, cx);
+                cx.emit(Effect::EndPauses);
+                self.restart_after(wait, cx);
+            }
+        }
+    }
+
+    /// Hands the process over to its readiness and liveness probes.
+    fn finish_startup(&mut self, cx: &mut Context<'_>) {
+        self.is_new = false;
+        self.start_probes(cx);
+    }
+
+    fn listen(&mut self, cx: &mut Context<'_>) {
+        self.container = Container::Serving;
+        cx.emit(Effect::Status(cx.condition.status()));
+        note(StartupChange::Done, cx);
+        cx.emit(Effect::Register);
+    }
+
+    /// Kills the process, and restarts it after the backoff.
+    pub(super) fn kill(&mut self, cx: &mut Context<'_>) {
+        let wait = self
+            .startup
+            .killed(cx.now - cx.up_since, &probe_settings(cx));
+        cx.emit(Effect::EndPauses);
+        self.restart_after(wait, cx);
+    }
+
+    pub(super) fn restart_after(&mut self, wait: Span, cx: &mut Context<'_>) {
+        // The exit counts as a stop. A process that is already down counts one too, which cancels its earlier restart.
+        let (process, starts) = (self.process, self.starts + 1);
+        if self.container == Container::Down {
+            self.starts = starts;
+        }
+        cx.emit(Effect::Stop);
+        cx.emit(Effect::Schedule(wait, Event::Restart { process, starts }));
+    }
+}
+
+fn probe_settings(cx: &Context<'_>) -> ProbeSettings {
+    let startup = cx.node.startup.as_ref();
+    startup.map_or(ProbeSettings::KUBERNETES, |own| own.probe)
+}

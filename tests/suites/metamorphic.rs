@@ -1,0 +1,168 @@
+//! Metamorphic properties over random designs: relations between two runs that must hold whatever the exact results are.
+//!
+//! The default run samples a few designs for each property, and `--full` takes many more.
+
+use netsplit_tests::dice::Dice;
+use netsplit_tests::{is_full, labs};
+use rayon::prelude::*;
+use serde_json::{Value, json};
+
+/// Checks a property on each random design.
+fn for_each_design(property: impl Fn(&Value, &mut Dice) + Sync) {
+    let designs: u64 = if is_full() { 400 } else { 24 };
+    (0..designs).into_par_iter().for_each(|seed| {
+        let mut dice = Dice::new(seed);
+        property(&design(&mut dice), &mut dice);
+    });
+}
+
+/// A lightly loaded service and its store during a rollout.
+///
+/// Nothing here detects a defect. An analysis or an HTTP probe may rightly contain a bad release better than a mediocre one.
+fn design(dice: &mut Dice) -> Value {
+    let mut app = json!({
+        "kind": "service",
+        "replicas": dice.between(2, 5),
+        "handlers": { "any": [{ "work": "exp(10ms)" }, { "call": "db" }] },
+    });
+    let rollouts = [
+        json!({}),
+        json!({ "max_surge": 0, "max_unavailable": 1 }),
+        json!({ "strategy": "recreate" }),
+        json!({ "strategy": "blue-green" }),
+    ];
+    let startups = [
+        json!({ "takes": "700ms", "period": "300ms", "failures": 9 }),
+        json!({ "takes": "700ms", "probe": false }),
+    ];
+    for (key, value) in [
+        ("rollout", dice.pick(&rollouts)),
+        ("startup", dice.pick(&startups)),
+        (
+            "shutdown",
+            json!({ "delay": dice.pick(&["0s", "200ms", "2s"]) }),
+        ),
+        ("readiness", json!({ "check": "tcp", "period": "400ms" })),
+        ("remove_exited", json!(true)),
+    ] {
+        if dice.chance(0.4) {
+            app[key] = value;
+        }
+    }
+    json!({
+        "v": 1, "duration": "12s", "warm_up": "0s", "cool_down": "1s",
+        "nodes": { "users": { "kind": "client" }, "app": app, "db": { "kind": "store" } },
+        "calls": { "users->app": { "timeout": "300ms", "balance": dice.pick(&["random", "round-robin"]) } },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "30/s" } },
+        "faults": [{ "fault": "rollout", "at": "2s", "target": "app", "boot": format!("{}ms", dice.between(100, 1500)) }],
+    })
+}
+
+/// Metrics of a design after some changes, which are an object of paths and values.
+fn measure<const N: usize>(design: &Value, changes: &Value, ids: [&str; N]) -> [f64; N] {
+    let mut document = labs::document(design.clone());
+    for (path, value) in changes.as_object().expect("an object") {
+        document.set(path, value.clone()).expect("a valid path");
+    }
+    let metrics = labs::run(&document, 1).summary.metrics.clone();
+    ids.map(|id| {
+        let value = metrics
+            .iter()
+            .find(|own| own.id == id)
+            .and_then(|own| own.value);
+        value.unwrap_or_else(|| panic!("no {id} after {changes} in {design}"))
+    })
+}
+
+#[test]
+fn a_worse_release_never_scores_better() {
+    for_each_design(|design, _| {
+        for (path, values) in [
+            ("faults.0.errors", [json!("0%"), json!("1%"), json!("30%")]),
+            ("faults.0.slowdown", [json!(1), json!(1.1), json!(30)]),
+        ] {
+            let [good, worse, worst] =
+                values.map(|value| measure(design, &json!({ path: value }), ["availability"])[0]);
+            assert!(
+                good >= worse && worse > worst,
+                "{path}: {good}, {worse}, {worst} in {design}"
+            );
+        }
+    });
+}
+
+/// Changes that are neutral, or too small to matter.
+fn negligible_changes(design: &Value) -> Vec<Value> {
+    let app = &design["nodes"]["app"];
+    let replicas = &app["replicas"];
+    let rescale =
+        json!({ "fault": "set", "at": "1s", "path": "nodes.app.replicas", "value": replicas });
+    let mut all = vec![
+        json!({ "faults.0.errors": "0.0001%" }),
+        json!({ "faults.0.slowdown": 1.000_001 }),
+        json!({ "faults": [design["faults"][0], rescale] }),
+        json!({ "nodes.app.autoscale": { "min": replicas, "max": replicas, "period": "1s" } }),
+        json!({ "nodes.app.endpoint_delay": "500.001ms" }),
+        json!({ "nodes.app.liveness": { "check": "tcp", "period": "1s", "failures": 1000 } }),
+        json!({ "nodes.app.warm_up": { "factor": 1 } }),
+        json!({ "nodes.app.out_of_memory": { "requests": 10_000 } }),
+    ];
+    let unavailable = replicas.as_u64().expect("a count") - 1;
+    if app["startup"].is_null() {
+        all.push(json!({ "nodes.app.startup": { "takes": "0s" } }));
+    }
+    if app["shutdown"].is_null() {
+        all.push(json!({ "nodes.app.shutdown": { "grace": "0s" } }));
+    }
+    if app["shutdown"].is_null() && app["rollout"].is_null() {
+        all.push(
+            json!({ "nodes.app.rollout": { "max_surge": 0, "max_unavailable": unavailable } }),
+        );
+    }
+    all
+}
+
+#[test]
+fn a_neutral_or_tiny_change_does_not_switch_the_mechanism() {
+    const IDS: [&str; 4] = ["availability", "rollout_time", "updated_replicas", "cost"];
+    for_each_design(|design, _| {
+        let before = measure(design, &json!({}), IDS);
+        for changes in negligible_changes(design) {
+            let after = measure(design, &changes, IDS);
+            let is_close = before
+                .iter()
+                .zip(after)
+                .all(|(one, other)| (one - other).abs() <= 0.01 * one);
+            assert!(
+                is_close,
+                "{changes}: {before:?} became {after:?} in {design}"
+            );
+        }
+    });
+}
+
+#[test]
+fn cost_equals_replicas_times_price() {
+    for_each_design(|design, dice| {
+        let [app_price, db_price, replicas] =
+            [(1, 99), (100, 999), (3, 5)].map(|(low, high)| dice.between(low, high));
+        let mode = dice.pick(&["leader-follower", "raft", "multi-leader"]);
+        let app = design["nodes"]["app"]["replicas"]
+            .as_f64()
+            .expect("a count");
+        let expected = app * f64::from(app_price) + f64::from(replicas * db_price);
+        // A rollout without a strategy has no surge, so it adds no cost.
+        let changes = json!({
+            "nodes.app.price": format!("${app_price}"),
+            "nodes.app.rollout": null,
+            "nodes.db.price": format!("${db_price}"),
+            "nodes.db.replication": { "mode": mode, "replicas": replicas },
+            "faults.0.target": dice.pick(&["app", "db"]),
+        });
+        let [cost] = measure(design, &changes, ["cost"]);
+        assert!(
+            (cost - expected).abs() < 1e-6,
+            "{changes}: {cost}, expected {expected} in {design}"
+        );
+    });
+}
