@@ -244,12 +244,12 @@ impl Simulation {
             } => self.wake_gate((process, route), gate, number),
             Event::HealthCheck(check, number) => self.send_health_check(check, number),
             Event::Booted { process, starts } => {
-                replicas::step(self, process, Input::Booted { starts })
+                replicas::step(self, process, Input::Booted { starts });
             }
             Event::Probe { process, starts } => replicas::probe_startup(self, process, starts),
             Event::Kubelet(id, stage) => replicas::step(self, id.process, Input::Probe(id, stage)),
             Event::Restart { process, starts } => {
-                replicas::step(self, process, Input::Restart { starts })
+                replicas::step(self, process, Input::Restart { starts });
             }
             Event::Crash {
                 process,
