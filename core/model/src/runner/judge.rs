@@ -75,7 +75,9 @@ fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
             recording.sampled
         )
     });
-    sampled.into_iter().chain(planned).chain(later).collect()
+    let all = sampled.into_iter().chain(planned).chain(later);
+    all.chain(super::model_limits::notices(plan, recording))
+        .collect()
 }
 
 /// By fault: the time at which a deployment controller completed, rolled back or superseded its rollout.

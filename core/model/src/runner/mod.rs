@@ -5,6 +5,7 @@ mod judge;
 pub(crate) mod measured;
 #[cfg(test)]
 mod memory_tests;
+mod model_limits;
 
 #[doc(hidden)]
 pub use judge::objective_of;

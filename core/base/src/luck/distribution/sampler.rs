@@ -87,7 +87,8 @@ impl Sampler {
     }
 
     /// Mean in seconds; `None` if it is infinite.
-    pub(super) fn mean(&self) -> Option<f64> {
+    #[doc(hidden)]
+    pub fn mean(&self) -> Option<f64> {
         let mut total = 0.0;
         for part in &self.parts {
             total += part.share * (part.offset.0 as f64 + part.law.mean()?);

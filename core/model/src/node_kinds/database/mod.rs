@@ -21,6 +21,21 @@ mod settings;
 #[cfg(test)]
 mod tests;
 
+use netsplit_engine::plan::NodeSettings;
+use netsplit_machines::transactions::database::Isolation;
+
 pub(crate) use observer::races::{Access, RaceKind, accesses, races};
 pub(super) use observer::{DATABASES, surviving_commits};
 pub(super) use settings::{nodes_with_rows, outboxes};
+
+/// True for a database with serializable snapshot isolation, which real databases implement with predicate locks.
+pub(crate) fn needs_predicate_locks(node: &NodeSettings) -> bool {
+    node.machine_as::<settings::Settings>()
+        .is_some_and(|own| own.isolation == Isolation::SerializableSnapshot)
+}
+
+/// True for a database that an orchestrator calls.
+pub(crate) fn has_coordinators(node: &NodeSettings) -> bool {
+    node.machine_as::<settings::Settings>()
+        .is_some_and(|own| !own.coordinators.is_empty())
+}

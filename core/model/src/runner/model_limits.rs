@@ -1,0 +1,240 @@
+//! Notices of the simplifications in `docs/limits.md` that a run depends on.
+//!
+//! Each limit is reported once, with the first node or call at which the run meets it.
+
+use netsplit_engine::kernel::{Effect, LinkProfile};
+use netsplit_engine::plan::{Plan, RouteSettings};
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::{DeploymentChange, HealthChange, Observed};
+
+use crate::node_kinds::database;
+use crate::policies::connects_per_attempt;
+
+/// The payload of one TCP segment on Ethernet, in bytes.
+const SEGMENT: u64 = 1460;
+
+/// A queue of this many requests needs significant memory.
+const LONG_QUEUE: u32 = 10_000;
+
+/// Whether a run meets a limit at a call, and the consequence.
+type CallLimit = (fn(&Call<'_>) -> bool, &'static str);
+
+/// Whether a run meets a limit at the node with this index, and the consequence.
+type NodeLimit = (fn(&Plan, &Recording, usize) -> bool, &'static str);
+
+const CALL_LIMITS: [CallLimit; 6] = [
+    (
+        |call| call.is_lossy && call.is_multiplexed(),
+        "congestion control is not modelled, so the tail latency of a busy multiplexed connection under packet loss can be many times too low",
+    ),
+    (
+        |call| {
+            call.is_lossy && call.settings.request_size.max(call.settings.response_size) > SEGMENT
+        },
+        "each message is one packet, so packet loss delays large messages less often than on a real network",
+    ),
+    (
+        |call| call.is_lossy && call.has_long_round_trip,
+        "the retransmission timeout does not adapt to the round-trip time, so lost packets are resent too early; raise `network.retransmit`",
+    ),
+    (
+        |call| call.is_lossy && connects_per_attempt(call.settings),
+        "a lost handshake packet is resent after `network.retransmit`, whereas Linux waits 1 s, so new connections open too quickly",
+    ),
+    (
+        |call| call.settings.connect_round_trips > 2 && connects_per_attempt(call.settings),
+        "TLS session resumption is not modelled, so every request pays for a full handshake",
+    ),
+    (
+        |call| {
+            call.is_silenced
+                && call.settings.has_pool
+                && call.settings.timeout.or(call.settings.deadline).is_none()
+        },
+        "keepalive pings are not modelled, so a call without a timeout never detects a dead connection",
+    ),
+];
+
+const NODE_LIMITS: [NodeLimit; 6] = [
+    (
+        has_scaled_up,
+        "the autoscaler gets metrics without delay and never waits for cluster capacity, so a real scale-up takes longer",
+    ),
+    (
+        |plan, recording, node| {
+            let is_kill = |what: &Observed| {
+                matches!(
+                    what,
+                    Observed::Health {
+                        change: HealthChange::Killed,
+                        ..
+                    }
+                )
+            };
+            plan.settings[0].nodes[node].liveness.is_some()
+                && has_observed(plan, recording, node, is_kill)
+        },
+        "a failed liveness probe kills the replica at once, whereas Kubernetes waits up to the grace period, so a real restart can take longer",
+    ),
+    (
+        exceeds_cpu_request,
+        "replicas use more CPU than they request, and contention with other pods is not modelled, so they would be slower on a busy machine",
+    ),
+    (
+        |plan, recording, node| {
+            let is_long = recording
+                .windows
+                .get(node)
+                .is_some_and(|own| own.queue_max >= LONG_QUEUE);
+            is_long && plan.settings[0].nodes[node].max_requests.is_none()
+        },
+        "10,000 or more requests are queued, and their memory is not modelled, so a real process might run out of memory",
+    ),
+    (
+        |plan, _, node| database::needs_predicate_locks(&plan.settings[0].nodes[node]),
+        "predicate locks are not modelled, so real transactions that scan a table abort more often",
+    ),
+    (
+        |plan, recording, node| {
+            let is_branch = |what: &Observed| matches!(what, Observed::Commitment { .. });
+            database::has_coordinators(&plan.settings[0].nodes[node])
+                && has_observed(plan, recording, node, is_branch)
+        },
+        "2PC branches do not count towards the thread limit, so a real database saturates earlier",
+    ),
+];
+
+/// The notices of a run.
+pub(super) fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
+    let topology = &plan.shape.topology;
+    let routes = 0..topology.routes.len();
+    let calls: Vec<_> = routes
+        .filter_map(|route| Call::new(plan, recording, route))
+        .collect();
+    let mut notices = Vec::new();
+    let mut add = |name: &str, text: &str| notices.push(format!("Model limit at {name}: {text}."));
+    for (applies, text) in CALL_LIMITS {
+        if let Some(call) = calls.iter().find(|call| applies(call)) {
+            add(call.name, text);
+        }
+    }
+    for (applies, text) in NODE_LIMITS {
+        if let Some(node) = (0..topology.nodes.len()).find(|node| applies(plan, recording, *node)) {
+            add(&topology.nodes[node].name, text);
+        }
+    }
+    notices
+}
+
+/// A call that the run has used, with the conditions on its stream links.
+struct Call<'a> {
+    name: &'a str,
+    settings: &'a RouteSettings,
+    is_lossy: bool,
+    has_long_round_trip: bool,
+    /// True if a network partition or a lost host ends connections without a reset.
+    is_silenced: bool,
+}
+
+impl<'a> Call<'a> {
+    fn new(plan: &'a Plan, recording: &Recording, index: usize) -> Option<Self> {
+        recording.routes.get(index).filter(|own| own.was_used())?;
+        let (shape, route) = (&plan.shape, &plan.shape.routes[index]);
+        let end = shape
+            .routes
+            .get(index + 1)
+            .map_or(shape.link_profiles.len() as u32, |next| next.first_link);
+        let links = route.first_link..end;
+        let mut profiles = Vec::new();
+        for profile in &shape.link_profiles[links.start as usize..end as usize] {
+            if !profiles.contains(profile) {
+                profiles.push(*profile);
+            }
+        }
+        let any_link = |test: fn(&LinkProfile) -> bool| {
+            plan.settings.iter().any(|settings| {
+                profiles
+                    .iter()
+                    .any(|own| test(&settings.profiles[*own as usize]))
+            })
+        };
+        let (mut is_lossy, mut is_silenced) = (any_link(|link| link.loss > 0.0), false);
+        for fault in plan
+            .faults
+            .iter()
+            .filter(|own| own.from < recording.end && own.does_something())
+        {
+            // The target of a fault such as `leader:db` is not in the plan.
+            let hits = || {
+                fault.dynamic_target.is_some() && shape.traits[route.to as usize].is_store
+                    || fault.links.iter().any(|link| links.contains(link))
+                    || fault
+                        .processes
+                        .iter()
+                        .any(|own| shape.processes[*own as usize].node == route.to)
+            };
+            match fault.effect {
+                Some(Effect::Loss { .. }) => is_lossy = is_lossy || hits(),
+                Some(Effect::Cut | Effect::HostDown) if plan.settings[0].routes[index].has_pool => {
+                    is_silenced = is_silenced || hits()
+                }
+                _ => {}
+            }
+        }
+        Some(Self {
+            name: &shape.topology.routes[index].name,
+            settings: &plan.settings[0].routes[index],
+            is_lossy: is_lossy && any_link(|link| link.stream),
+            has_long_round_trip: is_lossy && any_link(has_long_round_trip),
+            is_silenced,
+        })
+    }
+
+    fn is_multiplexed(&self) -> bool {
+        self.settings
+            .gates
+            .iter()
+            .flatten()
+            .any(|gate| gate.multiplexes())
+    }
+}
+
+/// Linux adds the round-trip time to its minimum timeout, which matters from about half of that minimum.
+fn has_long_round_trip(link: &LinkProfile) -> bool {
+    link.latency
+        .mean()
+        .is_some_and(|one_way| 4.0 * one_way > link.retransmit.as_secs())
+}
+
+fn has_observed(
+    plan: &Plan,
+    recording: &Recording,
+    node: usize,
+    test: fn(&Observed) -> bool,
+) -> bool {
+    let processes = plan.shape.topology.nodes[node].processes();
+    recording
+        .observations
+        .iter()
+        .any(|seen| processes.contains(&seen.process) && test(&seen.what))
+}
+
+fn has_scaled_up(plan: &Plan, recording: &Recording, node: usize) -> bool {
+    let is_up = |what: &Observed| matches!(what, Observed::Deployment(DeploymentChange::Scaled { from, to }) if to > from);
+    let mut autoscaled = plan
+        .deployments
+        .iter()
+        .filter(|own| own.autoscale.is_some());
+    autoscaled.any(|own| usize::from(own.node) == node)
+        && has_observed(plan, recording, node, is_up)
+}
+
+fn exceeds_cpu_request(plan: &Plan, recording: &Recording, node: usize) -> bool {
+    let both = plan.settings[0].nodes[node]
+        .cpu
+        .zip(recording.cpus.get(&(node as u16)));
+    both.is_some_and(|(cpu, series)| {
+        let guaranteed = cpu.request / cpu.capacity();
+        guaranteed < 1.0 && series.window.used > series.window.available.scaled(guaranteed)
+    })
+}
