@@ -24,6 +24,10 @@ use crate::vocabulary::{BreakerState, Cause, EndpointChange, Feedback, Outcome};
 /// The most gates that a call may have.
 pub const GATES: usize = 4;
 
+/// Index of the bulkhead among the gates of a call.
+#[doc(hidden)]
+pub const BULKHEAD: usize = 1;
+
 /// Index of the circuit breaker among the gates of a call.
 pub(crate) const BREAKER: usize = 2;
 
@@ -94,6 +98,18 @@ pub struct Connection {
     pub call: CallId,
     /// The process, counted among those of the callee.
     pub callee: u32,
+}
+
+/// The result of load balancing among the instances that are below their concurrency limit.
+#[doc(hidden)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Assignment {
+    /// The attempt must use this instance, which may be at its limit.
+    Instance(u32),
+    /// Every usable instance is at its limit.
+    Saturated,
+    /// No instance is usable.
+    Unavailable,
 }
 
 /// A policy that attempts must pass, of one calling process on one route.
@@ -201,6 +217,18 @@ pub trait Caller {
     /// Picks the instance for the attempt that asks, if any is listed. It is one of `broken` only if there is no other.
     fn choose(&mut self, _broken: &[u32]) -> Option<u32> {
         Some(0)
+    }
+
+    /// Picks an instance outside `saturated` for a call. Backups replace saturated instances only if the call cannot wait.
+    #[doc(hidden)]
+    fn assign(&mut self, _: CallId, _saturated: &[u32], _may_wait: bool) -> Assignment {
+        Assignment::Instance(0)
+    }
+
+    /// The client and the user behind the attempt that asks, unless that user sends only one request.
+    #[doc(hidden)]
+    fn returning_user(&self) -> Option<(u16, u32)> {
+        None
     }
 
     /// True if the attempt that asks is a retry or a hedged attempt.

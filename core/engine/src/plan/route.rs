@@ -102,12 +102,24 @@ pub struct HostRules {
     pub retry: RetryHost,
     /// Number of the callee's last processes that are chosen only if no other can be.
     pub backups: u32,
+    /// Only every nth retry follows `retry`; the others go to the same process.
+    pub redispatch: u32,
+    /// The outcomes after which a retry waits for its backoff; all if `None`.
+    pub backoff_on: Option<Outcomes>,
+    /// True if an error response counts for outlier detection only when it is retried.
+    pub ejects_retried_only: bool,
 }
 
 impl HostRules {
     /// Rules with these values.
     pub const fn new(retry: RetryHost, backups: u32) -> Self {
-        Self { retry, backups }
+        Self {
+            retry,
+            backups,
+            redispatch: 1,
+            backoff_on: None,
+            ejects_retried_only: false,
+        }
     }
 }
 

@@ -15,7 +15,7 @@ mod faults;
 mod global;
 pub(crate) mod goals;
 pub(crate) mod health;
-mod hosts;
+pub(crate) mod hosts;
 mod layout;
 mod links;
 mod message_times;

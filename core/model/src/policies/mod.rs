@@ -13,8 +13,11 @@ pub mod limiter;
 use netsplit_base::params::{Issues, Path};
 use netsplit_engine::gate::Gates;
 use netsplit_engine::observer::Observer;
+use netsplit_engine::plan::RouteSettings;
 
 use crate::scenario::Call;
+pub(crate) use bulkhead::InstanceLimits;
+pub(crate) use limiter::UserLimit;
 
 /// Observers of gates.
 pub const OBSERVERS: &[Observer] = &[
@@ -37,4 +40,11 @@ pub fn check(call: &Call, path: &Path, issues: &mut Issues) {
     limiter::check(call, path, issues);
     connections::check(call, path, issues);
     breaker::check(call, path, issues);
+}
+
+/// True if every attempt of a call opens a new connection.
+pub(crate) fn connects_per_attempt(route: &RouteSettings) -> bool {
+    route
+        .gate_as::<connections::Settings>()
+        .is_some_and(|pool| !pool.reuse)
 }

@@ -6,8 +6,9 @@ use std::sync::Arc;
 use netsplit_base::luck::{Draw, DrawKey, Purpose};
 use netsplit_base::time::{Instant, Span};
 
-use crate::gate::{Admission, BREAKER, Caller, Connection, GATES, Gate};
+use crate::gate::{Admission, Assignment, BREAKER, Caller, Connection, GATES, Gate};
 use crate::packet::CallId;
+use crate::plan::Load;
 use crate::recording::Asked;
 use crate::simulation::event::Event;
 use crate::simulation::run::Simulation;
@@ -121,6 +122,19 @@ impl Caller for Context<'_> {
         self.run.choose_for_pool(self.call, broken)
     }
 
+    fn assign(&mut self, call: CallId, saturated: &[u32], may_wait: bool) -> Assignment {
+        self.run
+            .assign_host(call, saturated, may_wait)
+            .unwrap_or(Assignment::Unavailable)
+    }
+
+    fn returning_user(&self) -> Option<(u16, u32)> {
+        let request = Some(self.request).filter(|own| *own != NO_REQUEST)?;
+        let (client, user, _) = self.run.recorder.sender_of(request);
+        let workload = self.run.settings.nodes[client as usize].workload.as_ref()?;
+        (!matches!(workload.load, Load::Open { users: 0, .. })).then_some((client, user))
+    }
+
     fn is_repeat(&self) -> bool {
         let call = self.run.calls.get(self.call);
         call.is_some_and(|call| call.attempt > 0)
@@ -225,7 +239,10 @@ impl Simulation {
         let has_passed_breaker = call.breaker_ticket.is_some();
         for gate in from..GATES {
             let route = &self.settings.routes[caller.1 as usize];
-            if route.gates[gate].is_none() || gate == BREAKER && has_passed_breaker {
+            if route.gates[gate].is_none()
+                || gate == BREAKER && has_passed_breaker
+                || tickets.get(gate).is_some()
+            {
                 continue;
             }
             let covers_call = gate == BREAKER && route.breaker_counts_calls;

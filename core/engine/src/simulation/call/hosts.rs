@@ -1,19 +1,94 @@
 //! Host rules: the process that a retry goes to, backup processes, and calls that have no process left.
 
+use crate::gate::{Assignment, BULKHEAD};
 use crate::packet::CallId;
 use crate::plan::{HostRules, RetryHost};
 use crate::simulation::run::Simulation;
+use crate::simulation::state::call::{Attempt, Call};
+use crate::simulation::state::listings::restrict;
+use crate::vocabulary::Outcome;
 
 impl Simulation {
     /// The process that a retry must go to again, with a request counted to it. A hedged attempt is balanced as usual.
     pub(super) fn choose_same_host(&mut self, id: CallId, rules: HostRules) -> Option<u32> {
-        let call = self.calls.get(id)?;
-        let is_retry = call.in_flight.count() == 0 && !self.policies.tried(id).is_empty();
-        (rules.retry == RetryHost::Same && is_retry).then(|| {
+        let call = *self.calls.get(id)?;
+        (call.in_flight.count() == 0 && self.retries_same_host(id, &call, rules)).then(|| {
             let load_balancer = self.policies.load_balancer(call.process, call.route);
             load_balancer.bind(call.callee);
             call.callee
         })
+    }
+
+    /// True if the next retry goes to the process that failed last. A process that is known to be down causes an early redispatch.
+    pub(super) fn retries_same_host(&mut self, id: CallId, call: &Call, rules: HostRules) -> bool {
+        if self.policies.tried(id).is_empty() {
+            return false;
+        }
+        rules.retry == RetryHost::Same
+            || u32::from(call.made()) % rules.redispatch.max(1) > 0
+                && self
+                    .excluded(call.process, call.route)
+                    .is_some_and(|down| !down.contains(&call.callee))
+    }
+
+    /// Applies the rules to a failed attempt, before it is counted as ended.
+    ///
+    /// A call that retries on the same process keeps its slot there during the backoff, as in HAProxy. Otherwise a dead process would
+    /// look idle, and least-connections balancing would prefer it.
+    #[cold]
+    pub(super) fn prepare_retry(
+        &mut self,
+        id: CallId,
+        rules: HostRules,
+        mut ended: Attempt,
+        outcome: Outcome,
+    ) -> Attempt {
+        let Some(&call) = self.calls.get(id) else {
+            return ended;
+        };
+        let settings = &self.settings.routes[call.route as usize];
+        let entity = self.shape.routes[call.route as usize].entity;
+        let is_retried = call
+            .wait_before_retry(outcome, settings, self.luck, entity)
+            .is_some();
+        let is_response = !matches!(outcome, Outcome::Refused | Outcome::Timeout);
+        ended.is_excused = rules.ejects_retried_only && is_response && !is_retried;
+        let is_last = !call.is_pending() && call.callee == ended.callee;
+        if is_retried && is_last && self.retries_same_host(id, &call, rules) {
+            self.policies
+                .keep_slot(id, &call, ended.tickets.take(BULKHEAD));
+        }
+        ended
+    }
+
+    /// Picks a process outside `saturated`, without counting a request to it. Returns `None` if no process is usable.
+    pub(super) fn assign_host(
+        &mut self,
+        id: CallId,
+        saturated: &[u32],
+        may_wait: bool,
+    ) -> Option<Assignment> {
+        let call = self.calls.get(id)?;
+        let (process, route) = (call.process, call.route);
+        let settings = &self.settings.routes[route as usize];
+        if saturated.is_empty() || settings.has_primary && settings.needs_leader(call.context.verb)
+        {
+            return self.choose_for_pool(id, &[]).map(Assignment::Instance);
+        }
+        let rules = settings.hosts.filter(|_| may_wait);
+        let mut unusable = self.excluded(process, route)?;
+        if let Some(rules) = rules {
+            unusable = self.narrow_hosts(id, rules, unusable)?;
+        }
+        let (first, end) = self.shape.routes[route as usize].endpoints;
+        let avoid = restrict(&unusable, usize::MAX, saturated, None)?;
+        if avoid.len() >= (end - first) as usize {
+            return Some(Assignment::Saturated);
+        }
+        Some(
+            self.choose_for_pool(id, &avoid)
+                .map_or(Assignment::Saturated, Assignment::Instance),
+        )
     }
 
     /// Adds the processes that the rules exclude to `avoid`, in ascending order. Returns `None` if no process is left.
@@ -59,21 +134,15 @@ impl Simulation {
 
     /// Remembers the process that was chosen for an attempt.
     pub(super) fn note_host(&mut self, id: CallId, rules: HostRules, callee: u32) {
-        let Some((process, route, _)) = self.calls.get(id).map(super::Call::by) else {
+        let Some((process, route, _)) = self.calls.get(id).map(Call::by) else {
             return;
         };
-        if matches!(rules.retry, RetryHost::Same | RetryHost::Untried) {
+        if matches!(rules.retry, RetryHost::Same | RetryHost::Untried) || rules.redispatch > 1 {
             self.policies.note_tried(id, callee);
         }
         let now = self.local_now(process);
         if let Some(ejection) = self.policies.ejection(&self.settings, process, route) {
             ejection.sent(now, callee);
         }
-    }
-
-    /// True if a retry would find a process. Proxies give up at once when every process is ejected or has been tried.
-    pub(super) fn has_host_for_retry(&mut self, id: CallId, rules: HostRules) -> bool {
-        let is_bound = rules.retry == RetryHost::Same && !self.policies.tried(id).is_empty();
-        is_bound || self.narrow_hosts(id, rules, Vec::new()).is_some()
     }
 }

@@ -133,6 +133,11 @@ impl Simulation {
         if is_late {
             return self.end(id, Outcome::Timeout, 0);
         }
+        if call.attempt > 0
+            && let Some(tickets) = self.policies.release_slot(id, call)
+        {
+            return self.pass_gates(id, tickets, 0);
+        }
         if self.settings.routes[route as usize].has_gates() {
             self.pass_gates(id, Tickets::default(), 0);
         } else {
@@ -300,7 +305,7 @@ impl Simulation {
         let Some(call) = self.calls.get_mut(id) else {
             return;
         };
-        let Some(ended) = call.in_flight.take(attempt) else {
+        let Some(mut ended) = call.in_flight.take(attempt) else {
             return;
         };
         match call.caller {
@@ -323,6 +328,11 @@ impl Simulation {
             let tickets = Tickets::default();
             self.forget_attempt(caller, Attempt { tickets, ..ended }, outcome);
             return self.redirect(id, value - 1, ended.tickets);
+        }
+        if outcome != Outcome::Success
+            && let Some(rules) = self.settings.routes[caller.1 as usize].hosts
+        {
+            ended = self.prepare_retry(id, rules, ended, outcome);
         }
         self.forget_attempt(caller, ended, outcome);
         let settings = &self.settings.routes[caller.1 as usize];
@@ -369,7 +379,6 @@ impl Simulation {
     #[inline(always)]
     fn remove_call(&mut self, id: CallId, outcome: Outcome) -> Option<Call> {
         let call = self.calls.remove(id)?;
-        self.policies.forget_tried(id);
         // A sampled run counts no duplicate writes. It needs the lineage only for saga steps, and to draw the failures of events.
         if self.calls.may_repeat()
             && (self.recorder.keeps_all()
@@ -386,6 +395,9 @@ impl Simulation {
         let Some(call) = self.remove_call(id, outcome) else {
             return;
         };
+        if let Some(tickets) = self.policies.forget_tried(id, &call) {
+            self.give_back(call.by(), tickets, outcome);
+        }
         if call.is_pending() {
             self.abandon_rest(id, &call);
         }
@@ -462,7 +474,12 @@ impl Simulation {
             .load_balancer(process, route)
             .done(attempt.callee, outcome.is_sound());
         if self.settings.routes[route as usize].eject.is_some() {
-            self.note_health(caller, attempt.callee, outcome);
+            let counted = if attempt.is_excused {
+                Outcome::Success
+            } else {
+                outcome
+            };
+            self.note_health(caller, attempt.callee, counted);
         }
         if !attempt.tickets.is_empty() {
             self.give_back(caller, attempt.tickets, outcome);
@@ -476,6 +493,7 @@ impl Simulation {
             let Some(call) = self.remove_call(id, Outcome::Refused) else {
                 continue;
             };
+            self.policies.forget_tried(id, &call);
             if let Caller::Gate(_) = call.caller {
                 self.give_up_connecting(id, &call);
                 continue;

@@ -18,13 +18,21 @@ impl Simulation {
         let Some(mut wait) = call.wait_before_retry(outcome, settings, self.luck, entity) else {
             return false;
         };
-        if outcome == Outcome::TooManyRequests && settings.heeds_retry_after {
-            wait = wait.max(Span::from_millis(u64::from(hint)));
+        let has_retry_after = outcome == Outcome::TooManyRequests && settings.heeds_retry_after;
+        if let Some(rules) = settings.hosts {
+            let moves = !self.retries_same_host(id, &call, rules);
+            // Proxies give up at once when every process is ejected or has been tried.
+            if moves && self.narrow_hosts(id, rules, Vec::new()).is_none() {
+                return false;
+            }
+            if moves && rules.redispatch > 1
+                || rules.backoff_on.is_some_and(|on| !on.contain(outcome))
+            {
+                wait = Span::ZERO;
+            }
         }
-        if let Some(rules) = settings.hosts
-            && !self.has_host_for_retry(id, rules)
-        {
-            return false;
+        if has_retry_after {
+            wait = wait.max(Span::from_millis(u64::from(hint)));
         }
         let in_time = call.deadline.left(self.local_now(call.process));
         if in_time.is_some_and(|left| left <= wait) {

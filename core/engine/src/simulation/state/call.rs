@@ -10,7 +10,7 @@ use crate::driver::TaskId;
 use crate::gate::{GATES, Ticket};
 use crate::observer::IN_TRANSIT;
 use crate::payload::{PayloadTag, SessionVersions};
-use crate::plan::RouteSettings;
+use crate::plan::{RetryHost, RouteSettings};
 use crate::vocabulary::{Outcome, Verb};
 
 /// A call that somebody waits for.
@@ -58,6 +58,8 @@ pub(crate) struct Attempt {
     pub(crate) is_second: bool,
     /// True if its callee has said that it works on it.
     pub(crate) has_begun: bool,
+    /// True if outlier detection treats its failure as a success.
+    pub(crate) is_excused: bool,
 }
 
 /// The tickets of an attempt, one for each gate that it has passed.
@@ -83,6 +85,13 @@ impl Tickets {
     /// Each ticket with the index of its gate.
     pub(crate) fn all(self) -> impl Iterator<Item = (usize, Ticket)> {
         (0..GATES).filter_map(move |gate| Some((gate, self.get(gate)?)))
+    }
+
+    /// Removes and returns the ticket of one gate.
+    pub(crate) fn take(&mut self, gate: usize) -> Self {
+        let mut taken = Self::default();
+        taken.0[gate] = self.0[gate].take();
+        taken
     }
 
     /// Removes and returns the tickets from a gate on.
@@ -253,6 +262,7 @@ impl Call {
             sent: now,
             is_second,
             has_begun: false,
+            is_excused: false,
         });
     }
 
@@ -313,7 +323,17 @@ impl Call {
             method: verb.method,
             keyed: verb.mutates && settings.knows_repetitions,
         };
-
+        // nginx never repeats a write that reached a server, whatever the response.
+        if settings
+            .hosts
+            .is_some_and(|rules| rules.retry == RetryHost::Untried)
+            && settings.retry.rules.idempotent_only
+            && verb.mutates
+            && !operation.keyed
+            && outcome != Outcome::Refused
+        {
+            return None;
+        }
         let draw = luck.draw(
             entity,
             Purpose::Jitter,

@@ -33,6 +33,14 @@ struct RouteState {
     dns: Option<Box<DnsRecord>>,
 }
 
+/// The earlier attempts of a call.
+#[derive(Default)]
+struct Tried {
+    processes: Vec<u32>,
+    /// Set while the call keeps its slot at the last process for a retry, with the tickets of that slot.
+    slot: Option<Tickets>,
+}
+
 /// A DNS response for the name of a callee.
 #[derive(Clone)]
 pub(crate) struct DnsRecord {
@@ -56,7 +64,7 @@ pub(crate) struct CallPolicies {
     configured: Vec<[bool; GATES]>,
     routes: Vec<RouteState>,
     /// The processes that a call has tried, for the calls whose retries depend on them.
-    tried: BTreeMap<CallId, Vec<u32>>,
+    tried: BTreeMap<CallId, Tried>,
     pub(crate) lists: Interned<Rc<InstanceSet>>,
 }
 
@@ -197,18 +205,38 @@ impl CallPolicies {
 
     /// The processes that a call has tried, if its retries depend on them.
     pub(crate) fn tried(&self, call: CallId) -> &[u32] {
-        self.tried.get(&call).map_or(&[], Vec::as_slice)
+        self.tried.get(&call).map_or(&[], |own| &own.processes)
     }
 
     pub(crate) fn note_tried(&mut self, call: CallId, callee: u32) {
-        self.tried.entry(call).or_default().push(callee);
+        self.tried.entry(call).or_default().processes.push(callee);
     }
 
+    /// Counts a call as outstanding at its last process until [`Self::release_slot`].
+    pub(crate) fn keep_slot(&mut self, id: CallId, call: &Call, tickets: Tickets) {
+        self.load_balancer(call.process, call.route)
+            .bind(call.callee);
+        self.tried.entry(id).or_default().slot = Some(tickets);
+    }
+
+    /// Returns the tickets of the slot that a call has kept, if any.
+    #[inline(never)]
+    pub(crate) fn release_slot(&mut self, id: CallId, call: &Call) -> Option<Tickets> {
+        let tickets = self.tried.get_mut(&id)?.slot.take()?;
+        self.load_balancer(call.process, call.route)
+            .done(call.callee, true);
+        Some(tickets)
+    }
+
+    /// Forgets a call that has ended, and releases its slot.
     #[inline]
-    pub(crate) fn forget_tried(&mut self, call: CallId) {
-        if !self.tried.is_empty() {
-            self.tried.remove(&call);
+    pub(crate) fn forget_tried(&mut self, id: CallId, call: &Call) -> Option<Tickets> {
+        if self.tried.is_empty() {
+            return None;
         }
+        let tickets = self.release_slot(id, call);
+        self.tried.remove(&id);
+        tickets
     }
 
     /// Starts a registry lookup if the endpoint list is stale, and returns its number.

@@ -1,6 +1,7 @@
 //! Bulkheads limit a caller's in-flight attempts to one callee, see [`netsplit_machines::resilience::Bulkhead`].
 
 pub mod params;
+mod per_instance;
 
 use std::any::Any;
 use std::sync::Arc;
@@ -12,6 +13,7 @@ use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::{Bulkhead, BulkheadSettings, Entry};
 
 use crate::scenario::Call;
+pub(crate) use per_instance::InstanceLimits;
 
 /// The live values of a bulkhead.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -24,7 +24,7 @@ pub(crate) struct Settings {
     pub(crate) pool: ConnectionSettings,
     pub(crate) streams: u32,
     pub(crate) per_instance: bool,
-    reuse: bool,
+    pub(crate) reuse: bool,
     lifetime: Option<Span>,
     reconnect: Option<ConnectBackoff>,
     /// True if load balancing picks an instance for every attempt of a shared pool, and not only for new connections.

@@ -1,5 +1,7 @@
 //! Client-side rate and concurrency limits, see [`RateLimiter`], [`AdaptiveLimit`] and [`AdaptiveThrottle`].
 
+mod per_user;
+
 use std::any::Any;
 use std::sync::Arc;
 
@@ -14,6 +16,7 @@ use netsplit_machines::resilience::{
 };
 
 use crate::scenario::{Adaptive, Call, LeakyBucket, Limit, Throttle, TokenBucket, Window};
+pub(crate) use per_user::UserLimit;
 
 /// The live values of a limit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -143,6 +146,14 @@ fn is_accepted(outcome: Outcome) -> bool {
 
 const REFUSED: Admission = Admission::Refused(Outcome::TooManyRequests);
 
+fn admit_by_rate(limiter: &mut RateLimiter, now: Instant, time_left: Span) -> Admission {
+    match limiter.take(now, time_left) {
+        Grant::Now => Admission::Passes(PASSED),
+        Grant::After(wait) => Admission::PassesAfter(wait, PASSED),
+        Grant::Denied(_) => REFUSED,
+    }
+}
+
 impl Gate for LimitGate {
     fn configure(&mut self, settings: &dyn GateSettings) {
         // A limit stays of its sort as long as a run lasts.
@@ -159,11 +170,7 @@ impl Gate for LimitGate {
     fn admit(&mut self, _: CallId, run: &mut dyn Caller) -> Admission {
         let now = run.local_now();
         match self {
-            Self::Rate(own) => match own.take(now, run.time_left()) {
-                Grant::Now => Admission::Passes(PASSED),
-                Grant::After(wait) => Admission::PassesAfter(wait, PASSED),
-                Grant::Denied(_) => REFUSED,
-            },
+            Self::Rate(own) => admit_by_rate(own, now, run.time_left()),
             Self::Adaptive(own, began) => {
                 if own.enter() {
                     Admission::Passes(began.keep(now))

@@ -6,7 +6,7 @@ use netsplit_base::params::{Field, Issues, Kind, Object, Param, Path, declared};
 use serde_json::{Map, Value, json};
 
 use super::{EXTENSIONS, owners, storage};
-use crate::scenario::{Scenario, VERSION, challenge, pattern, positions, unknown_keys};
+use crate::scenario::{Call, Scenario, VERSION, challenge, pattern, positions, unknown_keys};
 
 impl Scenario {
     pub(super) fn released_fields(&self) -> Value {
@@ -118,6 +118,24 @@ impl Field for Scenario {
                     .map(|(path, param)| (owners::join(prefix, &path), param)),
             );
         }
+    }
+}
+
+impl Call {
+    /// Reads a call outside a scenario. Also returns the paths of the extension keys that it sets, which a `Call` cannot hold.
+    #[doc(hidden)]
+    pub fn read_extended(value: &Value, issues: &mut Issues) -> Option<(Self, Vec<String>)> {
+        let relative = |path: &str| path.trim_start_matches("calls.call.").to_owned();
+        let mut scenario = Cow::Owned(json!({ "calls": { "call": value } }));
+        let settings = take_extensions(&mut scenario, &Path::root(), issues);
+        for issue in &mut issues.0 {
+            issue.path = relative(&issue.path);
+        }
+        let call = Self::read(&scenario["calls"]["call"], &Path::root(), issues)?;
+        Some((
+            call,
+            settings?.iter().map(|(path, _)| relative(path)).collect(),
+        ))
     }
 }
 

@@ -12,15 +12,21 @@ mod tests;
 use std::marker::PhantomData;
 
 use netsplit_base::params::{self, Field, Held, Issues, Path};
-use netsplit_engine::plan::{Settings, Shape};
+use netsplit_engine::plan::{RouteSettings, Settings, Shape};
 use serde_json::{Map, Value};
 
 use super::{Scenario, defaults};
 use crate::node_kinds::RolloutPercentages;
+use crate::planner::hosts::{EjectKeys, RetryKeys};
+use crate::policies::{InstanceLimits, UserLimit};
 pub(crate) use storage::check;
 
 /// Every extension, each as `&PhantomData::<Type>`.
 const EXTENSIONS: &[&dyn Registered] = &[
+    &PhantomData::<InstanceLimits>,
+    &PhantomData::<UserLimit>,
+    &PhantomData::<RetryKeys>,
+    &PhantomData::<EjectKeys>,
     &PhantomData::<RolloutPercentages>,
     #[cfg(test)]
     &PhantomData::<tests::PoolKeys>,
@@ -135,6 +141,21 @@ pub(super) fn keys(scenario: &Value, path: &str) -> Vec<String> {
         }
     }
     keys
+}
+
+/// The settings of the call that an owner such as `calls.app->db.retry` belongs to, unless no request uses that call.
+pub(crate) fn route_settings<'a>(
+    owner: &str,
+    shape: &Shape,
+    settings: &'a mut Settings,
+) -> Option<&'a mut RouteSettings> {
+    let name = owner.split('.').nth(1)?;
+    let route = shape
+        .topology
+        .routes
+        .iter()
+        .position(|own| own.name == name)?;
+    settings.routes.get_mut(route)
 }
 
 /// True if the count with this key may be a percentage.

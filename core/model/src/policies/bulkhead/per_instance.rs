@@ -1,0 +1,209 @@
+//! A bulkhead with a limit for each instance of the callee, like HAProxy's `maxconn` and nginx's `max_conns`.
+//!
+//! The gate picks the instance, so a frozen instance holds only its own slots. An attempt waits in the shared queue until any instance
+//! has a free slot, or in the queue of the only instance that it may use.
+
+use std::any::Any;
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use netsplit_base::params::{Issue, Issues, declare};
+use netsplit_base::time::Instant;
+use netsplit_engine::gate::{Admission, Assignment, BULKHEAD, Caller, Gate, GateSettings, Ticket};
+use netsplit_engine::packet::CallId;
+use netsplit_engine::plan::{Settings, Shape};
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_machines::resilience::BulkheadSettings;
+
+use crate::scenario::Scenario;
+use crate::scenario::extension::{Extension, route_settings};
+
+declare! {
+    /// The per-instance limits of a bulkhead.
+    pub(crate) struct InstanceLimits {
+        /// Maximum number of concurrent requests to each instance of the callee, in instance order, like `maxconn` in HAProxy and
+        /// `max_conns` in nginx. The last entry also applies to all further instances, and 0 means unlimited. Load balancing skips an
+        /// instance that is at its limit. `permits` still limits the total.
+        instance_permits: Vec<u32> = Vec::new(), @fixed;
+        /// Queues a request at the instance that load balancing picks, even if other instances are below their `instance_permits`, as
+        /// HAProxy does with hashing. Each instance then has a queue of size `queue`.
+        sticky: bool = false, @fixed;
+    }
+}
+
+impl Extension for InstanceLimits {
+    const OWNER: &'static [&'static str] = &["calls", "*", "bulkhead"];
+
+    fn apply(
+        self,
+        owner: &str,
+        _: &Scenario,
+        shape: &Shape,
+        settings: &mut Settings,
+    ) -> Result<(), Issues> {
+        let Some(route) = route_settings(owner, shape, settings) else {
+            return Ok(());
+        };
+        let problem = if self.instance_permits.is_empty() {
+            "expected at least one limit for a `sticky` bulkhead, found none"
+        } else if route.has_pool {
+            "expected a call without `connections` or `reconnect`, found a connection pool; limit each instance with `connections.size` and `connections.per_instance`"
+        } else {
+            if let Some(&total) = route.gate_as() {
+                route.gates[BULKHEAD] = Some(Arc::new(Limits {
+                    total,
+                    instances: self,
+                }));
+                route.binds = true;
+            }
+            return Ok(());
+        };
+        let (path, problem) = (format!("{owner}.instance_permits"), problem.to_owned());
+        Err(Issue { path, problem }.into())
+    }
+}
+
+#[derive(Debug)]
+struct Limits {
+    total: super::Settings,
+    instances: InstanceLimits,
+}
+
+impl GateSettings for Limits {
+    fn gate(&self, _: Instant) -> Box<dyn Gate> {
+        Box::new(InstanceGate {
+            total: self.total.0,
+            limits: self.instances.clone(),
+            instances: Vec::new(),
+            shared: VecDeque::new(),
+            admitted: VecDeque::new(),
+        })
+    }
+
+    /// Only the shared settings can change during a run.
+    fn as_any(&self) -> &dyn Any {
+        &self.total
+    }
+}
+
+/// The ticket of an attempt without a usable instance, which fails after the gates. Other tickets are instance numbers.
+const UNASSIGNED: Ticket = Ticket(u32::MAX - 1);
+
+struct InstanceGate {
+    total: BulkheadSettings,
+    limits: InstanceLimits,
+    instances: Vec<Instance>,
+    /// The calls that wait for any instance.
+    shared: VecDeque<CallId>,
+    /// The calls that have been given a slot after waiting.
+    admitted: VecDeque<(CallId, Ticket)>,
+}
+
+#[derive(Default)]
+struct Instance {
+    in_flight: u32,
+    queue: VecDeque<CallId>,
+}
+
+impl InstanceGate {
+    fn is_saturated(&self, instance: u32) -> bool {
+        let (limits, index) = (&self.limits.instance_permits, instance as usize);
+        let limit = limits[index.min(limits.len() - 1)];
+        limit > 0 && self.instances[index].in_flight >= limit
+    }
+
+    fn assign(&self, call: CallId, run: &mut dyn Caller) -> Assignment {
+        let assigned = self
+            .instances
+            .iter()
+            .map(|own| own.in_flight + own.queue.len() as u32);
+        if assigned.sum::<u32>() >= self.total.permits {
+            return Assignment::Saturated;
+        }
+        let is_skipped = |instance: &u32| !self.limits.sticky && self.is_saturated(*instance);
+        let skipped: Vec<_> = run.instances().filter(is_skipped).collect();
+        run.assign(call, &skipped, self.total.queue > 0)
+    }
+
+    /// Takes a slot, or returns the queue to wait in.
+    fn acquire(&mut self, assignment: Assignment) -> Result<Ticket, &mut VecDeque<CallId>> {
+        match assignment {
+            Assignment::Unavailable => Ok(UNASSIGNED),
+            Assignment::Saturated => Err(&mut self.shared),
+            Assignment::Instance(own) if self.is_saturated(own) => {
+                Err(&mut self.instances[own as usize].queue)
+            }
+            Assignment::Instance(own) => {
+                self.instances[own as usize].in_flight += 1;
+                Ok(Ticket(own))
+            }
+        }
+    }
+
+    fn dispatch_shared(&mut self, run: &mut dyn Caller) {
+        while let Some(&call) = self.shared.front() {
+            let assignment = self.assign(call, run);
+            if assignment == Assignment::Saturated {
+                return;
+            }
+            self.shared.pop_front();
+            match self.acquire(assignment) {
+                Ok(ticket) => self.admitted.push_back((call, ticket)),
+                Err(queue) => queue.push_back(call),
+            }
+        }
+    }
+}
+
+impl Gate for InstanceGate {
+    fn configure(&mut self, settings: &dyn GateSettings) {
+        if let Some(super::Settings(total)) = settings.as_any().downcast_ref() {
+            self.total = *total;
+        }
+    }
+
+    fn admit(&mut self, call: CallId, run: &mut dyn Caller) -> Admission {
+        self.instances
+            .resize_with(run.instances().end as usize, Instance::default);
+        let (total, assignment) = (self.total, self.assign(call, run));
+        match self.acquire(assignment) {
+            Ok(ticket) => Admission::Passes(ticket),
+            Err(queue) if queue.len() < total.queue as usize => {
+                queue.push_back(call);
+                Admission::Waits(total.wait)
+            }
+            Err(_) => Admission::Refused(Outcome::BulkheadFull),
+        }
+    }
+
+    fn ended(&mut self, ticket: Ticket, _: Outcome, run: &mut dyn Caller) {
+        if let Some(instance) = self.instances.get_mut(ticket.0 as usize) {
+            match instance.queue.pop_front() {
+                Some(call) => self.admitted.push_back((call, ticket)),
+                None => instance.in_flight -= 1,
+            }
+        }
+        self.dispatch_shared(run);
+    }
+
+    fn next(&mut self) -> Option<(CallId, Ticket)> {
+        self.admitted.pop_front()
+    }
+
+    fn give_up(&mut self, call: CallId) -> Option<Outcome> {
+        let own = self.instances.iter_mut().map(|own| &mut own.queue);
+        let mut queues: Vec<_> = own.chain([&mut self.shared]).collect();
+        // A call that times out is nearly always first in its queue, so this search takes constant time.
+        let longest = queues.iter().map(|queue| queue.len()).max()?;
+        (0..longest).find_map(|place| {
+            let queue = queues
+                .iter_mut()
+                .find(|own| own.get(place) == Some(&call))?;
+            queue.remove(place).map(|_| Outcome::BulkheadFull)
+        })
+    }
+
+    fn bound_to(&self, ticket: Ticket) -> Option<u32> {
+        (ticket != UNASSIGNED).then_some(ticket.0)
+    }
+}

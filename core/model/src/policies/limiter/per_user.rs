@@ -1,0 +1,90 @@
+//! A rate limit for each user, like nginx's `limit_req` with the client's address as its key.
+
+use std::any::Any;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use netsplit_base::params::{Issues, declare};
+use netsplit_base::time::Instant;
+use netsplit_engine::gate::{Admission, Caller, Gate, GateSettings, Ticket};
+use netsplit_engine::packet::CallId;
+use netsplit_engine::plan::{Settings, Shape};
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_machines::resilience::{RateLimiter, RateSettings};
+
+use crate::scenario::Scenario;
+use crate::scenario::extension::{Extension, route_settings};
+
+/// Exceeds the number of users that a client may have.
+const USERS_PER_CLIENT: u32 = 1 << 20;
+
+declare! {
+    /// The scope of a rate limit.
+    pub(crate) struct UserLimit {
+        /// Applies the rate limit to each user separately, like a limit per client address in nginx. In an open-loop workload without
+        /// `users`, every request comes from a new user and is never limited.
+        per_user: bool = false, @fixed;
+    }
+}
+
+impl Extension for UserLimit {
+    const OWNER: &'static [&'static str] = &["calls", "*", "limit", "by=token-bucket"];
+
+    fn apply(
+        self,
+        owner: &str,
+        _: &Scenario,
+        shape: &Shape,
+        settings: &mut Settings,
+    ) -> Result<(), Issues> {
+        if let Some(route) = route_settings(owner, shape, settings)
+            && let Some(&super::Settings::Rate(rate)) = route.gate_as()
+        {
+            route.gates[0] = Some(Arc::new(PerUser(rate)));
+        }
+        Ok(())
+    }
+}
+
+#[derive(Debug)]
+struct PerUser(RateSettings);
+
+impl GateSettings for PerUser {
+    fn gate(&self, _: Instant) -> Box<dyn Gate> {
+        Box::new(UserGate {
+            rate: self.0,
+            users: BTreeMap::new(),
+        })
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}
+
+struct UserGate {
+    rate: RateSettings,
+    users: BTreeMap<u32, RateLimiter>,
+}
+
+impl Gate for UserGate {
+    fn configure(&mut self, settings: &dyn GateSettings) {
+        if let Some(PerUser(rate)) = settings.as_any().downcast_ref() {
+            self.rate = *rate;
+        }
+    }
+
+    fn admit(&mut self, _: CallId, run: &mut dyn Caller) -> Admission {
+        let Some((client, user)) = run.returning_user() else {
+            return Admission::Passes(super::PASSED);
+        };
+        let entry = self
+            .users
+            .entry(u32::from(client) * USERS_PER_CLIENT + user);
+        let limiter = entry.or_insert_with(|| RateLimiter::new(self.rate));
+        limiter.configure(self.rate);
+        super::admit_by_rate(limiter, run.local_now(), run.time_left())
+    }
+
+    fn ended(&mut self, _: Ticket, _: Outcome, _: &mut dyn Caller) {}
+}
