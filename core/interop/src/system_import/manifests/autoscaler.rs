@@ -5,10 +5,11 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use super::kubernetes::identity;
+use super::lag;
 use super::pod::cores;
 use super::system::{Notes, System, Workload, items, printable, whole};
 
-pub(super) fn read(autoscalers: &[&Value], system: &mut System) {
+pub(super) fn read(autoscalers: &[Value], system: &mut System) {
     let mut by_target = BTreeMap::<_, Vec<_>>::new();
     for autoscaler in autoscalers {
         let (id, target) = (identity(autoscaler), &autoscaler["spec"]["scaleTargetRef"]);
@@ -50,64 +51,101 @@ fn apply(name: &str, spec: &Value, workload: &mut Workload, notes: &mut Notes) {
             "autoscaler {name} needs a maxReplicas of at least {min}, so it is not imported"
         ));
     };
-    let metrics = items(&spec["metrics"]).iter();
-    let metrics = metrics.map(|metric| {
-        metric
-            .get("containerResource")
-            .unwrap_or(&metric["resource"])
-    });
-    let (cpu, others): (Vec<_>, Vec<_>) = metrics.partition(|metric| metric["name"] == "cpu");
-    if !others.is_empty() {
-        notes.list(
-            "Only CPU metrics are simulated, so the other metrics of these autoscalers are ignored",
-            name,
-        );
-    }
-    let metric = cpu.first().copied().unwrap_or(&Value::Null);
-    let usage =
-        cores(&metric["target"]["averageValue"]).or_else(|| cores(&metric["targetAverageValue"]));
-    let request = (workload.settings.get("cpu"))
-        .and_then(|cpu| cpu["request"].as_f64().or(cpu["limit"].as_f64()));
-    let percent = match (usage, request) {
-        _ if cpu.is_empty() && !others.is_empty() => None,
-        (Some(usage), Some(request)) => Some((100.0 * usage / request).round()),
-        (Some(usage), None) => {
-            // Against a request of that size, the target is 100 %.
-            workload.settings.insert("cpu", json!({ "request": usage }));
-            Some(100.0)
-        }
-        (None, _) if workload.lacks_request => {
-            let target = &workload.id.name;
-            notes.mistake(&format!(
-                "autoscaler {name} cannot scale, because a container of {target} has no CPU request"
-            ));
-            None
-        }
-        (None, _) => {
-            let versions = [
-                &metric["target"]["averageUtilization"],
-                &metric["targetAverageUtilization"],
-                &spec["targetCPUUtilizationPercentage"],
-            ];
-            Some(f64::from(
-                versions.into_iter().find_map(whole).unwrap_or(80),
-            ))
-        }
-    };
-    let Some(percent) = percent else {
+    let Some((key, target)) = target(name, spec, workload, notes) else {
         // An autoscaler enforces its bounds even without a metric.
         if workload.replicas != Some(0) {
             workload.enforced = Some(workload.count().clamp(min, max));
         }
         return;
     };
-    let mut autoscale = json!({ "min": min, "max": max, "target": format!("{percent}%") });
+    let mut autoscale = json!({ "min": min, "max": max, key: target });
     if spec["behavior"].is_object() {
         let [up, down] =
             ["scaleUp", "scaleDown"].map(|key| limits(&spec["behavior"][key], name, notes));
         autoscale["behavior"] = json!({ "up": up, "down": down });
     }
     workload.settings.insert("autoscale", autoscale);
+}
+
+/// The key of `autoscale` that holds the target, and its value. Of several metrics of one kind, the lowest target decides.
+fn target(
+    name: &str,
+    spec: &Value,
+    workload: &mut Workload,
+    notes: &mut Notes,
+) -> Option<(&'static str, Value)> {
+    let metrics = items(&spec["metrics"]);
+    let resources = metrics
+        .iter()
+        .map(|one| one.get("containerResource").unwrap_or(&one["resource"]));
+    let mut cpu: Vec<_> = resources.filter(|metric| metric["name"] == "cpu").collect();
+    let lags: Vec<_> = metrics.iter().filter_map(lag::target).collect();
+    if metrics.is_empty() {
+        cpu.push(&Value::Null);
+    } else if cpu.len().max(lags.len()) < metrics.len() {
+        notes.list("Only CPU metrics, or else consumer lag, are simulated, so the other metrics of these autoscalers are ignored", name);
+    }
+    let percents = cpu
+        .into_iter()
+        .filter_map(|metric| cpu_target(name, spec, metric, workload, notes));
+    match percents.reduce(f64::min) {
+        Some(percent) => Some(("target", json!(format!("{percent}%")))),
+        None => Some(("lag", json!(lags.iter().min()?))),
+    }
+}
+
+/// The target of a CPU metric, as a percentage of the main container's request. Other containers count as idle.
+fn cpu_target(
+    name: &str,
+    spec: &Value,
+    metric: &Value,
+    workload: &mut Workload,
+    notes: &mut Notes,
+) -> Option<f64> {
+    let (requests, target) = (&workload.requests, &workload.id.name);
+    let mut measured = requests.total;
+    if let Some(container) = metric["container"].as_str() {
+        let Some((_, request)) = requests.containers.iter().find(|(own, _)| own == container)
+        else {
+            let container = printable(container);
+            notes.mistake(&format!(
+                "autoscaler {name} cannot scale, because {target} has no container {container}"
+            ));
+            return None;
+        };
+        if container != requests.main {
+            notes.list("Sidecars are not simulated, so the metrics that name a sidecar are ignored in these autoscalers", name);
+            return None;
+        }
+        measured = *request;
+    }
+    let absolute =
+        cores(&metric["target"]["averageValue"]).or_else(|| cores(&metric["targetAverageValue"]));
+    let versions = [
+        &metric["target"]["averageUtilization"],
+        &metric["targetAverageUtilization"],
+        &spec["targetCPUUtilizationPercentage"],
+    ];
+    let percent = f64::from(versions.into_iter().find_map(whole).unwrap_or(80));
+    let relative = measured
+        .filter(|request| *request > 0.0)
+        .map(|request| request * percent / 100.0);
+    let Some(usage) = absolute.or(relative) else {
+        notes.mistake(&format!(
+            "autoscaler {name} cannot scale, because a container of {target} has no CPU request"
+        ));
+        return None;
+    };
+    // Without a request, the target is 100 % of a request of that size.
+    let cpu = workload
+        .settings
+        .entry("cpu")
+        .or_insert_with(|| json!({ "request": usage }));
+    let request = cpu["request"].as_f64().or(cpu["limit"].as_f64())?;
+    if absolute.is_none() && measured > Some(request) {
+        notes.list("Kubernetes measures utilisation against the CPU requests of all containers. Sidecars are assumed to be idle, so the target is converted to a higher percentage of the main container's request for these autoscalers", name);
+    }
+    Some((100.0 * usage / request).round())
 }
 
 /// The rules for one direction.

@@ -7,13 +7,16 @@ use serde_json::Value;
 use super::system::{
     Identity, Service, System, Workload, WorkloadId, items, pairs, printable, whole,
 };
-use super::{autoscaler, pod};
+use super::{autoscaler, lag, pod};
 
 const WORKLOADS: &str = "Deployment StatefulSet DaemonSet Rollout ReplicaSet ReplicationController DeploymentConfig Pod";
 
 /// Kinds that do not affect requests, or that are read on demand.
 const PASSIVE: &str = "Namespace ConfigMap Secret ServiceAccount Role RoleBinding ClusterRole ClusterRoleBinding PersistentVolume \
-    PersistentVolumeClaim StorageClass CustomResourceDefinition Gateway Ingress Endpoints EndpointSlice";
+    PersistentVolumeClaim StorageClass CustomResourceDefinition Gateway Ingress Endpoints EndpointSlice LimitRange";
+
+const POD_NAME: &str = "statefulset.kubernetes.io/pod-name";
+const POD_INDEX: &str = "apps.kubernetes.io/pod-index";
 
 pub(super) fn kind(resource: &Value) -> &str {
     resource["kind"].as_str().unwrap_or_default()
@@ -46,7 +49,13 @@ pub(super) fn find<'a>(
 }
 
 pub(super) fn read(resources: &[Value], system: &mut System) {
-    let all = distinct(resources, system);
+    let (hooks, all): (Vec<_>, Vec<_>) = distinct(resources, system)
+        .into_iter()
+        .partition(|one| is_transient_hook(one));
+    for hook in hooks {
+        let introduction = "These Helm tests and hooks are not part of the running system, so they are not imported";
+        system.notes.list(introduction, &identity(hook).name);
+    }
     let (mut services, mut autoscalers, mut specs) = (Vec::new(), Vec::new(), BTreeMap::new());
     let rollouts = all.iter().filter(|one| kind(one) == "Rollout");
     let templates: Vec<_> = rollouts.filter_map(|one| referenced(&all, one)).collect();
@@ -62,7 +71,13 @@ pub(super) fn read(resources: &[Value], system: &mut System) {
         } else if kind(resource) == "Service" && group == "v1" {
             services.push(resource);
         } else if kind(resource) == "HorizontalPodAutoscaler" {
-            autoscalers.push(resource);
+            // A listing of a cluster also has the autoscaler of each ScaledObject.
+            let owner = &resource["metadata"]["ownerReferences"][0]["name"];
+            if find(&all, "ScaledObject", owner, &identity(resource)).is_none() {
+                autoscalers.push(resource.clone());
+            }
+        } else if kind(resource) == "ScaledObject" {
+            autoscalers.push(lag::autoscaler(resource, &mut system.notes));
         } else if is_any(resource, "VirtualService DestinationRule") && group.contains("istio.io") {
             system.mesh.push(resource.clone());
         } else if !is_any(resource, PASSIVE) {
@@ -72,14 +87,22 @@ pub(super) fn read(resources: &[Value], system: &mut System) {
                 .list("Resources of these kinds are not modelled", &name);
         }
     }
+    autoscaler::read(&autoscalers, system);
     for service in services {
         add_service(service, &all, system);
     }
-    autoscaler::read(&autoscalers, system);
     // A strategy's percentages refer to the number of replicas, which an autoscaler may have changed.
     for (id, spec) in specs {
         pod::read_strategy(spec, &mut system.workloads[id], &mut system.notes);
     }
+}
+
+/// True for a resource of `helm test`, and for a pod that Helm runs to completion.
+fn is_transient_hook(resource: &Value) -> bool {
+    let hooks = resource["metadata"]["annotations"]["helm.sh/hook"].as_str();
+    hooks.is_some_and(|hooks| {
+        kind(resource) == "Pod" || hooks.split(',').all(|hook| hook.trim().starts_with("test"))
+    })
 }
 
 /// The resources, each in its last version, as `kubectl apply` leaves them.
@@ -138,6 +161,7 @@ fn add_workload(resource: &Value, all: &[&Value], system: &mut System) -> Option
         id,
         kind: kind.to_owned(),
         replicas,
+        first_ordinal: whole(&spec["ordinals"]["start"]).unwrap_or(0),
         labels: pairs(&template["metadata"]["labels"]),
         ..Workload::default()
     };
@@ -152,7 +176,7 @@ fn add_service(resource: &Value, all: &[&Value], system: &mut System) {
     let is_selected = |one: &Workload| {
         !selector.is_empty()
             && one.id.is_in(id.namespace.as_deref())
-            && (selector.iter()).all(|(key, value)| one.labels.get(key) == Some(value))
+            && (selector.iter()).all(|(key, value)| has_label(one, key, value))
     };
     let workloads = (0..system.workloads.len()).filter(|id| is_selected(&system.workloads[*id]));
     let workloads: Vec<_> = workloads.collect();
@@ -162,6 +186,9 @@ fn add_service(resource: &Value, all: &[&Value], system: &mut System) {
     } else if workloads.is_empty() {
         let sentence = format!("Service {} selects no workload in these files", id.name);
         system.notes.mistake(&sentence);
+    } else if selector.contains_key(POD_NAME) || selector.contains_key(POD_INDEX) {
+        let introduction = "These Services select one pod of a StatefulSet, but simulated calls reach all of its pods";
+        system.notes.list(introduction, &id.name);
     }
     let is_gateway =
         |one: &&&Value| is_any(one, "Ingress HTTPRoute") || one["spec"]["gateways"].is_array();
@@ -172,6 +199,32 @@ fn add_service(resource: &Value, all: &[&Value], system: &mut System) {
         aliases: Vec::new(),
         workloads,
     });
+}
+
+/// Whether a pod of a workload may have a label, from its template or from its controller.
+fn has_label(workload: &Workload, key: &str, value: &str) -> bool {
+    if let Some(own) = workload.labels.get(key) {
+        return own == value;
+    }
+    let is_ordinal = |text: &str| {
+        let index = text
+            .parse::<u32>()
+            .ok()
+            .and_then(|own| own.checked_sub(workload.first_ordinal));
+        index
+            .is_some_and(|index| index < workload.bounds().map_or(workload.count(), |(_, max)| max))
+    };
+    match (workload.kind.as_str(), key) {
+        ("StatefulSet", POD_NAME) => value
+            .rsplit_once('-')
+            .is_some_and(|(name, ordinal)| name == workload.id.name && is_ordinal(ordinal)),
+        ("StatefulSet", POD_INDEX) => is_ordinal(value),
+        ("DeploymentConfig", "deploymentconfig") => value == workload.id.name,
+        ("StatefulSet" | "DaemonSet", "controller-revision-hash")
+        | ("Deployment", "pod-template-hash")
+        | ("Rollout", "rollouts-pod-template-hash") => true,
+        _ => false,
+    }
 }
 
 fn mentions(value: &Value, name: &str) -> bool {

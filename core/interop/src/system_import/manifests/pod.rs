@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use super::images;
 use super::kubernetes::find;
 use super::system::{MEMORY_LIMITS, Notes, Workload, items, pairs, text, whole};
+use super::{images, resources};
 
 /// A CPU quantity such as `250m` or `0.5`, in cores.
 pub(super) fn cores(quantity: &Value) -> Option<f64> {
@@ -42,12 +42,8 @@ pub(super) fn read(pod: &Value, all: &[&Value], workload: &mut Workload, notes: 
     let main = named
         .or_else(|| containers.iter().find(is_main))
         .unwrap_or(&containers[0]);
-    if containers.len() > 1 {
-        notes.list("Only the main container of these pods is modelled", &name);
-    }
     workload.role = images::role(&field(main, "image"), &name);
-    let [request, limit] = ["requests", "limits"].map(|key| &main["resources"][key]["cpu"]);
-    set_cpu(request, limit, workload, notes);
+    resources::read(pod, main, all, workload, notes);
     if !main["resources"]["limits"]["memory"].is_null() {
         notes.list(MEMORY_LIMITS, &name);
     }
@@ -56,9 +52,6 @@ pub(super) fn read(pod: &Value, all: &[&Value], workload: &mut Workload, notes: 
         notes.list("Topology spread constraints and pod anti-affinity are not modelled, so all pods run in one zone for", &name);
     }
     for container in containers {
-        let has_cpu =
-            |key: &str| cores(&container["resources"][key]["cpu"]).is_some_and(|cores| cores > 0.0);
-        workload.lacks_request |= !has_cpu("requests") && !has_cpu("limits");
         for (key, value) in environment(container, all, workload) {
             workload.search(&key, &value);
         }
@@ -79,6 +72,14 @@ pub(super) fn read(pod: &Value, all: &[&Value], workload: &mut Workload, notes: 
             notes.list("Manifests do not state how long a pod takes to boot or to answer a probe, so these times are assumed for", &name);
         }
     }
+    if main["readinessProbe"].is_object() || main["livenessProbe"].is_object() {
+        // A boot time that is set later then runs under these probes.
+        workload
+            .settings
+            .entry("startup")
+            .or_insert_with(|| json!({ "takes": "0s", "probe": false }));
+    }
+    workload.settings.insert("remove_exited", json!(true));
     let grace = whole(&pod["terminationGracePeriodSeconds"]).unwrap_or(30);
     let mut shutdown = json!({ "grace": format!("{grace}s") });
     let hook = &main["lifecycle"]["preStop"];
@@ -86,7 +87,7 @@ pub(super) fn read(pod: &Value, all: &[&Value], workload: &mut Workload, notes: 
         if delay > f64::from(grace) {
             notes.mistake(&format!("the preStop hook of {name} sleeps for {delay} s, but the pod is killed after {grace} s"));
         }
-        shutdown["delay"] = json!(format!("{}s", delay.min(f64::from(grace))));
+        shutdown["delay"] = json!(format!("{delay}s"));
     } else if !hook.is_null() {
         notes.list(
             "The preStop hooks of these workloads finish instantly in the simulation, because only hooks that sleep are supported",
@@ -144,10 +145,17 @@ fn probe(declared: &Value, is_startup: bool) -> Value {
             None => {}
         }
     }
-    if !is_startup && declared["tcpSocket"].is_object() {
+    if !is_startup && (declared["tcpSocket"].is_object() || is_local_command(&declared["exec"])) {
         probe["check"] = json!("tcp");
     }
     probe
+}
+
+/// True for an `exec` probe that sends no request to the application, and so takes none of its threads.
+fn is_local_command(exec: &Value) -> bool {
+    const CLIENTS: [&str; 6] = ["curl", "wget", "grpc", "fcgi", "http://", "https://"];
+    let mut words = items(&exec["command"]).iter().filter_map(Value::as_str);
+    exec.is_object() && !words.any(|word| CLIENTS.iter().any(|client| word.contains(client)))
 }
 
 /// The seconds for which a hook sleeps.

@@ -143,6 +143,7 @@ impl System {
                 .any(|part| self.workloads[*id].id.name.contains(part));
             let callees = self.edges.iter().filter(|(from, _)| from == id).count();
             (
+                self.consumed_broker(*id).is_none(),
                 usize::from(is_front) + usize::from(is_exposed) + usize::from(!is_called),
                 is_front,
                 callees,
@@ -160,7 +161,8 @@ impl System {
                 &self.workloads[from],
                 self.services[service].workloads.clone(),
             );
-            group.retain(|id| self.workloads[*id].node.is_some());
+            let consumed = self.consumed_broker(from);
+            group.retain(|id| self.workloads[*id].node.is_some() && Some(*id) != consumed);
             let own = calls.entry(from).or_default();
             if caller.role != Role::Service
                 || caller.node.is_none()
@@ -193,8 +195,8 @@ impl System {
             Role::Database => json!({ "kind": "database" }),
             Role::Cache => json!({ "kind": "cache" }),
             Role::Broker => {
-                let consumers = draft.placeholder_consumer();
-                json!({ "kind": "broker", "topics": { (node.as_str()): { "to": [consumers] } } })
+                let consumers = self.consumers(draft, id);
+                json!({ "kind": "broker", "topics": { (node.as_str()): { "to": consumers } } })
             }
             _ => {
                 let mut steps = vec![json!({ "work": "1ms" }), json!({ "wait": "4ms" })];
@@ -228,6 +230,18 @@ impl System {
             );
         }
         self.notes.list(STORE_SETTINGS, &label);
+    }
+
+    /// The nodes that scale on their lag behind a broker, or else a placeholder.
+    fn consumers(&self, draft: &mut Draft, broker: WorkloadId) -> Vec<&str> {
+        let all = (0..self.workloads.len()).filter(|id| self.consumed_broker(*id) == Some(broker));
+        let mut nodes: Vec<_> = all
+            .filter_map(|id| self.workloads[id].node.as_deref())
+            .collect();
+        if nodes.is_empty() {
+            nodes.push(draft.placeholder_consumer());
+        }
+        nodes
     }
 
     /// A call to the workloads of a Service, through its balancer or in proportion to their replicas.

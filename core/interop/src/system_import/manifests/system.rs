@@ -9,6 +9,8 @@ use serde_json::{Value, json};
 
 use super::addresses::Address;
 use super::images::Role;
+use super::lag::NO_SUBSCRIPTION;
+use super::resources::Requests;
 use super::subsets::Split;
 use crate::system_import::draft::Draft;
 use crate::system_import::report::{FitReport, WorkloadRead};
@@ -53,14 +55,15 @@ pub(super) struct Workload {
     pub(super) role: Role,
     /// `None` if the manifest leaves the number open.
     pub(super) replicas: Option<u32>,
+    /// The number in the name of the first pod of a `StatefulSet`.
+    pub(super) first_ordinal: u32,
     pub(super) labels: BTreeMap<String, String>,
     /// Fields of a scenario's service, such as `cpu`.
     pub(super) settings: BTreeMap<&'static str, Value>,
     /// The service names that its environment gives to tracers.
     pub(super) traced_as: Vec<String>,
     pub(super) addresses: Vec<Address>,
-    /// True if a container has no CPU request, which stops an autoscaler.
-    pub(super) lacks_request: bool,
+    pub(super) requests: Requests,
     /// The number of replicas that an autoscaler without a usable metric enforces.
     pub(super) enforced: Option<u32>,
     /// Its node in the scenario.
@@ -192,7 +195,17 @@ impl System {
                 let marks = &draft.scenario["provenance"];
                 if let Some(path) = above.find(|path| marks[*path] == "declared") {
                     let (place, problem) = (&issue.path, &issue.problem);
-                    (self.notes).mistake(&format!("{place}: {problem}; {path} is left out"));
+                    match place
+                        .strip_suffix(".autoscale.lag")
+                        .filter(|_| problem.contains("no subscription"))
+                    {
+                        Some(node) => self
+                            .notes
+                            .list(NO_SUBSCRIPTION, node.trim_start_matches("nodes.")),
+                        None => self
+                            .notes
+                            .mistake(&format!("{place}: {problem}; {path} is left out")),
+                    }
                     draft.remove(path);
                     has_removed = true;
                 }

@@ -113,9 +113,10 @@ fn a_deployment_gives_the_settings_of_a_service() {
             "rollout",
             json!({ "strategy": "rolling", "max_surge": 2, "max_unavailable": 1 }),
         ),
+        // 60 % of both containers' requests, 110m.
         (
             "autoscale",
-            json!({ "min": 2, "max": 8, "target": "60%", "behavior": behavior }),
+            json!({ "min": 2, "max": 8, "target": "66%", "behavior": behavior }),
         ),
     ] {
         assert_eq!(node(&model, "web-v1")[field], expected);

@@ -1,0 +1,89 @@
+//! The CPU requests and limits of a pod's containers, after the defaults of the API server and of a `LimitRange`.
+
+use serde_json::Value;
+
+use super::kubernetes::{identity, kind};
+use super::pod::{cores, set_cpu};
+use super::system::{Notes, Workload, items, text};
+
+/// The CPU requests that an autoscaler measures utilisation against, in cores.
+#[derive(Default, Debug)]
+pub(super) struct Requests {
+    /// The name of the container that is simulated.
+    pub(super) main: String,
+    /// The running containers by name, sidecars included.
+    pub(super) containers: Vec<(String, Option<f64>)>,
+    /// The request of the whole pod; `None` if a container has none.
+    pub(super) total: Option<f64>,
+}
+
+/// Sets the CPU of a workload from its `main` container, and records the requests of all containers.
+pub(super) fn read(
+    pod: &Value,
+    main: &Value,
+    all: &[&Value],
+    workload: &mut Workload,
+    notes: &mut Notes,
+) {
+    let namespace = workload.id.namespace.as_deref();
+    let ranges = all
+        .iter()
+        .filter(|one| kind(one) == "LimitRange" && identity(one).is_in(namespace));
+    let ranges = ranges.flat_map(|one| items(&one["spec"]["limits"]));
+    let ranges: Vec<_> = ranges.filter(|one| one["type"] == "Container").collect();
+    let ([request, limit], [pod_request, pod_limit]) = (cpu(main, &ranges), cpu(pod, &[]));
+    let request = if limit.is_null() {
+        or(request, pod_request)
+    } else {
+        request
+    };
+    set_cpu(request, or(limit, pod_limit), workload, notes);
+    let name = |container: &Value| text(&container["name"]).unwrap_or_default();
+    let sidecars = items(&pod["initContainers"])
+        .iter()
+        .filter(|one| one["restartPolicy"] == "Always");
+    let running = items(&pod["containers"]).iter().chain(sidecars);
+    let containers: Vec<_> = running
+        .map(|one| {
+            let [request, limit] = cpu(one, &ranges);
+            (name(one), cores(or(request, limit)))
+        })
+        .collect();
+    if containers.len() > 1 {
+        notes.list(
+            "Only the main container of these pods is modelled",
+            &workload.id.name,
+        );
+    }
+    let sum: Option<f64> = containers.iter().map(|(_, request)| *request).sum();
+    workload.requests = Requests {
+        main: name(main),
+        total: cores(pod_request).or(sum),
+        containers,
+    };
+}
+
+fn or<'a>(value: &'a Value, default: &'a Value) -> &'a Value {
+    if value.is_null() { default } else { value }
+}
+
+/// The request and the limit. A missing request equals the limit, so a container with its own limit takes no default.
+fn cpu<'a>(container: &'a Value, ranges: &[&'a Value]) -> [&'a Value; 2] {
+    let [request, limit] = ["requests", "limits"].map(|key| &container["resources"][key]["cpu"]);
+    if !limit.is_null() {
+        return [request, limit];
+    }
+    let default = |keys: &[&str]| {
+        let found = ranges
+            .iter()
+            .find_map(|range| keys.iter().find_map(|key| range[*key].get("cpu")));
+        found.unwrap_or(&Value::Null)
+    };
+    [
+        or(
+            request,
+            default(&["defaultRequest", "default", "max", "min"]),
+        ),
+        default(&["default", "max"]),
+    ]
+}
