@@ -38,24 +38,18 @@ export function table(results) {
 function reference(result) {
   const figure = (id) => {
     const { name, print, tolerance } = METRICS[id];
-    return { name, measure: id, expected: print(result.measured[id]), tolerance };
+    return { name: matches(result, id) ? name : `${name} (known miss)`, measure: id, expected: print(result.measured[id]), tolerance };
   };
-  const figures = result.metrics.filter((id) => matches(result, id)).map(figure);
-  const misses = result.metrics.filter((id) => !matches(result, id)).map((id) => {
-    const { name, print } = METRICS[id];
-    return `${name} (real ${print(result.measured[id])}, predicted ${print(result.predicted[id])})`;
-  });
-  const source = `Measured on loopback${misses.length > 0 ? `. Known misses, not counted: ${misses.join(", ")}` : ""}`;
-  return { name: result.name, source, scenario: result.name, runs: result.runs, figures };
+  return { name: result.name, source: "Measured on loopback", scenario: result.name, runs: result.runs, figures: result.metrics.map(figure) };
 }
 
 export function publish(results) {
   const manual = readFileSync(MANUAL, "utf8");
   writeFileSync(MANUAL, manual.replace(/^\| case \| metric \|.*\n(\|.*\n)*/m, `${table(results)}\n`));
-  const references = results.map(reference).filter(({ figures }) => figures.length > 0);
+  const references = results.map(reference);
   const lines = (items) => items.map((item) => `    ${item}`).join(",\n");
   const scenarios = results.map(({ name, scenario }) => `${JSON.stringify(name)}: ${JSON.stringify(scenario)}`);
-  const about = "Measurements of HAProxy, nginx, PostgreSQL, etcd, Redis and Linux TCP. The manual's page on real servers also lists the misses.";
+  const about = "Measurements of HAProxy, nginx, PostgreSQL, etcd, Redis and Linux TCP. The rows marked as known misses are outside their tolerance; the manual's page on real servers discusses them.";
   const topic = [
     `  "title": "Real servers"`,
     `  "about": "${about}"`,

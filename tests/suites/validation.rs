@@ -1,4 +1,4 @@
-//! Table of references: every row holds, and is measured precisely enough.
+//! Table of references: every row passes and is measured precisely enough, or is marked as a known miss.
 //!
 //! `figures.txt` holds the results of the topic "calls", to the last bit: here, compiled for the browser, and in the page
 //! itself. After an intended change of the engine, `UPDATE_FIGURES=1 cargo test -p netsplit-tests calls_give` writes it
@@ -30,8 +30,11 @@ fn check(id: &str, long: bool) {
     for reference in all.filter(|own| is_long(&topic, own) == long) {
         let rows = rows(&topic, reference);
         for (figure, row) in reference.figures.iter().zip(&rows) {
-            assert!(row.holds, "{row:?}");
-            assert!(means_something(figure, row), "says too little: {row:?}");
+            assert_eq!(row.holds, !row.is_known_miss(), "{row:?}");
+            assert!(
+                row.is_known_miss() || means_something(figure, row),
+                "says too little: {row:?}"
+            );
         }
     }
 }

@@ -17,7 +17,7 @@ struct Task<'a> {
     reference: Reference,
 }
 
-/// Measures the selected references. Returns true if all figures hold.
+/// Measures the selected references. Returns true if all figures pass, apart from known misses.
 ///
 /// # Errors
 /// If no row has the text, or the output cannot be written.
@@ -39,7 +39,10 @@ pub(super) fn validate(validate: &Validate) -> Result<bool, Issues> {
     } else {
         output::print(&output::harmless(&text(&tasks, &measured)))?;
     }
-    Ok(measured.iter().flatten().all(|row| row.holds))
+    Ok(measured
+        .iter()
+        .flatten()
+        .all(|row| row.holds || row.is_known_miss()))
 }
 
 /// The references, with those figures that have this text in topic, name or source.
@@ -112,7 +115,11 @@ fn table(tasks: &[Task<'_>], measured: &[Vec<Row>]) -> Table {
         for (figure, row) in task.reference.figures.iter().zip(rows) {
             let shown = row.shown();
             table.row(&[
-                if row.holds { "passed" } else { "FAILED" },
+                match (row.holds, row.is_known_miss()) {
+                    (true, _) => "passed",
+                    (false, true) => "MISSED",
+                    (false, false) => "FAILED",
+                },
                 &figure.name,
                 &shown.expected,
                 &shown.measured,
@@ -128,8 +135,15 @@ fn table(tasks: &[Task<'_>], measured: &[Vec<Row>]) -> Table {
 fn summary(measured: &[Vec<Row>]) -> String {
     let rows = || measured.iter().flatten();
     let holding = rows().filter(|row| row.holds).count();
+    let misses = match rows()
+        .filter(|row| !row.holds && row.is_known_miss())
+        .count()
+    {
+        0 => String::new(),
+        count => format!(" Known misses, which do not affect the exit code: {count}."),
+    };
     format!(
-        "Simulated values within tolerance of their reference: {holding} of {}.\n",
+        "Simulated values within tolerance of their reference: {holding} of {}.{misses}\n",
         rows().count()
     )
 }

@@ -56,3 +56,15 @@ fn a_text_that_no_row_has_is_refused() {
         said.err
     );
 }
+
+#[test]
+fn a_known_miss_is_shown_and_counted() {
+    let said = netsplit(&["validate", "--only", "etcd, the leader killed"]);
+    assert_eq!(said.code, 0, "{}{}", said.out, said.err);
+    for part in [
+        "MISSED  time without a leader (known miss)",
+        "0 of 1. Known misses",
+    ] {
+        assert!(said.out.contains(part), "{part}: {}", said.out);
+    }
+}

@@ -62,6 +62,11 @@ impl Row {
         }
     }
 
+    /// True if the figure's name ends in `(known miss)`: a documented difference between the model and its reference.
+    pub fn is_known_miss(&self) -> bool {
+        self.name.ends_with("(known miss)")
+    }
+
     /// The numbers as text: all in one unit, with as many decimals as the error makes meaningful.
     pub fn shown(&self) -> Shown {
         let scale = Scale::of(Magnitude {
