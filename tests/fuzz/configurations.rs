@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use netsplit_core::config_import::{Import, ImportFormat, ImportOptions, import_with};
 use netsplit_core::input::Refusal;
-use netsplit_core::params::{Field, Issues, Path};
+use netsplit_core::params::Issues;
 use netsplit_core::scenario::Call;
 
 use crate::choices::Choices;
@@ -59,7 +59,7 @@ fn judge(text: &str) {
 fn check(import: &Import) {
     for policies in import.policies.values() {
         let mut issues = Issues::default();
-        let _ = Call::read(policies, &Path::root(), &mut issues);
+        let _ = Call::read_extended(policies, &mut issues);
         assert!(issues.is_empty(), "a scenario refuses {policies}: {issues}");
     }
     if let Err(refusal) = import.settings_for("shop->cart") {

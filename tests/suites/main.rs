@@ -56,7 +56,11 @@ mod outcomes;
 #[cfg(not(target_arch = "wasm32"))]
 mod pairs;
 #[cfg(not(target_arch = "wasm32"))]
+mod pods;
+#[cfg(not(target_arch = "wasm32"))]
 mod promises;
+#[cfg(not(target_arch = "wasm32"))]
+mod proxies;
 #[cfg(not(target_arch = "wasm32"))]
 mod real_time;
 #[cfg(not(target_arch = "wasm32"))]

@@ -2,7 +2,7 @@
 
 use netsplit_core::config_export::{Format, export_call};
 use netsplit_core::config_import::ImportFormat;
-use netsplit_core::params::{Field, Issues, Path};
+use netsplit_core::params::Issues;
 use netsplit_core::products;
 use netsplit_core::scenario::{Call, read_json};
 use serde_json::{Value, json};
@@ -76,7 +76,10 @@ pub fn import_formats() -> Vec<String> {
 #[wasm_bindgen(skip_typescript)]
 pub fn exported(name: &str, policies: &str, format: &str) -> Result<Vec<String>, String> {
     let value = serde_json::from_str(policies).unwrap_or_default();
-    let call = Call::read(&value, &Path::root(), &mut Issues::default());
-    let made = export_call(name, &call.unwrap_or_default(), format.parse()?);
+    let (call, extensions) =
+        Call::read_extended(&value, &mut Issues::default()).unwrap_or_default();
+    let mut made = export_call(name, &call, format.parse()?);
+    made.notes
+        .extend(extensions.iter().map(|key| format!("{key}: not exported")));
     Ok([vec![made.text], made.notes].concat())
 }

@@ -218,7 +218,18 @@ impl Product {
         let mut said: Vec<_> = self.about.iter().map(|line| (*line).to_owned()).collect();
         let differences = self.differences.iter().copied().flatten();
         let differences = differences.chain(ALL_PRODUCTS);
-        let mut told = differences.filter_map(|one| told(one, all)).peekable();
+        let extended = all.iter().filter(|one| !one.extensions.is_empty());
+        let extensions = extended.map(|one| {
+            format!(
+                "- {}: not exported ({})",
+                one.extensions.join(", "),
+                one.called
+            )
+        });
+        let mut told = differences
+            .filter_map(|one| told(one, all))
+            .chain(extensions)
+            .peekable();
         if told.peek().is_some() {
             said.push("Differences from the simulation:".to_owned());
         }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter;
 
-use netsplit_base::params::Field;
+use netsplit_base::params::{Field, Issues};
 use netsplit_base::time::{SECOND, Span};
 use netsplit_model::scenario::{Call, Failed, Growth, Limit, Retry, Scenario};
 
@@ -21,6 +21,8 @@ pub(super) struct Policies {
     pub(super) replicas: Option<u64>,
     /// The policies, without those that do nothing.
     pub(super) call: Call,
+    /// The paths of the extension keys that the call sets. No product's export has them.
+    pub(super) extensions: Vec<String>,
 }
 
 /// Calls that have policies, in the order of their names.
@@ -32,6 +34,8 @@ pub(super) fn of(scenario: &Scenario) -> Vec<Policies> {
     for policies in &mut all {
         let (_, callee) = policies.called.split_once("->").unwrap_or_default();
         policies.replicas = written["nodes"][callee]["replicas"].as_u64();
+        let read = Call::read_extended(&written["calls"][&policies.called], &mut Issues::default());
+        policies.extensions = read.unwrap_or_default().1;
     }
     all
 }
@@ -55,6 +59,7 @@ fn listed<'a>(nodes: &[&str], calls: impl Iterator<Item = (&'a str, &'a Call)>) 
             caller,
             callee,
             replicas: None,
+            extensions: Vec::new(),
             call,
         })
     });

@@ -36,7 +36,7 @@ impl fmt::Display for Position {
 }
 
 /// A name with its arguments, and in nginx perhaps a block.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Directive {
     pub(super) name: String,
     pub(super) args: Vec<String>,

@@ -4,6 +4,7 @@ use netsplit_base::params::{Field, Issues, Path};
 use netsplit_model::scenario::Call;
 use serde_json::{Value, json};
 
+use super::proxy::UNLIMITED;
 use super::{Import, ImportFormat, names, remove, value_settings};
 use crate::config_export::Format;
 use crate::input::Refusal;
@@ -37,6 +38,12 @@ impl Import {
             let product = format.name();
             notes.push(format!("The {product} timeout covers all retry attempts, so it is imported as the call's deadline."));
         }
+        if existing.connections.is_some() || existing.reconnect.is_some() {
+            notes.extend(pool_instance_limits(&mut policies));
+        }
+        if matches!(format, ImportFormat::Nginx | ImportFormat::Haproxy) {
+            reset_extensions(&mut policies, existing);
+        }
         // The pool's size already limits concurrency.
         if existing.connections.is_some() {
             if let Some(permits) = policies["bulkhead"].get("permits") {
@@ -63,6 +70,42 @@ impl Import {
             ));
         }
         Ok(Merge { settings, notes })
+    }
+}
+
+/// Replaces per-instance limits, which a call with a connection pool cannot have, by their sum. Returns a note if there were any.
+fn pool_instance_limits(policies: &mut Value) -> Option<String> {
+    let bulkhead = policies.get_mut("bulkhead")?.as_object_mut()?;
+    let limits = bulkhead.remove("instance_permits")?;
+    bulkhead.remove("sticky");
+    let limits = limits
+        .as_array()?
+        .iter()
+        .map(|own| own.as_u64().filter(|own| *own > 0));
+    let total = limits
+        .sum::<Option<u64>>()
+        .into_iter()
+        .chain(bulkhead.get("permits")?.as_u64())
+        .min()?;
+    bulkhead.insert("permits".to_owned(), total.into());
+    if total >= u64::from(UNLIMITED) {
+        remove(policies, "bulkhead");
+    }
+    Some("The call keeps its own connections, so the per-server connection limits are added up into one limit.".to_owned())
+}
+
+/// Resets the extension keys that an earlier import may have left in a policy that this import sets. `existing` does not show them.
+fn reset_extensions(policies: &mut Value, existing: &Call) {
+    let (retries, has_bulkhead) = (existing.retry.attempts > 1, existing.bulkhead.is_some());
+    for (exists, policy, key, default) in [
+        (retries, "retry", "redispatch", Value::Null),
+        (retries, "retry", "backoff_on", Value::Null),
+        (has_bulkhead, "bulkhead", "instance_permits", json!([])),
+        (has_bulkhead, "bulkhead", "sticky", json!(false)),
+    ] {
+        if exists && let Some(Value::Object(policy)) = policies.get_mut(policy) {
+            policy.entry(key).or_insert(default);
+        }
     }
 }
 

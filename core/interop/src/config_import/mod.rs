@@ -25,7 +25,7 @@ mod tests;
 
 use std::collections::BTreeMap;
 
-use netsplit_base::params::{Field, Issues, Path, listed, shorten};
+use netsplit_base::params::{Issues, listed, shorten};
 use netsplit_model::scenario::Call;
 use serde_json::Value;
 
@@ -185,7 +185,7 @@ fn fitted(name: &str, mut value: Value, notes: &Notes) -> Value {
     loop {
         let mut issues = Issues::default();
         // Only the issues matter.
-        let _ = Call::read(&value, &Path::root(), &mut issues);
+        let _ = Call::read_extended(&value, &mut issues);
         let Some(issue) = issues.0.first() else {
             return value;
         };

@@ -1,9 +1,9 @@
-//! The server list of an nginx upstream or an HAProxy backend, as weights, backups and a concurrency limit.
+//! The server list of an nginx upstream or an HAProxy backend, as weights, backups and concurrency limits.
 
 use serde_json::Value;
 
 use super::fields::Notes;
-use super::proxy::Policy;
+use super::proxy::{Policy, UNLIMITED};
 
 /// Maximum number of servers whose weights are imported.
 const MAX_WEIGHTS: usize = 200;
@@ -49,23 +49,23 @@ impl Servers {
         self.0.iter().filter(|one| !one.is_backup).count() as u32
     }
 
-    /// The sum of the primary servers' connection limits, if each has one.
-    pub(super) fn max_connections(&self, path: &str, notes: &Notes) -> Option<u32> {
-        let primaries = self.0.iter().filter(|one| !one.is_backup);
-        let limits: Vec<_> = primaries.map(|one| one.max_connections).collect();
+    /// Sets the connection limit of each server, and returns their sum, if any server has a limit. A single server may be the address of
+    /// several instances, so its limit is only a total, unless it `is_resolved` to several servers.
+    pub(super) fn set_limits(&self, is_resolved: bool, policy: &mut Policy) -> Option<u32> {
+        let limits: Vec<_> = self.0.iter().map(|one| one.max_connections).collect();
         let sum = limits.iter().copied().reduce(u32::saturating_add);
         let sum = sum.filter(|sum| *sum > 0)?;
-        if limits.contains(&0) {
-            let problem = "the per-server connection limits are not imported, because some servers have no limit";
-            notes.add(path, problem);
-            return None;
+        let is_bounded = !is_resolved && !limits.contains(&0);
+        if limits.len() > 1 || is_resolved {
+            policy
+                .call
+                .set("bulkhead.instance_permits", Some(Value::from(limits)));
         }
-        if limits.len() > 1 {
-            let problem =
-                format!("the per-server connection limits are added up into one limit of {sum}");
-            notes.add(path, &problem);
-        }
-        Some(sum)
+        Some(if is_bounded {
+            sum.min(UNLIMITED)
+        } else {
+            UNLIMITED
+        })
     }
 
     /// Sets the load-balancing algorithm, the weights and the backups.

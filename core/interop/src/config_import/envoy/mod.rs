@@ -40,7 +40,11 @@ const POLICY_FILTERS: &str = "ratelimit rate_limit adaptive_concurrency admissio
 
 /// Whether the text is Envoy configuration.
 pub(super) fn is_match(text: &str) -> bool {
-    documents(text).is_ok_and(|all| all.iter().any(is_envoy))
+    // Beside a `VirtualService` or `DestinationRule`, an `EnvoyFilter` is part of Istio's configuration.
+    let is_filter = |one: &Value| one["kind"] == "EnvoyFilter";
+    documents(text).is_ok_and(|all| {
+        all.iter().any(is_envoy) || all.iter().any(is_filter) && !super::istio::is_match(text)
+    })
 }
 
 fn is_envoy(value: &Value) -> bool {

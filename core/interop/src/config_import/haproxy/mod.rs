@@ -122,6 +122,8 @@ impl File {
             return at.skip(OTHER_SECTIONS, "");
         }
         let mut section = at.map(|at| self.open(at)).unwrap_or_default();
+        // A fragment does not show the mode of its section.
+        section.proxy.is_http |= header.is_none();
         for directive in body {
             let path = section.path.clone();
             section.apply(Located {

@@ -4,6 +4,7 @@ use netsplit_base::time::Span;
 use serde_json::Value;
 
 use super::server::Options;
+use super::syntax;
 use crate::config_import::directive::{Located, is_among};
 use crate::config_import::fields::{Notes, of_status};
 use crate::config_import::proxy::{MAX_QUEUE, MAX_WAIT, Policy, UNLIMITED};
@@ -26,7 +27,7 @@ pub(super) struct Proxy {
     redispatch: i32,
     balance: Option<&'static str>,
     hashing: Hashing,
-    is_tcp: bool,
+    pub(super) is_http: bool,
     checks_response: bool,
     uses_all_backups: bool,
     /// The limit on client connections.
@@ -45,6 +46,8 @@ struct Hashing {
 struct Timeouts {
     connect: Option<Span>,
     server: Option<Span>,
+    /// True if `timeout server` has a value that cannot be read.
+    is_server_unknown: bool,
     queue: Option<Span>,
     check: Option<Span>,
 }
@@ -54,9 +57,12 @@ impl Proxy {
     pub(super) fn apply(&mut self, at: Located<'_>) -> bool {
         let (name, value) = (at.directive.name.as_str(), at.directive.arg(0));
         // A timeout of zero is infinite, like a missing one.
-        let time = || at.time(value).filter(|time| *time > Span::ZERO);
+        let time = || syntax::time(at, value).filter(|time| *time > Span::ZERO);
         match name {
-            "timeout server" | "srvtimeout" => self.timeouts.server = time(),
+            "timeout server" | "srvtimeout" => {
+                self.timeouts.server = time();
+                self.timeouts.is_server_unknown = syntax::time(at, value).is_none();
+            }
             "timeout queue" => self.timeouts.queue = time(),
             "timeout check" => self.timeouts.check = time(),
             "timeout connect" | "contimeout" => {
@@ -79,7 +85,7 @@ impl Proxy {
                 Some(1..=100) => at.refuse("0 or a percentage above 100", value),
                 factor => self.hashing.factor = factor.unwrap_or(self.hashing.factor),
             },
-            "mode" => self.is_tcp = value == "tcp",
+            "mode" => self.is_http = value == "http",
             "maxconn" => self.max_connections = at.count(value).filter(|max| *max > 0),
             "default-server" => self.default_server = self.default_server.with(at, 0),
             "option tcp-check" => self.checks_response = false,
@@ -112,39 +118,80 @@ impl Proxy {
             let problem = "without option allbackups, HAProxy uses one backup at a time; the simulation uses all";
             notes.add(section, problem);
         }
-        let timeout = self.timeouts.server.map(|time| time.to_string().into());
-        let timeout = policy.or(timeout, Value::Null, "timeout server is infinite");
-        policy.call.set("timeout", Some(timeout));
+        if !self.timeouts.is_server_unknown {
+            let timeout = self.timeouts.server.map(|time| time.to_string().into());
+            let timeout = policy.or(timeout, Value::Null, "timeout server is infinite");
+            policy.call.set("timeout", Some(timeout));
+        }
         self.set_retries(&servers, &mut policy, section, notes);
         self.set_health_check(all, &mut policy, section, notes);
-        let of_servers = servers.max_connections(section, notes);
-        let Some(permits) = of_servers.into_iter().chain(max_clients).min() else {
-            return policy;
-        };
-        // Excess clients wait in the kernel's backlog, where no timeout applies.
-        let (mut queue, mut wait) = (MAX_QUEUE, None);
-        if of_servers == Some(permits) {
-            wait = self.timeouts.queue.or(self.timeouts.connect);
-        }
-        if all.iter().any(|one| one.max_queue > 0) {
-            let lengths = all.iter().map(|one| one.max_queue);
-            queue = lengths.fold(0, u32::saturating_add).min(MAX_QUEUE);
-            notes.add(section, "the servers' maxqueue limits are added up into one shared queue, which rejects requests when it is full");
-        }
-        if permits < UNLIMITED {
-            policy.call.set("bulkhead.permits", Some(permits));
-            policy.call.set("bulkhead.queue", Some(queue));
-            let wait = wait.map_or(MAX_WAIT, |wait| wait.min(MAX_WAIT));
-            policy.call.set("bulkhead.wait", Some(wait));
-        }
+        let queue = self.queue_length(all, section, notes);
+        self.set_bulkhead(&servers, max_clients, queue, &mut policy);
         policy
+    }
+
+    fn is_hashed(&self) -> bool {
+        self.balance == Some("consistent-hash")
+    }
+
+    /// `maxqueue` bounds only a server's own queue, where hashed requests wait. The backend's queue is unbounded.
+    fn queue_length(&self, all: &[Options], section: &str, notes: &Notes) -> u32 {
+        let Some(shortest) = all
+            .iter()
+            .map(|one| one.max_queue)
+            .filter(|max| *max > 0)
+            .min()
+        else {
+            return MAX_QUEUE;
+        };
+        if !self.is_hashed() {
+            notes.add(section, "maxqueue rejects nothing with this load-balancing algorithm, because further requests wait in the backend's queue");
+            return MAX_QUEUE;
+        }
+        if all.iter().any(|one| one.max_queue != shortest) {
+            notes.add(
+                section,
+                "the servers differ in maxqueue; the lowest value is used for all servers",
+            );
+        }
+        shortest.min(MAX_QUEUE)
+    }
+
+    fn set_bulkhead(
+        &self,
+        servers: &Servers,
+        max_clients: Option<u32>,
+        queue: u32,
+        policy: &mut Policy,
+    ) {
+        let of_servers = servers.set_limits(false, policy);
+        let max_clients = max_clients.filter(|max| *max < UNLIMITED);
+        let Some(mut permits) = of_servers.into_iter().chain(max_clients).min() else {
+            return;
+        };
+        let is_sticky = of_servers.is_some() && self.is_hashed() && servers.count() > 1;
+        let (queue, wait) = if is_sticky || of_servers == Some(permits) {
+            (queue, self.timeouts.queue.or(self.timeouts.connect))
+        } else {
+            // Excess clients wait in the kernel's backlog, where no timeout applies.
+            (MAX_QUEUE, None)
+        };
+        if is_sticky {
+            // The requests in the servers' queues count towards the total.
+            permits = max_clients.unwrap_or(UNLIMITED);
+            policy.call.set("bulkhead.sticky", Some(true));
+        }
+        policy.call.set("bulkhead.permits", Some(permits));
+        policy.call.set("bulkhead.queue", Some(queue));
+        let wait = wait.map_or(MAX_WAIT, |wait| wait.min(MAX_WAIT));
+        policy.call.set("bulkhead.wait", Some(wait));
     }
 
     fn set_balance_factor(&self, policy: &mut Policy, section: &str, notes: &Notes) {
         if self.hashing.factor == 0 {
             return;
         }
-        if self.hashing.is_consistent && self.balance == Some("consistent-hash") {
+        if self.hashing.is_consistent && self.is_hashed() {
             let factor = f64::from(self.hashing.factor) / 100.0;
             policy.call.set("balance_factor", Some(factor));
         } else {
@@ -155,10 +202,11 @@ impl Proxy {
 
     fn set_retries(&self, servers: &Servers, policy: &mut Policy, section: &str, notes: &Notes) {
         let retries = policy.or(self.retries, 3, "retries is 3");
-        if self.is_tcp && self.retry_on.is_some() {
-            notes.add(section, "retry-on has no effect in TCP mode");
+        let mut listed = self.retry_on.clone();
+        if let Some(listed) = listed.as_mut().filter(|_| !self.is_http) {
+            notes.add(section, "without `mode http` this section is in TCP mode, where retry-on can retry only connection failures");
+            listed.retain(|failure| *failure == "refused");
         }
-        let listed = self.retry_on.clone().filter(|_| !self.is_tcp);
         let failures = policy.or(
             listed,
             vec!["refused"],
@@ -167,27 +215,15 @@ impl Proxy {
         if retries == 0 || failures.is_empty() {
             return policy.call.set("retry.attempts", Some(1));
         }
-        // With redispatch, HAProxy moves on at once unless the request belongs to one server.
-        let is_hashed = self.balance == Some("consistent-hash") && self.redispatch != 1;
-        let host = match self.redispatch {
-            0 => policy.or(
-                None,
-                "same",
-                "without option redispatch, retries go to the same server",
-            ),
-            _ if is_hashed || servers.primaries() == 1 => "any",
-            _ => "other",
-        };
-        if host == "any" && is_hashed {
-            notes.add(section, "the redispatch interval is not modelled; with hash-based load balancing, a retry goes to another server only if the original server is down");
-        }
+        let (host, interval) = self.retry_host(servers, retries, policy);
         let call = &mut policy.call;
         call.set("retry.attempts", Some(retries.saturating_add(1)));
         call.retry_on(&failures);
         call.set("retry.host", Some(host));
         call.set("retry.idempotent_only", Some(false));
         call.set("retry.retry_after", Some(false));
-        if host == "other" || !failures.contains(&"refused") {
+        call.set("retry.redispatch", interval);
+        if host == "other" && interval.is_none() || !failures.contains(&"refused") {
             return call.set("retry.backoff", Some("none"));
         }
         let delay = (self.timeouts.connect).map_or(TURN_AROUND, |time| time.min(TURN_AROUND));
@@ -197,11 +233,34 @@ impl Proxy {
         call.set("retry.factor", Some(1.0));
         call.set("retry.jitter", Some("none"));
         if failures.len() > 1 {
-            notes.add(
-                section,
-                "HAProxy applies a retry delay only after a connection failure, but the simulation applies the delay before every retry",
-            );
+            call.failures("retry.backoff_on", &["refused"]);
         }
+    }
+
+    /// The values of `retry.host` and `retry.redispatch`. HAProxy redispatches every retry, unless the request hashes to a server.
+    fn retry_host(
+        &self,
+        servers: &Servers,
+        retries: u32,
+        policy: &mut Policy,
+    ) -> (&'static str, Option<u32>) {
+        if self.redispatch == 0 {
+            let description = "without option redispatch, retries go to the same server";
+            return (policy.or(None, "same", description), None);
+        }
+        // Map-based hashing picks the same server again while that server is up.
+        if servers.primaries() == 1 || self.is_hashed() && !self.hashing.is_consistent {
+            return ("any", None);
+        }
+        // A negative interval counts back from the last retry.
+        let from_last = retries
+            .saturating_add(1)
+            .saturating_add_signed(self.redispatch);
+        let interval = u32::try_from(self.redispatch).unwrap_or(from_last).min(100);
+        (
+            "other",
+            (self.is_hashed() && interval > 1).then_some(interval),
+        )
     }
 
     fn set_health_check(&self, all: &[Options], policy: &mut Policy, section: &str, notes: &Notes) {

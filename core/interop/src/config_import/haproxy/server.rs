@@ -45,7 +45,7 @@ impl Options {
                 "check" | "no-check" => self.check.is_enabled = key == "check",
                 "backup" | "no-backup" => self.server.is_backup = key == "backup",
                 "disabled" | "enabled" => self.server.is_disabled = key == "disabled",
-                "inter" => self.check.interval = at.time(value()),
+                "inter" => self.check.interval = super::syntax::time(at, value()),
                 "rise" => self.check.rise = at.count(value()),
                 "fall" => self.check.fall = at.count(value()),
                 "weight" => self.server.weight = at.count(value()).unwrap_or(1),

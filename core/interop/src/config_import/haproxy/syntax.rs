@@ -1,6 +1,9 @@
 //! The syntax of HAProxy files: one directive per line, quoted words, comments and conditional blocks.
 
-use crate::config_import::directive::{Directive, Position};
+use netsplit_base::params::shorten;
+use netsplit_base::time::Span;
+
+use crate::config_import::directive::{Directive, Located, Position};
 use crate::input::Refusal;
 
 /// Keywords whose first argument is part of the directive's name.
@@ -98,4 +101,21 @@ fn with_default(word: String) -> String {
     let default = variable.and_then(|inner| inner.split_once('-'));
     let default = default.map(|(_, default)| default.to_owned());
     default.unwrap_or(word)
+}
+
+/// A time. HAProxy 2.6 ignores whatever follows the unit, so `15min` is 15 minutes and `1m30s` is one minute.
+pub(super) fn time(at: Located<'_>, text: &str) -> Option<Span> {
+    let suffix = text.trim_start_matches(|c: char| c.is_ascii_digit());
+    let mut units = ["us", "ms", "s", "m", "h", "d"].into_iter();
+    let rest = units
+        .find_map(|unit| suffix.strip_prefix(unit))
+        .filter(|_| suffix != text);
+    let read = &text[..text.len() - rest.map_or(0, str::len)];
+    if read != text {
+        let (text, read) = (shorten(text), shorten(read));
+        at.note(&format!(
+            "{text} is read as {read}, because HAProxy 2.6 ignores the characters after the unit"
+        ));
+    }
+    at.time(read)
 }

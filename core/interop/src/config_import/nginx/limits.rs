@@ -9,11 +9,16 @@ use serde_json::{Value, json};
 use crate::config_import::directive::{Located, is_among};
 
 /// Variables that have the same value for every request to a server.
-const CONSTANT_KEYS: &str = "$server_name $server_port $server_addr $host $hostname";
+const CONSTANT_KEYS: &str = "$server_name $server_port $server_addr $host $hostname $http_host";
+
+/// Variables that identify a client.
+const CLIENT_KEYS: &str = "binary_remote_addr remote_addr remote_user realip_remote_addr proxy_protocol_addr http_x_forwarded_for \
+    http_x_real_ip http_cf_connecting_ip http_authorization http_x_api_key cookie_* ssl_client_*";
 
 /// A shared memory zone.
 pub(super) struct Zone {
     key: String,
+    is_per_user: bool,
     /// Requests per second; none for `limit_conn_zone`.
     rate: Option<f64>,
 }
@@ -24,6 +29,7 @@ pub(super) type Zones = BTreeMap<String, Zone>;
 #[derive(Clone)]
 pub(super) struct RequestLimit {
     pub(super) rate: f64,
+    pub(super) is_per_user: bool,
     pub(super) policy: Value,
 }
 
@@ -45,7 +51,12 @@ pub(super) fn read_zone(at: Located<'_>, zones: &mut Zones) {
     if count.is_none() && at.directive.name == "limit_req_zone" {
         at.refuse("a rate such as 10r/s", text);
     }
+    let mut words = at
+        .directive
+        .arg(0)
+        .split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
     let zone = Zone {
+        is_per_user: words.any(|word| is_among(word, CLIENT_KEYS)),
         key: shorten(at.directive.arg(0)),
         rate: count.map(|count| f64::from(count) / seconds),
     };
@@ -54,7 +65,9 @@ pub(super) fn read_zone(at: Located<'_>, zones: &mut Zones) {
 
 fn report_key(at: Located<'_>, zone: &Zone) {
     let key = &zone.key;
-    if key.contains('$') && !is_among(key, CONSTANT_KEYS) {
+    if zone.is_per_user {
+        at.note(&format!("nginx limits each value of {key} separately, so the limit is imported per user; the workload's `users` sets the number of clients"));
+    } else if key.contains('$') && !is_among(key, CONSTANT_KEYS) {
         at.note(&format!(
             "nginx limits each value of {key} separately; the simulation counts all requests together"
         ));
@@ -84,13 +97,21 @@ pub(super) fn read_requests(at: Located<'_>, zones: &Zones) -> Option<RequestLim
     }
     let delay = delay.min(burst);
     let wait = Span::from_secs((f64::from(burst - delay) / rate).min(3600.0));
-    let policy = json!({
+    let mut policy = json!({
         "by": "token-bucket",
         "rate": Rate(rate).to_string(),
         "burst": delay.saturating_add(1),
         "wait": wait.to_string(),
     });
-    Some(RequestLimit { rate, policy })
+    let is_per_user = zone.is_per_user;
+    if is_per_user {
+        policy["per_user"] = json!(true);
+    }
+    Some(RequestLimit {
+        rate,
+        is_per_user,
+        policy,
+    })
 }
 
 /// Reads a `limit_conn`.
@@ -100,6 +121,10 @@ pub(super) fn read_connections(at: Located<'_>, zones: &Zones) -> Option<u32> {
         at.refuse("a zone from a limit_conn_zone in this file", name);
         return None;
     };
+    if zone.is_per_user {
+        at.note("not modelled; nginx limits the connections of each client separately, and a bulkhead would limit all clients together");
+        return None;
+    }
     report_key(at, zone);
     at.count(at.directive.arg(1))
 }

@@ -1,11 +1,13 @@
-//! nginx: a whole `nginx.conf`, an included file, or a fragment. Directives follow the documentation of nginx 1.22 to 1.28.
+//! nginx: the output of `nginx -T`, a whole `nginx.conf`, an included file, or a fragment. Directives follow the documentation of nginx 1.22 to 1.28.
 //!
 //! Upstreams and zones are collected first, because a location may precede them. Each `proxy_pass` then yields one policy.
 
+mod dump;
 mod limits;
 mod settings;
 mod syntax;
 mod upstream;
+mod variables;
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,6 +21,7 @@ use crate::input::Refusal;
 use limits::Zones;
 use settings::{Settings, module_of};
 use upstream::Upstream;
+use variables::Variables;
 
 /// Directives that identify an nginx file.
 const MARKERS: &str = "upstream proxy_pass grpc_pass fastcgi_pass uwsgi_pass scgi_pass proxy_read_timeout \
@@ -53,19 +56,29 @@ pub(super) fn is_match(text: &str) -> bool {
 
 /// The call policies by upstream and location.
 pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, Found>, Refusal> {
-    let directives = syntax::parse(&unwrapped(text, is_match))?;
+    let directives = dump::parse(&unwrapped(text, is_match), notes)?;
     let report = Report {
         notes,
         time_unit: 1.0,
         skipped: RefCell::default(),
     };
     let mut file = File::default();
-    file.collect(&directives, false, &report);
+    let mut settings = Settings::default();
+    settings.is_stream = directives.iter().any(is_stream_server);
+    file.collect(&directives, settings.is_stream, &report);
     check_count(file.upstreams.len())?;
-    file.read_block(&directives, Settings::default(), &Place::default(), &report)?;
+    let mut place = Place::default();
+    place.variables.read(&directives);
+    file.read_block(&directives, settings, &place, &report)?;
     let entries = file.finish();
     report.finish();
     Ok(assign(entries, notes))
+}
+
+/// Only the TCP proxy has a `proxy_pass` without a scheme directly in a `server`.
+fn is_stream_server(server: &Directive) -> bool {
+    let is_tcp = |one: &Directive| one.name == "proxy_pass" && !one.arg(0).contains("://");
+    server.name == "server" && server.block.iter().any(is_tcp)
 }
 
 #[derive(Default)]
@@ -75,6 +88,11 @@ struct File {
     used: BTreeSet<(bool, String)>,
     zones: Zones,
     entries: Vec<Entry>,
+    /// The host and port, or the socket, of each entry.
+    addresses: Vec<String>,
+    /// By named location of the current server: the locations whose `try_files` falls back to it, with their settings.
+    referrers: BTreeMap<String, Vec<(String, Settings)>>,
+    has_variable_upstream: bool,
     /// The settings beside the upstreams of `http` and of `stream`.
     outer: [Settings; 2],
     /// The last block with settings, for a fragment without `proxy_pass`.
@@ -87,6 +105,7 @@ struct Place {
     path: String,
     server: String,
     location: String,
+    variables: Variables,
 }
 
 impl Place {
@@ -102,6 +121,7 @@ impl Place {
             inner.location = shorten(block.args.last().map_or("", String::as_str));
             name = format!("location[{}]", inner.location);
         }
+        inner.variables.read(&block.block);
         inner.path = child_path(&self.path, &name);
         inner
     }
@@ -170,45 +190,126 @@ impl File {
         if block.iter().any(|one| one.name == "upstream") {
             self.outer[usize::from(settings.is_stream)] = settings.clone();
         }
+        if passes.is_empty() {
+            self.add_referrer(block, &settings, place, report);
+        }
         for (module, at) in passes {
             self.add_pass(at, module, &settings, place);
             check_count(self.entries.len())?;
         }
-        for nested in block.iter().filter(|one| is_among(&one.name, NESTED)) {
+        self.read_nested(block, &settings, place, report)
+    }
+
+    /// Reads the blocks inside a block. Named locations come last, after the locations that refer to them.
+    fn read_nested(
+        &mut self,
+        block: &[Directive],
+        settings: &Settings,
+        place: &Place,
+        report: &Report<'_>,
+    ) -> Result<(), Refusal> {
+        let blocks = block.iter().filter(|one| is_among(&one.name, NESTED));
+        let (named, others): (Vec<_>, Vec<_>) = blocks.partition(|one| one.arg(0).starts_with('@'));
+        for nested in others.into_iter().chain(named) {
             let place = place.entering(nested);
             let mut inner = settings.entering(report.notes.section(&place.path));
             inner.is_stream |= nested.name == "stream";
+            if nested.name == "server" {
+                self.referrers.clear();
+            }
             self.read_block(&nested.block, inner, &place, report)?;
         }
         Ok(())
     }
 
+    /// Notes a block that hands its requests to another location. Its limits apply first.
+    fn add_referrer(
+        &mut self,
+        block: &[Directive],
+        settings: &Settings,
+        place: &Place,
+        report: &Report<'_>,
+    ) {
+        let try_files = block.iter().find(|one| one.name == "try_files");
+        let target = try_files.and_then(|one| one.args.last());
+        if let Some(target) = target.filter(|target| target.starts_with('@')) {
+            let referrers = self.referrers.entry(shorten(target)).or_default();
+            return referrers.push((place.location.clone(), settings.clone()));
+        }
+        let has = |names| block.iter().find(|one| is_among(&one.name, names));
+        if let Some(directive) = has("limit_req limit_conn")
+            && !place.location.is_empty()
+            && has("try_files rewrite error_page index").is_some()
+        {
+            // The note has no section, because any other location may be the target.
+            let at = Located {
+                directive,
+                section: "",
+                report,
+            };
+            at.note(&format!("not applied to the requests that location {} redirects internally; only try_files to a named location is followed", place.location));
+        }
+    }
+
     fn add_pass(&mut self, at: Located<'_>, module: usize, settings: &Settings, place: &Place) {
-        let url = at.directive.arg(0);
+        let url = place.variables.substitute(at.directive.arg(0));
         if let Some(extra) = at.directive.args.get(1) {
             at.refuse("\";\" after the address", extra);
         }
-        let address = url.split_once("://").map_or(url, |(_, rest)| rest);
+        let address = url.split_once("://").map_or(url.as_str(), |(_, rest)| rest);
         let host = match address.split(['/', ':', '$']).next() {
             Some("") | None => {
-                at.note("variables are not resolved, so the upstream is unknown");
+                at.note("the variable has no constant value, so the upstream is unknown");
+                self.has_variable_upstream = true;
                 "variable"
             }
             Some(host) => host,
         };
+        let end = match address.strip_prefix("unix:") {
+            Some(path) => path.find(':').map(|end| end + "unix:".len()),
+            None => address.find(['/', '$']),
+        };
+        let address = shorten(&address[..end.unwrap_or(address.len())]);
         let key = (settings.is_stream, shorten(host));
-        self.entries.push(Entry {
-            callee: key.1.clone(),
-            label: place.location.clone(),
-            scope: place.server.clone(),
-            aliases: Vec::new(),
-            policy: settings.policy(module, self.upstreams.get(&key)),
-        });
+        let routes = match self.referrers.get(&place.location) {
+            Some(all) => all
+                .iter()
+                .map(|(label, first)| (label, settings.after(first)))
+                .collect(),
+            None => vec![(&place.location, settings.clone())],
+        };
+        for (label, settings) in routes {
+            self.addresses.push(address.clone());
+            self.entries.push(Entry {
+                callee: key.1.clone(),
+                label: label.clone(),
+                scope: place.server.clone(),
+                aliases: vec![place.location.clone()],
+                policy: settings.policy(module, self.upstreams.get(&key)),
+            });
+        }
         self.used.insert(key);
+    }
+
+    /// Names the callees that share a host after their addresses.
+    fn separate_ports(&mut self) {
+        let mut by_host = BTreeMap::<_, BTreeSet<_>>::new();
+        for (entry, address) in self.entries.iter().zip(&self.addresses) {
+            by_host
+                .entry(entry.callee.clone())
+                .or_default()
+                .insert(address.clone());
+        }
+        for (entry, address) in self.entries.iter_mut().zip(&self.addresses) {
+            if by_host[&entry.callee].len() > 1 {
+                entry.callee.clone_from(address);
+            }
+        }
     }
 
     /// The policies of the locations, then those of the upstreams that no location uses.
     fn finish(mut self) -> Vec<Entry> {
+        self.separate_ports();
         let unrouted = |callee: &str, policy| Entry {
             callee: callee.to_owned(),
             label: String::new(),
@@ -220,7 +321,10 @@ impl File {
         for (key, upstream) in &self.upstreams {
             if !self.used.contains(key) {
                 let outer = &self.outer[usize::from(key.0)];
-                let policy = fragment.as_ref().unwrap_or(outer).policy(0, Some(upstream));
+                let mut policy = fragment.as_ref().unwrap_or(outer).policy(0, Some(upstream));
+                if self.has_variable_upstream {
+                    policy.defaults.push("no location's settings are applied, although a variable may select this upstream");
+                }
                 self.entries.push(unrouted(&key.1, policy));
             }
         }

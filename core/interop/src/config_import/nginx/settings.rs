@@ -63,6 +63,21 @@ impl Settings {
         inner
     }
 
+    /// These settings for a request that has passed through the location `first`. nginx applies each kind of limit once per request.
+    pub(super) fn after(&self, first: &Self) -> Self {
+        let mut both = self.clone();
+        both.sections.extend_from_slice(&first.sections);
+        if first.request_limit.is_some() {
+            both.request_limit.clone_from(&first.request_limit);
+            both.is_dry_run[0] = first.is_dry_run[0];
+        }
+        if first.connection_limit.is_some() {
+            both.connection_limit = first.connection_limit;
+            both.is_dry_run[1] = first.is_dry_run[1];
+        }
+        both
+    }
+
     /// Applies a directive. Returns whether it is one of these settings.
     pub(super) fn apply(&mut self, at: Located<'_>, zones: &Zones) -> bool {
         let (name, value) = (at.directive.name.as_str(), at.directive.arg(0));
@@ -87,11 +102,15 @@ impl Settings {
     fn add_request_limit(&mut self, at: Located<'_>, zones: &Zones) {
         let is_second = std::mem::replace(&mut self.has_own_limit[0], true);
         if is_second {
-            at.note("a simulated call supports only one rate limit, so the limit_req with the lowest rate is used");
+            at.note("a simulated call supports only one rate limit, so the limit_req with the lowest rate is used, preferring one that all clients share");
         }
         let earlier = self.request_limit.take().filter(|_| is_second);
         let all = earlier.into_iter().chain(limits::read_requests(at, zones));
-        self.request_limit = all.min_by(|one, other| one.rate.total_cmp(&other.rate));
+        self.request_limit = all.min_by(|one, other| {
+            one.is_per_user
+                .cmp(&other.is_per_user)
+                .then(one.rate.total_cmp(&other.rate))
+        });
     }
 
     /// The policy of the calls that a module makes. `upstream` is none if the file does not list the servers.
@@ -150,6 +169,12 @@ impl Settings {
             let listed = conditions.failures.iter().copied();
             always.extend(listed.filter(|one| !matches!(*one, "forbidden" | "not found")));
             policy.call.failures("eject.on", &always);
+            let has_status = always
+                .iter()
+                .any(|one| !matches!(*one, "refused" | "timeout"));
+            policy
+                .call
+                .set("eject.retried_only", has_status.then_some(true));
         }
         if conditions.failures.is_empty() || attempts == Some(1) {
             return policy.call.set("retry.attempts", Some(1));

@@ -13,11 +13,11 @@ const MAX_DEPTH: usize = 32;
 
 const END_OF_FILE: &str = "the end of the file";
 
-/// The top-level directives of a text.
-pub(super) fn parse(text: &str) -> Result<Vec<Directive>, Refusal> {
+/// The top-level directives of a text that starts at this line of the input.
+pub(super) fn parse(text: &str, line: usize) -> Result<Vec<Directive>, Refusal> {
     let mut parser = Parser {
         chars: text.chars().peekable(),
-        position: Position { line: 1, column: 1 },
+        position: Position { line, column: 1 },
     };
     parser.block(None, 0)
 }

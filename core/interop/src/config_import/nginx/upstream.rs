@@ -11,7 +11,7 @@ use crate::config_import::servers::{Server, Servers};
 /// An upstream's call policies.
 pub(super) struct Upstream {
     pub(super) policy: Policy,
-    /// Number of enabled servers.
+    /// Number of enabled servers; unbounded if DNS supplies them.
     pub(super) servers: u32,
     pub(super) max_connections: Option<u32>,
 }
@@ -53,11 +53,14 @@ pub(super) fn read(block: &[Directive], section: &str, report: &Report<'_>) -> U
     }
     let servers = Servers::new(all.iter().map(|(server, _)| *server));
     servers.set_balance(balance, &mut policy, section, report.notes);
+    let is_resolved = block
+        .iter()
+        .any(|one| one.name == "server" && one.args.iter().skip(1).any(|own| own == "resolve"));
     let enabled = all.iter().filter(|(server, _)| !server.is_disabled);
     let mut limits = enabled.map(|(_, limit)| *limit);
     match limits.next() {
         // nginx never marks the only server as unavailable.
-        Some(_) if all.len() == 1 => policy.call.set("eject", Some(Value::Null)),
+        Some(_) if all.len() == 1 && !is_resolved => policy.call.set("eject", Some(Value::Null)),
         Some(first) => {
             if limits.any(|other| other != first) {
                 let problem = "the servers differ in max_fails or fail_timeout; the first server's values are used";
@@ -68,9 +71,13 @@ pub(super) fn read(block: &[Directive], section: &str, report: &Report<'_>) -> U
         None => {}
     }
     Upstream {
+        servers: if is_resolved {
+            u32::MAX
+        } else {
+            servers.count()
+        },
+        max_connections: servers.set_limits(is_resolved, &mut policy),
         policy,
-        servers: servers.count(),
-        max_connections: servers.max_connections(section, report.notes),
     }
 }
 
@@ -85,7 +92,8 @@ fn server(at: Located<'_>) -> (Server, FailureLimit) {
             "fail_timeout" => limit.time = at.time(value),
             "backup" => server.is_backup = true,
             "down" | "drain" => server.is_disabled = true,
-            "slow_start" | "resolve" | "service" | "route" => at.not_modelled(key),
+            "resolve" => at.note("the name stands for all instances of the callee; to simulate DNS caching, set `dns` on the call"),
+            "slow_start" | "service" | "route" => at.not_modelled(key),
             _ => at.refuse("a server parameter, or \";\"", argument),
         }
     }

@@ -49,7 +49,7 @@ fn a_backend_inherits_from_the_latest_defaults() {
     assert_eq!(call["weights"], json!([3, 1, 1, 1]));
     let check = json!({ "check": "http", "interval": "500ms", "check_timeout": "500ms", "rise": 2, "fall": 2 });
     assert_eq!(call["health_check"], check);
-    let bulkhead = json!({ "permits": 20, "queue": 1_000_000, "wait": "2s" });
+    let bulkhead = json!({ "instance_permits": [10, 5, 5, 0], "permits": 100_000, "queue": 1_000_000, "wait": "2s" });
     assert_eq!(call["bulkhead"], bulkhead);
     assert_note(&found, "slowstart is not modelled (line 24, column 5)");
 }

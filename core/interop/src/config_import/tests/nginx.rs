@@ -46,7 +46,10 @@ fn a_location_inherits_settings_whatever_their_order() {
     assert_eq!(call["weights"], json!([4, 1, 1]));
     assert_eq!([&call["backups"], &call["retry"]["attempts"]], [1, 3]);
     assert_eq!(call["retry"]["host"], "untried");
-    assert_eq!(call["bulkhead"], json!({ "permits": 30, "queue": 0 }));
+    assert_eq!(
+        call["bulkhead"],
+        json!({ "instance_permits": [10, 20, 0], "permits": 100_000, "queue": 0 })
+    );
     let eject = json!({
         "failures": 3, "lasts": "5s", "longest": "5s", "window": "5s", "most": "100%", "panic": "0%",
         "half_open": true, "on": ["refused", "timeout"]

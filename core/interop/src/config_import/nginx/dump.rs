@@ -1,0 +1,163 @@
+//! The output of `nginx -T`: the main file, then each included file once, each below a comment with its path.
+
+use glob::Pattern;
+use netsplit_base::params::shorten;
+
+use super::syntax;
+use crate::config_import::directive::Directive;
+use crate::config_import::fields::Notes;
+use crate::input::Refusal;
+
+/// Maximum nesting of blocks and includes together.
+const MAX_DEPTH: usize = 48;
+
+/// Maximum size of the text that all includes expand to, in bytes.
+const MAX_BYTES: usize = 8_000_000;
+
+/// Maximum number of bytes of paths that are compared with includes.
+const MAX_COMPARED: usize = 200_000_000;
+
+/// Maximum length of a path with wildcards.
+const MAX_PATTERN: usize = 255;
+
+struct File<'a> {
+    path: &'a str,
+    bytes: usize,
+    directives: Vec<Directive>,
+    is_included: bool,
+}
+
+#[derive(Default)]
+struct Dump<'a> {
+    files: Vec<File<'a>>,
+    /// The folder of the main file, where relative paths start.
+    prefix: &'a str,
+    expanded: usize,
+    compared: usize,
+}
+
+/// The directives of a text. In a dump, each file takes the place of its `include`.
+pub(super) fn parse(text: &str, notes: &Notes) -> Result<Vec<Directive>, Refusal> {
+    let mut dump = Dump {
+        files: split(text)?,
+        ..Dump::default()
+    };
+    let mut directives = Vec::new();
+    for index in 0..dump.files.len() {
+        let file = &dump.files[index];
+        if file.is_included || file.directives.is_empty() {
+            continue;
+        }
+        if directives.is_empty() {
+            dump.prefix = file.path.trim_end_matches(|c| c != '/');
+        } else {
+            notes.add(
+                &shorten(file.path),
+                "no include names this file, so it is read at the top level",
+            );
+        }
+        directives.extend(dump.expand(file.directives.clone(), 0)?);
+    }
+    Ok(directives)
+}
+
+/// The text before the first header, then the files.
+fn split(text: &str) -> Result<Vec<File<'_>>, Refusal> {
+    let mut parts = vec![("", 1, String::new())];
+    for (line, number) in text.lines().zip(1..) {
+        let header = line.trim().strip_prefix("# configuration file ");
+        if let Some(path) = header.and_then(|rest| rest.strip_suffix(':')) {
+            parts.push((path, number + 1, String::new()));
+        } else if let Some((_, _, body)) = parts.last_mut() {
+            // A terminal also shows the messages on standard error.
+            body.extend([
+                if line.starts_with("nginx: ") {
+                    ""
+                } else {
+                    line
+                },
+                "\n",
+            ]);
+        }
+    }
+    let is_dump = parts.len() > 1;
+    let files = parts.into_iter().map(|(path, line, body)| {
+        let directives = match syntax::parse(&body, line) {
+            // A prompt or log lines may precede the first file.
+            Err(_) if is_dump && line == 1 && !body.contains('{') => Vec::new(),
+            parsed => parsed?,
+        };
+        Ok(File {
+            path,
+            bytes: body.len(),
+            directives,
+            is_included: false,
+        })
+    });
+    files.collect()
+}
+
+impl Dump<'_> {
+    fn expand(&mut self, block: Vec<Directive>, depth: usize) -> Result<Vec<Directive>, Refusal> {
+        let mut expanded = Vec::new();
+        for mut directive in block {
+            let position = directive.position;
+            if depth > MAX_DEPTH {
+                let expected = format!("at most {MAX_DEPTH} nested blocks and includes");
+                return Err(
+                    position.refuse(&expected, "more; check whether a file includes itself")
+                );
+            }
+            if self.expanded > MAX_BYTES || self.compared > MAX_COMPARED {
+                return Err(position.refuse(
+                    "a smaller configuration",
+                    "too many includes; import a part of the file",
+                ));
+            }
+            let Some(files) = self.included_by(&directive) else {
+                directive.block = self.expand(directive.block, depth + 1)?;
+                expanded.push(directive);
+                continue;
+            };
+            for index in files {
+                self.files[index].is_included = true;
+                self.expanded += self.files[index].bytes;
+                expanded.extend(self.expand(self.files[index].directives.clone(), depth + 1)?);
+            }
+        }
+        Ok(expanded)
+    }
+
+    /// The files of an `include`, unless the input lacks them. In a dump, a wildcard may match no file.
+    fn included_by(&mut self, directive: &Directive) -> Option<Vec<usize>> {
+        if directive.name != "include" || self.files.len() == 1 {
+            return None;
+        }
+        let name = directive.arg(0);
+        let path = [
+            if name.starts_with('/') {
+                ""
+            } else {
+                self.prefix
+            },
+            name,
+        ]
+        .concat();
+        self.compared += self.files.len() + path.len();
+        if !name.contains(['*', '?', '[']) {
+            return Some(vec![self.files.iter().position(|file| file.path == path)?]);
+        }
+        self.compared += self.files.iter().map(|file| file.path.len()).sum::<usize>();
+        let pattern = Pattern::new(&path)
+            .ok()
+            .filter(|_| path.len() <= MAX_PATTERN)?;
+        // `require_literal_separator` would make backtracking exponential, so the separators are counted instead.
+        let separators = path.matches('/').count();
+        let is_match = |own: &str| own.matches('/').count() == separators && pattern.matches(own);
+        Some(
+            (1..self.files.len())
+                .filter(|index| is_match(self.files[*index].path))
+                .collect(),
+        )
+    }
+}

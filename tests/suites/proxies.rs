@@ -1,0 +1,294 @@
+//! nginx and HAProxy configurations, imported and run. The expected values are derived from the products' behaviour.
+
+use netsplit_core::config_export::{Format, export};
+use netsplit_core::config_import::{Import, ImportOptions, detect, import_with};
+use netsplit_core::scenario::{Document, change};
+use netsplit_tests::labs;
+use serde_json::{Value, json};
+
+fn read(text: &str) -> Import {
+    import_with(text, &ImportOptions::default()).expect("a valid configuration")
+}
+
+fn haproxy(settings: &str, server: &str) -> String {
+    format!(
+        "listen app\nmode http\ntimeout connect 1s\ntimeout server 5s\n{settings}\nserver-template s 3 app:80 {server}\n"
+    )
+}
+
+fn nginx(settings: &str, server: &str) -> String {
+    let servers = format!("server app {server};").repeat(3);
+    format!(
+        "upstream app {{ {servers} }} server {{ location / {{ proxy_pass http://app; {settings} }} }}"
+    )
+}
+
+fn merge(document: &mut Document, text: &str) {
+    let call = document.scenario().expect("a valid scenario").calls["lb->app"].clone();
+    let merge = read(text).merge(detect(text).expect("a product"), "lb->app", &call);
+    change(document, &merge.expect("one policy").settings).expect("valid settings");
+}
+
+/// 500 evenly spaced reads in 10 s go through the proxy to three servers, which take 10 ms.
+fn system(text: &str, changes: &[(&str, Value)]) -> Document {
+    let mut document = labs::document(json!({
+        "v": 1, "duration": "18s", "warm_up": "0s", "cool_down": "8s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "lb": { "kind": "balancer" },
+            "app": { "kind": "service", "replicas": 3, "concurrency": 100, "handlers": { "any": [{ "work": "10ms" }] } }
+        },
+        "calls": { "users->lb": { "timeout": "7s" }, "lb->app": {} },
+        "workload": { "users": { "loop": "open", "to": "lb", "rate": "50/s", "arrivals": "constant", "mix": { "reads": "100%" } } }
+    }));
+    for (path, value) in changes {
+        document.set(path, value.clone()).expect("a valid path");
+    }
+    merge(&mut document, text);
+    document
+}
+
+/// A permanent fault of the first server.
+fn fault(kind: &str) -> (&'static str, Value) {
+    let mut fault = json!({ "fault": kind, "at": "0s", "target": "app/1" });
+    if kind == "errors" {
+        fault["share"] = json!("100%");
+    }
+    ("faults", json!([fault]))
+}
+
+fn work(time: &str) -> (&'static str, Value) {
+    ("nodes.app.handlers.any.0.work", json!(time))
+}
+
+fn metric(document: &Document, id: &str) -> f64 {
+    let metrics = labs::run(document, 1).summary.metrics;
+    metrics
+        .iter()
+        .find(|own| own.id == id)
+        .and_then(|own| own.value)
+        .expect("a value")
+}
+
+#[track_caller]
+fn assert_availability(text: &str, changes: &[(&str, Value)], expected: f64) {
+    let found = metric(&system(text, changes), "availability");
+    assert!((found - expected).abs() < 0.007, "{found}: {text}");
+}
+
+/// Four slots time out twice each: 8 of 500 requests.
+#[test]
+fn a_frozen_server_holds_only_its_own_slots() {
+    let location = "proxy_read_timeout 5s; proxy_next_upstream off;";
+    for text in [
+        haproxy("", "maxconn 4"),
+        nginx(location, "max_conns=4 max_fails=0"),
+    ] {
+        assert_availability(&text, &[fault("pause")], 0.984);
+    }
+}
+
+/// Each failure takes three backoffs of 1 s, so each slot of the dead server fails four requests.
+#[test]
+fn a_retry_on_the_same_server_keeps_its_slot() {
+    assert_availability(&haproxy("balance leastconn", ""), &[fault("crash")], 0.992);
+    assert_availability(&haproxy("", "maxconn 4"), &[fault("crash")], 0.968);
+}
+
+/// Three slots serve 37 of 50 requests per second, so the last request waits 3.5 s.
+#[test]
+fn the_queue_of_a_backend_ignores_maxqueue() {
+    assert_availability(
+        &haproxy("timeout queue 5s", "maxconn 1 maxqueue 1"),
+        &[work("80ms")],
+        1.0,
+    );
+}
+
+/// A server with one slot serves every fifth request.
+#[test]
+fn only_nginx_uses_a_backup_while_the_primary_is_saturated() {
+    let changes = [work("90ms"), ("nodes.app.replicas", json!(2))];
+    assert_availability(
+        "upstream app { server a max_conns=1; server b backup; }",
+        &changes,
+        1.0,
+    );
+    assert_availability(
+        "backend app\ntimeout queue 1\nserver a a:1 maxconn 1\nserver b b:1 backup",
+        &changes,
+        0.2,
+    );
+}
+
+#[test]
+fn consistent_hashing_redispatches_the_last_retry() {
+    let settings = "balance uri\noption redispatch\nhash-type consistent";
+    let mut document = system(&haproxy(settings, ""), &[fault("crash")]);
+    assert!(metric(&document, "availability") > 0.999);
+    assert!(
+        (metric(&document, "p99") - 2.0).abs() < 0.05,
+        "two backoffs"
+    );
+    assert!(
+        export(&document, Format::Envoy)
+            .unwrap()
+            .text
+            .contains("retry.redispatch: not exported")
+    );
+    merge(&mut document, &haproxy("balance uri", ""));
+    assert!(metric(&document, "availability") < 0.75);
+}
+
+#[test]
+fn haproxy_retries_a_status_at_once_and_only_in_http_mode() {
+    let text = haproxy("retry-on all-retryable-errors", "");
+    assert!(metric(&system(&text, &[fault("errors")]), "p99") < 0.05);
+    let text = haproxy("option redispatch\nretry-on 500", "");
+    assert_availability(&text, &[fault("errors")], 1.0);
+    assert_availability(&text.replace("mode http", ""), &[fault("errors")], 0.667);
+}
+
+#[test]
+fn nginx_counts_a_status_only_if_it_retries() {
+    let text = nginx(
+        "proxy_next_upstream http_500; proxy_next_upstream_tries 2;",
+        "",
+    );
+    let writes = ("workload.users.mix.reads", json!("0%"));
+    assert_availability(&text, &[fault("errors")], 1.0);
+    assert_availability(&text, &[fault("errors"), writes], 0.667);
+    assert_availability(
+        &text.replace("tries 2", "tries 1"),
+        &[fault("errors")],
+        0.667,
+    );
+}
+
+/// Each of two users gets 5 requests per second and a burst of 5.
+#[test]
+fn a_limit_by_address_applies_to_each_user() {
+    let text = nginx("limit_req zone=z burst=5 nodelay;", "")
+        + "limit_req_zone $binary_remote_addr zone=z:1m rate=5r/s;";
+    assert_availability(&text, &[("workload.users.users", json!(2))], 0.22);
+    assert_availability(&text, &[], 1.0);
+    let notices = labs::run(&system(&text, &[]), 1).summary.notices;
+    assert!(notices.concat().contains("rejects nothing"));
+}
+
+/// <https://github.com/haproxy/haproxy/issues/2893>: requests for one key fail at `maxconn` while other servers are idle.
+/// Two slots serve two of every five requests.
+#[test]
+fn report_hashing_does_not_skip_a_saturated_server() {
+    let changes = [work("90ms"), ("workload.users.mix.keys", json!(1))];
+    let text = haproxy(
+        "balance hdr(x-key)\nhash-type consistent\noption redispatch\ntimeout queue 1",
+        "maxconn 2",
+    );
+    assert_availability(&text, &changes, 0.4);
+    assert_availability(&text.replace("hdr(x-key)", "roundrobin"), &changes, 1.0);
+}
+
+/// <https://github.com/nginx-proxy/nginx-proxy/issues/1495>: a `down` entry enables `max_fails` for the only live server, so an
+/// outage of 0.1 s causes 10 s of "no live upstreams".
+#[test]
+fn report_a_down_entry_lets_nginx_eject_its_only_server() {
+    let crash = json!([{ "fault": "crash", "at": "2s", "lasts": "100ms", "target": "app" }]);
+    let changes = [("faults", crash), ("nodes.app.replicas", json!(1))];
+    assert_availability("upstream app { server a; server b down; }", &changes, 0.2);
+    assert_availability("upstream app { server a; }", &changes, 0.99);
+}
+
+/// <https://github.com/kubernetes/ingress-nginx/issues/4567>: a timeout is not retried if it uses up `proxy_next_upstream_timeout`.
+#[test]
+fn report_the_read_timeout_leaves_no_time_for_a_retry() {
+    let text = nginx(
+        "proxy_read_timeout 5s; proxy_next_upstream_timeout 5;",
+        "max_fails=0",
+    );
+    assert_availability(&text, &[fault("pause")], 0.667);
+    assert_availability(
+        &text.replace("timeout 5;", "timeout 16;"),
+        &[fault("pause")],
+        1.0,
+    );
+}
+
+const DUMP: &str = "nginx: configuration file /etc/nginx/nginx.conf test is successful
+# configuration file /etc/nginx/nginx.conf:
+http { proxy_read_timeout 4s; include sites/*; include /etc/nginx/empty/*.conf; }
+# configuration file /etc/nginx/sites/shop:
+server {
+  location / { proxy_pass http://cart; }
+  location /a { include sites/parts/slow; proxy_pass http://mail; }
+  location /b { include sites/parts/slow; proxy_pass http://news; }
+}
+# configuration file /etc/nginx/sites/parts/slow:
+proxy_read_timeout 9s; proxi 1;
+";
+
+#[test]
+fn each_file_of_a_dump_takes_the_place_of_its_include() {
+    let found = read(DUMP);
+    assert_eq!(
+        ["cart", "mail", "news"].map(|name| &found.policies[name]["timeout"]),
+        ["4s", "9s", "9s"]
+    );
+    let notes = found.notes.concat();
+    assert!(
+        notes.contains("(line 11, column 24)") && !notes.contains("not read"),
+        "{notes}"
+    );
+    let cycle = import_with(
+        &format!("{DUMP}include sites/shop;"),
+        &ImportOptions::default(),
+    );
+    assert!(cycle.unwrap_err().problem.contains("includes itself"));
+}
+
+#[test]
+fn indirect_settings_are_imported() {
+    let pass = "proxy_read_timeout 2s; proxy_pass";
+    let named = "limit_req_zone $host zone=z:1m rate=7r/s; server { location @a { proxy_pass http://a; } location / { limit_req zone=z; try_files $uri @a; } }";
+    for (text, pointer, expected) in [
+        (
+            &*format!("server {{ set $b a; location / {{ {pass} http://${{b}}/x; }} }}"),
+            "/a/timeout",
+            "2s",
+        ),
+        (
+            &format!("location / {{ set $b a; if ($c) {{ set $b d; }} {pass} http://$b; }}"),
+            "/variable/timeout",
+            "2s",
+        ),
+        (
+            &format!("location /a {{ {pass} http://h:1; }} location /b {{ {pass} http://h:2; }}"),
+            "/h:2/timeout",
+            "2s",
+        ),
+        (named, "/a/limit/rate", "7/s"),
+        ("server { listen 1; proxy_pass a:1; }", "/a/timeout", "600s"),
+        (
+            "upstream a { server a resolve; }",
+            "/a/retry/host",
+            "untried",
+        ),
+        (
+            "backend a\ntimeout server 1m30s\nserver a a:1",
+            "/a/timeout",
+            "60s",
+        ),
+    ] {
+        assert_eq!(
+            json!(read(text).policies).pointer(pointer),
+            Some(&json!(expected)),
+            "{text}"
+        );
+    }
+    let filter = "kind: EnvoyFilter\nspec: { configPatches: [] }\n";
+    assert_eq!(detect(filter).unwrap(), Format::Envoy.into());
+    assert_eq!(
+        detect(&format!("{filter}---\nkind: VirtualService")).unwrap(),
+        Format::Istio.into()
+    );
+}
