@@ -17,6 +17,7 @@ use serde_json::{Map, Value};
 
 use super::{Scenario, defaults};
 use crate::node_kinds::RolloutPercentages;
+use crate::node_kinds::{EndpointRemoval, LagTarget, RolloutPercentages, StartupProbeSwitch};
 use crate::planner::hosts::{EjectKeys, RetryKeys};
 use crate::policies::{InstanceLimits, UserLimit};
 pub(crate) use storage::check;
@@ -27,6 +28,9 @@ const EXTENSIONS: &[&dyn Registered] = &[
     &PhantomData::<UserLimit>,
     &PhantomData::<RetryKeys>,
     &PhantomData::<EjectKeys>,
+    &PhantomData::<EndpointRemoval>,
+    &PhantomData::<LagTarget>,
+    &PhantomData::<StartupProbeSwitch>,
     &PhantomData::<RolloutPercentages>,
     #[cfg(test)]
     &PhantomData::<tests::PoolKeys>,
