@@ -16,7 +16,6 @@ use netsplit_engine::plan::{RouteSettings, Settings, Shape};
 use serde_json::{Map, Value};
 
 use super::{Scenario, defaults};
-use crate::node_kinds::RolloutPercentages;
 use crate::node_kinds::{EndpointRemoval, LagTarget, RolloutPercentages, StartupProbeSwitch};
 use crate::planner::hosts::{EjectKeys, RetryKeys};
 use crate::policies::{InstanceLimits, UserLimit};
