@@ -33,6 +33,7 @@ const NONE_LABELS: &[(&str, &str, &str)] = &[
     ("calls.", "quantile", "fixed delay"),
     ("calls.", "panic", "keeps the last instance"),
     ("calls.", "interval", "no sweep"),
+    ("calls.", "redispatch backoff_on", "every retry"),
     ("calls.", "calls", "time window"),
     (
         "calls.",

@@ -132,6 +132,7 @@ pub(super) static OPTIONS: &[(Pattern, &str, &[&str])] = &[
     (&["faults", "*", "fault=chaos"], "kinds", &["cut"]),
     (&["calls", "*"], "balance", &["two-choices"]),
     (&["calls", "*", "retry"], "on", Failed::WORDS),
+    (&["calls", "*", "retry"], "backoff_on", Failed::WORDS),
     (&["calls", "*", "eject"], "on", Failed::WORDS),
     (&["nodes", "*", "kind=router"], "by", &["modulo", "ring", "range", "region"]),
     (&["nodes", "*", "kind=cache"], "write", &["through", "behind", "around"]),
