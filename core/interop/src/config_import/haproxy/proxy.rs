@@ -170,7 +170,9 @@ impl Proxy {
             return;
         };
         let is_sticky = of_servers.is_some() && self.is_hashed() && servers.count() > 1;
-        let (queue, wait) = if is_sticky || of_servers == Some(permits) {
+        // An unlimited backup makes the sum unlimited, but requests still queue for the other servers.
+        let is_queued = of_servers.is_some_and(|sum| sum == permits || sum == UNLIMITED);
+        let (queue, wait) = if is_sticky || is_queued {
             (queue, self.timeouts.queue.or(self.timeouts.connect))
         } else {
             // Excess clients wait in the kernel's backlog, where no timeout applies.
