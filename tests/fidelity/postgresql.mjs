@@ -1,10 +1,8 @@
 // PostgreSQL under pgbench: users who move money between two columns' rows of a few accounts.
 
-import { execFile, execFileSync } from "node:child_process";
-import { chownSync, readdirSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { promisify } from "node:util";
-import { HOST, freePorts, until } from "./processes.mjs";
+import { instance } from "./postgresql-server.mjs";
 
 const [USERS, ACCOUNTS, THINK, WORK, SECONDS] = [10, 12, 80, 40, 90];
 
@@ -40,24 +38,13 @@ function scenario(isolation, [one, other]) {
   };
 }
 
-/** PostgreSQL refuses to run as root. */
-function owner() {
-  const id = (flag) => Number(execFileSync("id", [flag, "postgres"]));
-  return process.getuid() === 0 ? { uid: id("-u"), gid: id("-g") } : { uid: process.getuid(), gid: process.getgid() };
-}
-
 async function measure(sandbox, isolation, transactions) {
-  const version = Math.max(...readdirSync("/usr/lib/postgresql").map(Number));
-  const program = (name) => `/usr/lib/postgresql/${version}/bin/${name}`;
-  const [user, data, [port]] = [{ ...owner(), cwd: sandbox.folder }, path.join(sandbox.folder, "data"), await freePorts(1)];
-  const run = (name, args) => promisify(execFile)(program(name), args, user);
-  chownSync(sandbox.folder, user.uid, user.gid);
-  await run("initdb", ["--auth=trust", "--no-sync", "--username=postgres", data]);
+  const { create, start, sql, run, address: server } = await instance(sandbox, "data");
+  await create();
   // A table this small would be scanned whole, and SERIALIZABLE would then lock all of it.
-  sandbox.start(program("postgres"), ["-D", data, "-h", HOST, "-p", String(port), "-k", "", "-c", "enable_seqscan=off"], user);
-  const server = ["-h", HOST, "-p", String(port), "-U", "postgres"];
+  await start("enable_seqscan=off");
   const table = `CREATE TABLE money (id int PRIMARY KEY, n int); INSERT INTO money SELECT generate_series(0, ${2 * ACCOUNTS}), 0`;
-  await until("PostgreSQL", () => run("psql", [...server, "-c", table]));
+  await sql(table);
   const scripts = transactions.flatMap((statements, place) => {
     const begin = [`\\set account random(0, ${ACCOUNTS - 1})`, `\\sleep ${THINK} ms`, `BEGIN ISOLATION LEVEL ${isolation};`];
     const file = path.join(sandbox.folder, `${place}.sql`);

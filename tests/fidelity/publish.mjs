@@ -21,6 +21,7 @@ const METRICS = {
   p99: percentile("p99"),
   leaderless: amount("time without a leader", time),
   throughput: amount("saturation rate", (value) => `${value.toFixed(1)}/s`),
+  writes_lost: amount("lost writes", (value) => value.toFixed(0)),
   goodput: amount("commits", (value) => `${value.toFixed(1)}/s`),
 };
 

@@ -10,6 +10,7 @@ import { Sandbox } from "./processes.mjs";
 import { cases as proxies } from "./proxies.mjs";
 import { publish, table } from "./publish.mjs";
 import { cases as redis } from "./redis.mjs";
+import { cases as standby } from "./standby.mjs";
 import { cases as tcp } from "./tcp.mjs";
 
 const MEASURED = new URL("measured.json", import.meta.url);
@@ -19,7 +20,7 @@ const LANES = 3;
 
 const options = { only: { type: "string", default: "" }, recorded: { type: "boolean" }, record: { type: "boolean" } };
 const { only, recorded, record } = parseArgs({ options }).values;
-const all = [...proxies, ...postgresql, ...etcd, ...redis, ...chain, ...tcp];
+const all = [...proxies, ...postgresql, ...standby, ...etcd, ...redis, ...chain, ...tcp];
 const chosen = all.filter(({ name }) => name.toLowerCase().includes(only.toLowerCase()));
 if (chosen.length === 0) throw new Error(`expected part of a case's name, found "${only}"`);
 const measured = JSON.parse(readFileSync(MEASURED, "utf8"));

@@ -444,7 +444,7 @@ fn with_what_others_have_under_way() {
 #[test]
 #[ignore = "needs a build that counts"]
 fn with_the_restarts_of_a_store() {
-    for mode in ["single", "quorum"] {
+    for mode in ["single", "quorum", "leader-follower", "raft", "multi-paxos"] {
         let with = |seconds: u32| {
             json!({
                 "v": 1,

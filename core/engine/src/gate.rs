@@ -149,6 +149,11 @@ pub trait Gate {
     /// A connection that [`Caller::connect`] began is open, or it was refused.
     fn connected(&mut self, _: Connection, _open: bool, _: &mut dyn Caller) {}
 
+    /// True if the attempt that asks can use the connection of a ticket that its request has kept.
+    fn can_reuse(&self, _: Ticket, _: &mut dyn Caller) -> bool {
+        false
+    }
+
     /// The callee has closed a connection.
     fn disconnected(&mut self, _: CallId, _: &mut dyn Caller) {}
 
@@ -217,6 +222,16 @@ pub trait Caller {
     /// As [`Self::connected_before`], to one instance.
     fn connected_before_to(&mut self, _instance: u32) -> Option<Connection> {
         self.connected_before()
+    }
+
+    /// The instance that the callee's DNS name resolves to, once the callee has elected a primary.
+    fn primary(&mut self) -> Option<u32> {
+        None
+    }
+
+    /// False if a follower may serve the attempt that asks.
+    fn needs_primary(&self) -> bool {
+        true
     }
 
     /// A new draw that belongs to no attempt.

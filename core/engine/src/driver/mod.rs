@@ -176,6 +176,12 @@ pub trait Driver {
         None
     }
 
+    /// For a call that delivers an event: whether its batch has an earlier event, and whether it has a later one.
+    #[doc(hidden)]
+    fn batch_neighbours(&self, _route: u16, _key: u32, _value: u32) -> (bool, bool) {
+        (false, false)
+    }
+
     /// The process of a callee that a call is for, by its number, where that is not for the balance of the call to choose.
     fn callee(&self, _route: u16, _key: u32, _value: u32) -> Option<u32> {
         None

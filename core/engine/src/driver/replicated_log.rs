@@ -164,20 +164,15 @@ impl<C> StateMachine<C> for Nothing {
 pub struct Member<C> {
     raft: Raft<C, Nothing, TaskId>,
     timers: Timers<3>,
-    number: u32,
-    copies: u32,
     /// Its role and term, as they were observed last.
     noted: Option<(ReplicaRole, u32)>,
 }
 
 impl<C: Clone + 'static> Member<C> {
     fn new(number: u32, copies: u32) -> Self {
-        let nothing = &mut Vec::new();
         Self {
-            raft: start(number, copies, Durable::default(), nothing),
+            raft: start(number, copies),
             timers: Timers::default(),
-            number,
-            copies,
             noted: None,
         }
     }
@@ -187,19 +182,15 @@ impl<C: Clone + 'static> Member<C> {
     }
 }
 
-fn start<C: Clone + 'static>(
-    number: u32,
-    copies: u32,
-    durable: Durable<C, Nothing>,
-    doing: &mut Vec<Effect<Member<C>>>,
-) -> Raft<C, Nothing, TaskId> {
+fn start<C: Clone + 'static>(number: u32, copies: u32) -> Raft<C, Nothing, TaskId> {
     let parameters = Parameters {
         election_min: Span::from_millis(300),
         election_max: Span::from_millis(600),
         heartbeat: Span::from_millis(75),
         ..Parameters::default()
     };
-    Raft::recover(number, Members::first(copies), parameters, durable, doing)
+    let (members, durable) = (Members::first(copies), Durable::default());
+    Raft::recover(number, members, parameters, durable, &mut Vec::new())
 }
 
 impl<C: Clone + 'static> Protocol for Member<C> {
@@ -210,8 +201,7 @@ impl<C: Clone + 'static> Protocol for Member<C> {
     type Input = Input<C, Nothing, TaskId>;
 
     fn recover(&mut self, _: u32, log: &[Self::Record], doing: &mut Vec<Effect<Self>>) {
-        let durable = Durable::restored(log);
-        self.raft = start(self.number, self.copies, durable, doing);
+        self.raft = self.raft.restart(log, doing);
     }
 
     fn step(&mut self, now: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>) {

@@ -180,6 +180,17 @@ impl<M> Network<M> {
         Some(departs + condition.extra + profile.latency.sample(luck.draw(Purpose::Latency, 0)))
     }
 
+    /// Uses a link's bandwidth for a message, and returns the departure of its last byte.
+    pub(crate) fn occupy(
+        &mut self,
+        now: Instant,
+        link: u32,
+        profile: &LinkProfile,
+        size: u64,
+    ) -> Instant {
+        self.links[link as usize].departure(now, profile.bandwidth, || size)
+    }
+
     /// Keeps a message of a stream until its link heals.
     pub fn hold(&mut self, link: u32, sent: Instant, message: M) {
         let held = Held {

@@ -4,6 +4,8 @@
 
 mod capacity;
 mod cpu;
+#[doc(hidden)]
+pub mod data_access;
 mod data_path;
 mod deployment;
 mod dynamic_target;

@@ -12,7 +12,7 @@ use netsplit_machines::replication::leader_follower::{
 use crate::driver::{Driver, Leadership, ReadPromise};
 use crate::driver::{Effect, MachineSettings, Protocol, Runtime, TaskId, TimerKey, Timers};
 use crate::packet::Request;
-use crate::protocols::noted::{LogEntry, Noted, shared};
+use crate::protocols::noted::{LogEntry, Noted};
 use crate::vocabulary::{MessageKind, Outcome, ReplicaRole, ReportName, Verb};
 
 /// A replica or the monitor, and its timers.
@@ -20,25 +20,20 @@ pub(super) struct LeaderFollowerProcess {
     machine: LeaderFollower<TaskId>,
     me: u32,
     settings: LeaderFollowerSettings,
+    min_in_sync: u32,
     timers: Timers<4>,
     noted: Noted,
 }
 
 impl LeaderFollowerProcess {
-    pub(super) fn new(me: u32, settings: LeaderFollowerSettings) -> Self {
+    pub(super) fn new(me: u32, settings: LeaderFollowerSettings, min_in_sync: u32) -> Self {
         Self {
             machine: LeaderFollower::recover(settings, me, &[], &mut Vec::new()),
             me,
             settings,
+            min_in_sync,
             timers: Timers::default(),
             noted: Noted::default(),
-        }
-    }
-
-    fn entries(&self) -> &[Entry] {
-        match &self.machine {
-            LeaderFollower::Replica(replica) => replica.entries(),
-            LeaderFollower::Monitor(_) => &[],
         }
     }
 }
@@ -51,7 +46,12 @@ impl Protocol for LeaderFollowerProcess {
     type Input = Input<TaskId>;
 
     fn recover(&mut self, _: u32, log: &[Record], doing: &mut Vec<Effect<Self>>) {
-        self.machine = LeaderFollower::recover(self.settings, self.me, log, doing);
+        if let LeaderFollower::Replica(replica) = &mut self.machine {
+            replica.restart(log);
+        } else {
+            self.machine = LeaderFollower::recover(self.settings, self.me, log, doing);
+        }
+        self.machine.set_min_in_sync(self.min_in_sync);
     }
 
     fn step(&mut self, now: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>) {
@@ -60,10 +60,8 @@ impl Protocol for LeaderFollowerProcess {
 
     fn stop(&mut self, log: &[Record], run: &mut dyn Runtime) {
         self.timers.stop();
-        let before = self.entries().to_vec();
-        self.machine = LeaderFollower::recover(self.settings, self.me, log, &mut Vec::new());
-        if let LeaderFollower::Replica(replica) = &self.machine {
-            let same = shared(before.iter(), replica.entries().iter());
+        if let LeaderFollower::Replica(replica) = &mut self.machine {
+            let same = replica.restart(log) as u32;
             let rest = replica.entries()[same as usize..].iter().map(log_entry);
             self.noted.crashed(same, rest, run);
         }
@@ -172,6 +170,9 @@ impl Protocol for LeaderFollowerProcess {
     }
 
     fn observe_record(&mut self, record: &Record, run: &mut dyn Runtime) {
+        if let LeaderFollower::Monitor(_) = self.machine {
+            return;
+        }
         match record {
             Record::Appointed { .. } => {}
             Record::Appended(entry) => self.noted.appended(log_entry(entry), run),
@@ -214,7 +215,7 @@ impl MachineSettings for LeaderFollowerSettings {
     fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
         Box::new(crate::driver::Replica::new(
             number,
-            LeaderFollowerProcess::new(number, *self),
+            LeaderFollowerProcess::new(number, *self, 1),
         ))
     }
 
@@ -238,5 +239,46 @@ impl MachineSettings for LeaderFollowerSettings {
 
     fn as_any(&self) -> &dyn Any {
         self
+    }
+}
+
+/// Settings with a minimum number of in-sync replicas. They downcast to [`LeaderFollowerSettings`].
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct StrictLeaderFollower {
+    settings: LeaderFollowerSettings,
+    min_in_sync: u32,
+}
+
+impl StrictLeaderFollower {
+    /// See [`LeaderFollower::set_min_in_sync`].
+    pub fn new(settings: LeaderFollowerSettings, min_in_sync: u32) -> Self {
+        Self {
+            settings,
+            min_in_sync,
+        }
+    }
+}
+
+impl MachineSettings for StrictLeaderFollower {
+    fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
+        let protocol = LeaderFollowerProcess::new(number, self.settings, self.min_in_sync);
+        Box::new(crate::driver::Replica::new(number, protocol))
+    }
+
+    fn expected_events(&self) -> f64 {
+        self.settings.expected_events()
+    }
+
+    fn leadership(&self) -> Option<Leadership> {
+        self.settings.leadership()
+    }
+
+    fn read_promise(&self) -> ReadPromise {
+        self.settings.read_promise()
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        &self.settings
     }
 }

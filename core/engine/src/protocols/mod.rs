@@ -14,5 +14,7 @@ mod quorum;
 mod raft;
 pub mod saga;
 
+#[doc(hidden)]
+pub use leader_follower::StrictLeaderFollower;
 pub use noted::LogEntry;
 pub use raft::RaftWithLease;

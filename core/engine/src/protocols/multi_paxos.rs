@@ -6,7 +6,7 @@ use std::ops::Range;
 use netsplit_base::time::Instant;
 use netsplit_machines::consensus::key_value::{Command, CommandResult, KeyValue};
 use netsplit_machines::consensus::multi_paxos::{
-    Durable, Input, MultiPaxos, MultiPaxosMessage, Parameters, Record, Role, Slot, Timer,
+    Input, MultiPaxos, MultiPaxosMessage, Parameters, Record, Role, Slot, Timer,
 };
 use netsplit_machines::consensus::paxos::Ballot;
 use netsplit_machines::consensus::{ClientCommand, ClientReply};
@@ -21,7 +21,6 @@ use crate::vocabulary::{MessageKind, Outcome, ReplicaRole, ReportName};
 /// A replica of the group, and its timers.
 pub(super) struct MultiPaxosReplica {
     replica: MultiPaxos<Command, KeyValue, TaskId>,
-    me: u32,
     parameters: Parameters,
     timers: Timers<2>,
     noted: Noted,
@@ -33,7 +32,6 @@ impl MultiPaxosReplica {
     pub(super) fn new(me: u32, parameters: Parameters) -> Self {
         Self {
             replica: MultiPaxos::recover(me, parameters, &[], &mut Vec::new()),
-            me,
             parameters,
             timers: Timers::default(),
             noted: Noted::default(),
@@ -94,7 +92,7 @@ impl Protocol for MultiPaxosReplica {
     type Input = Input<Command, u32, TaskId>;
 
     fn recover(&mut self, _: u32, log: &[Self::Record], doing: &mut Vec<Effect<Self>>) {
-        self.replica = MultiPaxos::recover(self.me, self.parameters, log, doing);
+        self.replica.restart(log, doing);
     }
 
     fn step(&mut self, _: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>) {
@@ -103,12 +101,14 @@ impl Protocol for MultiPaxosReplica {
 
     fn stop(&mut self, log: &[Self::Record], run: &mut dyn Runtime) {
         self.timers.stop();
-        let durable = Durable::restored(log);
-        let kept: Vec<_> = durable.log.iter().map(|slot| self.entry(slot)).collect();
-        let same = shared(self.log.iter(), kept.iter());
+        let unchanged = self.replica.crash(log) as usize;
+        let kept = self.replica.log()[unchanged..].iter();
+        let kept: Vec<_> = kept.map(|slot| self.entry(slot)).collect();
+        let same = shared(self.log[unchanged..].iter(), kept.iter());
         let rest = kept.iter().skip(same as usize).copied();
-        self.noted.crashed(same, rest, run);
-        self.log = kept;
+        self.noted.crashed(unchanged as u32 + same, rest, run);
+        self.log.truncate(unchanged);
+        self.log.extend(kept);
     }
 
     fn requested(task: TaskId, request: &Request, _: u64) -> Result<Self::Input, Outcome> {

@@ -8,7 +8,7 @@ use super::state::transport::{Output, Path, Sharing};
 use crate::kernel::{SegmentId, StreamId};
 use crate::letters::Letter;
 use crate::packet::{Body, Packet, Request};
-use crate::vocabulary::{MessageKind, Outcome};
+use crate::vocabulary::{MessageKind, Outcome, Verb};
 
 impl Simulation {
     /// The process at the end of a link.
@@ -33,7 +33,30 @@ impl Simulation {
         if self.faults.find_link(packet.link).is_none() {
             return self.receive_probe_response(packet);
         }
+        if !self.shape.topics.is_empty() && self.is_inside_batch(&packet) {
+            let path = Path::new(self.luck, &self.settings, self.faults.link(packet.link));
+            let out = Output::new(self.now, &mut self.queue, &mut self.recorder);
+            return self.transport.send_batched(packet, path, out);
+        }
         self.send_on(self.stream_of(&packet), packet);
+    }
+
+    /// A batch of events takes one round trip: its first delivery and its last response. True for the messages in between.
+    #[inline(never)]
+    fn is_inside_batch(&self, packet: &Packet) -> bool {
+        let (Body::Request { call, .. } | Body::Response { call, .. }) = packet.body else {
+            return false;
+        };
+        let call = self
+            .calls
+            .get(call)
+            .filter(|call| call.context.verb == Verb::Event && packet.attempt == 1);
+        let neighbours = call.and_then(|call| {
+            let driver = self.processes.driver(call.process)?;
+            Some(driver.batch_neighbours(call.route, call.context.key, call.context.value))
+        });
+        let is_request = matches!(packet.body, Body::Request { .. });
+        neighbours.is_some_and(|(earlier, later)| if is_request { earlier } else { later })
     }
 
     /// Sends a packet on an ordered stream, or else on a connection of its own.

@@ -11,6 +11,8 @@
 //! those behind it. A queue has a single lane that delivers concurrently, so other events overtake a failing one. In both, an event that
 //! awaits redelivery still counts as in flight, which limits the deliveries to a subscriber that is down.
 //!
+//! The consumer of a log fetches the waiting events of a lane as one batch, and processes them in order before it fetches again.
+//!
 //! In a consumer group ([`super::Group`]), a lane is closed while it has no owner. If its owner polls, the lane delivers the events that
 //! were present at the time of the poll.
 //!
@@ -140,6 +142,31 @@ struct Lane {
     /// The event that was delivered last.
     last: u32,
     gate: Gate,
+    /// The number of waiting events that the consumer has already fetched.
+    fetched: usize,
+    /// True if `last` was fetched together with an earlier event.
+    was_fetched: bool,
+}
+
+/// The maximum number of events in one fetch: Kafka's default of 1 MB per partition, at 1 KB per event.
+const MAX_BATCH: usize = 1000;
+
+impl Lane {
+    /// Stops deliveries. The consumer discards the rest of its batch.
+    fn close(&mut self) {
+        (self.gate, self.fetched) = (Gate::Closed, 0);
+    }
+
+    /// Counts an event that has left `waiting` against the current batch, or starts a batch with it.
+    fn fetch(&mut self) {
+        self.was_fetched = self.fetched > 0;
+        let batch = if self.was_fetched {
+            self.fetched
+        } else {
+            MAX_BATCH
+        };
+        self.fetched = self.waiting.len().min(batch - 1);
+    }
 }
 
 /// Events that a lane may deliver.
@@ -224,6 +251,17 @@ impl Subscription {
         open.is_some_and(|open| open.is_away && open.deliveries == delivery)
     }
 
+    /// For an event in flight: whether its batch has an earlier event, and whether it has a later one.
+    #[doc(hidden)]
+    pub fn batch_neighbours(&self, event: u32, key: u32) -> (bool, bool) {
+        let lane = &self.lanes[self.lane(key) as usize];
+        let is_current = lane.last == event;
+        (
+            is_current && lane.was_fetched,
+            is_current && lane.fetched > 0,
+        )
+    }
+
     /// Number of events that are not finished.
     pub fn backlog(&self) -> usize {
         self.open.len()
@@ -258,10 +296,10 @@ impl Subscription {
                 let waiting = self.lanes[lane].waiting.len() as u32;
                 self.open_lane(lane, Gate::Asked(waiting), doing);
             }
-            Input::Closed(lane) => self.lanes[lane as usize].gate = Gate::Closed,
+            Input::Closed(lane) => self.lanes[lane as usize].close(),
             Input::TakenBack(lane) => {
                 let lane = &mut self.lanes[lane as usize];
-                lane.gate = Gate::Closed;
+                lane.close();
                 let last = lane.last;
                 let is_away = self.open.get(&last).is_some_and(|event| event.is_away);
                 let SubscriptionSettings { commits_first, .. } = self.settings;
@@ -329,6 +367,7 @@ impl Subscription {
         let lane = &mut self.lanes[place];
         if let Some(waits) = lane.waiting.iter().position(|one| *one == event) {
             lane.waiting.remove(waits);
+            lane.fetched -= usize::from(waits < lane.fetched);
         } else {
             // It pauses.
             lane.busy -= 1;
@@ -360,6 +399,9 @@ impl Subscription {
                 return;
             };
             lane.busy += 1;
+            if self.settings.order == Order::ByKey {
+                lane.fetch();
+            }
             self.deliver(event, doing);
         }
     }
@@ -400,7 +442,7 @@ impl Subscription {
             }
             (End::Failed | End::Unreached, true) => doing.push(Output::Lost(event)),
             (End::Unreached, false) => {
-                self.lanes[open.lane].gate = Gate::Closed;
+                self.lanes[open.lane].close();
                 return self.take_back(event, doing);
             }
             (End::Failed, false) if is_last => {

@@ -5,6 +5,7 @@ use netsplit_engine::plan::{Settings, Shape};
 
 use super::{global, links, message_times, nodes, policies};
 use crate::node_kinds::contract::Tables;
+use crate::policies::connections::share_behind_dns;
 use crate::scenario::{Scenario, extension};
 
 /// Resolves the values of a scenario for a shape that was made from it.
@@ -24,7 +25,10 @@ pub(super) fn resolve(
         priorities: [0].into_iter().chain(priorities).chain(topics).collect(),
         nodes: nodes::resolve(&*global::loaded(scenario)?, shape, tables)?,
         routes: names()
-            .map(|name| policies::resolve(scenario, shape, name))
+            .map(|name| {
+                let route = policies::resolve(scenario, shape, name);
+                share_behind_dns(scenario.calls.get(name), route)
+            })
             .collect(),
         profiles: links::profiles(scenario, shape),
         message_times: names()

@@ -27,9 +27,6 @@ pub(super) struct RaftReplica {
     pub(super) noted: Noted,
     /// The members that it was last known to go by.
     pub(super) members: GroupMembers,
-    me: u32,
-    /// The members at the start.
-    initial: Members,
     parameters: Parameters,
     /// Duration of the leader lease, if lease reads are enabled.
     lease: Option<Span>,
@@ -46,8 +43,6 @@ impl RaftReplica {
             timers: Timers::default(),
             noted: Noted::default(),
             members: GroupMembers::first(replicas),
-            me,
-            initial,
             parameters,
             lease,
             is_outdated: false,
@@ -68,8 +63,7 @@ impl Protocol for RaftReplica {
     type Input = Input<Command, KeyValue, TaskId>;
 
     fn recover(&mut self, _: u32, log: &[Self::Record], doing: &mut Vec<Effect<Self>>) {
-        let durable = Durable::restored(log);
-        let raft = Raft::recover(self.me, self.initial, self.parameters, durable, doing);
+        let raft = self.raft.restart(log, doing);
         self.raft = match self.lease {
             Some(duration) => raft.with_lease(duration),
             None => raft,
@@ -83,7 +77,8 @@ impl Protocol for RaftReplica {
 
     fn stop(&mut self, log: &[Self::Record], run: &mut dyn Runtime) {
         self.timers.stop();
-        self.observe_crash(&Durable::restored(log).log, run);
+        let unchanged = self.raft.crash(log);
+        self.observe_crash(unchanged, run);
     }
 
     fn requested(task: TaskId, request: &Request, _: u64) -> Result<Self::Input, Outcome> {

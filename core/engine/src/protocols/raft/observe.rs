@@ -1,12 +1,12 @@
 //! Observations of a replica, taken from the records that it hands out and from its visible state.
 
 use netsplit_machines::consensus::key_value::{Command, KeyValue};
-use netsplit_machines::consensus::raft::{Configuration, Content, Entry, Log, Members, Record};
+use netsplit_machines::consensus::raft::{Configuration, Content, Entry, Members, Record};
 
 use super::RaftReplica;
 use crate::driver::Runtime;
 use crate::protocols::commands::written_by;
-use crate::protocols::noted::{LogEntry, shared};
+use crate::protocols::noted::LogEntry;
 use crate::vocabulary::{GroupMembers, Observed, ReportName};
 
 impl RaftReplica {
@@ -30,18 +30,11 @@ impl RaftReplica {
     }
 
     /// Takes down what a crash leaves of the log: up to where it stays, and what the disk has in place of the rest.
-    pub(super) fn observe_crash(&mut self, durable: &Log<Command>, run: &mut dyn Runtime) {
+    pub(super) fn observe_crash(&mut self, unchanged: u64, run: &mut dyn Runtime) {
         let log = self.raft.log();
-        let before = durable.start().index as u32;
-        // What the disk has in place of a new snapshot cannot be compared with it.
-        let same = if log.start() == durable.start() {
-            before + shared(log.iter(), durable.iter())
-        } else {
-            before
-        };
-        let rest = durable.iter().skip((same - before) as usize);
+        let rest = (unchanged + 1..).map_while(|index| log.get(index));
         self.noted
-            .crashed(same, rest.map(|(_, entry)| log_entry(entry)), run);
+            .crashed(unchanged as u32, rest.map(log_entry), run);
     }
 
     /// Takes down who the members are, as this replica knows it.

@@ -2,6 +2,8 @@
 //!
 //! The caller resolves the name again on its first use after the TTL. The lookup takes no time and never fails.
 
+use crate::packet::CallId;
+use crate::plan::data_access::ReadsFromFollowers;
 use crate::simulation::run::Simulation;
 use crate::simulation::state::policies::DnsRecord;
 use crate::vocabulary::{EndpointChange, Observed};
@@ -47,6 +49,20 @@ impl Simulation {
     /// The primary that a caller has from DNS. Such a caller follows no redirect.
     pub(super) fn resolved_primary(&self, process: u32, route: u16) -> Option<u32> {
         self.policies.dns(process, route)?.primary
+    }
+
+    /// The primary, if the call is a read that goes to followers only.
+    pub(super) fn avoided_primary(&mut self, id: CallId) -> Option<u32> {
+        let call = self.calls.get(id)?;
+        let (process, route) = (call.process, call.route);
+        if self.settings.routes[route as usize].needs_leader(call.context.verb) {
+            return None;
+        }
+        let extensions = self.settings.route_extensions(route.into());
+        extensions.get::<ReadsFromFollowers>()?;
+        self.resolve_name(process, route);
+        self.resolved_primary(process, route)
+            .or_else(|| self.current_primary(route))
     }
 
     /// Records a change in a caller's view of a replica of its callee.

@@ -26,7 +26,7 @@ pub(super) struct Context<'a> {
     /// The client's request that the attempt is for.
     request: u32,
     /// The call that asks to pass, if one does.
-    call: CallId,
+    pub(super) call: CallId,
 }
 
 impl Caller for Context<'_> {
@@ -136,6 +136,17 @@ impl Caller for Context<'_> {
             .connected_before((self.process, self.route), self.gate, Some(instance))
     }
 
+    fn primary(&mut self) -> Option<u32> {
+        self.run.resolve_name(self.process, self.route);
+        self.run.resolved_primary(self.process, self.route)
+    }
+
+    fn needs_primary(&self) -> bool {
+        let settings = &self.run.settings.routes[self.route as usize];
+        let call = self.run.calls.get(self.call);
+        call.is_none_or(|call| settings.needs_leader(call.context.verb))
+    }
+
     fn jitter(&mut self) -> Draw {
         let number = self.run.processes[self.process].connections.next_number();
         let entity = self.run.shape.processes[self.process as usize].entity;
@@ -229,6 +240,10 @@ impl Simulation {
                 continue;
             }
             let covers_call = gate == BREAKER && route.breaker_counts_calls;
+            if let Some(ticket) = self.reuse_connection(id, gate) {
+                tickets.set(gate, ticket);
+                continue;
+            }
             let admission = self.at_gate(caller, gate, |own, run| {
                 run.call = id;
                 own.admit(id, run)

@@ -16,6 +16,7 @@ mod eject;
 mod gates;
 mod health_check;
 mod hedge;
+mod held;
 mod hosts;
 mod listing;
 mod outbound;
@@ -300,7 +301,7 @@ impl Simulation {
         let Some(call) = self.calls.get_mut(id) else {
             return;
         };
-        let Some(ended) = call.in_flight.take(attempt) else {
+        let Some(mut ended) = call.in_flight.take(attempt) else {
             return;
         };
         match call.caller {
@@ -313,6 +314,9 @@ impl Simulation {
         self.note_over(id, caller.2, attempt, outcome);
         if !self.deployments.is_empty() {
             self.record_for_analysis(caller.1, ended.callee, outcome);
+        }
+        if !ended.tickets.is_empty() {
+            self.hold_connection(id, &mut ended.tickets, outcome);
         }
         if outcome == Outcome::NotLeader
             && value > 0

@@ -17,7 +17,13 @@ impl Simulation {
         }
         let (process, route) = (call.process, call.route);
         self.appointed(id).or_else(|| {
-            let callee = self.choose(id, broken)?;
+            let mut avoid = broken.to_vec();
+            if let Some(primary) = self.avoided_primary(id)
+                && let Err(place) = avoid.binary_search(&primary)
+            {
+                avoid.insert(place, primary);
+            }
+            let callee = self.choose(id, &avoid)?;
             self.policies
                 .load_balancer(process, route)
                 .done(callee, true);
@@ -42,6 +48,10 @@ impl Simulation {
             self.at_gate(caller, gate, |own, _| {
                 Some((own.bound_to(ticket)?, own.is_connected(ticket)))
             })?
+        });
+        let leased = leased.or_else(|| {
+            self.avoided_primary(id)?;
+            Some((self.choose_for_pool(id, &[])?, true))
         });
         let Some((callee, is_connected)) = leased.or_else(|| Some((self.appointed(id)?, true)))
         else {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use netsplit_base::luck::Fortune;
-use slotmap::SlotMap;
+use slotmap::{SecondaryMap, SlotMap};
 
 use super::call::{Call, Caller, QueuedAttempt, Tickets};
 use super::process_index::ProcessIndex;
@@ -35,6 +35,8 @@ pub(crate) struct Calls {
     results: VecDeque<OutboundResult>,
     /// The lineage of each ended call whose request may still arrive. A packet has no room for it.
     ended_lineages: BTreeMap<CallId, Fortune>,
+    /// The connections that each task holds between its calls, with their routes. A crash leaves stale entries, which are never read.
+    pub(crate) held: SecondaryMap<TaskId, Vec<(u16, Tickets)>>,
     may_repeat: bool,
     /// True if any link delivers packets twice.
     may_duplicate: bool,
@@ -47,6 +49,7 @@ impl Calls {
             all: SlotMap::with_key(),
             by_process: ProcessIndex::new(plan),
             cancellable: BTreeMap::new(),
+            held: SecondaryMap::new(),
             results: VecDeque::new(),
             ended_lineages: BTreeMap::new(),
             may_repeat: plan.settings.iter().any(|settings| settings.may_repeat()),

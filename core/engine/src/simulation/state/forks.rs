@@ -36,6 +36,13 @@ impl Forks {
         }
     }
 
+    /// The outermost task that waits for a task, or the task itself.
+    pub(crate) fn root(&self, task: TaskId) -> TaskId {
+        self.parents
+            .get(task)
+            .map_or(task, |parent| self.root(*parent))
+    }
+
     /// Removes a finished subtask. Returns its parent, and the parent's numbers of started and of running subtasks.
     pub(crate) fn finish(&mut self, subtask: TaskId) -> Option<(TaskId, u32, u32)> {
         let parent = self.parents.remove(subtask)?;

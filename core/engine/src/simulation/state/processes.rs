@@ -59,7 +59,7 @@ impl Processes {
         self[process].machine.as_mut()
     }
 
-    fn driver(&self, process: u32) -> Option<&dyn Driver> {
+    pub(crate) fn driver(&self, process: u32) -> Option<&dyn Driver> {
         self[process].machine.as_ref()?.driver.as_deref()
     }
 

@@ -182,6 +182,18 @@ impl Transport {
         }
     }
 
+    /// Sends a packet that travels with another one, so that it costs bandwidth but no latency. Datagrams travel alone.
+    #[cold]
+    pub(crate) fn send_batched(&mut self, packet: Packet, path: Path<'_>, mut out: Output<'_>) {
+        let (shape, link) = (&self.shape, packet.link);
+        let profile = profile_of(shape, path.settings, link);
+        if path.condition.cut || !profile.stream {
+            return self.send(packet, path, out);
+        }
+        let size = size_on(shape, path.settings, link);
+        out.travel(packet, self.network.occupy(out.now, link, profile, size));
+    }
+
     /// Handles a packet on a partitioned link: a stream keeps it for retransmission, other links lose it.
     pub(crate) fn block(&mut self, packet: Packet, settings: &Settings, out: Output<'_>) {
         if profile_of(&self.shape, settings, packet.link).stream {

@@ -185,6 +185,9 @@ impl Simulation {
     #[inline(always)]
     pub(super) fn remove_task(&mut self, id: TaskId) -> Option<Task> {
         let task = self.tasks.finish(id)?;
+        if !self.calls.held.is_empty() {
+            self.release_connections(id, task.process);
+        }
         if task.is_background() {
             return Some(task);
         }

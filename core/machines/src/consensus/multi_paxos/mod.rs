@@ -32,6 +32,7 @@ mod candidate;
 mod durable;
 mod leader;
 mod message;
+mod restart;
 #[cfg(test)]
 mod tests;
 
@@ -73,6 +74,8 @@ pub struct MultiPaxos<C, S: StateMachine<C>, R> {
     applied: Sessions<S, S::Reply>,
     /// A leader's notes on the other replicas and on its clients. Empty on others.
     leading: Leading<S::Query, R>,
+    /// `None` until it restarts in place.
+    checkpoint: Option<Box<restart::Checkpoint<C, S>>>,
 }
 
 /// How far a follower may apply its log, and how far it could without that limit.
@@ -104,6 +107,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             promises: BTreeMap::new(),
             applied: Sessions::default(),
             leading: Leading::default(),
+            checkpoint: None,
         };
         replica.choose_up_to(replica.durable.chosen, out);
         replica.set_election_timer(out);
@@ -215,6 +219,9 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
 
     fn persist(&mut self, record: Record<C>, out: &mut Effects<C, S::Reply, R>) {
         self.unsynced += 1;
+        if let Some(checkpoint) = &mut self.checkpoint {
+            checkpoint.note(&record);
+        }
         out.push(Output::Persist(record));
     }
 

@@ -45,6 +45,7 @@ mod membership;
 mod message;
 mod parameters;
 mod requests;
+mod restart;
 mod snapshots;
 #[cfg(test)]
 mod tests;
@@ -103,6 +104,8 @@ pub struct Raft<C, S: StateMachine<C>, R> {
     leading: Leading<S::Query, R>,
     /// `None` unless lease reads are enabled.
     lease: Option<Lease>,
+    /// `None` until it restarts in place.
+    checkpoint: Option<Box<restart::Checkpoint<C, S>>>,
 }
 
 impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
@@ -133,6 +136,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             applied: Sessions::default(),
             leading: Leading::default(),
             lease: None,
+            checkpoint: None,
         };
         if let Some(snapshot) = raft.durable.snapshot.clone() {
             raft.start_from(&snapshot);
@@ -309,6 +313,15 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         if self.volatile.role != Role::Leader {
             until = until.min(self.volatile.apply_limit);
         }
+        if self.checkpoint.is_some() {
+            self.replay(until, out);
+        }
+        self.apply_up_to(until, out);
+        self.take_snapshot_if_due();
+    }
+
+    #[inline]
+    fn apply_up_to(&mut self, until: Index, out: &mut Effects<C, S, R>) {
         while self.volatile.last_applied < until {
             let next = self.volatile.last_applied + 1;
             let Some(entry) = self.durable.log.get(next) else {
@@ -321,7 +334,6 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             }
             self.volatile.last_applied = next;
         }
-        self.take_snapshot_if_due();
     }
 
     /// Persists the changes of the step.

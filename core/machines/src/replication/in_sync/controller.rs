@@ -45,7 +45,7 @@ impl Controller {
         self.election
     }
 
-    /// Tells every replica what holds, after it has replaced a leader that is silent.
+    /// Tells every replica what holds, after it has replaced a silent leader and removed silent followers from the ISR.
     pub(super) fn ask<T, R>(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
         // Who has just started has heard of nobody yet, and gives everybody time to answer.
         let detector = FixedTimeout::new(self.settings.timeout, now);
@@ -56,6 +56,10 @@ impl Controller {
         } else if !self.is_present(now, self.election.leader) {
             self.replace_leader(now, out);
         }
+        let in_sync = self.election.in_sync & self.present(now);
+        if in_sync != self.election.in_sync && self.is_present(now, self.election.leader) {
+            self.set_in_sync(in_sync, out);
+        }
         for to in 0..self.settings.replicas {
             let message = Message::Ping(self.election);
             out.push(Output::Send { to, message });
@@ -64,7 +68,20 @@ impl Controller {
     }
 
     fn is_present(&self, now: Instant, replica: u32) -> bool {
-        self.detectors[replica as usize].is_up(now)
+        let detector = self.detectors.get(replica as usize);
+        detector.is_none_or(|detector| detector.is_up(now))
+    }
+
+    /// The replicas whose session has not timed out, a bit each. Only these may be in the ISR.
+    fn present(&self, now: Instant) -> u32 {
+        let present = (0..self.settings.replicas).filter(|one| self.is_present(now, *one));
+        present.fold(0, |bits, one| bits | 1 << one)
+    }
+
+    fn set_in_sync<T, R>(&mut self, in_sync: u32, out: &mut Vec<Output<T, R>>) {
+        self.election.in_sync = in_sync;
+        self.election.version += 1;
+        out.push(Output::Persist(Record::Decided(self.election)));
     }
 
     /// The first of those that are in sync and answer leads. If none does, the log waits for one, or for none of them.
@@ -104,9 +121,7 @@ impl Controller {
         if let Message::Alter(wanted) = message
             && (wanted.term, wanted.version) == (self.election.term, self.election.version)
         {
-            self.election.in_sync = wanted.in_sync;
-            self.election.version += 1;
-            out.push(Output::Persist(Record::Decided(self.election)));
+            self.set_in_sync(wanted.in_sync & self.present(now), out);
             let message = Message::Ping(self.election);
             out.push(Output::Send { to: from, message });
         }

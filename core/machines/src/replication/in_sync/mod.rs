@@ -11,7 +11,8 @@
 //!   |                  X                    |<-- Ping: term 2, 1 leads, in sync is 1
 //! ```
 //!
-//! Unlike a quorum, the ISR adapts: n replicas tolerate n - 1 successive failures, but each failure stalls commits for up to `lag`. Only an
+//! Unlike a quorum, the ISR adapts: n replicas tolerate n - 1 successive failures, but each failure stalls commits: the controller removes
+//! a dead follower after `timeout`, and the leader removes a slow follower after `lag`. Only an
 //! in-sync replica may become leader, so no committed entry is lost. Two settings weaken that. An `unclean` election lets any replica lead
 //! when no in-sync replica is up, which restores availability and loses the entries that it lacks. A producer may also request an
 //! acknowledgement from fewer replicas than the whole ISR ([`Acknowledge`]).
@@ -63,7 +64,7 @@ pub struct InSyncSettings {
     pub lag: Span,
     /// Time between two questions of the controller, and between two messages of a leader that has nothing to send.
     pub heartbeat: Span,
-    /// Time that a leader may be silent before another is elected.
+    /// Time that a replica may be silent before it leaves the ISR and, if it leads, is replaced.
     pub timeout: Span,
 }
 

@@ -34,6 +34,8 @@ pub struct Replica<T> {
     pub(super) follows: Follows<T>,
     /// The last index that it may apply as a follower.
     pub(super) apply_limit: u64,
+    /// The minimum number of replicas that store a write before it is acknowledged.
+    pub(super) min_in_sync: u32,
 }
 
 /// Role of a replica.
@@ -48,15 +50,25 @@ pub(super) enum Role<T> {
 impl<T: Clone> Replica<T> {
     /// A replica that led before a crash does not lead after it: what it had sent may be more than its disk has.
     pub(super) fn recover(settings: LeaderFollowerSettings, me: u32, log: &[Record]) -> Self {
-        let terms = log.iter().filter_map(|record| match record {
-            Record::Appointed { term, .. } => Some(*term),
-            Record::Appended(_) | Record::Truncated(_) => None,
-        });
-        let appointed = terms.max().unwrap_or_default();
+        let mut recovered = Log::default();
+        recovered.recover(log);
+        Self::start(settings, me, recovered)
+    }
+
+    /// Recovers in place from a disk that has only grown, and reads only its new records. Returns the last unchanged index of the log.
+    #[doc(hidden)]
+    pub fn restart(&mut self, records: &[Record]) -> u64 {
+        let unchanged = self.log.recover(records);
+        *self = Self::start(self.settings, self.me, std::mem::take(&mut self.log));
+        unchanged
+    }
+
+    fn start(settings: LeaderFollowerSettings, me: u32, log: Log) -> Self {
+        let appointed = log.recovered_term();
         Self {
             settings,
             me,
-            log: Log::recover(log),
+            log,
             appointed,
             term: appointed,
             leader: None,
@@ -66,6 +78,7 @@ impl<T: Clone> Replica<T> {
             matched: 0,
             follows: Follows::default(),
             apply_limit: u64::MAX,
+            min_in_sync: 1,
         }
     }
 
@@ -113,7 +126,7 @@ impl<T: Clone> Replica<T> {
                 heard,
             } => {
                 if term >= self.term {
-                    self.present = present;
+                    self.set_present(present);
                     self.lease = heard.unwrap_or(now) + self.settings.timeout;
                     self.hear_of_leader(term, leader, out);
                     // Whom it waited for may be gone.
@@ -131,6 +144,9 @@ impl<T: Clone> Replica<T> {
             Message::Stored { term, index } if term == self.term => self.stored(from, index, out),
             Message::Differs { term, last } if term == self.term => self.differs(from, last, out),
             Message::Differs { term, .. } if term > self.term => self.follow(term, None, out),
+            Message::Inquiry { at } if from == self.settings.replicas => {
+                self.report_in_sync(at, out)
+            }
             Message::Inquiry { at } => self.tell(now, from, at, out),
             Message::Latest { term, at, last } if term == self.term => {
                 self.learn_latest(at, last, out);

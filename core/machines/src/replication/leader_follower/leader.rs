@@ -40,6 +40,8 @@ struct Progress {
     stored: Option<u64>,
     /// True if it has acknowledged something since the last repetition.
     moved: bool,
+    /// True once all entries that it missed have been sent. Under steady load it catches up only if writes then wait for it.
+    is_streaming: bool,
     /// End of the time in which it may answer bounded reads, unless that is over.
     reads_until: Option<Instant>,
 }
@@ -65,6 +67,16 @@ impl<T> Leader<T> {
         *own = Some(until).max(*own);
     }
 
+    /// The last index that this many followers have stored.
+    fn stored_by(&self, followers: u32) -> u64 {
+        let stored = self.followers.iter().map(|one| one.stored.unwrap_or(0));
+        let copies = |index: u64| stored.clone().filter(|own| *own >= index).count();
+        let reached = stored
+            .clone()
+            .filter(|index| copies(*index) >= followers as usize);
+        reached.max().unwrap_or(0)
+    }
+
     /// The last index that leaves no follower which may answer reads more than so many versions behind.
     fn furthest(&self, versions: u32) -> Option<u64> {
         let reading = self
@@ -88,6 +100,7 @@ impl<T: Clone> Replica<T> {
             sent: start,
             stored: None,
             moved: false,
+            is_streaming: false,
             // The leader before it may have let them read.
             reads_until: (replica != self.me).then_some(now + self.settings.bound),
         };
@@ -301,6 +314,7 @@ impl<T: Clone> Replica<T> {
             .replace(index.max(follower.stored.unwrap_or(0)));
         follower.moved = before != follower.stored;
         follower.sent = follower.sent.max(index);
+        follower.is_streaming |= follower.sent >= led.released && self.present & 1 << from != 0;
         self.confirm(out);
         self.feed(from, out);
     }
@@ -315,9 +329,37 @@ impl<T: Clone> Replica<T> {
         }
     }
 
+    /// The monitor names the replicas to wait for.
+    pub(super) fn set_present(&mut self, present: u32) {
+        if std::mem::replace(&mut self.present, present) != present
+            && let Role::Leader(led) = &mut self.role
+        {
+            for (number, follower) in led.followers.iter_mut().enumerate() {
+                follower.is_streaming &= present & 1 << number != 0;
+            }
+        }
+    }
+
+    /// Tells the monitor which followers have every acknowledged write. Later writes wait for these followers.
+    pub(super) fn report_in_sync(&self, asked: Instant, out: &mut Vec<Output<T>>) {
+        let Role::Leader(led) = &self.role else {
+            return;
+        };
+        let has_all = |one: &u32| led.followers[*one as usize].stored >= Some(led.shown());
+        let caught_up = self.others().filter(has_all);
+        let message = Message::Ping {
+            term: self.term,
+            leader: self.me,
+            present: self.present & caught_up.fold(0, |bits, one| bits | 1 << one),
+            heard: Some(asked),
+        };
+        let to = self.settings.replicas;
+        out.push(Output::Send { to, message });
+    }
+
     /// Confirms what enough replicas have on disk.
     pub(super) fn confirm(&mut self, out: &mut Vec<Output<T>>) {
-        let own = self.log.durable();
+        let mut own = self.log.durable();
         let Role::Leader(led) = &mut self.role else {
             return;
         };
@@ -326,9 +368,11 @@ impl<T: Clone> Replica<T> {
                 *number != self.me as usize && self.present & 1 << number != 0
             });
         // One that was away catches up before anybody waits for it again.
-        let stored = present
-            .map(|(_, follower)| follower.stored.unwrap_or(0))
-            .filter(|stored| *stored >= led.confirmed);
+        let is_sync = self.settings.acknowledge == Acknowledge::Sync;
+        let stored = present.filter_map(|(_, follower)| {
+            let stored = follower.stored.unwrap_or(0);
+            (stored >= led.confirmed || is_sync && follower.is_streaming).then_some(stored)
+        });
         let copied = match self.settings.acknowledge {
             Acknowledge::Async => None,
             Acknowledge::SemiSync => stored.max(),
@@ -336,6 +380,9 @@ impl<T: Clone> Replica<T> {
         };
         let furthest = self.settings.versions.and_then(|most| led.furthest(most));
         let limits = copied.into_iter().chain(furthest);
+        if self.min_in_sync > 1 {
+            own = own.min(led.stored_by(self.min_in_sync - 1));
+        }
         let before = led.confirmed;
         led.confirmed = before.max(limits.fold(own, u64::min));
         self.log.apply(led.confirmed);

@@ -40,22 +40,49 @@ pub(super) struct Log {
     applied: u64,
     /// Volatile: the last entry of each key among those that are not carried out.
     ahead: BTreeMap<u32, u64>,
+    /// Volatile: for each applied entry, the index of the entry that it overwrote; 0 if none.
+    undo: Vec<u64>,
+    checkpoint: Checkpoint,
+}
+
+/// The contents of the disk at the last recovery.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+struct Checkpoint {
+    records: usize,
+    entries: Vec<Entry>,
+    appointed: u64,
 }
 
 impl Log {
-    /// The log that the records of a disk come to; all of it is carried out.
-    pub(super) fn recover(records: &[Record]) -> Self {
-        let mut log = Self::default();
-        for record in records {
+    /// Returns to the log on the disk, and applies all of it. Returns the last index that did not change.
+    pub(super) fn recover(&mut self, records: &[Record]) -> u64 {
+        if records.len() < self.checkpoint.records {
+            *self = Self::default();
+        }
+        let disk = &mut self.checkpoint;
+        for record in &records[disk.records..] {
             match record {
-                Record::Appointed { .. } => {}
-                Record::Appended(entry) => log.entries.push(*entry),
-                Record::Truncated(after) => log.entries.truncate(*after as usize),
+                Record::Appointed { term, .. } => disk.appointed = disk.appointed.max(*term),
+                Record::Appended(entry) => disk.entries.push(*entry),
+                Record::Truncated(after) => disk.entries.truncate(*after as usize),
             }
         }
-        log.durable = log.last().index;
-        log.apply(log.durable);
-        log
+        disk.records = records.len();
+        let synced = disk.entries.len().min(self.durable as usize);
+        let rest = self.entries[synced..].iter().zip(&disk.entries[synced..]);
+        let unchanged = synced + rest.take_while(|(own, stored)| own == stored).count();
+        self.truncate(unchanged as u64);
+        self.entries
+            .extend_from_slice(&self.checkpoint.entries[unchanged..]);
+        self.writing.clear();
+        (self.records, self.durable) = (0, self.last().index);
+        self.apply(self.durable);
+        unchanged as u64
+    }
+
+    /// The latest term for which the replica was appointed before its last recovery.
+    pub(super) fn recovered_term(&self) -> u64 {
+        self.checkpoint.appointed
     }
 
     /// Counts a record that is handed to the disk.
@@ -78,21 +105,32 @@ impl Log {
         if after >= self.last().index {
             return None;
         }
+        self.unapply(after);
         self.entries.truncate(after as usize);
         self.durable = self.durable.min(after);
         for (_, end) in &mut self.writing {
             *end = (*end).min(after);
         }
-        // What was carried out cannot be taken back entry by entry.
-        let applied = self.applied.min(after);
-        (self.table, self.applied) = (BTreeMap::new(), 0);
         self.ahead.clear();
-        for (index, entry) in (1..).zip(&self.entries) {
+        for (index, entry) in (self.applied + 1..).zip(&self.entries[self.applied as usize..]) {
             self.ahead.insert(entry.key, index);
         }
-        self.apply(applied);
         self.count_record();
         Some(Record::Truncated(after))
+    }
+
+    /// Reverts the applied entries after an index.
+    fn unapply(&mut self, after: u64) {
+        while self.applied > after
+            && let Some(previous) = self.undo.pop()
+        {
+            self.applied -= 1;
+            let key = self.entries[self.applied as usize].key;
+            match self.entries.get((previous as usize).wrapping_sub(1)) {
+                Some(entry) => self.table.insert(key, (entry.value, previous)),
+                None => self.table.remove(&key),
+            };
+        }
     }
 
     /// Notes how many records are on disk.
@@ -111,7 +149,8 @@ impl Log {
         while self.applied < to {
             let entry = self.entries[self.applied as usize];
             self.applied += 1;
-            self.table.insert(entry.key, (entry.value, self.applied));
+            let previous = self.table.insert(entry.key, (entry.value, self.applied));
+            self.undo.push(previous.map_or(0, |(_, index)| index));
             if self.ahead.get(&entry.key) == Some(&self.applied) {
                 self.ahead.remove(&entry.key);
             }

@@ -14,6 +14,7 @@
 //!
 //! The acknowledgement mode decides what a failover can lose. `Async` acknowledges a write once it is on the leader's disk, so
 //! unreplicated writes are lost with the leader. `SemiSync` waits for one follower, and `Sync` for all that the monitor can reach.
+//! `Sync` loses no acknowledged write, because a follower that the leader did not wait for is not promoted.
 //! An old leader that rejoins truncates the entries that the new leader lacks.
 //!
 //! The monitor decides alone, so each term has one leader. An old leader that is only partitioned from the monitor keeps running, and
@@ -134,7 +135,7 @@ pub enum Record {
         /// The replica.
         leader: u32,
     },
-    /// An entry at the end of the log.
+    /// An entry at the end of the log. The monitor logs one key, whose value is the set of in-sync replicas.
     Appended(Entry),
     /// Entries after that index are dropped.
     Truncated(u64),
@@ -144,6 +145,9 @@ pub enum Record {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
     /// From the monitor: who leads, and how are you?
+    ///
+    /// A leader responds to the monitor's [`Self::Inquiry`] with its own view: `present` has the followers that have caught up, and
+    /// `heard` is the time in the inquiry.
     Ping {
         /// The present term.
         term: u64,
@@ -346,7 +350,7 @@ impl<T: Clone> LeaderFollower<T> {
         match (self, input) {
             (Self::Replica(replica), input) => replica.step(now, input, out),
             (Self::Monitor(monitor), Input::Received { from, message }) => {
-                monitor.receive(now, from, &message);
+                monitor.receive(now, from, &message, out);
             }
             (Self::Monitor(monitor), Input::Timer(Timer::Ask)) => monitor.ask(now, out),
             (Self::Monitor(_), Input::Request { request, .. }) => out.push(Output::Reply {
@@ -357,6 +361,15 @@ impl<T: Clone> LeaderFollower<T> {
                 Self::Monitor(_),
                 Input::Timer(Timer::Repeat | Timer::Release | Timer::Refer) | Input::Synced { .. },
             ) => {}
+        }
+    }
+
+    /// Makes writes wait until this many replicas have stored them, including the leader, even if followers are unreachable.
+    /// The default is 1. Set it on every process.
+    pub fn set_min_in_sync(&mut self, replicas: u32) {
+        match self {
+            Self::Replica(replica) => replica.min_in_sync = replicas,
+            Self::Monitor(monitor) => monitor.min_in_sync = replicas,
         }
     }
 

@@ -1,10 +1,13 @@
 //! Monitor: asks all replicas how they are, and appoints another leader when the present one is silent or has stopped leading.
+//!
+//! With synchronous replication it promotes only an in-sync replica, which has every acknowledged write. As in Patroni's synchronous
+//! mode, a follower leaves that set durably before the leader stops waiting for it, and rejoins after the leader waits for it again.
 
 use std::cmp::Reverse;
 
 use netsplit_base::time::{Instant, Span};
 
-use super::{LeaderFollowerSettings, Message, Output, Position, Record, Timer};
+use super::{Acknowledge, Entry, LeaderFollowerSettings, Message, Output, Position, Record, Timer};
 use crate::detection::{FixedTimeout, Silence};
 
 /// State of the monitor.
@@ -15,6 +18,10 @@ pub struct Monitor {
     term: u64,
     /// Durable: who was appointed for it.
     leader: u32,
+    /// Durable: the in-sync replicas, a bit each; 0 unless replication is synchronous.
+    in_sync: u32,
+    /// The size below which that set does not shrink.
+    pub(super) min_in_sync: u32,
     /// The last answer of each replica.
     replicas: Vec<Heard>,
 }
@@ -30,6 +37,8 @@ struct Heard {
     last: Position,
     /// False if it said that it does not lead in the term for which it was appointed.
     leads: bool,
+    /// The last time at which the leader may have been told not to wait for it.
+    excluded_at: Instant,
 }
 
 impl Heard {
@@ -40,6 +49,7 @@ impl Heard {
             stamp: None,
             last: Position::default(),
             leads: true,
+            excluded_at: at,
         }
     }
 }
@@ -60,6 +70,11 @@ impl Monitor {
             settings,
             term,
             leader,
+            in_sync: match log.last() {
+                Some(Record::Appended(entry)) => entry.value,
+                _ => 0,
+            },
+            min_in_sync: 1,
             replicas: Vec::new(),
         }
     }
@@ -70,6 +85,7 @@ impl Monitor {
         let unheard = || Heard::at(now, self.settings.timeout);
         self.replicas
             .resize_with(self.settings.replicas as usize, unheard);
+        let term = self.term;
         if !self.is_led(now)
             && let Some(next) = self.most_recent(now)
         {
@@ -78,7 +94,15 @@ impl Monitor {
         let numbers = 0..self.settings.replicas;
         let present = numbers.clone().filter(|one| self.is_present(now, *one));
         let present = present.fold(0, |bits, one| bits | 1 << one);
+        let in_sync = self.remaining_in_sync(present, term == 0);
+        if in_sync != self.in_sync || in_sync != 0 && term != self.term {
+            self.set_in_sync(in_sync, out);
+        }
+        let present = present | in_sync;
         for to in numbers {
+            if present & 1 << to == 0 {
+                self.replicas[to as usize].excluded_at = now;
+            }
             let message = Message::Ping {
                 term: self.term,
                 leader: self.leader,
@@ -87,11 +111,66 @@ impl Monitor {
             };
             out.push(Output::Send { to, message });
         }
+        if in_sync != 0 && in_sync != present {
+            let (to, message) = (self.leader, Message::Inquiry { at: now });
+            out.push(Output::Send { to, message });
+        }
         let heartbeat = self.settings.heartbeat;
         out.push(Output::timer(Timer::Ask, heartbeat));
     }
 
-    pub(super) fn receive(&mut self, now: Instant, from: u32, message: &Message) {
+    /// The in-sync replicas without the silent ones. The set stays as it is while the leader is silent too.
+    fn remaining_in_sync(&self, present: u32, is_first_term: bool) -> u32 {
+        let leader = 1 << self.leader;
+        let in_sync = self.in_sync | leader;
+        let remaining = in_sync & present;
+        if self.settings.acknowledge != Acknowledge::Sync {
+            0
+        } else if is_first_term {
+            present
+        } else if present & leader != 0 && remaining.count_ones() >= self.min_in_sync {
+            remaining
+        } else {
+            in_sync
+        }
+    }
+
+    fn set_in_sync<T>(&mut self, in_sync: u32, out: &mut Vec<Output<T>>) {
+        self.in_sync = in_sync;
+        out.push(Output::Persist(Record::Appended(Entry {
+            term: self.term,
+            key: 0,
+            value: in_sync,
+        })));
+    }
+
+    /// Adds the followers that the leader reports as caught up, unless they were excluded since the inquiry.
+    fn readmit<T>(&mut self, caught_up: u32, asked: Instant, out: &mut Vec<Output<T>>) {
+        let replicas = self.replicas.iter().enumerate();
+        let awaited = replicas.filter(|(_, heard)| heard.excluded_at < asked);
+        let joined = caught_up & awaited.fold(0, |bits, (one, _)| bits | 1 << one);
+        if self.in_sync != 0 && joined & !self.in_sync != 0 {
+            self.set_in_sync(self.in_sync | joined, out);
+        }
+    }
+
+    pub(super) fn receive<T>(
+        &mut self,
+        now: Instant,
+        from: u32,
+        message: &Message,
+        out: &mut Vec<Output<T>>,
+    ) {
+        if let Message::Ping {
+            term,
+            present,
+            heard: Some(asked),
+            ..
+        } = *message
+            && term == self.term
+        {
+            return self.readmit(present, asked, out);
+        }
         let Message::Pong {
             term,
             leads,
@@ -133,10 +212,18 @@ impl Monitor {
         self.replicas[replica as usize].detector.is_up(now)
     }
 
-    /// Of the replicas that answer, the one whose log has most.
+    fn may_lead(&self, replica: u32) -> bool {
+        self.settings.acknowledge != Acknowledge::Sync
+            || replica == self.leader
+            || self.in_sync & 1 << replica != 0
+    }
+
+    /// Of the replicas that answer and may lead, the one whose log has most.
     fn most_recent(&self, now: Instant) -> Option<u32> {
         let present = (0..self.settings.replicas).filter(|one| self.is_present(now, *one));
-        present.max_by_key(|one| (self.replicas[*one as usize].last, Reverse(*one)))
+        present
+            .filter(|one| self.may_lead(*one))
+            .max_by_key(|one| (self.replicas[*one as usize].last, Reverse(*one)))
     }
 
     /// A new term begins. Nobody hears of it before the disk has it, or a crash could begin the same term twice.

@@ -12,6 +12,9 @@
 
 use std::collections::BTreeMap;
 
+/// In place of the last concurrent transaction: all are concurrent, until [`Certifier::release`].
+pub(super) const PENDING: u32 = u32::MAX;
+
 /// Traces of committed transactions that others may not have seen, by item.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(super) struct Certifier(BTreeMap<u32, Vec<Trace>>);
@@ -24,7 +27,7 @@ struct Trace {
     wrote: bool,
     /// It had read something that another one had overwritten by then.
     missed: bool,
-    /// The transaction, while it is prepared and not yet decided.
+    /// The transaction, while it is prepared or its commit is not yet durable.
     prepared: Option<u32>,
 }
 
@@ -61,7 +64,7 @@ impl Certifier {
             until: begun,
             wrote: false,
             missed,
-            prepared: None,
+            prepared: (begun == PENDING).then_some(transaction),
         };
         self.add(candidate, trace, oldest);
         true
@@ -71,7 +74,7 @@ impl Certifier {
     /// it counts as a pivot: other transactions abort in its place.
     pub(super) fn hold(&mut self, candidate: Candidate<'_>, oldest: u32) {
         let trace = Trace {
-            until: u32::MAX,
+            until: PENDING,
             wrote: false,
             missed: !candidate.reads.is_empty(),
             prepared: Some(candidate.transaction),

@@ -30,7 +30,7 @@ pub use expression::Expression;
 pub use versions::Version;
 
 use super::locks::{Locks, Mode, Taken};
-use certifier::{Candidate, Certifier};
+use certifier::{Candidate, Certifier, PENDING};
 use versions::Versions;
 
 /// How far transactions are kept from noticing each other.
@@ -107,6 +107,10 @@ pub struct Database {
     versions: Versions,
     /// Commits that wrote something.
     commits: u32,
+    /// The last commit that other transactions can see.
+    visible: u32,
+    /// Transactions whose commit is not durable yet, oldest first.
+    committing: VecDeque<(u32, Open)>,
     locks: Locks,
     certifier: Certifier,
     open: BTreeMap<u32, Open>,
@@ -127,6 +131,8 @@ impl Database {
             isolation,
             versions: Versions::new(start),
             commits: 0,
+            visible: 0,
+            committing: VecDeque::new(),
             locks: Locks::default(),
             certifier: Certifier::default(),
             open: BTreeMap::new(),
@@ -134,14 +140,14 @@ impl Database {
             woken: VecDeque::new(),
         };
         for writes in log {
-            database.install(writes);
+            database.visible = database.install(writes);
         }
         database
     }
 
     /// Begins a transaction, whose number must be greater than those before it.
     pub fn begin(&mut self, transaction: u32) {
-        let snapshot = self.commits;
+        let snapshot = self.visible;
         self.begun = transaction;
         self.open.insert(
             transaction,
@@ -168,7 +174,9 @@ impl Database {
             Isolation::Snapshot | Isolation::SerializableSnapshot => {
                 self.versions.at(item, open.snapshot)
             }
-            Isolation::ReadCommitted | Isolation::Serializable => self.versions.last(item),
+            Isolation::ReadCommitted | Isolation::Serializable => {
+                self.versions.at(item, self.visible)
+            }
         };
         let read = (item, version.commit);
         if !open.reads.contains(&read) {
@@ -231,28 +239,71 @@ impl Database {
     /// # Errors
     /// If it is aborted instead.
     pub fn commit(&mut self, transaction: u32) -> Result<Commit, Abort> {
-        let open = self.open.remove(&transaction).unwrap_or_default();
-        self.woken.extend(self.locks.release(transaction));
-        if open.is_prepared {
-            self.decide(transaction, &open);
-        } else if !self.may_commit(transaction, &open) {
-            return Err(Abort::Conflict);
+        let commit = self.begin_commit(transaction)?;
+        while !self.committing.is_empty() {
+            self.finish_commit();
         }
-        let writes: Vec<_> = open.writes.into_iter().collect();
-        let number = if writes.is_empty() {
-            0
-        } else {
-            self.install(&writes)
-        };
-        Ok(Commit {
-            number,
-            reads: open.reads,
-            writes,
-        })
+        Ok(commit)
     }
 
-    /// True if nothing that others did stands in the way.
-    fn may_commit(&mut self, transaction: u32, open: &Open) -> bool {
+    /// Decides a commit. If the transaction wrote, it keeps its locks and stays invisible until [`Self::finish_commit`].
+    ///
+    /// # Errors
+    /// If it is aborted instead.
+    pub fn begin_commit(&mut self, transaction: u32) -> Result<Commit, Abort> {
+        let open = self.open.remove(&transaction).unwrap_or_default();
+        let until = if open.writes.is_empty() {
+            self.begun
+        } else {
+            PENDING
+        };
+        if !open.is_prepared && !self.may_commit(transaction, &open, until) {
+            self.abort(transaction);
+            return Err(Abort::Conflict);
+        }
+        let mut commit = Commit {
+            number: 0,
+            reads: open.reads.clone(),
+            writes: open
+                .writes
+                .iter()
+                .map(|(item, value)| (*item, *value))
+                .collect(),
+        };
+        if commit.writes.is_empty() {
+            self.release(transaction, &open);
+        } else {
+            commit.number = self.install(&commit.writes);
+            self.committing.push_back((transaction, open));
+        }
+        Ok(commit)
+    }
+
+    /// The oldest unfinished commit is durable: its writes become visible, and its locks are released.
+    pub fn finish_commit(&mut self) {
+        if let Some((transaction, open)) = self.committing.pop_front() {
+            self.visible = self
+                .visible
+                .max(self.commits - self.committing.len() as u32);
+            self.release(transaction, &open);
+        }
+    }
+
+    /// Makes the unfinished commits visible. They keep their locks.
+    #[doc(hidden)]
+    pub fn expose_commits(&mut self) {
+        self.visible = self.commits;
+    }
+
+    fn release(&mut self, transaction: u32, open: &Open) {
+        if self.isolation == Isolation::SerializableSnapshot {
+            self.decide(transaction, open);
+        }
+        self.woken.extend(self.locks.release(transaction));
+    }
+
+    /// True if nothing that others did stands in the way. Transactions up to `until` count as concurrent with this one.
+    fn may_commit(&mut self, transaction: u32, open: &Open, until: u32) -> bool {
         let is_late = |item: &u32| self.versions.last(*item).commit > open.snapshot;
         match self.isolation {
             Isolation::ReadCommitted | Isolation::Serializable => true,
@@ -268,7 +319,7 @@ impl Database {
                 !writes.iter().any(is_late)
                     && self
                         .certifier
-                        .passes(candidate, self.begun, oldest.unwrap_or(self.begun))
+                        .passes(candidate, until, oldest.unwrap_or(self.begun))
             }
         }
     }
@@ -299,7 +350,7 @@ impl Database {
             .open
             .values()
             .next()
-            .map_or(commit, |open| open.snapshot);
+            .map_or(self.visible, |open| open.snapshot);
         for (item, value) in writes {
             let value = *value;
             self.versions

@@ -13,7 +13,7 @@ impl Database {
     /// If it is aborted instead.
     pub fn vote(&mut self, transaction: u32) -> Result<Commit, Abort> {
         let open = self.open.remove(&transaction).unwrap_or_default();
-        if !self.may_commit(transaction, &open) {
+        if !self.may_commit(transaction, &open, self.begun) {
             self.abort(transaction);
             return Err(Abort::Conflict);
         }
@@ -62,7 +62,7 @@ impl Database {
         }
     }
 
-    /// A prepared transaction commits or aborts: transactions that begin from now on are not concurrent with it.
+    /// A prepared or committing transaction ends: transactions that begin from now on are not concurrent with it.
     pub(super) fn decide(&mut self, transaction: u32, open: &Open) {
         let (reads, writes) = open.items();
         let candidate = Candidate {

@@ -103,7 +103,11 @@ impl Gates {
             let used = caller.processes().map(in_flight);
             let used = used.map(|attempts| attempts.div_ceil(pool.streams)).sum();
             let (first, end) = shape.routes[index].endpoints;
-            let each = if pool.per_instance { end - first } else { 1 };
+            let each = if pool.per_instance {
+                end - first + u32::from(pool.follows_dns)
+            } else {
+                1
+            };
             let exists = |process: &u32| moment.status(*process) != Status::Absent;
             let callers = caller.processes().filter(exists).count().max(1) as u32;
             let size = pool.pool.size.saturating_mul(each * callers);

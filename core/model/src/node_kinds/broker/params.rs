@@ -55,7 +55,8 @@ declare! {
         lag: Span = Span::from_millis(30_000), in 0.01..=3600.0;
         /// Heartbeat interval: how often the controller probes the replicas, and how often an idle leader contacts its followers.
         heartbeat: Span = Span::from_millis(500), in 0.001..=60.0;
-        /// Failover timeout: the controller replaces a leader that has not responded for this long.
+        /// Failover timeout (`broker.session.timeout.ms`): the controller replaces a leader that has not responded for this long, and
+        /// removes such a follower from the in-sync replicas (ISR).
         timeout: Span = Span::from_millis(6_000), in 0.002..=3600.0;
     }
 }

@@ -10,6 +10,7 @@ use netsplit_engine::vocabulary::MessageKind;
 use super::params::Store;
 use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site, Weakness, slots};
 use crate::scenario::{Replication, defaults};
+use crate::stores::leader_follower::options::with_min_in_sync;
 use crate::stores::leader_follower::params::Acknowledge;
 use crate::stores::raft::params::{Raft, Reads};
 use crate::stores::{self, ReplicaWork};
@@ -161,11 +162,12 @@ impl NodeKind for Store {
         stores::of(&self.replication).weaknesses()
     }
 
-    fn settings(&self, _: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
+    fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
+        let machine = stores::of(&self.replication).machine_in(&self.zones);
         Ok(NodeSettings {
             pool: self.pool(),
             handlers: self.programs(),
-            machine: Some(stores::of(&self.replication).machine_in(&self.zones)),
+            machine: Some(with_min_in_sync(machine, resolver.site)),
             fsync: Some(self.fsync.sampler()),
             ..NodeSettings::default()
         })

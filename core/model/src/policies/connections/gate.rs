@@ -3,6 +3,8 @@
 //! With a pool per instance, load balancing picks the instance, and the attempt waits for a connection to it. In a shared pool
 //! an attempt takes any free connection, unless it is a retry or the algorithm is not round robin: then it prefers the picked
 //! instance, and opens a connection to it if it can.
+//!
+//! Behind the DNS name of a primary, only new connections look up the address. An open connection stays with its instance after a failover.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -18,7 +20,7 @@ use super::pool::Pool;
 /// The pools of one calling process on one route.
 pub(super) struct PoolGate {
     settings: Settings,
-    /// One shared pool, or one per instance in order. The pools are created on first use.
+    /// One pool per instance in order, or one shared pool, or both with the shared pool last. The pools are created on first use.
     pools: Vec<Pool>,
     /// The index of the pool in which a connection may have become free.
     current: usize,
@@ -36,10 +38,13 @@ pub(super) struct PoolGate {
     wakes_at: Option<Instant>,
     /// Number of wake-ups that it has asked for: only the last one counts.
     wakes: u32,
+    /// True once DNS has named a primary.
+    knows_primary: bool,
 }
 
 /// An open connection.
 struct Open {
+    pool: usize,
     callee: u32,
     /// The attempts in flight on it.
     attempts: u32,
@@ -51,6 +56,7 @@ struct Open {
 /// The instance of an attempt, and its connection unless that instance is unreachable.
 #[derive(Clone, Copy)]
 struct Leased {
+    pool: usize,
     callee: u32,
     connection: Option<CallId>,
 }
@@ -69,6 +75,7 @@ impl PoolGate {
             granted: VecDeque::new(),
             wakes_at: None,
             wakes: 0,
+            knows_primary: false,
         }
     }
 
@@ -82,14 +89,15 @@ impl PoolGate {
     fn update_instances(&mut self, run: &mut dyn Caller) -> bool {
         let settings = self.settings;
         if self.pools.is_empty() {
-            self.pools = if settings.per_instance {
-                let instances = run.instances();
-                instances
-                    .map(|own| Pool::new(&settings, Some(own)))
-                    .collect()
-            } else {
-                vec![Pool::new(&settings, None)]
-            };
+            let instances = run.instances().filter(|_| settings.per_instance).map(Some);
+            let shared = (!settings.per_instance || settings.follows_dns).then_some(None);
+            self.pools = instances
+                .chain(shared)
+                .map(|own| Pool::new(&settings, own))
+                .collect();
+        }
+        if settings.follows_dns && !self.knows_primary {
+            self.find_first_primary(run);
         }
         let excluded = run.excluded();
         if excluded == self.excluded {
@@ -110,6 +118,37 @@ impl PoolGate {
         }
         self.excluded = excluded;
         true
+    }
+
+    /// The first election is an artefact of the run's start, so connections that were opened before it move to its winner.
+    fn find_first_primary(&mut self, run: &mut dyn Caller) {
+        let shared = self.pools.len() - 1;
+        let Some(primary) = run.primary() else {
+            return;
+        };
+        self.knows_primary = self.pools[shared].connecting.is_empty();
+        let stale = self
+            .open
+            .iter()
+            .filter(|(_, own)| own.pool == shared && own.callee != primary);
+        let stale: Vec<_> = stale.map(|(connection, _)| *connection).collect();
+        for connection in stale {
+            self.drain(connection, run);
+        }
+    }
+
+    /// The index of the pool whose connection attempt has ended.
+    fn finish_connecting(&mut self, connection: Connection) -> usize {
+        if let Some(shared) = self.pools.last_mut()
+            && let Some(place) = shared
+                .connecting
+                .iter()
+                .position(|own| *own == connection.call)
+        {
+            shared.connecting.swap_remove(place);
+            return self.pools.len() - 1;
+        }
+        self.pool_of(connection.callee)
     }
 
     /// Brings all pools up to date if the excluded instances have changed.
@@ -144,11 +183,12 @@ impl PoolGate {
         }
     }
 
-    fn remember(&mut self, connection: Connection, now: Instant) {
+    fn remember(&mut self, pool: usize, connection: Connection, now: Instant) {
         let expires = self.settings.lifetime.map(|lifetime| now + lifetime);
         self.expiries
             .extend(expires.map(|at| (at, connection.call)));
         let open = Open {
+            pool,
             callee: connection.callee,
             attempts: 0,
             expires,
@@ -157,17 +197,17 @@ impl PoolGate {
         self.open.insert(connection.call, open);
     }
 
-    /// Forgets a connection, and returns its instance if it was open.
-    fn forget(&mut self, connection: CallId) -> Option<u32> {
+    /// Forgets a connection, and returns its state if it was open.
+    fn forget(&mut self, connection: CallId) -> Option<Open> {
         let open = self.open.remove(&connection)?;
         if let Some(at) = open.expires {
             self.expiries.remove(&(at, connection));
         }
-        Some(open.callee)
+        Some(open)
     }
 
     fn close(&mut self, call: CallId, run: &mut dyn Caller) {
-        if let Some(callee) = self.forget(call) {
+        if let Some(Open { callee, .. }) = self.forget(call) {
             run.disconnect(Connection { call, callee });
         }
     }
@@ -178,8 +218,7 @@ impl PoolGate {
             return;
         };
         open.is_draining = true;
-        let (callee, is_idle) = (open.callee, open.attempts == 0);
-        let index = self.pool_of(callee);
+        let (index, is_idle) = (open.pool, open.attempts == 0);
         self.pools[index].connections.lose(connection);
         if is_idle {
             self.close(connection, run);
@@ -188,18 +227,26 @@ impl PoolGate {
 
     /// The ticket of an attempt that has leased a connection.
     fn ticket(&mut self, connection: CallId) -> Ticket {
-        let callee = self.open.get_mut(&connection).map_or(0, |open| {
+        let (pool, callee) = self.open.get_mut(&connection).map_or((0, 0), |open| {
             open.attempts += 1;
-            open.callee
+            (open.pool, open.callee)
         });
         let connection = Some(connection);
-        self.leases.keep(Leased { callee, connection })
+        self.leases.keep(Leased {
+            pool,
+            callee,
+            connection,
+        })
     }
 
     /// The ticket of an attempt that fails, because its instance is unreachable.
     fn unconnected(&mut self, callee: u32) -> Ticket {
-        let connection = None;
-        self.leases.keep(Leased { callee, connection })
+        let (pool, connection) = (self.pool_of(callee), None);
+        self.leases.keep(Leased {
+            pool,
+            callee,
+            connection,
+        })
     }
 
     /// Gives a call any connection of a pool, or queues it.
@@ -257,7 +304,17 @@ impl Gate for PoolGate {
         if let Some(&settings) = settings.as_any().downcast_ref::<Settings>()
             && settings != self.settings
         {
-            self.settings = settings;
+            // The pools exist already, so their layout stays.
+            let Settings {
+                per_instance,
+                follows_dns,
+                ..
+            } = self.settings;
+            self.settings = Settings {
+                per_instance,
+                follows_dns,
+                ..settings
+            };
             for pool in &mut self.pools {
                 pool.configure(&settings);
             }
@@ -266,6 +323,9 @@ impl Gate for PoolGate {
 
     fn admit(&mut self, call: CallId, run: &mut dyn Caller) -> Admission {
         self.refresh(run);
+        if self.settings.follows_dns && (run.needs_primary() || !self.settings.per_instance) {
+            return self.lease(self.pools.len() - 1, call, run);
+        }
         let instances = run.instances().len();
         if self.settings.per_instance {
             let Some(callee) = run.choose(&self.broken()) else {
@@ -292,7 +352,11 @@ impl Gate for PoolGate {
     }
 
     fn ended(&mut self, ticket: Ticket, outcome: Outcome, run: &mut dyn Caller) {
-        let Leased { callee, connection } = self.leases.take(ticket);
+        let Leased {
+            pool: index,
+            connection,
+            ..
+        } = self.leases.take(ticket);
         self.refresh(run);
         let Some(connection) = connection else {
             return;
@@ -305,7 +369,6 @@ impl Gate for PoolGate {
         if !reusable {
             self.drain(connection, run);
         }
-        let index = self.pool_of(callee);
         self.pools[index]
             .connections
             .release(connection, reusable, run.local_now());
@@ -343,7 +406,7 @@ impl Gate for PoolGate {
         self.update_instances(run);
         for index in 0..self.pools.len() {
             for connection in self.pools[index].resume(run) {
-                self.remember(connection, run.local_now());
+                self.remember(index, connection, run.local_now());
             }
         }
         // An incomplete gate is started or restarted next.
@@ -374,9 +437,9 @@ impl Gate for PoolGate {
 
     fn connected(&mut self, connection: Connection, open: bool, run: &mut dyn Caller) {
         let Connection { call: name, callee } = connection;
-        let index = self.pool_of(callee);
+        let index = self.finish_connecting(connection);
         if open {
-            self.remember(connection, run.local_now());
+            self.remember(index, connection, run.local_now());
             self.pools[index].opened(connection, run);
         } else {
             for call in self.pools[index].refused(&self.settings, run) {
@@ -385,7 +448,10 @@ impl Gate for PoolGate {
             }
         }
         self.refresh(run);
-        if !self.settings.per_instance && self.excluded.binary_search(&callee).is_ok() {
+        if !self.settings.per_instance
+            && !self.settings.follows_dns
+            && self.excluded.binary_search(&callee).is_ok()
+        {
             self.drain(name, run);
         }
         if let Some(call) = self.reserved.remove(&name) {
@@ -400,9 +466,21 @@ impl Gate for PoolGate {
         self.tend(index, run);
     }
 
+    fn can_reuse(&self, ticket: Ticket, run: &mut dyn Caller) -> bool {
+        let lease = self.leases.of(ticket);
+        let is_open = lease
+            .connection
+            .is_some_and(|own| self.open.contains_key(&own));
+        let is_shared = self.pools[lease.pool].instance.is_none();
+        // Without DNS, a follower redirects a write.
+        is_open
+            && (is_shared
+                || !run.needs_primary()
+                || run.primary().is_none_or(|own| own == lease.callee))
+    }
+
     fn disconnected(&mut self, connection: CallId, run: &mut dyn Caller) {
-        if let Some(callee) = self.forget(connection) {
-            let index = self.pool_of(callee);
+        if let Some(Open { pool: index, .. }) = self.forget(connection) {
             self.pools[index].connections.lose(connection);
             self.refresh(run);
             self.tend(index, run);

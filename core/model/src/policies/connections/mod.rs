@@ -4,6 +4,7 @@ mod gate;
 #[cfg(test)]
 mod handshake_tests;
 pub(super) mod observer;
+pub(crate) mod options;
 pub mod params;
 mod pool;
 
@@ -13,6 +14,7 @@ use std::sync::Arc;
 use netsplit_base::params::{Issues, Path};
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::gate::{Gate, GateSettings};
+use netsplit_engine::plan::RouteSettings;
 use netsplit_machines::resilience::{ConnectBackoff, ConnectionSettings};
 
 use crate::scenario::{Balance, Call, RetryHost, defaults};
@@ -20,10 +22,13 @@ use params::{Connections, Tls};
 
 /// The live values of a pool.
 #[derive(Clone, Copy, PartialEq, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "independent flags")]
 pub(crate) struct Settings {
     pub(crate) pool: ConnectionSettings,
     pub(crate) streams: u32,
     pub(crate) per_instance: bool,
+    /// True if attempts that need the primary share one pool, which opens connections to the address that DNS gives.
+    pub(crate) follows_dns: bool,
     reuse: bool,
     lifetime: Option<Span>,
     reconnect: Option<ConnectBackoff>,
@@ -66,12 +71,33 @@ pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
         pool,
         streams: own.streams,
         per_instance: own.per_instance,
+        follows_dns: false,
         reuse: own.reuse,
         lifetime: own.lifetime,
         reconnect: reconnect
             .map(|own| ConnectBackoff::new(own.base, own.cap, own.factor, own.jitter.0)),
         balances_attempts: call.balance != Balance::RoundRobin,
     }))
+}
+
+/// Gives a call one pool for the DNS name of its callee's primary, unless it asks for a pool per instance. Follower reads keep theirs.
+pub(crate) fn share_behind_dns(call: Option<&Call>, mut route: RouteSettings) -> RouteSettings {
+    let pool = call.and_then(|call| call.connections.as_ref());
+    if route.has_primary
+        && route.dns_ttl.is_some()
+        && pool.is_some_and(|own| !own.per_instance)
+        && let Some(&own) = route.gate_as::<Settings>()
+        && own.reconnect.is_none()
+    {
+        route.pools_per_instance = route.spreads_reads;
+        let [.., gate] = &mut route.gates;
+        *gate = Some(Arc::new(Settings {
+            per_instance: route.spreads_reads,
+            follows_dns: true,
+            ..own
+        }));
+    }
+    route
 }
 
 /// The time limit of each round trip of a handshake. One of several instances must not hold a place in the pool for ever.

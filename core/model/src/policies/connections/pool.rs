@@ -14,6 +14,10 @@ pub(super) struct Pool {
     pub(super) connections: ConnectionPool<CallId, CallId>,
     /// The instance that all its connections lead to; `None` in a shared pool.
     pub(super) instance: Option<u32>,
+    /// True if new connections lead to the primary that DNS names.
+    follows_dns: bool,
+    /// The connections that such a pool is opening.
+    pub(super) connecting: Vec<CallId>,
     /// True while load balancing leaves that instance out.
     pub(super) is_excluded: bool,
     /// True from a failed connection attempt that left it without connections, until one is opened.
@@ -29,6 +33,8 @@ impl Pool {
         let mut pool = Self {
             connections: ConnectionPool::new(settings.pool).with_streams(settings.streams),
             instance,
+            follows_dns: settings.follows_dns && instance.is_none(),
+            connecting: Vec::new(),
             is_excluded: false,
             is_broken: false,
             failures: 0,
@@ -77,13 +83,24 @@ impl Pool {
         self.is_broken && (is_paused || settings.reconnect.is_some() && !self.is_excluded)
     }
 
+    /// The instance for a new connection; `None` if load balancing picks it.
+    fn address(&self, run: &mut dyn Caller) -> Option<u32> {
+        if self.follows_dns {
+            run.primary().or(Some(run.instances().start))
+        } else {
+            self.instance
+        }
+    }
+
     /// Begins to open the connections that are missing.
     pub(super) fn open_missing(&mut self, run: &mut dyn Caller) {
         let now = run.local_now();
         for _ in 0..self.connections.open_more(now) {
             self.connected_at = now;
-            if let Some(instance) = self.instance {
-                run.connect_to(instance);
+            if let Some(instance) = self.address(run) {
+                let connection = run.connect_to(instance);
+                self.connecting
+                    .extend(self.follows_dns.then_some(connection));
             } else {
                 run.connect();
             }
@@ -92,7 +109,7 @@ impl Pool {
 
     /// The connections that it has when the run begins.
     pub(super) fn resume(&mut self, run: &mut dyn Caller) -> Vec<Connection> {
-        let had = (0..self.connections.least()).map_while(|_| match self.instance {
+        let had = (0..self.connections.least()).map_while(|_| match self.address(run) {
             Some(instance) => run.connected_before_to(instance),
             None => run.connected_before(),
         });

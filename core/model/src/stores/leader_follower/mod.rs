@@ -1,6 +1,7 @@
 //! Mode `leader-follower`: one replica takes all writes, see [`netsplit_machines::replication::leader_follower`].
 
 pub(super) mod observer;
+pub(crate) mod options;
 pub mod params;
 #[cfg(test)]
 mod tests;

@@ -166,7 +166,7 @@ impl Group {
     fn between(&self, from: u32, to: u32, since: Instant, now: Instant) -> Vec<Lag> {
         let to = self.led.len().min(to as usize);
         let entries = self.led.get(from as usize..to).unwrap_or_default();
-        let recent = entries.iter().filter(|led| **led >= since);
+        let recent = entries[entries.partition_point(|led| *led < since)..].iter();
         let lag = |led: &Instant| Lag {
             led: *led,
             followed: now,

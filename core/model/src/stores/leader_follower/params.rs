@@ -43,7 +43,7 @@ choices! {
         /// replication falls back to asynchronous replication while the failover monitor cannot reach any follower.
         SemiSync = "semi-sync",
         /// Synchronous replication: the leader acknowledges a write once every reachable follower has stored it. The failover monitor
-        /// decides which followers count as reachable.
+        /// decides which followers count as reachable, and never promotes a follower that may lack an acknowledged write.
         Sync = "sync",
     }
 }

@@ -116,17 +116,32 @@ fn masked(
 fn since_when(facts: &Facts<'_>, store: &NodeShape, mut lost: Vec<&StoreCall>) -> Vec<Loss> {
     let mut replicas = ReplicaLogs::of(store);
     let mut losses = Vec::new();
+    // Every index at which a lost value was appended, so that an election needs no scan of the log.
+    let mut indices: BTreeMap<u32, Vec<u32>> = BTreeMap::new();
+    for call in &lost {
+        indices.entry(call.value).or_default();
+    }
     for seen in facts.observations_of(store) {
         if lost.is_empty() {
             break;
         }
         replicas.take(seen);
+        if let Observed::Appended { index, value, .. } = seen.what
+            && let Some(own) = indices.get_mut(&value)
+        {
+            own.push(index);
+        }
         let Some(begin) = Begin::of(seen) else {
             continue;
         };
-        let has = values(&replicas.all()[(begin.process - store.first) as usize].entries);
-        let is_gone =
-            |call: &&StoreCall| call.completed <= seen.at && !has.contains(&(call.key, call.value));
+        let log = &replicas.all()[(begin.process - store.first) as usize];
+        let has = |call: &StoreCall| {
+            let mut entries = indices[&call.value]
+                .iter()
+                .filter_map(|index| log.get(*index));
+            entries.any(|entry| (entry.key, entry.value) == (call.key, call.value))
+        };
+        let is_gone = |call: &&StoreCall| call.completed <= seen.at && !has(call);
         losses.extend(lost.extract_if(.., |call| is_gone(call)).map(|call| Loss {
             at: seen.at,
             process: begin.process,

@@ -150,6 +150,12 @@ impl BrokerDriver {
         self.topics.get(&topic).cloned().unwrap_or_default()
     }
 
+    /// The subscription that delivers an event on a route.
+    fn subscription_on(&self, route: u16, event: EventId) -> Option<usize> {
+        let mut places = self.subscribed(event.topic());
+        places.find(|place| self.settings.subscriptions[*place].route == route)
+    }
+
     /// Notes what a timer is for. Returns its setting.
     fn note_alarm(&mut self, alarm: Alarm) -> u32 {
         self.timers += 1;
@@ -325,9 +331,16 @@ impl Driver for BrokerDriver {
             .collect()
     }
 
+    fn batch_neighbours(&self, route: u16, key: u32, value: u32) -> (bool, bool) {
+        let event = EventId(value);
+        self.subscription_on(route, event)
+            .map_or((false, false), |place| {
+                self.subscriptions[place].batch_neighbours(event.number(), key)
+            })
+    }
+
     fn callee(&self, route: u16, key: u32, value: u32) -> Option<u32> {
-        let mut places = self.subscribed(EventId(value).topic());
-        let place = places.find(|place| self.settings.subscriptions[*place].route == route)?;
+        let place = self.subscription_on(route, EventId(value))?;
         let partition = self.subscriptions[place].lane(key);
         self.groups.get(&place)?.owner(partition)
     }

@@ -7,6 +7,7 @@
 //! ```
 //!
 //! Nothing leaves the primary before every record that it may depend on is durable. That includes aborts and read-only transactions.
+//! As in PostgreSQL, a transaction keeps its locks, and its writes stay invisible, until its record is acknowledged.
 
 use std::rc::Rc;
 
@@ -23,6 +24,8 @@ use super::{DatabaseDriver, Query};
 #[derive(Clone, Copy)]
 pub(super) enum Completion {
     Observe(Observed),
+    /// The oldest committing transaction releases its locks.
+    Unlock,
     Reply(Query, Outcome, u32),
     Answer(Sender, Answer),
     /// The write of a request is durable in this record.
@@ -48,8 +51,12 @@ impl DatabaseDriver {
                 coordinator: 0,
             });
         }
+        let holds_locks = !committed.writes.is_empty();
         let record = Rc::new(Record::Committed(committed));
         let lsn = self.log.append(record, observations, run);
+        if holds_locks {
+            self.when_acknowledged(Completion::Unlock, run);
+        }
         self.when_acknowledged(then, run);
         if changes_data {
             self.when_acknowledged(Completion::Stored(lsn, request), run);
@@ -81,6 +88,7 @@ impl DatabaseDriver {
     pub(super) fn complete(&mut self, completion: Completion, run: &mut dyn Runtime) {
         match completion {
             Completion::Observe(observed) => run.observe(observed),
+            Completion::Unlock => self.database.finish_commit(),
             Completion::Reply(query, outcome, value) => self.reply(query, outcome, value, run),
             Completion::Answer(coordinator, answer) => {
                 self.settings.coordinators.answer(coordinator, answer, run);

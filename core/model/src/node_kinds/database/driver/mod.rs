@@ -306,8 +306,7 @@ impl Driver for DatabaseDriver {
 
     fn synced(&mut self, run: &mut dyn Runtime) {
         self.log.synced(run);
-        self.settle(run);
-        self.report_rows(run);
+        self.settle_and_report(run);
     }
 
     /// Open transactions are gone, as if they had never begun.

@@ -93,6 +93,10 @@ impl DatabaseDriver {
         let database = standby
             .as_mut()
             .map_or(&mut self.database, |own| &mut own.1);
+        if self.settings.fencing && token(&request) > 0 {
+            // The fence orders this transaction after the commits of earlier lock holders. Its response waits for them.
+            database.expose_commits();
+        }
         database.begin(transaction);
         if token(&request) > 0 {
             self.fence
@@ -227,7 +231,7 @@ impl DatabaseDriver {
         if end.is_err() {
             self.database.abort(transaction);
         }
-        let end = end.and_then(|()| self.database.commit(transaction));
+        let end = end.and_then(|()| self.database.begin_commit(transaction));
         let end = end.map(|commit| self.identify(commit));
         let wrote = end.as_ref().is_ok_and(|commit| !commit.writes.is_empty());
         let mut observed = self.commit_observations(&request, &end);

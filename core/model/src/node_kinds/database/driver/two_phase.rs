@@ -244,7 +244,10 @@ impl DatabaseDriver {
         };
         self.branches.committed.insert(branch);
         // A prepared transaction always commits.
-        let commit = self.database.commit(own.transaction).unwrap_or_default();
+        let commit = self
+            .database
+            .begin_commit(own.transaction)
+            .unwrap_or_default();
         let reads = Vec::new();
         let commit = Commit {
             reads: own.reads,

@@ -196,7 +196,11 @@ impl InvariantChecker {
     }
 
     fn applied(&mut self, at: Instant, replica: usize, before: u32, index: u32) {
-        for index in before + 1..=index {
+        // A restarted replica applies its whole log again; the part that matches the committed entries needs no second check.
+        if index > before + 1 {
+            self.agree(replica);
+        }
+        for index in before.max(self.agreed[replica]) + 1..=index {
             self.carried_out(at, replica, index);
         }
     }

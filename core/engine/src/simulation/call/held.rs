@@ -1,0 +1,69 @@
+//! Connections that a request holds between its calls, as an open transaction or an ORM session does.
+
+use crate::driver::TaskId;
+use crate::gate::{GATES, Ticket};
+use crate::packet::CallId;
+use crate::plan::data_access::HoldsConnection;
+use crate::simulation::run::Simulation;
+use crate::simulation::state::call::{Call, Tickets};
+use crate::vocabulary::{NO_REQUEST, Outcome};
+
+/// The connection pool is the last gate.
+const POOL: usize = GATES - 1;
+
+impl Simulation {
+    /// The task that holds a call's connection. Subtasks share the connection of their request.
+    fn holder(&self, call: &Call) -> Option<TaskId> {
+        let extensions = self.settings.route_extensions(call.route.into());
+        extensions.get::<HoldsConnection>()?;
+        let task = self.tasks.forks.root(call.caller.task()?);
+        self.tasks.get(task).map(|_| task)
+    }
+
+    /// Moves the connection of an attempt that has ended to its request, unless the attempt must give it up.
+    pub(super) fn hold_connection(&mut self, id: CallId, tickets: &mut Tickets, outcome: Outcome) {
+        if tickets.get(POOL).is_some()
+            && !matches!(
+                outcome,
+                Outcome::Timeout | Outcome::Refused | Outcome::NotLeader
+            )
+            && let Some(call) = self.calls.get(id)
+            && let (route, Some(task)) = (call.route, self.holder(call))
+            && let Some(entry) = self.calls.held.entry(task)
+        {
+            let held = entry.or_default();
+            if held.iter().all(|(own, _)| *own != route) {
+                held.push((route, tickets.split_off(POOL)));
+            }
+        }
+    }
+
+    /// The connection that the call's request holds. A connection that cannot serve the call returns to its pool.
+    #[inline]
+    pub(super) fn reuse_connection(&mut self, id: CallId, gate: usize) -> Option<Ticket> {
+        if gate != POOL || self.calls.held.is_empty() {
+            return None;
+        }
+        let call = self.calls.get(id)?;
+        let (caller, task) = (call.by(), self.holder(call)?);
+        let held = self.calls.held.get_mut(task)?;
+        let (_, tickets) = held.remove(held.iter().position(|(route, _)| *route == caller.1)?);
+        let ticket = tickets.get(POOL)?;
+        let can_reuse = self.at_gate(caller, POOL, |own, run| {
+            run.call = id;
+            own.can_reuse(ticket, run)
+        })?;
+        if !can_reuse {
+            self.give_back(caller, tickets, Outcome::Success);
+        }
+        can_reuse.then_some(ticket)
+    }
+
+    /// Returns the connections of a task that has ended.
+    #[cold]
+    pub(in crate::simulation) fn release_connections(&mut self, task: TaskId, process: u32) {
+        for (route, tickets) in self.calls.held.remove(task).unwrap_or_default() {
+            self.give_back((process, route, NO_REQUEST), tickets, Outcome::Success);
+        }
+    }
+}

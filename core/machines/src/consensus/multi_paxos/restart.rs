@@ -1,0 +1,80 @@
+//! Restarts in place. The result is that of [`MultiPaxos::recover`], but the cost depends only on the records since the last restart.
+
+use super::super::{Sessions, StateMachine};
+use super::{Durable, Effects, Index, MultiPaxos, Record};
+
+/// The work of earlier recoveries.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Checkpoint<C, S: StateMachine<C>> {
+    /// The number of records in `disk`.
+    records: usize,
+    disk: Durable<C>,
+    /// No record since the last recovery has changed the log up to this index.
+    unchanged: Index,
+    /// The last index in `state`.
+    applied: Index,
+    state: Sessions<S, S::Reply>,
+}
+
+impl<C, S: StateMachine<C>> Default for Checkpoint<C, S> {
+    fn default() -> Self {
+        Self {
+            records: 0,
+            disk: Durable::default(),
+            unchanged: 0,
+            applied: 0,
+            state: Sessions::default(),
+        }
+    }
+}
+
+impl<C, S: StateMachine<C>> Checkpoint<C, S> {
+    /// Notes a record that may not reach the disk.
+    pub(super) fn note(&mut self, record: &Record<C>) {
+        let Record::Accepted { after, entries, .. } = record else {
+            return;
+        };
+        self.unchanged = self.unchanged.min(*after);
+        // Quorums that do not intersect can overwrite a chosen entry.
+        let applied = self.disk.log.get(*after as usize..self.applied as usize);
+        let mut overwritten = applied.unwrap_or_default().iter().zip(entries.iter());
+        if overwritten.any(|(old, new)| old.value.proposed != new.proposed) {
+            (self.applied, self.state) = (0, Sessions::default());
+        }
+    }
+}
+
+impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
+    /// Drops the changes that the disk lacks. Returns an index up to which the log is unchanged. Only [`Self::restart`] may follow.
+    #[doc(hidden)]
+    pub fn crash(&mut self, records: &[Record<C>]) -> Index {
+        self.checkpoint.take_if(|own| records.len() < own.records);
+        let checkpoint = self.checkpoint.get_or_insert_default();
+        for record in &records[checkpoint.records..] {
+            checkpoint.disk.write(record);
+        }
+        checkpoint.records = records.len();
+        let (own, disk) = (&mut self.durable, &checkpoint.disk);
+        let unchanged = std::mem::replace(&mut checkpoint.unchanged, disk.log.len() as Index);
+        own.log.truncate(unchanged as usize);
+        own.log.extend_from_slice(&disk.log[unchanged as usize..]);
+        (own.promised, own.chosen) = (disk.promised, disk.chosen);
+        unchanged
+    }
+
+    /// Recovers from a disk that has only grown since the last restart, or is empty.
+    #[doc(hidden)]
+    pub fn restart(&mut self, records: &[Record<C>], out: &mut Effects<C, S::Reply, R>) {
+        self.crash(records);
+        let mut checkpoint = self.checkpoint.take().unwrap_or_default();
+        *self = Self {
+            durable: std::mem::take(&mut self.durable),
+            applied_to: checkpoint.applied,
+            applied: std::mem::take(&mut checkpoint.state),
+            ..Self::recover(self.me, self.parameters, &[], out)
+        };
+        self.choose_up_to(self.durable.chosen, out);
+        (checkpoint.applied, checkpoint.state) = (self.applied_to, self.applied.clone());
+        self.checkpoint = (!records.is_empty()).then_some(checkpoint);
+    }
+}

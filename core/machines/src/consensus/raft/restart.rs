@@ -1,0 +1,93 @@
+//! Restarts in place. The result is that of [`Raft::recover`], but the cost depends only on the records since the last restart.
+
+use super::super::{Sessions, StateMachine};
+use super::{Disk, Durable, Effects, Index, Raft, Record};
+
+/// The work of earlier recoveries.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Checkpoint<C, S: StateMachine<C>> {
+    /// The number of records in `disk`.
+    records: usize,
+    disk: Durable<C, S>,
+    /// The last index in `state`.
+    applied: Index,
+    state: Sessions<S, S::Reply>,
+    /// True from a restart until the replica has replayed its log.
+    is_replaying: bool,
+}
+
+impl<C, S: StateMachine<C>> Default for Checkpoint<C, S> {
+    fn default() -> Self {
+        Self {
+            records: 0,
+            disk: Durable::default(),
+            applied: 0,
+            state: Sessions::default(),
+            is_replaying: false,
+        }
+    }
+}
+
+impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
+    /// Drops the changes that the disk lacks. Returns the last unchanged index of the log. Only [`Self::restart`] may follow.
+    #[doc(hidden)]
+    pub fn crash(&mut self, records: &[Record<C, S>]) -> Index {
+        self.checkpoint.take_if(|own| records.len() < own.records);
+        let checkpoint = self.checkpoint.get_or_insert_default();
+        for record in &records[checkpoint.records..] {
+            checkpoint.disk.write(record);
+        }
+        (checkpoint.records, checkpoint.is_replaying) = (records.len(), true);
+        let (own, disk) = (&mut self.durable, &checkpoint.disk);
+        let (mut unchanged, last) = (disk.log.start().index, disk.log.last().index);
+        if own.log.start() == disk.log.start() {
+            unchanged = self.disk.durable().clamp(unchanged, last);
+            while unchanged < last
+                && own.log.position(unchanged + 1) == disk.log.position(unchanged + 1)
+            {
+                unchanged += 1;
+            }
+            own.log.truncate(unchanged);
+            own.log.merge(unchanged, &disk.log.slice(unchanged, last));
+        } else {
+            own.log = disk.log.clone();
+        }
+        (own.term, own.voted_for) = (disk.term, disk.voted_for);
+        own.snapshot.clone_from(&disk.snapshot);
+        self.disk = Disk::holding(last);
+        unchanged
+    }
+
+    /// Recovers from a disk that has only grown since the last restart, or is empty. The result replaces this replica.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn restart(&mut self, records: &[Record<C, S>], out: &mut Effects<C, S, R>) -> Self {
+        self.crash(records);
+        let durable = std::mem::take(&mut self.durable);
+        Self {
+            checkpoint: self.checkpoint.take().filter(|_| !records.is_empty()),
+            ..Self::recover(self.me, self.initial.members, self.parameters, durable, out)
+        }
+    }
+
+    /// Applies the committed entries up to `until` after a restart, starting from the state that the previous replay reached.
+    #[cold]
+    pub(super) fn replay(&mut self, until: Index, out: &mut Effects<C, S, R>) {
+        let applied = self.volatile.last_applied;
+        let is_due = |own: &mut Box<Checkpoint<C, S>>| {
+            own.is_replaying && applied < until && own.applied <= until
+        };
+        let Some(mut checkpoint) = self.checkpoint.take_if(is_due) else {
+            return;
+        };
+        if checkpoint.applied > applied {
+            self.applied = std::mem::take(&mut checkpoint.state);
+            self.volatile.last_applied = checkpoint.applied;
+        }
+        self.apply_up_to(until, out);
+        checkpoint.applied = self.volatile.last_applied;
+        checkpoint.state = self.applied.clone();
+        checkpoint.is_replaying = false;
+        self.checkpoint = Some(checkpoint);
+    }
+}
