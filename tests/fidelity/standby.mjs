@@ -10,7 +10,7 @@ import { instance, relay } from "./postgresql-server.mjs";
 import { HOST, until } from "./processes.mjs";
 
 /** @typedef {import("./processes.mjs").Sandbox} Sandbox */
-/** @typedef {{ ttl: number, timeout?: number, lifetime?: number }} PoolOptions In seconds. */
+/** @typedef {{ ttl: number, timeout?: number, lifetime?: number, open?: number }} PoolOptions Times in seconds, and the connections that start open. */
 
 const [SECONDS, RATE, POOL_SIZE, USERS] = [60, 10, 4, 8];
 const [FAULT_AT, FAILOVER, OUTAGE] = [10, 2, 20];
@@ -44,7 +44,7 @@ async function cluster(sandbox, extra = [], latency = 0) {
  * @param {{ port: number }} record
  * @param {PoolOptions} options
  */
-async function insertRows(record, { ttl, timeout = 0, lifetime = 0 }) {
+async function insertRows(record, { ttl, timeout = 0, lifetime = 0, open = 0 }) {
   const { Client, Pool } = createRequire(import.meta.url)("pg");
   let cached = record.port;
   const expiry = setInterval(() => (cached = record.port), 1000 * ttl);
@@ -56,6 +56,7 @@ async function insertRows(record, { ttl, timeout = 0, lifetime = 0 }) {
   }
   const pool = new Pool({ Client: ResolvingClient, max: POOL_SIZE, idleTimeoutMillis: 0, connectionTimeoutMillis: 1000, maxLifetimeSeconds: lifetime });
   pool.on("error", () => {});
+  for (const client of await Promise.all(Array.from({ length: open }, () => pool.connect()))) client.release();
   /** @type {number[]} */
   const acknowledged = [];
   /** @param {number} id */
@@ -74,7 +75,7 @@ async function insertRows(record, { ttl, timeout = 0, lifetime = 0 }) {
 }
 
 /** @type {(options: PoolOptions, faults: object[], replication?: object) => object} */
-const scenario = ({ ttl, timeout, lifetime }, faults, replication = {}) => ({
+const scenario = ({ ttl, timeout, lifetime, open }, faults, replication = {}) => ({
   v: 1,
   duration: `${SECONDS}s`,
   nodes: {
@@ -84,7 +85,7 @@ const scenario = ({ ttl, timeout, lifetime }, faults, replication = {}) => ({
   },
   calls: {
     "users->app": { timeout: "2s" },
-    "app->db": { timeout: timeout && `${timeout}s`, dns: { ttl: `${ttl}s` }, connections: { size: POOL_SIZE, wait: "1s", lifetime: lifetime && `${lifetime}s` } },
+    "app->db": { timeout: timeout && `${timeout}s`, dns: { ttl: `${ttl}s` }, connections: { size: POOL_SIZE, least: open, wait: "1s", lifetime: lifetime && `${lifetime}s` } },
   },
   workload: { users: { loop: "open", to: "app", rate: `${RATE}/s`, mix: { reads: "0%" } } },
   faults: faults.map((fault) => ({ fault: "crash", at: `${FAULT_AT}s`, target: "db/1", ...fault })),
@@ -188,8 +189,9 @@ const hotRow = (level, isolation) => ({
 });
 
 export const cases = [
-  failover("lost", "no timeout", { ttl: 5 }),
-  failover("lost", "1 s timeout", { ttl: 5, timeout: 1 }),
+  failover("lost", "full, no timeout", { ttl: 5, open: POOL_SIZE }),
+  failover("lost", "full, 1 s timeout", { ttl: 5, open: POOL_SIZE, timeout: 1 }),
+  failover("lost", "not full, no timeout", { ttl: 5 }),
   failover("demoted", "no lifetime", { ttl: 25, timeout: 1 }),
   failover("demoted", "20 s lifetime", { ttl: 25, timeout: 1, lifetime: 20 }),
   hotRow("READ COMMITTED", "read-committed"),

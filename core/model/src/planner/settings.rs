@@ -5,7 +5,7 @@ use netsplit_engine::plan::{Settings, Shape};
 
 use super::{global, links, message_times, nodes, policies};
 use crate::node_kinds::contract::Tables;
-use crate::policies::connections::share_behind_dns;
+use crate::policies::share_behind_dns;
 use crate::scenario::{Scenario, extension};
 
 /// Resolves the values of a scenario for a shape that was made from it.

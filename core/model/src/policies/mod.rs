@@ -15,6 +15,7 @@ use netsplit_engine::gate::Gates;
 use netsplit_engine::observer::Observer;
 
 use crate::scenario::Call;
+pub(crate) use connections::{options::PoolOptions, share_behind_dns};
 
 /// Observers of gates.
 pub const OBSERVERS: &[Observer] = &[

@@ -72,7 +72,7 @@ impl Monitor {
             leader,
             in_sync: match log.last() {
                 Some(Record::Appended(entry)) => entry.value,
-                _ => 0,
+                Some(Record::Appointed { .. } | Record::Truncated(_)) | None => 0,
             },
             min_in_sync: 1,
             replicas: Vec::new(),

@@ -10,10 +10,9 @@ use netsplit_engine::vocabulary::MessageKind;
 use super::params::Store;
 use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site, Weakness, slots};
 use crate::scenario::{Replication, defaults};
-use crate::stores::leader_follower::options::with_min_in_sync;
 use crate::stores::leader_follower::params::Acknowledge;
 use crate::stores::raft::params::{Raft, Reads};
-use crate::stores::{self, ReplicaWork};
+use crate::stores::{self, ReplicaWork, with_min_in_sync};
 
 /// The program of a job. It is empty if the job takes no time.
 pub(crate) fn job_program(time: &Distribution) -> Program {

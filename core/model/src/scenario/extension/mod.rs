@@ -21,8 +21,8 @@ pub(crate) use storage::check;
 
 /// Every extension, each as `&PhantomData::<Type>`.
 const EXTENSIONS: &[&dyn Registered] = &[
-    &PhantomData::<crate::policies::connections::options::PoolOptions>,
-    &PhantomData::<crate::stores::leader_follower::options::FollowerOptions>,
+    &PhantomData::<crate::policies::PoolOptions>,
+    &PhantomData::<crate::stores::FollowerOptions>,
     &PhantomData::<RolloutPercentages>,
     #[cfg(test)]
     &PhantomData::<tests::PoolKeys>,
