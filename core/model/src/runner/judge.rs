@@ -67,7 +67,8 @@ fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
         .resolved_targets
         .iter()
         .flat_map(|resolved_targets| resolved_targets.notices(plan));
-    let missed = evaluation::missed_faults(plan, recording);
+    let mut missed = evaluation::missed_faults(plan, recording);
+    missed.extend(evaluation::postponed_replicas(plan, recording));
     let planned = plan.notices.iter().chain(&missed).map(ToString::to_string);
     let sampled = (recording.sampled > 0).then(|| {
         format!(
@@ -75,7 +76,9 @@ fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
             recording.sampled
         )
     });
-    sampled.into_iter().chain(planned).chain(later).collect()
+    let all = sampled.into_iter().chain(planned).chain(later);
+    all.chain(super::model_limits::notices(plan, recording))
+        .collect()
 }
 
 /// By fault: the time at which a deployment controller completed, rolled back or superseded its rollout.

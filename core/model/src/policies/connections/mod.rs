@@ -29,7 +29,7 @@ pub(crate) struct Settings {
     pub(crate) per_instance: bool,
     /// True if attempts that need the primary share one pool, which opens connections to the address that DNS gives.
     pub(crate) follows_dns: bool,
-    reuse: bool,
+    pub(crate) reuse: bool,
     lifetime: Option<Span>,
     reconnect: Option<ConnectBackoff>,
     /// True if load balancing picks an instance for every attempt of a shared pool, and not only for new connections.
