@@ -27,6 +27,7 @@ pub mod store;
 pub mod table;
 pub(crate) mod two_phase;
 
+pub(crate) use broker::limits_poll_interval;
 pub(crate) use cache::unconfirmed_flushes;
 pub(crate) use database::{Access, RaceKind, accesses, races};
 pub(crate) use table::torn_writes;

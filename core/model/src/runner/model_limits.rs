@@ -7,7 +7,7 @@ use netsplit_engine::plan::{Plan, RouteSettings};
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{DeploymentChange, HealthChange, Observed};
 
-use crate::node_kinds::database;
+use crate::node_kinds::{database, limits_poll_interval};
 use crate::policies::connects_per_attempt;
 
 /// The payload of one TCP segment on Ethernet, in bytes.
@@ -55,7 +55,11 @@ const CALL_LIMITS: [CallLimit; 6] = [
     ),
 ];
 
-const NODE_LIMITS: [NodeLimit; 6] = [
+const NODE_LIMITS: [NodeLimit; 7] = [
+    (
+        |plan, _, node| limits_poll_interval(&plan.settings[0].nodes[node]),
+        "`max_poll_interval` applies to each event, whereas Kafka applies it to up to `max.poll.records` events, so a real consumer exceeds it sooner",
+    ),
     (
         has_scaled_up,
         "the autoscaler gets metrics without delay and never waits for cluster capacity, so a real scale-up takes longer",

@@ -28,3 +28,11 @@ mod tests;
 
 pub(crate) use observer::index_log;
 pub(super) use observer::{EVENTS, GROUPS, REPLICAS, TRANSFORMS, is_pending};
+
+/// True for a broker with a consumer group that has a maximum poll interval.
+pub(crate) fn limits_poll_interval(node: &netsplit_engine::plan::NodeSettings) -> bool {
+    node.machine_as::<plan::Settings>().is_some_and(|own| {
+        let mut groups = own.subscriptions.iter().filter_map(|own| own.group);
+        groups.any(|group| group.max_poll_interval.is_some())
+    })
+}
