@@ -20,6 +20,7 @@ const NONE_LABELS: &[(&str, &str, &str)] = &[
     ("workload.", "users", "new user per request"),
     ("workload.", "requests", "unlimited"),
     ("calls.", "timeout", "no timeout"),
+    ("calls.", "connect_timeout", "call timeout"),
     ("calls.", "deadline", "no deadline"),
     ("calls.", "connections", "no pool"),
     (
