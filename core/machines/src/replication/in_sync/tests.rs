@@ -222,7 +222,7 @@ fn an_entry_is_kept_once_all_have_it() {
 #[test]
 fn who_is_silent_holds_up_the_others_until_it_is_out_of_sync() {
     let mut group = Group::new(SETTINGS);
-    group.crash(2);
+    group.cut = [(0, 2)].into();
     assert_eq!(group.append(0, 7), None, "it waits for 2");
     group.run(800);
     assert_eq!(group.in_sync(), 0b111);
@@ -231,15 +231,15 @@ fn who_is_silent_holds_up_the_others_until_it_is_out_of_sync() {
     assert_eq!(group.replies.get(&7), KEPT.as_ref());
     group.crash(1);
     assert_eq!(group.append(0, 8), None);
-    group.run(1_600);
-    assert_eq!(group.in_sync(), 0b001);
+    group.run(500);
+    assert_eq!(group.in_sync(), 0b001, "the controller's timeout applies");
     assert_eq!(
         group.replies.get(&8),
         Some(&Reply::TooFew),
         "it has one copy"
     );
     assert_eq!(group.append(0, 9), Some(Reply::TooFew), "two are wanted");
-    group.start(2);
+    group.cut.clear();
     group.run(200);
     assert_eq!(group.in_sync(), 0b101, "it has caught up");
     assert_eq!(group.append(0, 10), KEPT);

@@ -108,7 +108,8 @@ fn too_few_in_sync_take_no_events() {
     assert!(holds(&run, "no-event-lost"));
     assert!(value(&run, "availability") < 0.3);
     let until = value(&run, "out_of_sync");
-    assert!((1.8..3.2).contains(&until), "{until}");
+    // The controller's timeout of 500 ms applies, not the lag limit.
+    assert!((0.4..0.7).contains(&until), "{until}");
 }
 
 #[test]
