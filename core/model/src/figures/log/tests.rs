@@ -85,7 +85,7 @@ fn a_fast_consumer_keeps_up() {
 #[test]
 fn a_slow_consumer_lags_by_the_difference_of_the_rates() {
     // Four partitions consume 10 events per second each, so the lag grows by 60 per second.
-    let state = at(&broker(&[work("98ms")]), 5.0);
+    let state = at(&broker(&[work("100ms")]), 5.0);
     assert_eq!(state.status, "consumer slower than producer");
     assert!((300..315).contains(&lag(&state)), "{state:?}");
     assert!(state.partitions.iter().all(|one| one.in_flight == 1));
@@ -138,7 +138,7 @@ fn a_poison_message_blocks_its_partition_unless_it_is_dead_lettered() {
 #[test]
 fn one_key_makes_a_hot_partition() {
     let state = at(
-        &broker(&[work("18ms"), ("workload.users.mix.keys", json!(1))]),
+        &broker(&[work("20ms"), ("workload.users.mix.keys", json!(1))]),
         5.0,
     );
     assert_eq!(state.status, "hot partition P1");
