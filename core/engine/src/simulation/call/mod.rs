@@ -16,6 +16,7 @@ mod eject;
 mod gates;
 mod health_check;
 mod hedge;
+mod held;
 mod hosts;
 mod listing;
 mod outbound;
@@ -318,6 +319,9 @@ impl Simulation {
         self.note_over(id, caller.2, attempt, outcome);
         if !self.deployments.is_empty() {
             self.record_for_analysis(caller.1, ended.callee, outcome);
+        }
+        if !ended.tickets.is_empty() {
+            self.hold_connection(id, &mut ended.tickets, outcome);
         }
         if outcome == Outcome::NotLeader
             && value > 0

@@ -12,7 +12,7 @@ use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site, Weakness, s
 use crate::scenario::{Replication, defaults};
 use crate::stores::leader_follower::params::Acknowledge;
 use crate::stores::raft::params::{Raft, Reads};
-use crate::stores::{self, ReplicaWork};
+use crate::stores::{self, ReplicaWork, with_min_in_sync};
 
 /// The program of a job. It is empty if the job takes no time.
 pub(crate) fn job_program(time: &Distribution) -> Program {
@@ -161,11 +161,12 @@ impl NodeKind for Store {
         stores::of(&self.replication).weaknesses()
     }
 
-    fn settings(&self, _: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
+    fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
+        let machine = stores::of(&self.replication).machine_in(&self.zones);
         Ok(NodeSettings {
             pool: self.pool(),
             handlers: self.programs(),
-            machine: Some(stores::of(&self.replication).machine_in(&self.zones)),
+            machine: Some(with_min_in_sync(machine, resolver.site)),
             fsync: Some(self.fsync.sampler()),
             ..NodeSettings::default()
         })

@@ -23,6 +23,8 @@ pub(crate) use storage::check;
 
 /// Every extension, each as `&PhantomData::<Type>`.
 const EXTENSIONS: &[&dyn Registered] = &[
+    &PhantomData::<crate::policies::PoolOptions>,
+    &PhantomData::<crate::stores::FollowerOptions>,
     &PhantomData::<InstanceLimits>,
     &PhantomData::<UserLimit>,
     &PhantomData::<RetryKeys>,
