@@ -1,20 +1,15 @@
-//! Commands and reads of clients, their form in the log, and the replies.
-//!
-//! ```text
-//! execute   goes into the log with the identity of the command   Done once it is carried out
-//! read      changes nothing                                      Done with the answer
-//! ```
-//!
-//! Every protocol of this module takes and gives the same, so a store can exchange one for another.
+//! Client requests, their log payloads, and replies.
 
 use super::Stamp;
 
-/// Request of a client; `Q` is a query of the state machine.
+/// A client request: a command `C` that goes through the log, or a read-only query `Q`.
+///
+/// Raft, Paxos and Multi-Paxos share this type and [`ClientReply`], so a store can swap one protocol for another.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum ClientCommand<C, Q> {
     /// Append a command to the log and apply it.
     Execute {
-        /// Identity of the command, the same for each attempt; `None` for at-least-once semantics.
+        /// Deduplication ID, the same for every retry; `None` for at-least-once semantics.
         stamp: Option<Stamp>,
         /// The command.
         command: C,
@@ -30,7 +25,7 @@ pub enum Payload<C> {
     Noop,
     /// A command of a client.
     Command {
-        /// Identity of the command; `None` for at-least-once semantics.
+        /// Deduplication ID; `None` for at-least-once semantics.
         stamp: Option<Stamp>,
         /// The command.
         command: C,
@@ -42,7 +37,7 @@ pub enum Payload<C> {
 pub enum ClientReply<A> {
     /// The command was committed and applied, or the query was answered.
     Done(A),
-    /// Nothing was done: ask the leader.
+    /// This replica is not the leader. The request had no effect.
     NotLeader {
         /// The leader, if this replica knows it.
         hint: Option<u32>,
@@ -50,6 +45,6 @@ pub enum ClientReply<A> {
     /// The leader was deposed before the command was committed: it may take effect or not. A retry with the same stamp is
     /// applied at most once.
     Deposed,
-    /// A late attempt at a command whose reply the client has confirmed. Nothing was done.
+    /// A delayed duplicate of a command whose reply the client has already acknowledged. It was not applied again.
     Expired,
 }

@@ -3,8 +3,8 @@
 //! ```text
 //! write           key := value                       Written
 //! compare-and-set key = expected: key := value       Written
-//!                 otherwise nothing                  Differs(what the key has)
-//! read            nothing                            Value(what the key has)
+//!                 otherwise nothing                  Differs(current value)
+//! read            nothing                            Value(current value)
 //! ```
 //!
 //! Compare-and-set makes it a universal object: Herlihy 1991, "Wait-free synchronization".
@@ -41,13 +41,13 @@ pub enum Command {
 pub enum CommandResult {
     /// Value that was read; `None` if the key has no value.
     Value(Option<u32>),
-    /// The key has the new value.
+    /// The write succeeded.
     Written,
-    /// The key has a value other than the expected one, and keeps it.
+    /// The compare-and-set failed. Carries the key's current value.
     Differs(Option<u32>),
 }
 
-/// Values by key.
+/// A key-value state machine with read, write and compare-and-set.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct KeyValue {
     values: BTreeMap<u32, u32>,

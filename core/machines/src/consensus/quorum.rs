@@ -1,13 +1,13 @@
-//! Majorities: the mark that more than half of the replicas have reached, and the result of a vote.
+//! Majority quorums: the highest index that a majority has reached, and vote counting.
 //!
 //! ```text
 //! reached      5  12  4   ->  5: two of three have at least 5
 //! votes        yes no ?   ->  pending: the third decides
 //! ```
 //!
-//! Any two majorities share a replica; every promise of a consensus protocol rests on that. A change of membership needs
-//! majorities of both memberships: the smaller mark, and a vote that both have won (Ongaro and Ousterhout 2014, section
-//! 6; see [`Configuration`](super::raft::Configuration)).
+//! Any two majorities share a replica, and the safety of consensus rests on that. Joint consensus needs majorities of both the old and the
+//! new members: the lower of their two indices, and a vote won in both (Ongaro and Ousterhout 2014, section 6; see
+//! [`Configuration`](super::raft::Configuration)).
 //!
 //! Source: Thomas 1979, "A majority consensus approach to concurrency control".
 
@@ -27,14 +27,14 @@ pub const fn majority(replicas: u64) -> u64 {
     replicas / 2 + 1
 }
 
-/// Highest mark that a majority has reached, given one mark per replica, zero for none.
+/// The highest value that a majority has reached. `marks` has one value per replica, such as its match index, or 0 if unknown.
 ///
-/// Without replicas it is the largest number.
+/// Returns `u64::MAX` if there are no replicas.
 pub fn reached(marks: &(impl Iterator<Item = u64> + Clone)) -> u64 {
     reached_by(majority(marks.clone().count() as u64), marks)
 }
 
-/// Highest mark that so many have reached, given one mark per replica, zero for none.
+/// The highest value in `marks` that at least `needed` replicas have reached, or `u64::MAX` if there are too few replicas.
 pub fn reached_by(needed: u64, marks: &(impl Iterator<Item = u64> + Clone)) -> u64 {
     let at_least = |mark: u64| marks.clone().filter(|other| *other >= mark).count() as u64;
     let reached = marks.clone().filter(|mark| at_least(*mark) >= needed);

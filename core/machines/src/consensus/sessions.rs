@@ -1,31 +1,18 @@
-//! Exactly-once commands: a state machine that remembers its replies to each client.
-//!
-//! ```text
-//! (session 7, sequence 3) first time    carried out, answer kept
-//! (session 7, sequence 3) again         the kept answer, nothing carried out
-//! unanswered = 4 in a later command     answers below 4 are forgotten
-//! (session 7, sequence 3) after that    no answer: its client has it already
-//! ```
-//!
-//! A client that does not know if its command took effect sends it again with the same stamp, to any replica. The table is
-//! part of the replicated state, so all replicas agree on which commands are retries. It costs memory for the reply to
-//! each command that its client has not confirmed. Sessions open with their first command and never expire: all replicas
-//! would have to agree on the expiry as well. Clones share the table, so its size does not add to the cost of a snapshot.
-//!
-//! Source: Ongaro 2014 (dissertation), section 6.3.
+//! Client sessions, which deduplicate retried commands.
 
 use super::StateMachine;
 use super::shared_map::SharedMap;
 use std::collections::BTreeMap;
 
-/// Identity of a command, the same for each attempt.
+/// A command's deduplication ID: its client session and sequence number. Every retry carries the same stamp.
+#[doc(alias = "RequestId")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Stamp {
     /// Session of the client, unique among clients.
     pub session: u64,
     /// Number of the command in its session.
     pub sequence: u64,
-    /// Lowest number of the session without a reply to the client: at most `sequence`.
+    /// The lowest sequence number for which the client still awaits a reply; at most `sequence`.
     pub unanswered: u64,
 }
 
@@ -53,7 +40,22 @@ impl<A> Session<A> {
     }
 }
 
-/// A state machine `S` with replies `A`, and the sessions of its clients.
+/// Wraps a state machine `S` for exactly-once semantics, by caching its replies `A` per client session.
+///
+/// ```text
+/// (session 7, sequence 3) first time    apply the command and cache the reply
+/// (session 7, sequence 3) again         return the cached reply
+/// unanswered = 4 in a later command     discard the replies below 4
+/// (session 7, sequence 3) after that    no reply: the client already has it
+/// ```
+///
+/// A client that does not know if its command took effect sends it again with the same stamp, to any replica. The table is
+/// part of the replicated state, so all replicas agree on which commands are retries. It costs memory for the reply to
+/// each command that its client has not confirmed. Sessions open with their first command and never expire: all replicas
+/// would have to agree on the expiry as well. Clones share the table, so its size does not add to the cost of a snapshot.
+///
+/// Source: Ongaro 2014 (dissertation), section 6.3.
+#[doc(alias = "deduplication")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Sessions<S, A> {
     machine: S,

@@ -1,13 +1,13 @@
-//! Replicated state machine: a value that changes only by commands, in the same way on every replica.
-//!
-//! Source: Schneider 1990, "Implementing fault-tolerant services using the state machine approach".
+//! The interface of a replicated state machine.
 
 use std::fmt::Debug;
 use std::hash::Hash;
 
 /// A deterministic state machine with commands `C`.
 ///
-/// It starts from its default, and two that have applied the same commands in the same order are equal.
+/// Replicas start from `Default`, and must be equal after applying the same commands in the same order.
+///
+/// Source: Schneider 1990, "Implementing fault-tolerant services using the state machine approach".
 pub trait StateMachine<C>: Clone + Eq + Hash + Debug + Default {
     /// A query, which changes nothing.
     type Query: Clone + Eq + Hash + Debug;
@@ -20,6 +20,6 @@ pub trait StateMachine<C>: Clone + Eq + Hash + Debug + Default {
     /// Answers a query about the state.
     fn query(&self, query: &Self::Query) -> Self::Reply;
 
-    /// Number of items that a copy of the state has to copy.
+    /// Number of items in the state, which estimates the cost of a snapshot.
     fn size(&self) -> u64;
 }

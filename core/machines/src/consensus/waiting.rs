@@ -24,7 +24,7 @@ struct Read<Q, R> {
     query: Q,
 }
 
-/// Requests that wait: commands for their entry, reads for a round.
+/// Pending requests: commands wait for their entry to commit, and reads wait for a confirmation round.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Waiting<Q, R> {
     /// Number of rounds so far.
@@ -51,7 +51,7 @@ impl<Q, R> Waiting<Q, R> {
         self.round
     }
 
-    /// A command waits for the entry at an index.
+    /// Registers a request that waits for the entry at `index`.
     pub(super) fn add_write(&mut self, index: u64, request: R) {
         self.writes.insert(index, request);
     }
@@ -61,7 +61,7 @@ impl<Q, R> Waiting<Q, R> {
         self.writes.remove(&index)
     }
 
-    /// A read waits for the next round.
+    /// Queues a read for the next round.
     pub(super) fn add_read(&mut self, request: R, query: Q) {
         let round = self.round + 1;
         self.reads.push_back(Read {
@@ -76,7 +76,7 @@ impl<Q, R> Waiting<Q, R> {
         !self.reads.is_empty()
     }
 
-    /// The reads that a confirmed round is enough for.
+    /// Removes and returns the reads whose round is at most `confirmed`.
     pub(super) fn take_reads(&mut self, confirmed: u64) -> Vec<(R, Q)> {
         let count = self.reads.partition_point(|read| read.round <= confirmed);
         let reads = self.reads.drain(..count);
@@ -96,7 +96,7 @@ impl<Q, R> Waiting<Q, R> {
         waits
     }
 
-    /// All commands, then all reads: their leader leads no more.
+    /// Returns the pending writes and the pending reads, when the leader steps down.
     pub(super) fn abandon(self) -> (impl Iterator<Item = R>, impl Iterator<Item = R>) {
         let reads = self.reads.into_iter().map(|read| read.request);
         (self.writes.into_values(), reads)

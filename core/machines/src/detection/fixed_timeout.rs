@@ -1,21 +1,21 @@
-//! A fixed timeout: who is silent for longer has failed.
-//!
-//! ```text
-//! heard   |    |    |    |                     suspects
-//!         +----+----+----+------- timeout -------->|
-//! ```
-//!
-//! Use it where pauses are bounded, or where one wants to know the time to detect in advance: it lies between the timeout less an interval and the
-//! timeout. It costs a false alarm whenever a pause is longer, so it must be set for the worst pause, and is slow on all other days.
-//! Leases, sessions and a time to live of registrations are the same thing.
-//!
-//! Source: Chandra and Toueg 1996, "Unreliable failure detectors for reliable distributed systems", figure 10; Gray and Cheriton 1989, "Leases".
+//! Failure detection by a fixed timeout.
 
 use netsplit_base::time::{Instant, Span};
 
 use super::Silence;
 
-/// Watches one member by a fixed timeout.
+/// A failure detector that suspects a member when no heartbeat arrives within a fixed timeout.
+///
+/// ```text
+/// heard   |    |    |    |                     suspects
+///         +----+----+----+------- timeout -------->|
+/// ```
+///
+/// Use it when delays are bounded, or when detection time must be predictable: it lies between the timeout minus one heartbeat interval and
+/// the timeout. Any longer pause is a false positive, so the timeout must cover the worst case, which slows detection. Leases, session
+/// timeouts and registration TTLs work the same way.
+///
+/// Source: Chandra and Toueg 1996, "Unreliable failure detectors for reliable distributed systems", figure 10; Gray and Cheriton 1989, "Leases".
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct FixedTimeout {
     timeout: Span,
@@ -23,7 +23,7 @@ pub struct FixedTimeout {
 }
 
 impl FixedTimeout {
-    /// A member that was heard of now.
+    /// Starts the timeout at `now`.
     pub fn new(timeout: Span, now: Instant) -> Self {
         Self { timeout, last: now }
     }

@@ -1,10 +1,4 @@
-//! Heartbeats: each member tells all others that it is up, and listens for them.
-//!
-//! ```text
-//! a --heartbeat--> b, c, d     every interval                b: a was silent for too long -> suspected
-//! ```
-//!
-//! [`Silence`] decides how long is too long. Use it in small groups: each member sends n-1 messages an interval, n(n-1) in all.
+//! All-to-all heartbeats.
 
 use netsplit_base::luck::Draw;
 use netsplit_base::time::Instant;
@@ -13,11 +7,18 @@ use super::{
     Detector, Input, Listener, NEXT_INTERVAL, Opinion, Output, Pace, Silence, begin, go_on, others,
 };
 
-/// A heartbeat: somebody is up.
+/// A heartbeat message, which shows that its sender is alive.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Heartbeat;
 
-/// A member that tells the others that it is up, and listens for them.
+/// A failure detector in which every member sends heartbeats to all others and monitors theirs.
+///
+/// ```text
+/// a --heartbeat--> b, c, d     every interval                b: a was silent for too long -> suspected
+/// ```
+///
+/// The [`Silence`] policy decides when a heartbeat is overdue. Use it in small groups: each member sends n-1 messages per interval, n(n-1)
+/// in total.
 #[derive(Clone, Debug)]
 pub struct Heartbeats<S: Silence> {
     pace: Pace,
@@ -37,7 +38,7 @@ impl<S: Silence> Heartbeats<S> {
         }
     }
 
-    /// Other settings hold from now on.
+    /// Replaces the settings.
     pub fn configure(&mut self, pace: Pace, settings: S::Settings) {
         self.pace = pace;
         self.listener.configure(pace.grace, settings);

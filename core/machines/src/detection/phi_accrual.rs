@@ -1,17 +1,4 @@
-//! The phi accrual detector: how unlikely a silence is, by the pauses so far.
-//!
-//! ```text
-//! phi(t) = -log10(chance that a heartbeat still comes after a silence of t)
-//!
-//! heard   |  |   | |   |                phi:  1     3        8
-//!         pauses: mean 1 s, sd 0.2 s    at  1.26  1.62     2.12 s
-//! ```
-//!
-//! Phi 1 is wrong one time in 10, phi 3 one time in 1000, if pauses are normal as they are assumed to be. Use it where nobody knows in
-//! advance how regular the network is: on a quiet one it is fast, on a shaky one patient. It costs a history for each member, and it
-//! is surprised by the first long pause, after which it is patient for as long as it remembers.
-//!
-//! Source: Hayashibara, Defago, Yared and Katayama 2004, "The phi accrual failure detector", sections 3 and 4.
+//! The phi accrual failure detector.
 
 use std::collections::VecDeque;
 
@@ -23,29 +10,42 @@ use super::Silence;
 /// Settings of the detector.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct PhiSettings {
-    /// Phi from which on a member is suspected, in thousandths.
+    /// The phi value at which a member is suspected, in thousandths.
     pub threshold: u32,
-    /// Pauses that are remembered.
+    /// Number of heartbeat intervals in the sampling window.
     pub window: u32,
-    /// The least standard deviation that pauses are assumed to have: perfectly regular ones would make a moment's delay an alarm.
+    /// Minimum standard deviation, so that very regular heartbeats do not turn a tiny delay into a suspicion.
     pub least_deviation: Span,
-    /// Pause that is expected at first, give or take a quarter.
+    /// The initial estimate of the heartbeat interval. The window starts with two samples, 25% above and below it.
     pub expected: Span,
 }
 
-/// Watches one member by the pauses between its heartbeats.
+/// The phi accrual failure detector, which suspects a member when its silence is improbable given past heartbeat intervals.
+///
+/// ```text
+/// phi(t) = -log10(chance that a heartbeat still comes after a silence of t)
+///
+/// heard   |  |   | |   |                phi:  1     3        8
+///         pauses: mean 1 s, sd 0.2 s    at  1.26  1.62     2.12 s
+/// ```
+///
+/// If heartbeat intervals are normally distributed, a threshold of 1 gives a false positive once in 10, and 3 once in 1000. Use it when
+/// network jitter is not known in advance: it detects quickly on a stable network, and waits longer on an unstable one. It keeps a history
+/// per member. The first long pause still causes a false positive, and then slows detection until it leaves the window.
+///
+/// Source: Hayashibara, Defago, Yared and Katayama 2004, "The phi accrual failure detector", sections 3 and 4.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct PhiAccrual {
     settings: PhiSettings,
     last: Instant,
-    /// The last pauses, in microseconds, with their sum and the sum of their squares: whole numbers, which do not drift.
+    /// Recent intervals in microseconds. The sums below are integers, so they do not drift.
     pauses: VecDeque<u64>,
     sum: u64,
     squares: u128,
 }
 
 impl PhiAccrual {
-    /// A member that was heard of now.
+    /// Starts monitoring a member, as if a heartbeat had arrived at `now`.
     pub fn new(settings: PhiSettings, now: Instant) -> Self {
         let mut own = Self {
             settings,
@@ -64,7 +64,7 @@ impl PhiAccrual {
     fn bound(&self) -> Span {
         let count = self.pauses.len() as f64;
         let mean = self.sum as f64 / count;
-        // Of whole numbers, so it cannot be less than zero but by rounding.
+        // Rounding can make the variance slightly negative.
         let variance = (self.squares as f64 / count - mean * mean).max(0.0);
         let least = self.settings.least_deviation.0 as f64 / 1e3;
         let deviation = variance.sqrt().max(least);

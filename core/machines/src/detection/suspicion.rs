@@ -1,24 +1,25 @@
-//! Suspicion: who falls silent has some time left to show that it is up, before the alarm is raised.
-//!
-//! ```text
-//!        silent                grace is over
-//! up ------------> suspected ----------------> failed
-//!  ^                   |                          |
-//!  +--- shows itself --+--------------------------+
-//! ```
-//!
-//! Without any grace a suspicion is an alarm at once. Source: Das, Gupta and Motivala 2002, "SWIM", section 4.2; the "acceptable
-//! heartbeat pause" of Akka is the same for heartbeats.
+//! The suspicion mechanism.
 
 use netsplit_base::time::Span;
 
 use super::{Opinion, Output, Wake, wake_after};
 
-/// The opinions of a member on all members of its group.
+/// The status of each group member. An unresponsive member is suspected for a grace period before it is marked as failed.
+///
+/// ```text
+///        silent                grace is over
+/// up ------------> suspected ----------------> failed
+///  ^                   |                          |
+///  +--- shows itself --+--------------------------+
+/// ```
+///
+/// With a grace period of zero, a suspected member fails immediately.
+///
+/// Source: Das, Gupta and Motivala 2002, "SWIM", section 4.2. Akka's "acceptable heartbeat pause" is the equivalent for heartbeats.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Suspicions {
     grace: Span,
-    /// Reason of the wake-up on the member with number 0; the others follow.
+    /// The timer number of member 0. Member `i` uses `reason + i`.
     reason: u32,
     members: Vec<Suspicion>,
 }
@@ -31,7 +32,7 @@ struct Suspicion {
 }
 
 impl Suspicions {
-    /// Nobody of so many members is suspected. Its wake-ups have reasons from `reason` on, one for each member.
+    /// Starts with all members up. Member `i` uses the timer number `reason + i`.
     pub fn new(grace: Span, reason: u32, members: u32) -> Self {
         Self {
             grace,
@@ -40,22 +41,22 @@ impl Suspicions {
         }
     }
 
-    /// Changes the grace of those who are suspected from now on.
+    /// Sets the grace period for future suspicions.
     pub fn configure(&mut self, grace: Span) {
         self.grace = grace;
     }
 
-    /// Nobody is suspected any more.
+    /// Resets all members to up, without reporting the changes.
     pub fn forget(&mut self) {
         self.members.fill(Suspicion::default());
     }
 
-    /// The opinion on a member.
+    /// The status of a member.
     pub fn of(&self, member: u32) -> Opinion {
         self.members[member as usize].opinion
     }
 
-    /// A member has fallen silent. Nothing changes for one that is suspected, or has failed.
+    /// Suspects a member, and starts its grace period. Has no effect unless the member is up.
     pub fn suspect<M>(&mut self, member: u32, doing: &mut Vec<Output<M>>) {
         if self.of(member) != Opinion::Up {
             return;
@@ -73,19 +74,19 @@ impl Suspicions {
         wake_after(self.grace, wake, doing);
     }
 
-    /// True if a wake-up means that the grace of a member is over.
+    /// True if `wake` ends the member's current grace period.
     pub fn is_over(&self, member: u32, wake: Wake) -> bool {
         let own = self.members[member as usize];
         own.opinion == Opinion::Suspected && own.times == wake.setting
     }
 
-    /// The member that a wake-up is about, if it is one of these.
+    /// The member whose grace timer `wake` is; `None` for any other timer.
     pub fn member(&self, wake: Wake) -> Option<u32> {
         let member = wake.reason.checked_sub(self.reason)?;
         (member < self.members.len() as u32).then_some(member)
     }
 
-    /// Takes another opinion on a member, if it is another one.
+    /// Sets a member's status, and reports it if it changed.
     pub fn change<M>(&mut self, member: u32, opinion: Opinion, doing: &mut Vec<Output<M>>) {
         let own = &mut self.members[member as usize];
         if own.opinion != opinion {

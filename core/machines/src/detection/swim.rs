@@ -1,23 +1,4 @@
-//! SWIM: each member asks one other at a time, and what it learns travels with its messages.
-//!
-//! ```text
-//! every period     a --ping--> b            one member, chosen at random or in turn
-//!                  a <--ack--- b
-//!
-//! no ack in time   a --ask b--> c --ping--> b        k others ask on its behalf:
-//!                  a <---ack--- c <--ack--- b        perhaps only the way from a to b is bad
-//!
-//! period is over   b is suspected, and says "I am up" with a greater incarnation, or has failed when its grace is over
-//! ```
-//!
-//! Use it in large groups: the messages of a member do not grow with the group, nor does the time until somebody notices a crash.
-//! It costs time until all know, for the news travel as rumours do.
-//!
-//! A fact about a member counts more than another one if its incarnation is greater, and with equal incarnations if it is worse.
-//! Only the member itself makes its incarnation greater. One that has failed may come back by that (as in memberlist; in the paper it needs another name).
-//!
-//! Sources: Das, Gupta and Motivala 2002, "SWIM: scalable weakly-consistent infection-style process group membership protocol", sections 3 and 4;
-//! Dadgar, Phillips and Currey 2018, "Lifeguard", section III: a member is told first that it is suspected.
+//! The SWIM membership protocol.
 
 use std::collections::BTreeMap;
 
@@ -32,47 +13,69 @@ use super::{
 /// Settings of the protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct SwimSettings {
-    /// Time that a member waits for an answer before it asks others to ask.
+    /// Timeout of a direct ping, after which indirect pings are requested.
     pub timeout: Span,
-    /// Number of others that it asks.
+    /// Number of members asked to ping indirectly.
     pub helpers: u32,
-    /// True if members are asked in turn, in an order that is drawn anew each time, so that each has its turn within 2n-1 periods.
+    /// True to probe in shuffled round-robin order, which reaches every member within 2n-1 periods. False picks targets at random.
     pub in_turn: bool,
 }
 
-/// Something that is said of a member.
+/// A membership update, piggybacked on SWIM messages.
+#[doc(alias = "MembershipUpdate")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Fact {
     /// The member.
     pub of: u32,
-    /// How it is.
+    /// The member's status.
     pub opinion: Opinion,
-    /// The incarnation of it that is meant.
+    /// The incarnation number that the status applies to.
     pub incarnation: u32,
 }
 
-/// The facts that a message carries.
+/// The updates piggybacked on a message.
 type News = Vec<Fact>;
 
 /// Messages between members.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum SwimMessage {
-    /// Are you up? The number comes back with the answer.
+    /// A probe, with a sequence number that the `Ack` echoes.
     Ping(u32, News),
-    /// Yes, I am; or the one that you have asked me to ask is.
+    /// Acknowledges a direct or indirect ping.
     Ack(u32, News),
-    /// Ask another member on my behalf.
+    /// Requests an indirect ping (`ping-req` in the paper).
+    #[doc(alias = "ping-req")]
     Ask {
-        /// That member.
+        /// The member to ping.
         member: u32,
-        /// The number of the answer.
+        /// The sequence number to echo in the `Ack`.
         number: u32,
-        /// Facts.
+        /// Piggybacked membership updates.
         news: News,
     },
 }
 
-/// A member of a group that runs the protocol.
+/// The SWIM failure detector: each member probes one other per period, and gossips membership updates on its messages.
+///
+/// ```text
+/// every period     a --ping--> b            one member, chosen at random or in turn
+///                  a <--ack--- b
+///
+/// no ack in time   a --ask b--> c --ping--> b        k others ask on its behalf:
+///                  a <---ack--- c <--ack--- b        perhaps only the way from a to b is bad
+///
+/// period is over   b is suspected, and says "I am up" with a greater incarnation, or has failed when its grace is over
+/// ```
+///
+/// Use it in large groups: neither the message load per member nor the time to first detection grows with the group. Updates spread by
+/// gossip, so they take longer to reach every member.
+///
+/// An update with a higher incarnation number wins; at equal incarnations, the worse status wins. Only a member can increment its own
+/// incarnation, which also lets a failed member rejoin (as in memberlist; the paper requires a new identity).
+///
+/// Sources: Das, Gupta and Motivala 2002, "SWIM: scalable weakly-consistent infection-style process group membership protocol", sections 3 and 4;
+/// Dadgar, Phillips and Currey 2018, "Lifeguard", section III: a member is told first that it is suspected.
+#[doc(alias = "gossip")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Swim {
     pace: Pace,
@@ -82,27 +85,27 @@ pub struct Swim {
     suspicions: Suspicions,
     /// The latest incarnation of each member that is known.
     incarnations: Vec<u32>,
-    /// The member that is asked in this period, with the number of the question, until it has answered.
+    /// The target and sequence number of this period's probe, until it is acknowledged.
     asked: Option<(u32, u32)>,
-    /// Members whose turn it still is, the next one last.
+    /// The remaining round-robin targets, in reverse order.
     turns: Vec<u32>,
-    /// Questions so far.
+    /// The last sequence number used.
     numbers: u32,
-    /// Questions on behalf of others: whose, and by which number, and the own question in whose period it was.
+    /// Indirect pings by local sequence number: the requester and its sequence number.
     relays: BTreeMap<u32, (u32, u32)>,
-    /// The first question of the last period: older relays are of no use.
+    /// The sequence number at the start of this period. Older relays are discarded when the period ends.
     last_period: u32,
-    /// Facts that still travel, with how often they were told.
+    /// Updates still being gossiped, with their transmission counts.
     rumours: Vec<(Fact, u32)>,
 }
 
-/// Time for a direct answer is over.
+/// The timer for the direct ping timeout.
 const TIMEOUT: u32 = 0;
 
-/// The most facts in one message, so that it fits in a packet.
+/// Maximum updates per message, so that it fits in a packet.
 const FACTS: usize = 8;
 
-/// A fact is told so many times for each digit of the size of the group, as in memberlist.
+/// The retransmit multiplier: transmissions of an update per decimal digit of the group size, as in memberlist.
 const TIMES: u32 = 4;
 
 impl Swim {
@@ -124,7 +127,7 @@ impl Swim {
         }
     }
 
-    /// Other settings hold from now on.
+    /// Replaces the settings.
     pub fn configure(&mut self, pace: Pace, settings: SwimSettings) {
         self.pace = pace;
         self.settings = settings;
@@ -153,8 +156,7 @@ impl Swim {
         go_on(self.pace, doing);
     }
 
-    /// Now and then a member is asked that has failed, the more often the more there are. Otherwise two halves of a group that were cut off
-    /// from each other would never meet again.
+    /// Pings a random member if it is marked as failed. Without this, the two sides of a healed partition would never merge.
     fn look_for_the_lost(&mut self, luck: u32, doing: &mut Vec<Output<SwimMessage>>) {
         let all = others(self.size, self.own).collect();
         let any = pick(all, 1, luck).pop();
@@ -164,12 +166,12 @@ impl Swim {
         }
     }
 
-    /// The member that is asked next, unless all others have failed.
+    /// The next probe target; `None` if all other members have failed.
     fn choose(&mut self, luck: u32) -> Option<u32> {
         if !self.settings.in_turn {
             return pick(self.present(), 1, luck).pop();
         }
-        // Whoever has failed since the order was drawn loses its turn.
+        // Skip members that have failed since the shuffle.
         while let Some(next) = self.turns.pop() {
             if self.suspicions.of(next) != Opinion::Failed {
                 return Some(next);
@@ -199,7 +201,7 @@ impl Swim {
         doing.push(Output::Send { to, message });
     }
 
-    /// There was no direct answer in time: others are asked to ask.
+    /// Requests indirect pings after the direct ping timed out.
     fn ask_others(&mut self, draw: Draw, doing: &mut Vec<Output<SwimMessage>>) {
         let Some((member, number)) = self.asked else {
             return;
@@ -217,7 +219,7 @@ impl Swim {
         }
     }
 
-    /// An answer has come: to an own question, or to one on behalf of another member.
+    /// Completes the local probe, or forwards the acknowledgement of an indirect ping.
     fn answered(&mut self, number: u32, doing: &mut Vec<Output<SwimMessage>>) {
         if self.asked.is_some_and(|(_, asked)| asked == number) {
             self.asked = None;
@@ -226,7 +228,7 @@ impl Swim {
         }
     }
 
-    /// A member has not answered anybody.
+    /// Suspects a member that acknowledged neither direct nor indirect pings.
     fn suspect(&mut self, member: u32, doing: &mut Vec<Output<SwimMessage>>) {
         if self.suspicions.of(member) == Opinion::Up {
             self.suspicions.suspect(member, doing);
@@ -234,7 +236,7 @@ impl Swim {
         }
     }
 
-    /// Tells others what is known of a member, in place of what was said before.
+    /// Queues a member's status for gossip, replacing older updates about it.
     fn spread(&mut self, of: u32) {
         self.rumours.retain(|(fact, _)| fact.of != of);
         self.rumours.push((self.fact(of), 0));
@@ -248,7 +250,7 @@ impl Swim {
         }
     }
 
-    /// The facts for a message: first what is said against its receiver, then those that were told least.
+    /// The updates to piggyback: first any suspicion or failure of the receiver, then the least transmitted ones.
     fn news(&mut self, to: u32) -> News {
         let against = Some(self.fact(to)).filter(|fact| fact.opinion != Opinion::Up);
         let mut news: News = against.into_iter().collect();
@@ -272,7 +274,7 @@ impl Swim {
             } else if self.is_news(*fact) {
                 self.incarnations[fact.of as usize] = fact.incarnation;
                 match fact.opinion {
-                    // One that had failed is doubted anew if it is a later life of it that is suspected.
+                    // Reset the status first, so that a newer incarnation gets a fresh grace period.
                     Opinion::Suspected => {
                         self.suspicions.change(fact.of, Opinion::Up, doing);
                         self.suspicions.suspect(fact.of, doing);
@@ -295,7 +297,7 @@ impl Swim {
         (fact.incarnation, fact.opinion) > (incarnation, opinion)
     }
 
-    /// Somebody says that this very member is not up: it says the opposite, with a greater incarnation.
+    /// Refutes a suspicion or failure of this member by incrementing its incarnation.
     fn refute(&mut self, fact: Fact) {
         let own = self.incarnations[self.own as usize];
         if fact.opinion != Opinion::Up && fact.incarnation >= own {
@@ -328,7 +330,7 @@ impl Swim {
     }
 }
 
-/// So many of some members, by chance: the first steps of a shuffle (Fisher and Yates).
+/// Picks `count` random members by a partial Fisher-Yates shuffle.
 fn pick(mut members: Vec<u32>, count: usize, luck: u32) -> Vec<u32> {
     let count = count.min(members.len());
     for place in 0..count {
@@ -354,7 +356,7 @@ impl Detector for Swim {
             Input::Started => {
                 let numbers = self.numbers;
                 *self = Self::new(self.pace, self.settings, self.own, self.size);
-                // An answer to a question from before means nothing now.
+                // Keep the sequence number, so that acknowledgements from before the restart are ignored.
                 (self.numbers, self.last_period) = (numbers, numbers);
                 begin(self.pace, doing);
             }

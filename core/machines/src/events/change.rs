@@ -1,50 +1,50 @@
-//! Changes of events and of entities, in words that drivers and observers share.
+//! The messaging and event sourcing observations that drivers report.
 
 use netsplit_base::time::Span;
 
-/// A step in the life of an event. Subscribers are told apart by their routes from the broker.
+/// A step in an event's life cycle. A subscriber is identified by its route from the broker.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum EventChange {
-    /// A broker has it, for good if it keeps events on disk, and has told so.
+    /// The broker accepted and acknowledged the event, durably if it persists events.
     Published {
-        /// The client's request that brought it about.
+        /// The client request that caused the event.
         request: u32,
     },
-    /// It was sent to a subscriber, for the first time or again.
+    /// The event was delivered or redelivered to a subscriber.
     Delivered {
         /// The subscriber.
         to: u16,
     },
-    /// A service has carried out its handler of it, to the end.
+    /// A service finished its handler for the event.
     Handled,
-    /// A broker is done with it: a subscriber has acknowledged it.
+    /// The broker received a subscriber's acknowledgement.
     Acknowledged {
         /// The subscriber.
         to: u16,
     },
-    /// A broker has put it aside after too many deliveries to a subscriber.
+    /// The event reached its delivery limit and went to the dead-letter queue.
     Dead {
         /// The subscriber.
         to: u16,
     },
-    /// A broker has it no more, and does not know that a subscriber has carried it out.
+    /// The broker dropped the event without an acknowledgement from the subscriber.
     Dropped {
         /// The subscriber.
         to: u16,
     },
-    /// It is the last event that a process of a broker has, which leads the others from now on: later ones are gone.
+    /// A new broker leader's log ends with this event. Later events are lost.
     Led,
-    /// A broker has dropped it, because it was too old, before a subscriber acknowledged it.
+    /// The event's retention period ended before the subscriber acknowledged it.
     Expired {
         /// The subscriber.
         to: u16,
     },
 }
 
-/// A change of entities whose state follows from events, or of their readers.
+/// A state change in an event store or one of its projections.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum SourceChange {
-    /// An event store has an event for good, and has applied it.
+    /// The event store persisted and applied an event.
     Appended {
         /// The entity.
         entity: u32,
@@ -52,10 +52,10 @@ pub enum SourceChange {
         id: u32,
         /// Change of the balance.
         amount: i32,
-        /// The balance from now on, as the event store has it.
+        /// The entity's new balance.
         balance: i32,
     },
-    /// After a restart an entity has another balance than before.
+    /// Replay after a restart gave an entity a different balance.
     Restored {
         /// The entity.
         entity: u32,
@@ -69,17 +69,17 @@ pub enum SourceChange {
         /// Duration, including the time to load the snapshot before them.
         took: Took,
     },
-    /// An event store has a snapshot for good.
+    /// A snapshot became durable.
     Snapshot {
-        /// Events before it.
+        /// Number of events that the snapshot covers.
         events: u32,
     },
-    /// A projection shows so many events from now on.
+    /// A projection's read model advanced or was reset.
     Shown {
-        /// Number of events.
+        /// Number of events that the read model reflects.
         events: u32,
     },
-    /// A projection that had begun anew answers reads from now on.
+    /// A projection finished rebuilding, and now serves reads.
     Rebuilt {
         /// Duration.
         took: Took,
@@ -87,6 +87,7 @@ pub enum SourceChange {
 }
 
 /// A duration in microseconds, up to 71 minutes: half as large as a [`Span`], so that observations stay small.
+#[doc(alias = "Duration")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Took(u32);
 

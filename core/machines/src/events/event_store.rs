@@ -1,27 +1,13 @@
-//! An event store: all that happened to each entity, in its order, and the state that follows from it.
-//!
-//! ```text
-//! append, expecting the newest event --> [log] -- durable --> applied to the state -- after n events --> snapshot
-//!                    <-- refused: another one came first
-//!
-//! restart: the state of the snapshot, then every event since
-//! ```
-//!
-//! The log is the truth, and state and snapshots can be thrown away at any time. Use it where it matters how a state came about,
-//! or where it may have to be computed anew. It costs the time to replay, which snapshots bound, and queries across entities need a
-//! [projection](super::LogReader).
-//!
-//! Sources: Fowler 2005, "Event Sourcing", "Application State Storage"; Young 2010, "CQRS Documents", "Events as a Storage
-//! Mechanism" and "Rolling Snapshots".
+//! Event sourcing with snapshots.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Something that happened to an entity.
+/// A domain event that changes an entity's balance.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct EntityEvent {
     /// The entity.
     pub entity: u32,
-    /// The number of the event, from 1: it is known by it if it comes again.
+    /// The event ID, starting at 1, used to detect duplicates.
     pub id: u32,
     /// Change of the entity's balance.
     pub amount: i32,
@@ -36,44 +22,58 @@ pub struct Entity {
     pub balance: i32,
 }
 
-/// The history that an append expects.
+/// The expected version of an append, for optimistic concurrency control.
+#[doc(alias = "ExpectedVersion")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Expected {
-    /// Whatever happened before.
+    /// Append unconditionally.
     Any,
-    /// This event of the entity, and none after it; `None`: no event at all.
+    /// Append only if this is the ID of the entity's latest event. `None` requires that it has no events.
     Newest(Option<u32>),
 }
 
 /// Result of an append.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Appended {
-    /// It is in the log.
+    /// The event was appended.
     New,
-    /// It was there before.
+    /// The event is a duplicate, and was ignored.
     Known,
-    /// Something else has happened to the entity than was expected.
+    /// A concurrency conflict: the entity's latest event is not the expected one.
     Refused,
 }
 
-/// Entities, by their events.
+/// An event store, which derives each entity's state from an append-only log of events (event sourcing).
+///
+/// ```text
+/// append, expecting the newest event --> [log] -- durable --> applied to the state -- after n events --> snapshot
+///                    <-- refused: a concurrent append came first
+///
+/// restart: the state of the snapshot, then every event since
+/// ```
+///
+/// The log is the source of truth, so state and snapshots can be discarded at any time. Use it when the history matters, or when state may
+/// need recomputing. Restarts take replay time, which snapshots bound, and queries across entities need a [projection](super::LogReader).
+///
+/// Sources: Fowler 2005, "Event Sourcing", "Application State Storage"; Young 2010, "CQRS Documents", "Events as a Storage
+/// Mechanism" and "Rolling Snapshots".
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct EventStore {
-    /// Durable: what the last snapshot has.
+    /// Durable: the latest snapshot.
     snapshot: Snapshot,
-    /// Durable: the version of the code that computed from the first event on what the snapshot has, perhaps with later versions.
+    /// Durable: the code version that last started from the first event. Later versions may have extended its snapshot.
     code: u32,
     /// Volatile: the newest event of each entity in the log, whether the disk has it or not.
     newest: BTreeMap<u32, u32>,
     /// Volatile: every event in the log.
     known: BTreeSet<u32>,
-    /// Volatile: what the durable events come to.
+    /// Volatile: the state after applying the durable events.
     entities: BTreeMap<u32, Entity>,
-    /// Volatile: how many these are.
+    /// Volatile: number of applied events.
     applied: usize,
     /// Volatile: entities that have changed since the last snapshot began.
     changed: BTreeSet<u32>,
-    /// Volatile: a snapshot that is being written, as far as it differs from the one before.
+    /// Volatile: the snapshot being written, as a delta from the previous one.
     next: Option<Snapshot>,
 }
 
@@ -81,7 +81,7 @@ pub struct EventStore {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 struct Snapshot {
     entities: BTreeMap<u32, Entity>,
-    /// Events before it.
+    /// Number of events covered.
     events: usize,
 }
 
@@ -104,7 +104,7 @@ impl EventStore {
         self.newest.insert(event.entity, event.id);
     }
 
-    /// Applies the next event that is durable. `times` is how often its amount counts, which is once unless the code is wrong.
+    /// Applies the next durable event. `times` multiplies its amount: pass 1, or another value to model a bug in the handler.
     pub fn apply(&mut self, event: EntityEvent, times: i32) -> Entity {
         let own = self.entities.entry(event.entity).or_default();
         own.newest = event.id;
@@ -114,7 +114,7 @@ impl EventStore {
         *own
     }
 
-    /// The state of an entity, if anything has happened to it.
+    /// The state of an entity, or `None` if no event has been applied to it.
     pub fn entity(&self, entity: u32) -> Option<Entity> {
         self.entities.get(&entity).copied()
     }
@@ -130,7 +130,7 @@ impl EventStore {
         self.newest.get(&entity).copied() != applied
     }
 
-    /// Events that the last snapshot has, so that a restart need not replay them.
+    /// Number of events covered by the latest snapshot, which a restart need not replay.
     pub fn saved(&self) -> usize {
         self.snapshot.events
     }
@@ -146,7 +146,7 @@ impl EventStore {
         self.entities.len()
     }
 
-    /// The snapshot that was begun is durable, and replaces the one before. Returns how many events it covers.
+    /// Installs the pending snapshot once it is durable. Returns the number of events that it covers.
     pub fn end_snapshot(&mut self) -> usize {
         if let Some(next) = self.next.take() {
             self.snapshot.entities.extend(next.entities);
@@ -155,7 +155,7 @@ impl EventStore {
         self.snapshot.events
     }
 
-    /// Memory is gone.
+    /// Simulates a crash: discards all state except the latest snapshot.
     pub fn crash(&mut self) {
         *self = Self {
             snapshot: std::mem::take(&mut self.snapshot),
@@ -164,7 +164,7 @@ impl EventStore {
         };
     }
 
-    /// Drops the snapshot, unless that version of the code has computed all of it. A snapshot has the errors of those before it.
+    /// Invalidates the snapshot if the code version changed. Snapshots are incremental, so they would carry an old version's bugs forward.
     pub fn distrust(&mut self, code: u32) {
         if self.code != code {
             self.snapshot = Snapshot::default();
@@ -172,8 +172,7 @@ impl EventStore {
         }
     }
 
-    /// Begins anew from the snapshot and the events of the log since. Returns how many entities were read, and how many events
-    /// were replayed.
+    /// Loads the snapshot and replays the later events. Returns the numbers of entities loaded and events replayed.
     pub fn recover(
         &mut self,
         log: &[EntityEvent],

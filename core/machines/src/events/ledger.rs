@@ -1,39 +1,28 @@
-//! Reservations by events: each order is a small state machine, whose transitions take something for it or give that back.
-//!
-//! ```text
-//!      order created: take           payment processed
-//! NEW ---------------------> CREATED -----------------> PAID
-//!                               +---------------------> FAILED
-//!                                payment failed: return
-//! ```
-//!
-//! A ledger that simply obeys each event takes for an order whose failure came first, and keeps it. The rules that avoid this are
-//! those of the literature: to wait for what is missing in the sequence (Hohpe and Woolf 2003, "Enterprise Integration Patterns",
-//! "Resequencer"), to know repetitions ("Idempotent Receiver"), to act by the state of the order, or to keep all events and replay
-//! them in their sequence (Fowler 2005, "Event Sourcing", "Retroactive events").
+//! Event-driven reservations.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Meaning of an event for a ledger: the number of its kind.
+/// The numeric event type that triggers a [`Transition`].
+#[doc(alias = "EventType")]
 pub type Meaning = u8;
 
-/// The effect of a transition, beside its change of state.
+/// The side effect of a transition.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Effect {
-    /// One is taken, if there is one.
+    /// Reserves one unit, if available.
     Take,
-    /// One is given back, if one was taken.
+    /// Releases one unit, if the order holds any.
     Return,
 }
 
 /// A transition of an order. States are numbers below 32, and an order begins in state 0.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Transition {
-    /// The events that cause it.
+    /// The event type that triggers the transition.
     pub on: Meaning,
-    /// The guard: a bit for each state in which it may happen.
+    /// The guard: a bit mask of the allowed source states.
     pub from: u32,
-    /// The state after it.
+    /// The target state.
     pub into: u8,
     /// Its effect, if it has one.
     pub does: Option<Effect>,
@@ -42,32 +31,46 @@ pub struct Transition {
 /// How a ledger treats events that come late, early or twice.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Rule {
-    /// It ignores guards: each event causes the first transition that is for it.
+    /// Ignores guards: every event triggers the first transition for its type.
     Trust,
-    /// The same, but an event that it knows changes nothing.
+    /// Like `Trust`, but ignores duplicates (an idempotent receiver).
     Deduplicate,
-    /// An event waits in a buffer until all of its order with lower sequence numbers have come, and then until its guard holds.
+    /// A resequencer: buffers an event until all earlier events of its order have arrived and its guard holds.
     Sequence,
     /// An event whose guard does not hold is dropped.
     State,
-    /// It keeps all events of an order, and replays them in their sequence when another comes.
+    /// Event sourcing: stores an order's events, and replays them in sequence when one arrives out of order.
     Replay,
 }
 
 /// A change of an order.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Change {
-    /// One was taken.
+    /// One unit was reserved.
     Taken,
-    /// Nothing was taken: there is none.
+    /// The reservation failed, because no unit was available.
     Refused,
-    /// One was given back.
+    /// One unit was released.
     Returned,
-    /// It is in this state from now on.
+    /// The order entered this state.
     Entered(u8),
 }
 
-/// Stock taken for each order.
+/// An event consumer that reserves stock or funds for orders, and releases them on failure.
+///
+/// ```text
+///      order created: take           payment processed
+/// NEW ---------------------> CREATED -----------------> PAID
+///                               +---------------------> FAILED
+///                                payment failed: return
+/// ```
+///
+/// Each order is a small state machine. If its failure event arrives before its creation event, a naive consumer reserves a unit and never
+/// releases it. [`Rule`] selects a remedy for reordered or duplicate events.
+///
+/// Sources: Hohpe and Woolf 2003, "Enterprise Integration Patterns", "Resequencer" and "Idempotent Receiver"; Fowler 2005, "Event
+/// Sourcing", "Retroactive events".
+#[doc(alias = "reservation")]
 #[derive(Clone, Debug, Default)]
 pub struct Ledger {
     orders: BTreeMap<u32, Order>,
@@ -81,20 +84,20 @@ struct Order {
     state: u8,
     taken: u32,
     is_refused: bool,
-    /// Events that it has heard of, by their sequence numbers.
+    /// Received events, by sequence number.
     heard: BTreeMap<u32, Meaning>,
-    /// The number up to which none of them is missing.
+    /// The highest sequence number received without a gap.
     complete: u32,
-    /// Those of them that wait behind a gap.
+    /// Events buffered behind a gap.
     buffered: BTreeSet<u32>,
-    /// Those of them that wait for their guard.
+    /// Events waiting for their guard.
     waiting: Vec<Meaning>,
     /// Number of events of the last replay.
     replayed: usize,
 }
 
 impl Ledger {
-    /// Number of pieces taken in all.
+    /// Number of units currently reserved.
     pub fn taken(&self) -> u64 {
         self.taken
     }
@@ -104,7 +107,8 @@ impl Ledger {
         self.buffered
     }
 
-    /// An event comes for an order, with its sequence number, from 1. `willing`: there is one to be taken. Returns what changes, in order.
+    /// Handles an order's event, given as its type and its sequence number from 1. `willing` is true if a unit is available. Returns the
+    /// resulting changes in order.
     pub fn hear(
         &mut self,
         order: u32,
@@ -148,7 +152,7 @@ impl Order {
         next.map_or_else(Vec::new, |next| self.pass(*next, willing))
     }
 
-    /// Events before which none is missing leave the buffer.
+    /// Processes buffered events whose predecessors have all arrived.
     fn release(&mut self, willing: bool, all: &[Transition]) -> Vec<Change> {
         let mut changes = Vec::new();
         while let Some(&meaning) = self.heard.get(&(self.complete + 1)) {
@@ -191,7 +195,7 @@ impl Order {
         Some(Change::Returned)
     }
 
-    /// An event joins those that wait. Each transition may be the one that an earlier event has waited for.
+    /// Queues an event, then applies queued events for as long as any guard holds.
     fn when_allowed(&mut self, meaning: Meaning, willing: bool, all: &[Transition]) -> Vec<Change> {
         self.waiting.push(meaning);
         let mut changes = Vec::new();
@@ -202,13 +206,13 @@ impl Order {
         changes
     }
 
-    /// The place of the first event that need wait no longer, and its transition.
+    /// The index and transition of the first queued event whose guard holds.
     fn due(&self, all: &[Transition]) -> Option<(usize, Transition)> {
         let mut waiting = self.waiting.iter().enumerate();
         waiting.find_map(|(place, meaning)| Some((place, *self.allowed(*meaning, all)?)))
     }
 
-    /// Begins anew with all events in their sequence. Only the difference is a change.
+    /// Replays all events in sequence, and returns the net changes.
     fn replay(&mut self, number: u32, willing: bool, all: &[Transition]) -> Vec<Change> {
         let before = Self {
             state: self.state,
@@ -217,7 +221,7 @@ impl Order {
             ..Self::default()
         };
         let heard = std::mem::take(&mut self.heard);
-        // After the last replay, an event that comes in its turn needs no other.
+        // An in-order event continues the previous replay.
         let goes_on = self.replayed + 1 == heard.len() && heard.keys().next_back() == Some(&number);
         if !goes_on {
             *self = Self::default();

@@ -1,67 +1,69 @@
-//! A reader of a log: it asks for what comes after its position, works through it, and asks again.
-//!
-//! ```text
-//!   +------------- more is there -------------+
-//!   v                                         |
-//! asks -- events --> works through them --> is further -- that was all --+
-//!   ^                                                                    |
-//!   +---------------------------- sleeps <-------------------------------+
-//! ```
-//!
-//! The reader alone knows its position, so the log has nothing to remember, and reading can begin anew from any event. A reader that is
-//! slow, cut off or down is late, and loses nothing. It costs up to the sleep between two questions before an event is seen.
-//!
-//! Sources: Kreps, Narkhede and Rao 2011, "Kafka: a distributed messaging system for log processing", section 3.1; Kleppmann 2017,
-//! "Designing Data-Intensive Applications", chapter 11, "Using logs for message storage".
+//! A polling log consumer.
 
-/// A reader, and what it is at.
+/// A polling log consumer, which fetches the events after its offset, processes them, and fetches again.
+///
+/// ```text
+///   +------------ more available -----------+
+///   v                                       |
+/// fetch -- events --> process --> advance the offset -- caught up --+
+///   ^                                                               |
+///   +--------------------------- sleep <----------------------------+
+/// ```
+///
+/// The reader owns its offset, so the log keeps no consumer state, and reading can restart from any event. A slow, partitioned or crashed
+/// reader lags but loses nothing. Polling adds up to one interval of latency.
+///
+/// Sources: Kreps, Narkhede and Rao 2011, "Kafka: a distributed messaging system for log processing", section 3.1; Kleppmann 2017,
+/// "Designing Data-Intensive Applications", chapter 11, "Using logs for message storage".
+#[doc(alias = "consumer")]
+#[doc(alias = "projection")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct LogReader {
-    /// Events before its position.
+    /// The offset: the number of events processed.
     position: u32,
     stage: Stage,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 enum Stage {
-    /// It waits for an answer, or sleeps.
+    /// Sleeping, or waiting for a fetch response.
     #[default]
     Waits,
-    /// It works through so many events from its position on; `more` if others come after them.
+    /// Processing `count` events. `more` is true if the log has further events.
     Works { count: u32, more: bool },
 }
 
-/// Something that happens to a reader.
+/// An input to a [`LogReader`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum ReaderInput {
-    /// It has slept, or waited for an answer for long enough.
+    /// The poll interval elapsed, or a fetch timed out.
     Wakes,
     /// The log answers with events.
     Received {
-        /// Events before them.
+        /// The offset of the first event.
         after: u32,
         /// Number of events.
         count: u32,
-        /// True if others come after them.
+        /// True if the log has further events.
         more: bool,
     },
-    /// It has worked through what it had.
+    /// The current batch has been processed.
     Worked,
 }
 
-/// Something that a reader asks for.
+/// An action that a [`LogReader`] requests.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum ReaderOutput {
-    /// Ask the log for events after so many.
+    /// Fetch events from this offset.
     Ask(u32),
-    /// Work through the events that were just received.
+    /// Process the batch just received.
     Work,
-    /// Sleep until it is time to ask again.
+    /// Wait for the poll interval.
     Sleep,
 }
 
 impl LogReader {
-    /// One that has seen so many events.
+    /// Creates a reader at offset `position`.
     pub fn at(position: u32) -> Self {
         Self {
             position,
@@ -69,17 +71,18 @@ impl LogReader {
         }
     }
 
-    /// Number of events that it has seen.
+    /// The offset: the number of events processed.
+    #[doc(alias = "offset")]
     pub fn position(&self) -> u32 {
         self.position
     }
 
-    /// True if it works through events.
+    /// True while a batch is being processed.
     pub fn is_at_work(&self) -> bool {
         matches!(self.stage, Stage::Works { .. })
     }
 
-    /// Takes an input, and says what to do; nothing if it is of no use, such as an answer that came twice.
+    /// Handles an input, and returns the next action. Returns `None` for a stale input, such as a duplicate response.
     pub fn step(&mut self, input: ReaderInput) -> Option<ReaderOutput> {
         match (self.stage, input) {
             (Stage::Waits, ReaderInput::Wakes) => Some(ReaderOutput::Ask(self.position)),

@@ -1,59 +1,58 @@
-//! A transactional outbox: a table of events, each written in the same transaction as the row that it tells of, and a relay that
-//! publishes them afterwards.
-//!
-//! ```text
-//! transaction: row + event --> [outbox] -- relay looks --> published -- confirmed --> forgotten
-//!                                  ^                           |
-//!                                  +------- not confirmed -----+
-//! ```
-//!
-//! The relay publishes in the order of the transactions, one after the other, and forgets an event only when the broker has
-//! confirmed it. If it crashes in between, it publishes the event again: at least once, never less.
-//!
-//! Source: Richardson 2018, "Microservices Patterns", section 3.3.7, "Transactional outbox" and "Polling publisher".
+//! The transactional outbox.
 
 use std::collections::VecDeque;
 
-/// An outbox and its relay. Events are known by the numbers of their transactions.
+/// A transactional outbox, which avoids a dual write: each event commits together with its row, and a relay publishes it afterwards.
+///
+/// ```text
+/// transaction: row + event --> [outbox] -- relay polls --> published -- confirmed --> deleted
+///                                  ^                           |
+///                                  +------- not confirmed -----+
+/// ```
+///
+/// The relay publishes one event at a time in commit order, and deletes it only after the broker acknowledges it. After a crash in between,
+/// it publishes the event again, so delivery is at-least-once. Events are identified by their transaction numbers.
+///
+/// Source: Richardson 2018, "Microservices Patterns", section 3.3.7, "Transactional outbox" and "Polling publisher".
 #[derive(Clone, Debug, Default)]
 pub struct Outbox {
     waiting: VecDeque<u32>,
-    /// True if the relay is at work, or will look again.
+    /// True if a publish is in flight or a poll is scheduled.
     is_awake: bool,
 }
 
-/// Something that happens to an outbox.
+/// An input to an [`Outbox`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum OutboxInput {
     /// A transaction is durable, and its event with it.
     Committed(u32),
-    /// The relay looks for events.
+    /// The relay's poll timer expires.
     Looks,
-    /// The first event was published, or the broker has not said so.
+    /// The attempt to publish the oldest event ended.
     Published {
         /// True if the broker has confirmed it.
         confirmed: bool,
     },
 }
 
-/// Something that an outbox asks for.
+/// An action that an [`Outbox`] requests.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum OutboxOutput {
     /// Publish an event.
     Publish(u32),
-    /// Remember that an event was published.
+    /// Delete a published event from the outbox table.
     Forget(u32),
-    /// Let the relay look again after a while.
+    /// Schedule the relay's next poll.
     LookLater,
 }
 
 impl Outbox {
-    /// Events that are still to be published.
+    /// Number of unpublished events.
     pub fn waiting(&self) -> usize {
         self.waiting.len()
     }
 
-    /// Takes an input, and adds what is to be done.
+    /// Handles an input, and appends the outputs to `doing`.
     pub fn step(&mut self, input: OutboxInput, doing: &mut Vec<OutboxOutput>) {
         match input {
             OutboxInput::Committed(event) => {

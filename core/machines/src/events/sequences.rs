@@ -1,17 +1,17 @@
-//! Sequence numbers: the events of each entity are numbered from 1, as brokers accept them.
-//!
-//! ```text
-//! order 7   created: 1   paid: 2
-//! order 8        created: 1   failed: 2        who gets 2 first knows that one is missing
-//! ```
-//!
-//! Each reader has numbers of its own, so that topics which it does not follow leave no gaps.
-//!
-//! Source: Hohpe and Woolf 2003, "Enterprise Integration Patterns", "Message Sequence" and "Resequencer".
+//! Per-entity sequence numbers.
 
 use std::collections::BTreeMap;
 
-/// The sequence numbers of all events that somebody follows.
+/// Assigns sequence numbers to each entity's events, from 1, in the order in which brokers accept them.
+///
+/// ```text
+/// order 7   created: 1   paid: 2
+/// order 8        created: 1   failed: 2        a reader that receives 2 first detects the gap
+/// ```
+///
+/// Each reader has its own numbering, so topics that it does not subscribe to leave no gaps.
+///
+/// Source: Hohpe and Woolf 2003, "Enterprise Integration Patterns", "Message Sequence" and "Resequencer".
 #[derive(Clone, Debug, Default)]
 pub struct Sequences {
     /// Pairs of a reader and a topic.
@@ -21,14 +21,14 @@ pub struct Sequences {
 }
 
 impl Sequences {
-    /// From now on the events of a topic are numbered for a reader.
+    /// Subscribes a reader to a topic.
     pub fn follow(&mut self, reader: u16, topic: u8) {
         if !self.followed.contains(&(reader, topic)) {
             self.followed.push((reader, topic));
         }
     }
 
-    /// A broker has accepted an event of an entity.
+    /// Numbers a newly accepted event for every reader of its topic.
     pub fn accept(&mut self, topic: u8, entity: u32, event: u32) {
         for place in 0..self.followed.len() {
             let (reader, followed) = self.followed[place];
@@ -38,7 +38,7 @@ impl Sequences {
         }
     }
 
-    /// The number of an event for a reader: the next of its entity, unless it has one.
+    /// An event's sequence number for a reader. Assigns the entity's next number on first use.
     pub fn number(&mut self, reader: u16, entity: u32, event: u32) -> u32 {
         let last = self
             .numbers

@@ -1,17 +1,4 @@
-//! A store in a single process, with a write-ahead log and no replicas.
-//!
-//! ```text
-//! durable:  write ----> Persist, Sync, Reply      the reply leaves when the disk has the record
-//!           read  ----> Reply                     or Sync, Reply if the key has a write that the disk
-//!                                                 does not have yet: no answer may be undone by a crash
-//! memory:   write ----> Reply, Persist            a crash loses what was confirmed in between
-//!           read  ----> Reply
-//! both:     compare-and-set is a write if the key has the expected value, else answered like a read
-//! crash     memory is gone; recover() reads the log
-//! ```
-//!
-//! Use it where one machine is enough. It costs one fsync per write, shared by writes that wait together, and the
-//! availability of all data while it is down. Source: Gray and Reuter 1992, "Transaction Processing", chapter 9.
+//! An unreplicated store.
 
 use std::collections::BTreeMap;
 
@@ -47,7 +34,7 @@ pub enum Input<T> {
         request: T,
         /// Expected value; `None` expects that the key has no value.
         expected: Option<u32>,
-        /// Record to write if it has.
+        /// The record to write if the value matches.
         record: Record,
     },
     /// The first `records` records are durable.
@@ -80,16 +67,32 @@ pub enum SingleReply {
     Value(Option<u32>),
     /// The key has the new value.
     Written,
-    /// The key has a value other than the expected one, and keeps it.
+    /// The compare-and-set failed, because the key's value differs from the expected one.
     Differs,
 }
 
-/// State of the store.
+/// A single-node key-value store with a write-ahead log (WAL).
+///
+/// ```text
+/// durable:  write ----> Persist, Sync, Reply      the reply leaves when the disk has the record
+///           read  ----> Reply                     or Sync, Reply if the key has a write that the disk
+///                                                 does not have yet: no answer may be undone by a crash
+/// memory:   write ----> Reply, Persist            a crash loses what was confirmed in between
+///           read  ----> Reply
+/// both:     compare-and-set is a write if the key has the expected value, else answered like a read
+/// crash     memory is gone; recover() reads the log
+/// ```
+///
+/// Use it where one machine is enough. Each write costs an fsync, which concurrent writes share (group commit), and all data is unavailable
+/// while the process is down.
+///
+/// Source: Gray and Reuter 1992, "Transaction Processing", chapter 9.
+#[doc(alias = "WAL")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Single {
     /// Volatile: the values, as of the last write.
     values: BTreeMap<u32, u32>,
-    /// Volatile: for each key with a record that is not durable, the number of records up to that one.
+    /// Volatile: the number of each key's latest unsynced record.
     unsynced: BTreeMap<u32, u64>,
     /// Volatile: records since the process started.
     records: u64,
@@ -135,7 +138,7 @@ impl Single {
         self.tell(durable, request, key, answer, out);
     }
 
-    /// Answers with the value of a key, which a crash must not undo.
+    /// Sends a reply that depends on a key's value. If `durable`, the reply waits until that value is on disk.
     fn tell<T>(
         &self,
         durable: bool,

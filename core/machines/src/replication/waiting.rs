@@ -1,8 +1,8 @@
-//! Reads that wait until a replica has what their users have seen, each for so long at most.
+//! Session reads that wait, with a timeout, for a replica to catch up.
 //!
 //! ```text
 //! read, seen 7     the replica is at 5: it waits     7 arrives: it is answered
-//!                                                    nothing comes for too long: others have to
+//!                                                    timeout: another replica must serve it
 //! ```
 
 use std::collections::{BTreeMap, VecDeque};
@@ -10,14 +10,14 @@ use std::ops::RangeInclusive;
 
 use netsplit_base::time::{Instant, Span};
 
-/// Reads `R` that wait for a place `P`, such as an index of a log.
+/// Reads `R` that wait for a position `P`, such as a log index.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Waiting<P, R> {
-    /// By the place that each waits for, and its number.
+    /// Reads by required position and sequence number.
     reads: BTreeMap<(P, u64), R>,
-    /// The same reads in the order in which their time is up. Some may have been answered since.
+    /// Deadlines in order, including those of reads already served.
     patience: VecDeque<(Instant, (P, u64))>,
-    /// Number of the next one.
+    /// The next sequence number.
     number: u64,
 }
 
@@ -32,7 +32,7 @@ impl<P, R> Default for Waiting<P, R> {
 }
 
 impl<P: Ord + Copy, R> Waiting<P, R> {
-    /// A read waits for a place until its time is up. Returns true if no timer runs yet that tells when.
+    /// Queues a read with the deadline `until`. Returns true if the caller must start a timer.
     pub(super) fn add(&mut self, until: Instant, place: P, read: R) -> bool {
         let place = (place, self.number);
         self.number += 1;
@@ -41,20 +41,20 @@ impl<P: Ord + Copy, R> Waiting<P, R> {
         self.patience.len() == 1
     }
 
-    /// Takes a read that waits for one of these places, the first of them first.
+    /// Removes the read with the lowest position in `places`.
     pub(super) fn take(&mut self, places: RangeInclusive<P>) -> Option<R> {
         let places = (*places.start(), 0)..=(*places.end(), u64::MAX);
         let place = *self.reads.range(places).next()?.0;
         self.reads.remove(&place)
     }
 
-    /// Takes all of them, with their places.
+    /// Removes all reads, with their positions.
     pub(super) fn take_all(&mut self) -> impl Iterator<Item = (P, R)> + use<P, R> {
         let reads = std::mem::take(&mut self.reads).into_iter();
         reads.map(|((place, _), read)| (place, read))
     }
 
-    /// Takes those whose time is up. Returns the time until that of the next one, too, if there is one.
+    /// Removes the timed-out reads. Also returns the time until the next deadline, if any.
     pub(super) fn take_late(&mut self, now: Instant) -> (Vec<R>, Option<Span>) {
         let mut late = Vec::new();
         while let Some((until, place)) = self.patience.front().copied() {

@@ -1,20 +1,21 @@
-//! A deadline is the moment after which an answer is of no use; it travels with the call as the remaining time.
-//!
-//! ```text
-//! A's clock   0 ----------- 300 ms gone ---------- 1 s: deadline
-//!                  call, "700 ms left" \
-//! B's clock                             9:00:00.050 ---------- 9:00:00.750: deadline
-//! ```
-//!
-//! Use it for every call that makes further calls: a callee without remaining time does not begin, so no work is done for
-//! a caller that has given up. A span is sent and never an instant, because clocks differ; so the network latency is
-//! lost, and each hop's deadline is later than its caller's by that much, unless the caller keeps a margin for it.
-//! Source: the gRPC guide "Deadlines" (the `grpc-timeout` header); Beyer et al. 2016, "Site Reliability Engineering",
-//! chapter 22, "Latency and deadlines".
+//! Deadline propagation.
 
 use netsplit_base::time::{Instant, Span};
 
-/// Deadline by the local clock.
+/// A request deadline on the local clock: the time after which a response is useless.
+///
+/// ```text
+/// A's clock   0 ----------- 300 ms gone ---------- 1 s: deadline
+///                  call, "700 ms left" \
+/// B's clock                             9:00:00.050 ---------- 9:00:00.750: deadline
+/// ```
+///
+/// Propagate it through nested calls, so that no callee starts work for a caller that has given up. Clocks differ, so a call carries the
+/// remaining duration and never an instant. Each hop's deadline is therefore later than its caller's by the network latency, unless the
+/// caller subtracts a margin.
+///
+/// Sources: the gRPC guide "Deadlines" (the `grpc-timeout` header); Beyer et al. 2016, "Site Reliability Engineering", chapter 22, "Latency
+/// and deadlines".
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Deadline(Instant);
 
@@ -27,7 +28,7 @@ impl Deadline {
         left.map_or(Self::NONE, |left| Self(now + left))
     }
 
-    /// Moment of the deadline, by the local clock; never, if there is none.
+    /// The expiry time on the local clock, or [`Instant::NEVER`] without a deadline.
     pub fn instant(self) -> Instant {
         self.0
     }
@@ -42,7 +43,7 @@ impl Deadline {
         (self != Self::NONE).then(|| self.0 - now)
     }
 
-    /// The earlier of this deadline and one after a span from now, as a handler sets for itself.
+    /// The earlier of this deadline and `now + span`.
     #[must_use]
     pub fn within(self, now: Instant, span: Span) -> Self {
         self.min(Self(now + span))
@@ -52,7 +53,7 @@ impl Deadline {
     ///
     /// # Errors
     ///
-    /// If no time would be left: the call is not worth making.
+    /// Returns [`Over`] if the remaining time does not exceed the margin.
     pub fn to_send(self, now: Instant, margin: Span) -> Result<Option<Span>, Over> {
         match self.left(now) {
             None => Ok(None),
@@ -61,7 +62,7 @@ impl Deadline {
         }
     }
 
-    /// Wait for the answer to a call: its timeout, but not beyond the deadline.
+    /// A call's effective timeout: the smaller of `timeout` and the remaining time.
     pub fn limit(self, now: Instant, timeout: Option<Span>) -> Option<Span> {
         match (self.left(now), timeout) {
             (Some(left), Some(timeout)) => Some(left.min(timeout)),
@@ -70,7 +71,8 @@ impl Deadline {
     }
 }
 
-/// There is no time left.
+/// The deadline-exceeded error: too little time remains to make the call.
+#[doc(alias = "DeadlineExceeded")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Over;
 

@@ -1,26 +1,4 @@
-//! Hedging sends a second attempt while the first is still under way, and takes the answer that comes first.
-//!
-//! ```text
-//! attempt 1  x------------------------ - - -          slow, and not waited for
-//! attempt 2           x-----------> answer            sent after a delay, to another process
-//!            |<-delay->|
-//! ```
-//!
-//! Tied attempts know of each other: the first that a process begins to work on ends the other, which still waits in a queue.
-//!
-//! ```text
-//! attempt 1  x--> [ queue       ] gone
-//! attempt 2     x--> [ queue ] begins ---------> answer
-//! ```
-//!
-//! Use it for reads whose slowest processes decide how long everybody waits, such as those that ask a hundred servers. With a delay of
-//! the 95th percentile it adds 5 % to the load, and the chance of a slow answer becomes that of two. It costs this load, and more than that when
-//! everything is slow: hence the budget. Do not hedge what must not be done twice.
-//!
-//! Tied attempts cost little, because hardly any work is done twice, so that the second can follow after a millisecond, and with a budget for all.
-//! They help where answers are slow because requests wait, not where the work takes long.
-//!
-//! Sources: Dean and Barroso 2013, "The Tail at Scale", CACM 56(2), "Hedged requests" and "Tied requests"; gRPC proposal A6, "Hedging Policy".
+//! Hedged and tied requests.
 
 use std::collections::VecDeque;
 
@@ -28,32 +6,53 @@ use netsplit_base::time::{Instant, Span};
 
 use super::budget::{BudgetSettings, RetryBudget};
 
-/// Rules for a second attempt.
+/// Settings for hedged requests.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct HedgingSettings {
-    /// After so long; while too few answers are known to tell the quantile.
+    /// The fixed hedging delay. It applies without `quantile`, and until 20 latencies have been recorded.
     pub after: Span,
-    /// After the time in which this share of the last attempts were answered, in thousandths.
+    /// Uses this quantile of recent latencies as the delay, in thousandths: 950 is p95.
     pub quantile: Option<u32>,
-    /// Second attempts for each call of the last ten seconds, in thousandths.
+    /// Maximum ratio of hedges to calls over the last ten seconds, in thousandths.
     pub budget: u32,
-    /// True if one attempt ends the other as soon as it is worked on.
+    /// Enables tied requests: the first attempt to start executing cancels the other.
     pub tied: bool,
 }
 
-/// Attempts whose times are remembered.
+/// Number of latency samples kept.
 const REMEMBERED: usize = 200;
-/// With fewer of them a quantile means nothing.
+/// Minimum number of samples for a quantile.
 const ENOUGH: usize = 20;
 
-/// A caller's record of the times of its attempts on one route.
+/// Request hedging, which sends a second attempt while the first is still in flight and uses the first response.
+///
+/// ```text
+/// attempt 1  x------------------------ - - -          slow, and not waited for
+/// attempt 2           x-----------> answer            sent after a delay, to another process
+///            |<-delay->|
+/// ```
+///
+/// With tied requests, the first attempt to start executing cancels the other, which is still queued.
+///
+/// ```text
+/// attempt 1  x--> [ queue       ] gone
+/// attempt 2     x--> [ queue ] begins ---------> answer
+/// ```
+///
+/// Use it to cut the tail latency of reads, especially with a large fan-out. Hedging at the 95th percentile adds 5% load, and a call is
+/// then slow only if both attempts are. The budget caps the extra load when every call is slow. Hedge only idempotent calls.
+///
+/// Tied requests duplicate almost no work, so every call can afford one after about a millisecond. They help against queueing delay, not
+/// against long service times.
+///
+/// Sources: Dean and Barroso 2013, "The Tail at Scale", CACM 56(2), "Hedged requests" and "Tied requests"; gRPC proposal A6, "Hedging Policy".
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Hedging {
     settings: HedgingSettings,
     budget: RetryBudget,
-    /// Times of the last attempts, in their order.
+    /// Recent latencies, oldest first.
     last: VecDeque<Span>,
-    /// The same, the shortest first.
+    /// The same latencies, sorted.
     sorted: Vec<Span>,
 }
 
@@ -66,7 +65,7 @@ fn budget(settings: HedgingSettings) -> BudgetSettings {
 }
 
 impl Hedging {
-    /// A caller that has seen no answer.
+    /// Creates a policy with no latency samples.
     pub fn new(settings: HedgingSettings) -> Self {
         Self {
             settings,
@@ -82,7 +81,7 @@ impl Hedging {
         self.budget.configure(budget(settings));
     }
 
-    /// An attempt is sent, the first of its call or of those that are under way. Returns when a second one is due.
+    /// Records a primary attempt in the budget, and returns the delay before its hedge.
     pub fn delay(&mut self, now: Instant) -> Span {
         self.budget.deposit(now);
         let count = self.sorted.len();
@@ -92,12 +91,12 @@ impl Hedging {
         })
     }
 
-    /// Pays for a second attempt, if there is any use in it and the budget covers it.
+    /// Charges a hedge to the budget. Returns false if the budget is exhausted, or if a tied primary attempt has already started.
     pub fn try_second(&mut self, first_has_begun: bool, now: Instant) -> bool {
         !(self.settings.tied && first_has_begun) && self.budget.try_withdraw(now)
     }
 
-    /// A first attempt was answered after so long, or not waited for any longer.
+    /// Records the time until a primary attempt completed or was abandoned.
     pub fn answered(&mut self, after: Span) {
         if self.settings.quantile.is_none() {
             return;

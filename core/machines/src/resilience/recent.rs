@@ -5,8 +5,7 @@
 //!       [ +2 ][ +1 ][    ][ +5 ]   total 8; when slot 45 is written, 41 leaves and takes its 2 along
 //! ```
 //!
-//! A slot is a call or a slice of time. Adding and forgetting cost amortised constant time, and however much is added to
-//! a slot, it takes one place.
+//! A slot is one call or one time bucket. Adding and expiring take amortised constant time, and each slot takes constant space.
 
 use std::collections::VecDeque;
 use std::ops::{AddAssign, SubAssign};
@@ -47,7 +46,7 @@ impl<T: Copy + Default + AddAssign + SubAssign> Recent<T> {
     }
 }
 
-/// Sliding sum over the last stretch of time, which is forgotten a slice at a time.
+/// A sum over a sliding time window, which expires one bucket at a time.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct RecentTime<T> {
     slice: Span,
@@ -56,7 +55,7 @@ pub(super) struct RecentTime<T> {
 }
 
 impl<T: Copy + Default + AddAssign + SubAssign> RecentTime<T> {
-    /// A sum over a stretch of that length, in so many slices.
+    /// A window of `length`, divided into `slices` buckets.
     pub(super) fn new(length: Span, slices: u64) -> Self {
         Self {
             slice: Span((length.0 / slices).max(1)),

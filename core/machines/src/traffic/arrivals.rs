@@ -1,27 +1,27 @@
 //! Arrival times of requests, at a rate that changes over time.
-//!
-//! ```text
-//! rate   ____________                 expected arrivals so far: the area below the line
-//!       |            \ ramp
-//!       |             \________       the next arrival is where that area has grown by
-//!       |    spike             |        1        for even spacing,
-//!       +----------------------+ time   Exp(1)   for a Poisson process
-//! ```
-//!
-//! Inverting the area takes one draw per arrival, unlike thinning, so arrivals move smoothly when a slider changes the
-//! rate. Source: Lewis and Shedler 1979, "Simulation of nonhomogeneous Poisson processes by thinning", section 1 (the
-//! inversion method).
 
 use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, ln};
 use netsplit_base::time::{Instant, Span};
 
-/// A rate over time: straight lines between points, with jumps allowed.
+/// A piecewise linear arrival rate, which may have steps.
+///
+/// ```text
+/// rate   ____________                 expected arrivals so far: the area below the line
+///       |            \ ramp
+///       |             \________       the next arrival is where that area has grown by
+///       |    spike             |        1        for even spacing,
+///       +----------------------+ time   Exp(1)   for a Poisson process
+/// ```
+///
+/// Inverting the area takes one draw per arrival, unlike thinning, so arrivals move smoothly when a slider changes the
+/// rate. Source: Lewis and Shedler 1979, "Simulation of nonhomogeneous Poisson processes by thinning", section 1 (the
+/// inversion method).
 #[derive(Clone, PartialEq, Debug)]
 pub struct RateCurve {
     pieces: Vec<Piece>,
 }
 
-/// One straight line; the last one is level and has no end.
+/// One linear segment. The last is constant and unbounded.
 #[derive(Clone, Copy, PartialEq, Debug)]
 struct Piece {
     /// Beginning, in seconds.
@@ -47,7 +47,7 @@ impl RateCurve {
         }
     }
 
-    /// This curve, but from `at` on it moves linearly to `rate`, for `over`, and stays there.
+    /// Adds a linear ramp that starts at `at`, reaches `rate` after `over`, and then stays there.
     #[must_use]
     pub fn ramped(self, rate: f64, at: Span, over: Span) -> Self {
         let (at, end) = (at.as_secs(), (at + over).as_secs());
@@ -69,7 +69,7 @@ impl RateCurve {
         }
     }
 
-    /// This curve, but from `at`, for `lasts`, the rate is `rate`.
+    /// Adds a spike that holds `rate` from `at` for the duration `lasts`.
     #[must_use]
     pub fn spiked(self, rate: f64, at: Span, lasts: Span) -> Self {
         let (at, end) = (at.as_secs(), (at + lasts).as_secs());
@@ -158,9 +158,10 @@ impl Piece {
     }
 }
 
-/// Gaps between the arrivals of a Poisson process, in units of the mean gap.
+/// The inter-arrival times of a Poisson process, normalised to a mean of 1.
 ///
-/// Each is computed when the one before is taken: nothing depends on it yet, so the processor overlaps it with other work.
+/// Each gap is computed one call ahead, so that the CPU can overlap the computation with other work.
+#[doc(alias = "interarrival")]
 #[derive(Clone, Debug)]
 pub struct Gaps {
     luck: Luck,
@@ -189,7 +190,7 @@ impl Gaps {
         std::mem::replace(&mut self.next, next)
     }
 
-    /// Draws all gaps that were not taken yet by other luck.
+    /// Reseeds the remaining gaps.
     pub fn go_on_with(&mut self, luck: Luck) {
         self.luck = luck;
         self.next = gap(luck, self.entity, self.ordinal);

@@ -1,21 +1,4 @@
-//! Cache: keeps the values that were asked for last, for a while, and sees to it that few have to load one.
-//!
-//! ```text
-//! lookup -> there, not too old ------------------> hit
-//!        -> there, but soon too old, and unlucky -> load   (early refresh: the others still hit)
-//!        -> not there, somebody loads it ---------> wait   (coalescing: at most for the time of a lease)
-//!        -> not there ----------------------------> load --> keep: those that wait get it
-//! ```
-//!
-//! A caller that is told to load puts the value into the cache with [`Cache::keep`]. Without coalescing all load that miss: when a
-//! popular value is gone, as many as ask in the time of one load hit the store at once. The least recently used value makes
-//! room for a new one.
-//!
-//! Use it where the same things are read again and again, and a value may be old for as long as its time to live.
-//! It costs a look-up for each read and memory, and it answers with what has changed meanwhile.
-//!
-//! Sources: Nishtala et al. 2013, "Scaling Memcache at Facebook", section 3.2.1 (leases); Vattani, Chierichetti and Lowenstein
-//! 2015, "Optimal probabilistic cache stampede prevention", section 3 (early refresh, "`XFetch`").
+//! An LRU cache with stampede protection.
 
 use std::collections::BTreeMap;
 
@@ -25,32 +8,50 @@ use netsplit_base::time::{Instant, Span};
 /// Settings of a cache.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct CacheSettings {
-    /// Values that it holds at most.
+    /// Maximum number of entries.
     pub capacity: u32,
-    /// Time to live: how old a value may get; without end if `None`.
+    /// Time to live (TTL) of an entry; `None` disables expiry.
     pub ttl: Option<Span>,
-    /// Share of that time by which it is shortened at most, at random for each value.
+    /// Maximum fraction by which each entry's TTL is randomly shortened.
     pub jitter: f64,
-    /// True if others wait while one loads a value.
+    /// Enables request coalescing: concurrent misses for a key wait for a single load.
+    #[doc(alias = "singleflight")]
     pub coalesce: bool,
-    /// Time that they wait for it.
+    /// Maximum time to wait for another caller's load.
     pub lease: Span,
     /// Eagerness of early refreshes: 0 is never, 1 the best for exponential arrivals.
     pub eagerness: f64,
 }
 
-/// Answer to a look-up.
+/// The result of a cache lookup.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Lookup {
-    /// The value.
+    /// A cache hit, with the value.
     Hit(u32),
-    /// Nothing: the caller loads the value, and keeps it here.
+    /// A cache miss or an early refresh. Load the value, then call [`Cache::keep`].
+    #[doc(alias = "Miss")]
     Load,
-    /// Somebody else loads it.
+    /// A cache miss that is queued behind another caller's load.
     Wait,
 }
 
-/// A cache. `T` identifies who waits.
+/// An LRU cache with expiry, request coalescing and probabilistic early refresh. `T` identifies a waiting request.
+///
+/// ```text
+/// lookup -> fresh entry ---------------------> hit
+///        -> near expiry, chosen at random ---> load   (early refresh: other callers still hit)
+///        -> miss, load in flight ------------> wait   (coalescing: for one lease at most)
+///        -> miss ----------------------------> load --> keep: the waiters get the value
+/// ```
+///
+/// After [`Lookup::Load`], the caller fetches the value and stores it with [`Cache::keep`]. Without coalescing, every miss starts a load,
+/// so the expiry of a hot key sends a thundering herd to the store.
+///
+/// Use it for repeated reads that tolerate values as stale as the TTL. It costs memory and a lookup per read.
+///
+/// Sources: Nishtala et al. 2013, "Scaling Memcache at Facebook", section 3.2.1 (leases); Vattani, Chierichetti and Lowenstein
+/// 2015, "Optimal probabilistic cache stampede prevention", section 3 (early refresh, "`XFetch`").
+#[doc(alias = "LRU")]
 #[derive(Clone, PartialEq, Debug)]
 pub struct Cache<T> {
     settings: CacheSettings,
@@ -73,7 +74,7 @@ struct Entry {
     took: Span,
 }
 
-/// A value that somebody loads.
+/// A load in flight.
 #[derive(Clone, PartialEq, Debug)]
 struct Load<T> {
     number: u32,
@@ -116,7 +117,7 @@ impl<T> Cache<T> {
     fn begin_load(&mut self, now: Instant, key: u32) {
         let number = self.next;
         self.next += 1;
-        // Where all load that miss, the first one tells how long it takes.
+        // Among concurrent loads, the first one measures the load time.
         if !self.is_loaded(now, key) {
             let load = Load {
                 number,
@@ -127,21 +128,22 @@ impl<T> Cache<T> {
         }
     }
 
-    /// True if somebody loads a key, and has not taken longer than a lease.
+    /// True if a load of the key is in flight and its lease has not expired.
     fn is_loaded(&self, now: Instant, key: u32) -> bool {
         let load = self.loads.get(&key);
         load.is_some_and(|load| now < load.since + self.settings.lease)
     }
 
-    /// True if a value that is still good is loaded anew: the sooner it is too old and the longer a load takes, the likelier.
+    /// Decides on an early refresh, which is likelier near expiry and for slow loads.
     fn refreshes(&self, now: Instant, key: u32, entry: &Entry, luck: f64) -> bool {
         let eagerness = self.settings.eagerness;
         let ahead = || entry.took.as_secs() * eagerness * -ln(1.0 - luck);
         eagerness > 0.0 && !self.is_loaded(now, key) && ahead() >= (entry.expires - now).as_secs()
     }
 
-    /// Keeps a value. Returns those that waited for it. A value whose key was dropped while it was loaded is not kept where
-    /// loads are coalesced: it may be from before the change. `luck` is uniform between 0 and 1, and shortens its time.
+    /// Stores a loaded value, and returns the requests that waited for it. With coalescing, the value is discarded as possibly stale if the
+    /// key was invalidated during the load. `luck` is uniform in 0 to 1, and sets the TTL jitter.
+    #[doc(alias = "insert")]
     pub fn keep(&mut self, now: Instant, key: u32, value: u32, luck: f64) -> Vec<T> {
         let load = self.loads.remove(&key);
         if load.is_none() && self.settings.coalesce {
@@ -152,7 +154,7 @@ impl<T> Cache<T> {
         load.map_or_else(Vec::new, |load| load.waiting)
     }
 
-    /// Replaces the value of a key, whoever loads it.
+    /// Overwrites a key, and cancels any load in flight. Returns the requests that waited for that load.
     pub fn replace(&mut self, now: Instant, key: u32, value: u32, luck: f64) -> Vec<T> {
         let waiting = self.drop(key);
         self.put(now, key, value, (Span::ZERO, luck));
@@ -195,7 +197,8 @@ impl<T> Cache<T> {
         }
     }
 
-    /// Drops a key. Returns those that wait for it: what is being loaded for them may be old already.
+    /// Invalidates a key, and cancels any load in flight, which may be stale. Returns the requests that waited for that load.
+    #[doc(alias = "invalidate")]
     pub fn drop(&mut self, key: u32) -> Vec<T> {
         if let Some(entry) = self.entries.remove(&key) {
             self.order.remove(&entry.used);
@@ -203,12 +206,12 @@ impl<T> Cache<T> {
         self.give_up_load(key)
     }
 
-    /// The number of the load of a key that is under way.
+    /// The ID of the key's load in flight, if any.
     pub fn load(&self, key: u32) -> Option<u32> {
         self.loads.get(&key).map(|load| load.number)
     }
 
-    /// Nobody counts on the load of a key any more. Returns those that wait for it.
+    /// Abandons a key's load, and returns the requests that waited for it.
     pub fn give_up_load(&mut self, key: u32) -> Vec<T> {
         let load = self.loads.remove(&key);
         load.map_or_else(Vec::new, |load| load.waiting)
@@ -220,12 +223,12 @@ impl<T> Cache<T> {
         self.order.clear();
     }
 
-    /// Takes other settings.
+    /// Replaces the settings.
     pub fn configure(&mut self, settings: CacheSettings) {
         self.settings = settings;
     }
 
-    /// Settings that hold now.
+    /// The current settings.
     pub fn settings(&self) -> &CacheSettings {
         &self.settings
     }
@@ -235,7 +238,7 @@ impl<T> Cache<T> {
         self.entries.len()
     }
 
-    /// True if it has none.
+    /// True if the cache has no entries.
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }

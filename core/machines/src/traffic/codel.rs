@@ -1,25 +1,13 @@
-//! `CoDel` sends requests away while a queue stands, rather than when it is full.
-//!
-//! ```text
-//! waited  ..::::::||||||||||||||||||||||||::..
-//! target ----------------------------------------
-//!               |<- interval ->x     x   x  x x      sent away: more and more often, until the wait is below the target
-//! ```
-//!
-//! A queue that empties now and then only smooths bursts. One that never does is pure delay, however short: `CoDel` looks for the
-//! least wait within an interval and sends away the one that has waited longest, the next one after `interval / sqrt(n)`. Use it
-//! before servers that may be overloaded; it needs no tuning to their speed. It costs requests that would have been answered late.
-//!
-//! Source: Nichols and others 2018, RFC 8289, "Controlled Delay Active Queue Management", section 5.
+//! Controlled delay (`CoDel`) queue management.
 
 use netsplit_base::time::{Instant, Span};
 
 /// Settings of `CoDel`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct CoDelSettings {
-    /// Acceptable wait. Default: 5 ms.
+    /// Target queueing delay. Default: 5 ms.
     pub target: Span,
-    /// Time that waits may stay above it. Default: 100 ms.
+    /// How long the delay may exceed the target before drops start. Default: 100 ms.
     pub interval: Span,
 }
 
@@ -32,24 +20,37 @@ impl Default for CoDelSettings {
     }
 }
 
-/// State of `CoDel` for one queue.
+/// Controlled delay (`CoDel`) load shedding, which drops requests based on queueing delay instead of queue length.
+///
+/// ```text
+/// waited  ..::::::||||||||||||||||||||||||::..
+/// target ----------------------------------------
+///               |<- interval ->x     x   x  x x      dropped: more and more often, until the wait is below the target
+/// ```
+///
+/// A queue that drains regularly absorbs bursts, whereas a standing queue only adds delay. Once the delay has stayed above the target for a
+/// whole interval, `CoDel` drops the oldest request, and after the nth drop waits `interval / sqrt(n)` for the next. It needs no tuning to
+/// the server's speed. The cost is dropping requests that would have completed late.
+///
+/// Source: Nichols and others 2018, RFC 8289, "Controlled Delay Active Queue Management", section 5.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct CoDel {
     /// Time from which waits have been above the target for an interval.
     standing_from: Option<Instant>,
-    /// True while it sends requests away.
+    /// True in the dropping state.
     dropping: bool,
     next: Instant,
-    /// Requests sent away since it began, and when it began before.
+    /// The drop count, which sets the drop rate. `last_count` is its value when dropping last started.
     count: u32,
     last_count: u32,
 }
 
-/// Intervals within which it goes on with the pace that it had.
+/// Dropping resumes at its previous rate if it restarts within this many intervals.
 const MEMORY: u64 = 16;
 
 impl CoDel {
-    /// True if the request at the head of the queue, which has waited this long, is to be sent away. `last`: nobody waits after it.
+    /// True if the request at the head of the queue should be dropped. `waited` is its queueing delay, and `last` is true if it is the only
+    /// queued request.
     pub fn drops(
         &mut self,
         now: Instant,
@@ -79,7 +80,7 @@ impl CoDel {
         now >= from
     }
 
-    /// Begins to send away: at the pace that was right a moment ago, or slowly.
+    /// Enters the dropping state, at the previous drop rate if that is recent.
     fn begin(&mut self, now: Instant, interval: Span) {
         let since = self.count - self.last_count;
         let lately = now - self.next < interval * MEMORY;

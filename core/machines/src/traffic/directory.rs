@@ -1,68 +1,70 @@
-//! Directory: the place of each key, the requests for it, and its way to another shard.
-//!
-//! ```text
-//! ask --> at a shard: go there ------------------> done
-//!     --> on the move: wait ----+                    |  the last one that was under way
-//!                               |                    v
-//! should be elsewhere --> chosen: nobody else goes there --> copied --> arrived: those who waited go to the new place
-//! ```
-//!
-//! A key is at one shard at a time: while it is copied nobody reads or writes it, so no write is left behind and none is
-//! overtaken. The others are served as ever, which makes each wait as short as the copying of one key.
-//!
-//! The costs: one place that knows where everything is, and a request that comes while its key moves waits for that. A copy
-//! whose end nobody has heard of may still arrive at the new shard, late; the key stays where it was, and is moved again.
-//!
-//! Source: Das et al. 2010, "`G-Store`", section 4 (ownership of single keys that is handed over); Kleppmann 2017, "Designing
-//! Data-Intensive Applications", chapter 6, "Rebalancing partitions" and "Request routing".
+//! The shard directory and live key migration.
 
 use std::collections::{BTreeMap, VecDeque};
 
-/// A key that goes from one shard to another; to the same one if it need not go any more.
+/// The migration of one key. `from` equals `to` if the key no longer needs to move.
+#[doc(alias = "Migration")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Move {
     /// The key.
     pub key: u32,
-    /// The shard that has it.
+    /// The source shard.
     pub from: u16,
-    /// The shard that gets it.
+    /// The destination shard.
     pub to: u16,
 }
 
-/// Answer to a request for a key.
+/// The result of a directory lookup.
+#[doc(alias = "Lookup")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Asked {
-    /// It is at this shard; [`Directory::done`] tells the end of the request.
+    /// Send the request to this shard, and call [`Directory::done`] when it ends.
     At(u16),
-    /// It is on the move: the request waits here.
+    /// The key is migrating, so the request is queued.
     Waits,
     /// There is no such key.
     Unknown,
 }
 
-/// A directory. `T` identifies a request that waits.
+/// A shard directory, which routes requests by key and migrates keys between shards. `T` identifies a waiting request.
+///
+/// ```text
+/// request     ask --> At(shard) --> done
+///                 --> Waits, while the key migrates
+/// migration   want --> choose: block new requests --> drain --> copy --> arrive: release the waiting requests
+/// ```
+///
+/// A key lives on one shard at a time. Its reads and writes are blocked while it is copied, so no write is lost or reordered. Other keys
+/// are unaffected, so a request waits for one key's migration at most.
+///
+/// The directory is a central component. A copy that timed out may still reach the new shard later; the key stays on its old shard, and is
+/// migrated again.
+///
+/// Source: Das et al. 2010, "`G-Store`", section 4 (ownership of single keys that is handed over); Kleppmann 2017, "Designing
+/// Data-Intensive Applications", chapter 6, "Rebalancing partitions" and "Request routing".
+#[doc(alias = "resharding")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Directory<T> {
     /// The shard of each key.
     places: Vec<u16>,
-    /// The shard where each should be.
+    /// The target shard of each key.
     wanted: Vec<u16>,
-    /// Keys that should be elsewhere and are not on the move.
+    /// Keys waiting to migrate.
     misplaced: VecDeque<u32>,
-    /// Keys that somebody asks for, or that are on the move.
+    /// Keys with requests in flight or a migration in progress.
     busy: BTreeMap<u32, Busy<T>>,
-    /// Number of keys on the move.
+    /// Number of keys being migrated.
     moving: u32,
     /// Number of keys of each shard.
     counts: Vec<u32>,
 }
 
-/// A key that something happens to.
+/// The requests and migration state of an active key.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Busy<T> {
-    /// Requests that were let through and have not ended.
+    /// Number of requests in flight.
     under_way: u32,
-    /// True if it is on the move, or will be when those have ended.
+    /// True if the key is draining or being copied.
     moves: bool,
     waiting: Vec<T>,
 }
@@ -78,7 +80,7 @@ impl<T> Default for Busy<T> {
 }
 
 impl<T> Directory<T> {
-    /// A directory of keys that are at these shards.
+    /// Creates a directory in which key `k` is on shard `places[k]`.
     pub fn new(places: Vec<u16>) -> Self {
         let shards = places.iter().max().map_or(0, |last| *last as usize + 1);
         let mut counts = vec![0; shards];
@@ -95,7 +97,7 @@ impl<T> Directory<T> {
         }
     }
 
-    /// From now on the keys should be at these shards.
+    /// Sets the target shard of every key, and queues the necessary migrations.
     pub fn want(&mut self, places: Vec<u16>) {
         self.wanted = places;
         let all = 0..self.places.len() as u32;
@@ -103,7 +105,7 @@ impl<T> Directory<T> {
         self.misplaced = misplaced.collect();
     }
 
-    /// A request asks for a key.
+    /// Routes a request for a key, or queues it if the key is migrating.
     pub fn ask(&mut self, key: u32, request: T) -> Asked {
         let Some(shard) = self.places.get(key as usize) else {
             return Asked::Unknown;
@@ -117,7 +119,7 @@ impl<T> Directory<T> {
         Asked::At(*shard)
     }
 
-    /// A request that was let through has ended. Returns the move that waited for that.
+    /// Records the end of a routed request. Returns the key's migration if the key has now drained.
     pub fn done(&mut self, key: u32) -> Option<Move> {
         let busy = self.busy.get_mut(&key)?;
         busy.under_way = busy.under_way.saturating_sub(1);
@@ -128,8 +130,7 @@ impl<T> Directory<T> {
         (is_free && moves).then(|| self.way(key))
     }
 
-    /// Chooses the next key that should be elsewhere. Its move begins now, or, if requests are under way, when [`Directory::done`]
-    /// returns it.
+    /// Starts the next migration, and returns it if the key has no requests in flight. Otherwise [`Directory::done`] returns it later.
     pub fn choose(&mut self) -> Option<Move> {
         let key = self.misplaced.pop_front()?;
         let busy = self.busy.entry(key).or_default();
@@ -138,7 +139,7 @@ impl<T> Directory<T> {
         (busy.under_way == 0).then(|| self.way(key))
     }
 
-    /// A key is at its new shard. Returns the requests that waited for it.
+    /// Completes a migration. Returns the requests that waited for it.
     pub fn arrive(&mut self, arrived: Move) -> Vec<T> {
         let Move { key, from, to } = arrived;
         self.places[key as usize] = to;
@@ -150,7 +151,7 @@ impl<T> Directory<T> {
         self.end_move(key)
     }
 
-    /// A key could not be copied: it stays, and its turn comes again. Returns the requests that waited for it.
+    /// Aborts a key's migration, and queues it for a retry. Returns the requests that waited for it.
     pub fn stay(&mut self, key: u32) -> Vec<T> {
         self.end_move(key)
     }
@@ -169,7 +170,7 @@ impl<T> Directory<T> {
         self.arrive(self.way(key))
     }
 
-    /// True if a key should be elsewhere and is not on the move.
+    /// True if any key is waiting to migrate.
     pub fn is_unsettled(&self) -> bool {
         !self.misplaced.is_empty()
     }
@@ -182,7 +183,7 @@ impl<T> Directory<T> {
             .map(|(shard, _)| shard)
     }
 
-    /// Keys that are not where they should be.
+    /// Number of keys that are migrating or waiting to migrate.
     pub fn misplaced(&self) -> u32 {
         self.misplaced.len() as u32 + self.moving
     }

@@ -1,17 +1,4 @@
-//! Hands a key over from one shard to another while several routers serve it. One router coordinates; each has its own [`Directory`].
-//!
-//! ```text
-//! coordinator  -- Freeze key 7 -->  router     new requests for key 7 wait
-//!              <-- Drained 7 -----             no request for key 7 is in flight; repeated until the thaw arrives
-//!   copies the key and logs the move
-//!              -- Thaw 7, shard b -->          the waiting requests go to shard b
-//! ```
-//!
-//! A key is copied only after every router has drained it, so no router sends a request to its old shard. If a router does not respond,
-//! the coordinator aborts the handover and the key stays. Messages may be lost, repeated or reordered: every handover has a number, and a
-//! coordinator answers `Drained` for a handover that is over, or that it forgot in a crash, with the key's present shard.
-//!
-//! [`Directory`]: super::Directory
+//! Key migration with several routers.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -48,10 +35,23 @@ pub enum HandoverStep {
     Thaw(u16),
 }
 
-/// The coordinator's handovers in progress.
+/// Hands a key over from one shard to another while several routers serve it. One router coordinates; each has its own [`Directory`].
+///
+/// ```text
+/// coordinator  -- Freeze key 7 -->  router     new requests for key 7 wait
+///              <-- Drained 7 -----             no request for key 7 is in flight; repeated until the thaw arrives
+///   copies the key and logs the move
+///              -- Thaw 7, shard b -->          the waiting requests go to shard b
+/// ```
+///
+/// A key is copied only after every router has drained it, so no router sends a request to its old shard. If a router does not respond,
+/// the coordinator aborts the handover and the key stays. Messages may be lost, repeated or reordered: every handover has a number, and a
+/// coordinator answers `Drained` for a handover that is over, or that it forgot in a crash, with the key's present shard.
+///
+/// [`Directory`]: super::Directory
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Handovers {
-    /// By number: the move, and the routers that have not drained its key.
+    /// By handover number: the move, and the routers that have not drained its key.
     open: BTreeMap<u32, (Move, BTreeSet<u32>)>,
     /// The number of each key's open handover.
     numbers: BTreeMap<u32, u32>,
@@ -102,7 +102,7 @@ impl Handovers {
         Some(number)
     }
 
-    /// Forgets all but the last number.
+    /// Simulates a crash: drops the open handovers, but keeps the counter.
     pub fn crash(&mut self) {
         *self = Self {
             last: self.last,

@@ -1,44 +1,46 @@
-//! Placement: which of several shards has which key.
-//!
-//! ```text
-//! modulo   key % n             one more shard: all but 1 in n + 1 keys move
-//! ring     ---a--b-a---c-b--   a key goes to the next point; one more shard takes 1 key in n + 1, and no other key moves
-//! ranges   |  a  |  b  |  c  | neighbours stay together; equal ranges move by half when there is one more
-//! ```
-//!
-//! On a ring each shard has many points (virtual nodes): with V of them the shares of n shards vary by sqrt((n - 1) / (n V + 1)),
-//! so with one point each the largest share is about ln n times the mean. A bound on the load sends a key that meets a full
-//! shard on to the next one that has room.
-//!
-//! Use a ring where shards come and go, ranges where neighbours are asked for together, and modulo where the number never
-//! changes. A ring costs a search and makes every query for a range one to all shards; ranges cost attention, since new keys
-//! often go to one of them.
-//!
-//! Sources: Karger et al. 1997, "Consistent hashing and random trees", section 4; Mirrokni, Thorup and Zadimoghaddam 2018,
-//! "Consistent hashing with bounded loads", section 1; Kleppmann 2017, "Designing Data-Intensive Applications", chapter 6.
+//! Sharding strategies.
 
 use netsplit_base::luck::mixed;
 
-/// How keys are divided among shards.
+/// A sharding strategy, which maps keys to shards.
+///
+/// ```text
+/// modulo   key % n             one more shard: all but 1 in n + 1 keys move
+/// ring     ---a--b-a---c-b--   a key goes to the next point; one more shard takes 1 key in n + 1, and no other key moves
+/// ranges   |  a  |  b  |  c  | neighbours stay together; equal ranges move by half when there is one more
+/// ```
+///
+/// Consistent hashing gives each shard V virtual nodes. The loads of n shards then vary by sqrt((n - 1) / (n V + 1)) of the mean; with V =
+/// 1, the largest is about ln n times the mean. With bounded loads, a key skips full shards.
+///
+/// Use consistent hashing when shards are added or removed, ranges for range scans, and modulo hashing when the shard count is fixed.
+/// Hashing turns every range scan into a scatter-gather. Ranges risk a hot shard, since new keys often fall into the same range.
+///
+/// Sources: Karger et al. 1997, "Consistent hashing and random trees", section 4; Mirrokni, Thorup and Zadimoghaddam 2018,
+/// "Consistent hashing with bounded loads", section 1; Kleppmann 2017, "Designing Data-Intensive Applications", chapter 6.
+#[doc(alias = "sharding")]
+#[doc(alias = "partitioning")]
 #[derive(Clone, PartialEq, Debug)]
 pub enum Placement {
-    /// By the remainder of the key.
+    /// Modulo hashing: `key % shards`.
     Modulo,
-    /// By the next point on a ring.
+    /// Consistent hashing: a key belongs to the next virtual node on the ring.
+    #[doc(alias = "ConsistentHashing")]
     Ring {
-        /// Points of each shard.
+        /// Number of virtual nodes per shard.
+        #[doc(alias = "vnodes")]
         points: u32,
-        /// The most keys of a shard, as a multiple of the mean; no bound if `None`.
+        /// Maximum keys per shard, as a multiple of the mean; `None` for no bound.
         bound: Option<f64>,
-        /// Another number is another ring.
+        /// The hash seed for the positions of the virtual nodes.
         salt: u64,
     },
-    /// By ranges of keys: the first key of each shard but the first; equal ranges if there is none.
+    /// Range partitioning at these ascending split points, each the first key of a shard. An empty list gives equal ranges.
     Ranges(Vec<u32>),
 }
 
 impl Placement {
-    /// The shard of each key from 0 up, among those with these numbers, at least one.
+    /// The shard of each key in `0..keys`. `shards` lists the shard IDs, and must not be empty.
     pub fn places(&self, keys: u32, shards: &[u16]) -> Vec<u16> {
         let count = shards.len() as u64;
         match self {
@@ -66,13 +68,13 @@ impl Placement {
     }
 }
 
-/// The most keys that a shard may have: the bound times the mean, rounded up, so that all together have room for all.
+/// A shard's capacity: `bound` times the mean, rounded up so that all keys fit.
 fn most(keys: u32, shards: &[u16], bound: f64) -> u32 {
     let mean = f64::from(keys) / shards.len() as f64;
     (mean * bound.max(1.0)).ceil() as u32
 }
 
-/// Points of shards in the order of their places on a circle of 2^64.
+/// The virtual nodes, sorted by position on a 64-bit hash ring.
 struct Ring(Vec<(u64, u16)>);
 
 impl Ring {
@@ -118,7 +120,7 @@ impl Ring {
     }
 }
 
-/// The place of a key on the circle. Points have other numbers, so no key falls together with one by construction.
+/// A key's position on the ring. The top bit separates key hashes from virtual node hashes.
 fn place_of(key: u32) -> u64 {
     mixed(1 << 63 | u64::from(key))
 }

@@ -1,27 +1,31 @@
-//! Turns of several queues in proportion to their weights, not to their lengths.
-//!
-//! ```text
-//! weight 3  |1     |2     |3     |4      each turn takes 1/weight on the queue's own scale;
-//! weight 1  |1                   |2      next is the queue that is least far along
-//! ```
-//!
-//! Use it where one class of requests must not starve another. A queue that was empty starts from where the others are, so that it saves
-//! up no turns. Source: Demers, Keshav and Shenker 1989, "Analysis and Simulation of a Fair Queueing Algorithm", with turns in place of
-//! bytes; Goyal, Vin and Cheng 1996, "Start-time Fair Queueing".
+//! Weighted fair queueing.
 
-/// Length of a turn of weight 1: whole for every weight up to ten.
+/// The virtual time of one turn at weight 1. It is divisible by every weight up to 10.
 pub(super) const TURN: u64 = 2520;
 
-/// Turns that each queue has had, by its number.
+/// A weighted fair queueing scheduler, which serves queues in proportion to their weights.
+///
+/// ```text
+/// weight 3  |1     |2     |3     |4      each turn advances a queue's virtual time by 1/weight;
+/// weight 1  |1                   |2      the queue with the lowest virtual time is next
+/// ```
+///
+/// Use it when one class of requests must not starve another. An idle queue rejoins at the current virtual time, so it accumulates no
+/// credit.
+///
+/// Sources: Demers, Keshav and Shenker 1989, "Analysis and Simulation of a Fair Queueing Algorithm", with turns in place of bytes; Goyal,
+/// Vin and Cheng 1996, "Start-time Fair Queueing".
+#[doc(alias = "WFQ")]
+#[doc(alias = "FairQueue")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Turns {
     along: Vec<u64>,
-    /// How far along the last one was whose turn it was.
+    /// The virtual start time of the last turn.
     now: u64,
 }
 
 impl Turns {
-    /// A queue has somebody waiting, and had nobody before.
+    /// Activates a queue that has just become non-empty.
     pub fn join(&mut self, queue: usize) {
         if queue >= self.along.len() {
             self.along.resize(queue + 1, 0);
@@ -29,7 +33,7 @@ impl Turns {
         self.along[queue] = self.along[queue].max(self.now);
     }
 
-    /// Gives the next turn to one of those queues, each with its weight of 1 to 10; among equals the last one goes first.
+    /// Picks the next queue from `(index, weight)` pairs, with weights from 1 to 10. Ties go to the highest index.
     pub fn take(&mut self, waiting: impl Iterator<Item = (usize, u64)>) -> Option<usize> {
         let least = waiting.min_by_key(|(queue, _)| (self.along[*queue], usize::MAX - queue));
         let (queue, weight) = least?;

@@ -1,4 +1,4 @@
-//! Idempotency keys: all attempts at an operation bring the same key, and the server carries out only the first.
+//! Idempotency keys: every attempt of an operation carries the same key, and the server executes only the first.
 //!
 //! ```text
 //! unknown -- first attempt --> running -- its answer --> done -- lifetime over, or memory lost --> unknown
@@ -6,8 +6,8 @@
 //!                              or is refused             the same answer
 //! ```
 //!
-//! Use them where a caller must repeat what may not be done twice. They cost a record for each operation, and help only if that record
-//! outlives the last attempt and every crash, and is there before the work begins.
+//! Use them when callers must retry operations that are not idempotent. They cost one record per operation. The record must exist before
+//! the work starts, survive crashes, and outlive the last retry.
 //!
 //! Sources: IETF draft "The Idempotency-Key HTTP Header Field", section 2; Helland 2012, "Idempotence is not a medical condition".
 
@@ -15,38 +15,40 @@ use std::collections::{BTreeMap, VecDeque};
 
 use netsplit_base::time::Instant;
 
-/// Treatment of an attempt that comes while another one with its key is running.
+/// How to handle a duplicate that arrives while the original attempt is still running.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Overlap {
-    /// It waits for the answer of that one.
+    /// The duplicate waits for the original's response.
     Wait,
-    /// It is told to come again.
+    /// The duplicate is rejected, and may be retried later.
     Refuse,
-    /// It runs too: a key is noted only with its answer.
+    /// The duplicate also executes, as on a server that records a key only on completion.
     Ignore,
 }
 
-/// Fate of an attempt. `A` is an answer.
+/// The result of checking an attempt's idempotency key. `A` is the response type.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Admission<A> {
-    /// It is carried out; [`IdempotencyKeys::finish`] tells its end.
+    /// Execute the attempt, then call [`IdempotencyKeys::finish`].
     Runs,
-    /// It waits for one that is running.
+    /// The attempt is queued behind a running attempt with the same key.
     Waits,
-    /// It is refused, because one is running.
+    /// The attempt is rejected, because another with the same key is running.
     Busy,
-    /// It was done before, with this answer.
+    /// The operation has already completed, with this response.
     Done(A),
 }
 
-/// The keys `K` that a server knows. `T` identifies an attempt that waits.
+/// A server's table of idempotency keys `K` and their responses `A`. `T` identifies a waiting attempt.
+///
+/// The [module documentation](self) shows the life cycle of a key.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct IdempotencyKeys<K, T, A> {
-    /// Volatile: keys without an answer yet, with those who wait for it.
+    /// Volatile: the keys in progress, with their waiting duplicates.
     running: BTreeMap<K, Vec<T>>,
     /// The first answer of each key.
     done: BTreeMap<K, A>,
-    /// The same keys with the ends of their lifetimes, the earliest first.
+    /// The expiry time of each completed key, earliest first.
     ends: VecDeque<(Instant, K)>,
 }
 
@@ -61,7 +63,7 @@ impl<K, T, A> Default for IdempotencyKeys<K, T, A> {
 }
 
 impl<K: Ord + Copy, T, A: Copy> IdempotencyKeys<K, T, A> {
-    /// An attempt comes.
+    /// Checks an attempt's key, and decides whether the attempt executes.
     pub fn admit(&mut self, now: Instant, key: K, attempt: T, overlap: Overlap) -> Admission<A> {
         self.expire(now);
         if let Some(answer) = self.done.get(&key) {
@@ -80,7 +82,7 @@ impl<K: Ord + Copy, T, A: Copy> IdempotencyKeys<K, T, A> {
         }
     }
 
-    /// An attempt has its answer, which is kept until a moment, or not at all. Returns those who waited for it.
+    /// Completes an attempt, and returns the duplicates that waited for it. The response is cached until `until`, or not at all for `None`.
     pub fn finish(&mut self, key: K, answer: A, until: Option<Instant>) -> Vec<T> {
         if let Some(until) = until {
             self.done.entry(key).or_insert_with(|| {
@@ -91,7 +93,7 @@ impl<K: Ord + Copy, T, A: Copy> IdempotencyKeys<K, T, A> {
         self.running.remove(&key).unwrap_or_default()
     }
 
-    /// Memory is gone, and with it every key that the disk does not have.
+    /// Simulates a crash: drops the running attempts and every key that is not durable.
     pub fn crash(&mut self, is_durable: impl Fn(&K) -> bool) {
         self.running.clear();
         self.done.retain(|key, _| is_durable(key));

@@ -1,4 +1,4 @@
-//! Locks that many processes share: who has one has it for a time, its lease, with a number that only grows.
+//! Distributed locks with leases and fencing tokens.
 //!
 //! ```text
 //! acquire 7 --> token 33                    the store has seen 34 and refuses 33 (fencing)
@@ -7,39 +7,39 @@
 //! acquire 7 .................. token 34 ---> writes
 //! ```
 //!
-//! A lease ends what its owner cannot: one that has crashed gives nothing back. But an owner that is only slow does not know
-//! that its lease is over, so two may be at work at once. Only what they write to can tell them apart, by their tokens.
+//! A lease frees a lock whose holder has crashed. A holder that is only slow does not know that its lease has expired, so two holders may
+//! work at once. Only the store that they write to can reject the stale one, by its fencing token.
 //!
-//! Time is the caller's: it says when a lease is over. After a crash the locks are forgotten, so nobody gets one before the
-//! leases of the last life must be over; tokens go on from the last.
+//! The caller tracks time and reports lease expiry. A crash loses all locks, so none is granted until every earlier lease must have
+//! expired. Tokens keep increasing across crashes.
 //!
 //! Sources: Gray and Cheriton 1989, "Leases"; Burrows 2006, "The Chubby lock service", section 2.4 (sequencers); Kleppmann
 //! 2016, "How to do distributed locking" (fencing).
 
 use std::collections::{BTreeMap, VecDeque};
 
-/// A lock that somebody gets. `T` identifies an owner.
+/// A granted lock with its fencing token. `T` identifies an owner.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Grant<T> {
     /// The new owner.
     pub owner: T,
     /// The lock.
     pub key: u32,
-    /// Greater than that of every grant before.
+    /// The fencing token, which exceeds that of every earlier grant.
     pub token: u32,
 }
 
-/// All locks.
+/// A lock service that grants leases in FIFO order. The [module documentation](self) explains expiry and fencing.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Leases<T> {
     held: BTreeMap<u32, Held<T>>,
     /// The last token.
     tokens: u32,
-    /// Requests that came too soon after a crash, each with its lock.
+    /// Requests queued during the grace period after a crash; `None` outside that period.
     early: Option<Vec<(u32, T)>>,
 }
 
-/// A lock that somebody has.
+/// A held lock.
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct Held<T> {
     token: u32,
@@ -70,7 +70,7 @@ impl<T> Leases<T> {
         }
     }
 
-    /// Somebody wants a lock, and gets it or waits.
+    /// Grants a lock, or queues the request and returns `None`.
     pub fn acquire(&mut self, key: u32, owner: T) -> Option<Grant<T>> {
         if let Some(early) = &mut self.early {
             early.push((key, owner));
@@ -83,7 +83,8 @@ impl<T> Leases<T> {
         Some(self.grant(key, owner, VecDeque::new()))
     }
 
-    /// The lease with this token is over, or given back. Returns who is next; nobody if it was over before.
+    /// Releases or expires the lease with this token, and grants the lock to the next waiter, if any. A stale token has no effect.
+    #[doc(alias = "release")]
     pub fn end(&mut self, key: u32, token: u32) -> Option<Grant<T>> {
         self.held.get(&key).filter(|held| held.token == token)?;
         let mut waiting = self.held.remove(&key)?.waiting;
@@ -98,13 +99,13 @@ impl<T> Leases<T> {
         Grant { owner, key, token }
     }
 
-    /// All is forgotten but the last token.
+    /// Simulates a crash: drops all locks and waiters, but keeps the token counter. New requests queue until [`Self::open`].
     pub fn crash(&mut self) {
         self.held.clear();
         self.early = Some(Vec::new());
     }
 
-    /// The leases from before the crash are over. Returns who gets a lock now.
+    /// Ends the grace period after a crash, once all earlier leases have expired. Returns the grants to queued requests.
     pub fn open(&mut self) -> Vec<Grant<T>> {
         let early = self.early.take().unwrap_or_default().into_iter();
         early
@@ -112,7 +113,7 @@ impl<T> Leases<T> {
             .collect()
     }
 
-    /// Locks that somebody has.
+    /// Number of held locks.
     pub fn held(&self) -> usize {
         self.held.len()
     }
@@ -124,7 +125,7 @@ impl<T> Leases<T> {
     }
 }
 
-/// A store's record of the owners of locks, by which it can tell who is late. `T` identifies an owner.
+/// The highest fencing token that a store has seen for each lock, used to detect stale holders. `T` identifies an owner.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Fence<T>(BTreeMap<u32, (u32, T)>);
 
@@ -135,14 +136,14 @@ impl<T> Default for Fence<T> {
 }
 
 impl<T: Copy> Fence<T> {
-    /// Somebody comes with the token of a lock.
+    /// Records the fencing token of a request.
     pub fn pass(&mut self, key: u32, token: u32, owner: T) {
         if self.0.get(&key).is_none_or(|(newest, _)| *newest < token) {
             self.0.insert(key, (token, owner));
         }
     }
 
-    /// An owner of the lock who came with a greater token, if there was one.
+    /// The owner of the highest token seen, if that exceeds `token`. `Some` means that `token` is stale.
     pub fn newer(&self, key: u32, token: u32) -> Option<T> {
         let newest = self.0.get(&key).filter(|(newest, _)| *newest > token);
         newest.map(|(_, owner)| *owner)

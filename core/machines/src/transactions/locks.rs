@@ -1,13 +1,13 @@
 //! Locks of transactions: shared to read, exclusive to write, held until the transaction ends.
 //!
 //! ```text
-//! take -> granted                        free, or shared by readers
-//!      -> waits, in order of arrival     who holds it and wants more goes first
-//!      -> deadlock                       it would wait for somebody who waits for it
+//! take -> granted                 the lock is free, or shared by readers
+//!      -> waits in FIFO order     a holder that upgrades goes first
+//!      -> deadlock                waiting would close a cycle
 //! ```
 //!
-//! A transaction waits for one lock at a time, and whoever waits for a lock waits for its holders. So the search for a circle
-//! goes from holders to the locks that they wait for, and looks at no lock twice.
+//! A transaction waits for one lock at a time. Cycle detection follows each lock's holders to the locks that they wait for, and visits each
+//! lock once.
 //!
 //! Deferred detection follows PostgreSQL's row locks (`README.tuplock` in its source): only the head of a queue waits for the holders, and
 //! the other waiters wait for the head. So a head that holds no lock can be a victim, and a new head starts a new wait.
@@ -17,20 +17,20 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 /// How a lock is held.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum Mode {
-    /// With others that read.
+    /// A read lock, compatible with other read locks.
     Shared,
-    /// Alone.
+    /// A write lock, compatible with no other lock.
     Exclusive,
 }
 
-/// Answer to a transaction that wants a lock.
+/// The result of a lock request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Taken {
-    /// It has the lock.
+    /// The lock is granted.
     Granted,
-    /// It waits for others.
+    /// The request is queued.
     Waits,
-    /// It would wait for ever, so it does not begin to.
+    /// The request is rejected, because waiting would deadlock.
     Deadlock,
 }
 
@@ -55,10 +55,10 @@ struct Lock {
 }
 
 impl Lock {
-    /// True if a transaction may hold it in that mode beside the others that do.
+    /// True if `mode` is compatible with the other holders.
     fn allows(&self, transaction: u32, mode: Mode) -> bool {
         let mut holders = self.holders.iter();
-        // Several holders all share it, so one speaks for the rest.
+        // Multiple holders are all in shared mode, so checking one is enough.
         let other = holders.find(|(holder, _)| **holder != transaction);
         other.is_none_or(|(_, held)| (*held, mode) == (Mode::Shared, Mode::Shared))
     }
@@ -71,14 +71,14 @@ impl Lock {
         self.holders.get(&transaction).copied()
     }
 
-    /// Makes a transaction a holder. Returns true if it was none.
+    /// Grants the lock. Returns true for a new holder, and false for an upgrade.
     fn grant(&mut self, transaction: u32, mode: Mode) -> bool {
         self.holders.insert(transaction, mode).is_none()
     }
 }
 
 impl Locks {
-    /// A transaction wants a lock.
+    /// Requests a lock.
     pub(super) fn take(&mut self, transaction: u32, item: u32, mode: Mode) -> Taken {
         let lock = self.by_item.entry(item).or_default();
         let held = lock.mode_of(transaction);
@@ -138,7 +138,7 @@ impl Locks {
         }
     }
 
-    /// True if somebody who holds the item waits, over any number of others, for what the transaction holds.
+    /// True if waiting for `item` would close a cycle in the wait-for graph.
     fn closes_circle(&self, transaction: u32, item: u32) -> bool {
         let mut seen = BTreeSet::new();
         let mut next: Vec<_> = self.awaited_behind(item, transaction).collect();
@@ -162,7 +162,7 @@ impl Locks {
         others.filter_map(|holder| self.waits_for.get(holder).copied())
     }
 
-    /// A transaction has ended. Returns those that have a lock now that they waited for.
+    /// Releases all of a transaction's locks. Returns the waiters that were granted a lock as a result.
     pub(super) fn release(&mut self, transaction: u32) -> Vec<u32> {
         let mut woken = Vec::new();
         if let Some(&item) = self.waits_for.get(&transaction) {

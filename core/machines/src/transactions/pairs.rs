@@ -1,4 +1,5 @@
-//! Transactions on two keys in stores that know nothing of transactions. One process, through which all requests pass, has the locks and the log.
+//! Two-key transactions over stores that have no transactions. A coordinator, through which all requests pass, holds the locks and a redo
+//! log.
 //!
 //! ```text
 //! lock both --> read both --> decision on disk --> compare-and-set both, until each has answered --> reply, unlock
@@ -6,11 +7,11 @@
 //! restart --> lock what was decided and has not ended --> compare-and-set both
 //! ```
 //!
-//! Keys are locked in their order, so there is no deadlock. Requests for one key share its lock: they never see half of a transaction. A write
-//! expects the value that was read, so it may be repeated, or arrive late, without undoing a newer one.
+//! Keys are locked in ascending order, which prevents deadlocks. Single-key requests take a shared lock, so they never see a partial
+//! transaction. Each write is a compare-and-set against the value read, so a repeated or delayed write cannot overwrite a newer one.
 //!
-//! Unlike the participants of [two-phase commit](super::two_phase), the stores promise nothing, and cannot refuse. They must be linearizable. It
-//! costs two round trips and a disk, and a store that goes away after the decision keeps both keys locked until it is back.
+//! Unlike the participants of [two-phase commit](super::two_phase), the stores do not vote. They must be linearizable. A transaction costs
+//! two round trips and a disk write. If a store fails after the decision, both keys stay locked until it recovers.
 //!
 //! Sources: Das et al. 2010, "`G-Store`", section 4 (one owner locks and logs for a group of keys); Gray and Reuter 1992, "Transaction
 //! Processing", chapter 10 (redo must be idempotent).
@@ -19,7 +20,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::locks::{Locks, Mode, Taken};
 
-/// A transaction. One that is asked for again writes only once.
+/// A two-key (cross-shard) transaction. A retry with the same request number and keys writes only once.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Pair {
     /// Number of the client's request.
@@ -28,10 +29,10 @@ pub struct Pair {
     pub keys: [u32; 2],
 }
 
-/// The work of a request.
+/// The operation that a request needs locks for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Work {
-    /// Anything with one key, which the driver does itself.
+    /// A single-key operation, which the driver executes itself.
     Single(u32),
     /// Reading two keys.
     Read(Pair),
@@ -42,16 +43,16 @@ pub enum Work {
 /// Record of the log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Record {
-    /// A transaction will replace these values.
+    /// The transaction committed. Carries the old values that its writes replace.
     Committed(Pair, [u32; 2]),
-    /// It has done so.
+    /// Both writes of the transaction have completed.
     Ended(Pair),
 }
 
 /// The half of a transaction that concerns one key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Part {
-    /// Number of the holder of the locks.
+    /// The ticket that identifies the transaction as a lock holder.
     pub ticket: u32,
     /// The key.
     pub key: u32,
@@ -60,25 +61,26 @@ pub struct Part {
 /// Output of the machine. `T` identifies a request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Output<T> {
-    /// A request for one key may go on, with a ticket for [`Pairs::leave`].
+    /// A single-key request has its lock. Execute it, then pass the ticket to [`Pairs::leave`].
     Admit(T, u32),
-    /// A key is to be read; [`Pairs::read`] follows.
+    /// Read a key, then call [`Pairs::read`].
     Read(T, Part),
     /// Both keys were read, with these values.
     Found(Pair, [u32; 2]),
-    /// A record is for the disk, on behalf of a ticket. Once a commit is durable, [`Pairs::durable`] follows.
+    /// Persist a record for this ticket. Once a `Committed` record is durable, call [`Pairs::durable`].
     Persist(Record, u32),
-    /// A key is to be written if it has this value, and again until its store answers; [`Pairs::written`] follows.
+    /// Compare-and-set a key against this expected value. Retry until the store responds, then call [`Pairs::written`].
     Swap(Pair, Part, u32),
-    /// A request succeeds, with the value of its first key if it reads, or fails.
+    /// Reply to a request: the first key's value for a read, `Some(0)` for a write, or `None` on failure.
     Reply(T, Option<u32>),
 }
 
-/// The locks, and all that hold them or wait for them.
+/// The coordinator of two-key (cross-shard) transactions. The [module documentation](self) describes the protocol.
+#[doc(alias = "cross-shard")]
 #[derive(Debug)]
 pub struct Pairs<T> {
     locks: Locks,
-    /// By ticket.
+    /// Open requests, by ticket.
     open: BTreeMap<u32, Open<T>>,
     tickets: u32,
     /// Tickets that may take their next lock.
@@ -130,7 +132,7 @@ impl<T> Default for Pairs<T> {
 }
 
 impl<T: Copy> Pairs<T> {
-    /// The machine at its start: it finishes all that its log has decided.
+    /// Starts the coordinator from its log, and redoes committed transactions that did not finish.
     pub fn recover(log: &[Record], out: &mut Vec<Output<T>>) -> Self {
         let (mut pairs, mut unfinished) = (Self::default(), BTreeMap::new());
         for record in log {
@@ -149,19 +151,19 @@ impl<T: Copy> Pairs<T> {
         pairs
     }
 
-    /// A request arrives.
+    /// Starts a request, which proceeds once it holds its locks.
     pub fn begin(&mut self, request: T, work: Work, out: &mut Vec<Output<T>>) {
         self.enter(Some(request), work, [0; 2]);
         self.wake(out);
     }
 
-    /// A request for one key has ended.
+    /// Releases the lock of a completed single-key request.
     pub fn leave(&mut self, ticket: u32, out: &mut Vec<Output<T>>) {
         self.release(ticket);
         self.wake(out);
     }
 
-    /// A read has found a value, or has failed.
+    /// Reports the result of a read. `None` means that it failed, which aborts the transaction.
     pub fn read(&mut self, part: Part, value: Option<u32>, out: &mut Vec<Output<T>>) {
         match value {
             Some(value) => self.note(part, value, out),
@@ -170,7 +172,7 @@ impl<T: Copy> Pairs<T> {
         self.wake(out);
     }
 
-    /// The decision is on disk: both keys are written.
+    /// Reports that the commit record is durable, which starts both writes.
     pub fn durable(&self, ticket: u32, out: &mut Vec<Output<T>>) {
         if let Some(open) = self.open.get(&ticket)
             && let Work::Write(pair) = open.work
@@ -180,7 +182,7 @@ impl<T: Copy> Pairs<T> {
         }
     }
 
-    /// A store has written its key, now or earlier.
+    /// Reports that one of a transaction's two writes has completed.
     pub fn written(&mut self, ticket: u32, out: &mut Vec<Output<T>>) {
         if let Some(open) = self.open.get_mut(&ticket)
             && let Work::Write(pair) = open.work
@@ -214,7 +216,7 @@ impl<T: Copy> Pairs<T> {
         }
     }
 
-    /// A ticket has all its locks.
+    /// Executes a request that holds all its locks.
     fn start(&mut self, ticket: u32, out: &mut Vec<Output<T>>) {
         let open = self.open[&ticket];
         let Some(request) = open.request else {

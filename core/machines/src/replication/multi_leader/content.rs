@@ -1,33 +1,32 @@
-//! Counters and sets: keys whose writers change what they find, and three ways to merge their changes.
-//!
-//! ```text
-//!                  both have    one side     the other    last write wins    merge      CRDT
-//! counter          5            + 1          + 1          6                  6          7
-//! set              {a}          remove a     add b        {} or {a, b}       {a, b}     {b}
-//! ```
-//!
-//! An application that merges siblings sees only their contents: it takes the larger count, and the union of sets, so what one side has
-//! removed comes back. A CRDT merges the updates themselves. In its set a removal takes away the additions that its writer had seen: of an
-//! addition and a removal that have not seen each other, the addition wins.
-//!
-//! Sources: `DeCandia` et al. 2007, "Dynamo", section 4.4 (the shopping cart); Shapiro et al. 2011, "A comprehensive study of convergent
-//! and commutative replicated data types", sections 3.1 (counters) and 3.3.5 (the observed-remove set).
+//! Counters and sets, and how their concurrent updates merge.
 
 use std::collections::BTreeMap;
 
 use super::{Vector, Write};
 
-/// Items that a set may have. Its content has a bit for each.
+/// Number of distinct items that a set can hold. A set is stored as a bit mask.
 pub const ITEMS: u8 = 8;
 
-/// Type of the content of a key.
+/// The data type of a key: a register, a counter or a set.
+///
+/// ```text
+///                  both have    one side     the other    last write wins    merge      CRDT
+/// counter          5            + 1          + 1          6                  6          7
+/// set              {a}          remove a     add b        {} or {a, b}       {a, b}     {b}
+/// ```
+///
+/// An application that merges siblings sees only their values. It takes the larger count or the union of the sets, which resurrects removed
+/// items. A CRDT merges the updates instead. Its set is add-wins: a removal cancels only the additions that it observed.
+///
+/// Sources: `DeCandia` et al. 2007, "Dynamo", section 4.4 (the shopping cart); Shapiro et al. 2011, "A comprehensive study of convergent
+/// and commutative replicated data types", sections 3.1 (counters) and 3.3.5 (the observed-remove set).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Data {
     /// A value, which each write replaces.
     Register,
     /// A number, to which each write adds one.
     Counter,
-    /// Items. The value of a write names one, which it adds, or removes if it is there.
+    /// A set. A write toggles the item `value % ITEMS`.
     Set,
 }
 
@@ -43,7 +42,7 @@ pub enum Update {
 }
 
 impl Data {
-    /// The update of a writer who finds this content. A register has none.
+    /// The update that a write makes to the content `found`; `None` for a register.
     pub(super) fn update(self, found: u32, value: u32) -> Option<Update> {
         let item = (value % u32::from(ITEMS)) as u8;
         match self {
@@ -54,7 +53,7 @@ impl Data {
         }
     }
 
-    /// The content that an application makes of two siblings.
+    /// Merges two siblings as an application would: by maximum or union.
     pub(super) fn merge(self, one: u32, other: u32) -> u32 {
         match self {
             Self::Register | Self::Counter => one.max(other),
@@ -64,7 +63,7 @@ impl Data {
 }
 
 impl Update {
-    /// The content after it.
+    /// Returns `content` with this update applied.
     pub(super) fn apply(self, content: u32) -> u32 {
         match self {
             Self::Increment => content.saturating_add(1),
@@ -74,19 +73,19 @@ impl Update {
     }
 }
 
-/// A counter or a set whose updates commute. It must get each once.
+/// An operation-based CRDT counter or set. Each update must be delivered exactly once.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Crdt {
     content: u32,
     items: BTreeMap<u8, Item>,
 }
 
-/// An item is in the set unless those who removed it had seen all of its additions.
+/// An item of an observed-remove set. It is present unless removals have observed all of its additions.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 struct Item {
     /// The last addition by each replica.
     added: Vector,
-    /// All that any removal had seen.
+    /// The writes observed by any removal.
     removed: Vector,
 }
 

@@ -53,19 +53,19 @@ pub use content::{Data, ITEMS, Update};
 pub use vector::{Dot, Vector};
 use versions::Versions;
 
-/// The most writes of one message.
+/// Maximum number of writes per message.
 const BATCH: usize = 64;
 
-/// Resolution of conflicts: two writes of a key that have not seen each other.
+/// The conflict resolution strategy for concurrent writes to a key.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Conflicts {
-    /// The one with the later timestamp counts.
+    /// The write with the later timestamp wins.
     LastWriteWins,
-    /// Both count until a writer has seen them. Readers of a counter or a set merge them.
+    /// Both writes are kept as siblings until a later write replaces them. Readers merge the siblings of a counter or a set.
     Siblings,
-    /// All writes count: a key is a set.
+    /// Every write is kept: the key is a grow-only set.
     Union,
-    /// The updates of both count, in a counter or a set.
+    /// The key is a CRDT counter or set, and both updates take effect.
     Crdt,
 }
 
@@ -78,23 +78,23 @@ pub enum Conflicts {
 pub struct MultiLeaderSettings {
     /// Replicas. Default: 3.
     pub replicas: u32,
-    /// Type of the content of keys. Default: registers.
+    /// The data type of every key. Default: register.
     pub data: Data,
     /// Resolution of conflicts. Default: the last write wins.
     pub conflicts: Conflicts,
-    /// Timestamps exceed all that the replica has seen. Default: no, they are those of its clock.
+    /// Uses hybrid logical clocks instead of wall-clock timestamps. Default: no.
     pub hybrid_clock: bool,
-    /// A write is shown after all that its replica had shown before it. Default: no.
+    /// Makes a write visible only after its causal dependencies. Default: no.
     pub causal: bool,
-    /// Users are told which version they have seen, and say so when they come back. Default: no.
+    /// Enables session guarantees: a client sends the last version that it saw with each request. Default: no.
     pub sessions: bool,
-    /// Users also name the versions on which the writes that they have read depend. Default: no.
+    /// Extends a session to the causal dependencies of the writes that it has read. Default: no.
     pub dependencies: bool,
-    /// Time that a read waits for what its user has seen, before it is refused. Default: 1 s.
+    /// How long a read waits for the session's version before it is rejected. Default: 1 s.
     pub wait: Span,
     /// Time that a write waits before it is sent to the others. Default: none.
     pub lag: Span,
-    /// Time between two digests. Default: 1 s.
+    /// The anti-entropy interval. Default: 1 s.
     pub exchange: Span,
 }
 
@@ -118,7 +118,7 @@ impl Default for MultiLeaderSettings {
 /// A write; also its record on a disk.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Write {
-    /// Its name.
+    /// The unique ID of the write.
     pub dot: Dot,
     /// The key.
     pub key: u32,
@@ -126,33 +126,33 @@ pub struct Write {
     pub value: u32,
     /// The change, if the key is a counter or a set.
     pub update: Option<Update>,
-    /// The content of such a key after that, as its writer saw it.
+    /// The counter's or set's content after the update, at the origin replica.
     pub content: u32,
     /// Nanoseconds by the clock of its replica.
     pub timestamp: u64,
-    /// All that its replica had shown when it took it.
+    /// The causal dependencies: all writes that were visible at the origin replica.
     pub after: Vector,
-    /// The writes of the key that it replaces; of other keys it says nothing.
+    /// The versions that this write supersedes. It applies only to writes of the same key.
     pub replaces: Vector,
 }
 
 /// Message between replicas.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
-    /// Writes, those of each replica in its order.
+    /// Replicated writes, in sequence order for each origin replica.
     Writes(Arc<[Write]>),
-    /// So much I have: send me the rest.
+    /// Anti-entropy: the sender's version vector. The receiver responds with the missing writes.
     Digest(Vector),
 }
 
 /// Timer of a replica.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// Tells the others what it has.
+    /// The next anti-entropy round is due.
     Exchange,
-    /// Its write of that number has waited long enough, and is sent.
+    /// The replication delay (`lag`) of the local write with this number has elapsed.
     Release(u32),
-    /// A read has waited long enough, and is refused.
+    /// A waiting read has timed out.
     Refuse,
 }
 
@@ -176,7 +176,7 @@ pub enum Input<T> {
         key: u32,
         /// The value.
         value: u32,
-        /// As of a read.
+        /// Timestamp of the newest version of the key that the user has seen; 0 if none.
         seen: u64,
     },
     /// A message arrives.
@@ -210,57 +210,57 @@ pub enum Reply {
         /// Its timestamp.
         timestamp: u64,
     },
-    /// The version that the user has seen has not come here in time.
+    /// The read timed out before this replica received the session's version.
     Behind,
 }
 
 /// Output of a replica.
 pub type Output<T> = machine::Output<Message, Write, Timer, T, Reply>;
 
-/// A change of a write at a replica.
+/// A change to the visible writes of a replica, reported by [`MultiLeader::changes`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Change {
-    /// It was carried out, and counts or not.
+    /// A write was applied. The flag is false if it was superseded on arrival.
     Merged(Write, bool),
-    /// It had counted, and does not any more.
+    /// A previously visible write was superseded.
     Replaced(Write),
-    /// The one that was just merged has changed a counter or a set: the key, the update, and the content from now on.
+    /// The write just merged updated a counter or a set. Carries the key, the update and the new content.
     Updated(u32, Update, u32),
 }
 
-/// State of a replica.
+/// A replica of a multi-leader store. The [module documentation](self) describes the protocol.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct MultiLeader<T> {
     settings: MultiLeaderSettings,
     me: u32,
-    /// All writes that it has, by the replica that took them.
+    /// All known writes, by origin replica.
     logs: Vec<Vec<Write>>,
-    /// Those of them that are durable.
+    /// The durable writes.
     durable: Vector,
-    /// Those of them that reads show: no crash can undo them.
+    /// The writes visible to reads. All of them are durable.
     shown: Vector,
-    /// Writes that came before earlier ones of their replicas, and wait for those.
+    /// Writes received out of order, buffered until their predecessors arrive.
     early: BTreeMap<Dot, Write>,
     /// The write of each record that is on its way to the disk.
     syncing: VecDeque<Dot>,
-    /// Records that have arrived there since the process started.
+    /// Number of records that have become durable since the process started.
     synced: u64,
-    /// So many of its own writes have waited long enough to be sent.
+    /// Number of local writes whose replication delay has elapsed.
     released: u32,
-    /// So many of them were sent.
+    /// Number of local writes sent.
     sent: u32,
     /// The latest timestamp of any write.
     latest: u64,
-    /// By key: what is shown.
+    /// The visible versions of each key.
     keys: BTreeMap<u32, Versions>,
-    /// Volatile: reads that wait for a version of a key, by that and its timestamp.
+    /// Volatile: waiting reads, by key and required timestamp.
     waiting: Waiting<(u32, u64), T>,
-    /// Changes of writes since they were last taken.
+    /// Changes not yet drained by the driver.
     changes: Vec<Change>,
 }
 
 impl<T> MultiLeader<T> {
-    /// State of replica `me` at its start, from the records of its disk.
+    /// Starts replica `me` from its persisted records.
     pub fn recover(
         settings: MultiLeaderSettings,
         me: u32,
@@ -288,7 +288,7 @@ impl<T> MultiLeader<T> {
             replica.durable.add(write.dot);
         }
         replica.show(out);
-        // The others ask for those that they have not got.
+        // Anti-entropy delivers any local writes that were never sent.
         replica.released = replica.durable.of(me);
         replica.sent = replica.released;
         out.push(Output::SetTimer {
@@ -327,7 +327,7 @@ impl<T> MultiLeader<T> {
         }
     }
 
-    /// Answers a read, unless its user has seen more.
+    /// Serves a read, or queues it until the session's version arrives.
     fn read(
         &mut self,
         now: Instant,
@@ -353,7 +353,7 @@ impl<T> MultiLeader<T> {
         Output::Reply { request, answer }
     }
 
-    /// Reads that have waited long enough go elsewhere.
+    /// Rejects timed-out reads.
     fn refuse_late(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         let (late, next) = self.waiting.take_late(now);
         let answer = Reply::Behind;
@@ -364,7 +364,7 @@ impl<T> MultiLeader<T> {
         out.extend(next.map(|span| Output::timer(Timer::Refuse, span)));
     }
 
-    /// Takes a write of a client, who has seen a version of the key. Returns its timestamp.
+    /// Accepts a client write, and returns its timestamp.
     fn write(
         &mut self,
         now: Instant,
@@ -379,7 +379,7 @@ impl<T> MultiLeader<T> {
         } else {
             0
         };
-        // Its own writes come one after the other, on disk or not.
+        // A local write depends on the previous one, even if that is not durable yet.
         let mut after = self.shown;
         after.add(before);
         let found = self.found_by_writer(key);
@@ -404,7 +404,7 @@ impl<T> MultiLeader<T> {
         write.timestamp
     }
 
-    /// Content of a key with the own updates that are still on their way to the disk.
+    /// The content of a key, including local updates that are not durable yet.
     fn found_by_writer(&self, key: u32) -> u32 {
         let Some(shown) = self.content(key) else {
             return 0;
@@ -415,7 +415,7 @@ impl<T> MultiLeader<T> {
         updates.fold(shown, |content, update| update.apply(content))
     }
 
-    /// Writes that the next write of a key replaces: all that there are here, the last of its own writes included.
+    /// The versions that the next write of a key supersedes: all visible ones, and local writes up to `last`.
     fn replaced_by(&self, key: u32, last: Dot) -> Vector {
         if self.settings.conflicts == Conflicts::Union {
             return Vector::default();
@@ -438,7 +438,7 @@ impl<T> MultiLeader<T> {
         out.push(Output::Persist(write));
     }
 
-    /// Takes writes of others, those of each replica in its order. Where one is missing, the later ones wait.
+    /// Stores replicated writes in sequence order for each origin, and buffers those after a gap.
     fn take(&mut self, writes: &[Write], out: &mut Vec<Output<T>>) {
         for write in writes {
             let last = self.last(write.dot.replica);
@@ -456,13 +456,13 @@ impl<T> MultiLeader<T> {
         }
     }
 
-    /// The last write of a replica that it has without a gap; number 0 if it has none.
+    /// The last contiguous write received from `replica`; number 0 if there is none.
     fn last(&self, replica: u32) -> Dot {
         let number = self.logs[replica as usize].len() as u32;
         Dot { replica, number }
     }
 
-    /// Sends what another replica does not have, as far as it has waited long enough.
+    /// Sends a peer the durable writes that it is missing, except local ones still delayed by `lag`.
     fn fill_in(&self, to: u32, theirs: &Vector, out: &mut Vec<Output<T>>) {
         let missing = (0..self.settings.replicas).flat_map(|replica| {
             let until = if replica == self.me {
@@ -480,7 +480,7 @@ impl<T> MultiLeader<T> {
         }));
     }
 
-    /// Tells the others what it has, and will do so again.
+    /// Broadcasts the version vector, and schedules the next anti-entropy round.
     fn exchange(&self, out: &mut Vec<Output<T>>) {
         let mut has = Vector::default();
         (0..self.settings.replicas).for_each(|replica| has.add(self.last(replica)));
@@ -516,7 +516,7 @@ impl<T> MultiLeader<T> {
         }));
     }
 
-    /// Carries out what is durable, in an order that is allowed, and answers the reads that have waited for it.
+    /// Makes durable writes visible, in causal order if configured, and serves the reads that waited for them.
     fn show(&mut self, out: &mut Vec<Output<T>>) {
         while let Some(write) = self.next_to_show() {
             self.shown.add(write.dot);
@@ -560,29 +560,29 @@ impl<T> MultiLeader<T> {
         self.newest(key).map(|write| write.value)
     }
 
-    /// Timestamp of that value; 0 if there is none.
+    /// Timestamp of a key's newest value; 0 if there is none.
     fn timestamp(&self, key: u32) -> u64 {
         self.newest(key).map_or(0, |write| write.timestamp)
     }
 
-    /// Content of a key: a count, or a bit for each item of a set. A register has only its value.
+    /// A counter's count or a set's bit mask; `None` for a register.
     pub fn content(&self, key: u32) -> Option<u32> {
         let (data, conflicts) = (self.settings.data, self.settings.conflicts);
         let content = |versions: &Versions| versions.content(data, conflicts);
         (data != Data::Register).then(|| self.keys.get(&key).map_or(0, content))
     }
 
-    /// Keys that have a value.
+    /// Number of keys that have a value.
     pub fn keys(&self) -> u64 {
         self.keys.len() as u64
     }
 
-    /// Writes that it has, of all replicas.
+    /// Number of stored writes, from all origins.
     pub fn writes(&self) -> u64 {
         self.logs.iter().map(|log| log.len() as u64).sum()
     }
 
-    /// Takes the changes of writes since the last call.
+    /// Drains the changes recorded since the last call.
     pub fn changes(&mut self) -> impl Iterator<Item = Change> + '_ {
         self.changes.drain(..)
     }

@@ -1,24 +1,26 @@
-//! Version vectors: of the writes of each replica, how many are known.
-//!
-//! ```text
-//! replica         0  1  2
-//! one vector     [3, 1, 0]    includes [2, 1, 0]: whoever knows the first has seen all that the second knew
-//! another        [2, 2, 0]    neither includes the other: they are concurrent
-//! ```
+//! Version vectors and dots.
 
-/// The most replicas of a store.
+/// Maximum number of replicas.
 const MOST: usize = 9;
 
-/// A write, by the replica that took it and its number among those that it took, from 1.
+/// The unique ID of a write: its origin replica and sequence number.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Dot {
-    /// The replica.
+    /// The replica that accepted the write.
     pub replica: u32,
-    /// The number.
+    /// The sequence number at that replica, starting at 1.
     pub number: u32,
 }
 
-/// Of the writes of each replica, the first so many.
+/// A version vector: the number of known writes from each of up to nine replicas.
+///
+/// ```text
+/// replica         0  1  2
+/// one vector     [3, 1, 0]    includes [2, 1, 0]: it is at least as high for every replica
+/// another        [2, 2, 0]    neither includes the other: they are concurrent
+/// ```
+#[doc(alias = "VersionVector")]
+#[doc(alias = "VectorClock")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Vector([u32; MOST]);
 
@@ -28,12 +30,12 @@ impl Vector {
         self.0[replica as usize]
     }
 
-    /// True if it has a write.
+    /// True if the vector includes the write `dot`.
     pub fn covers(&self, dot: Dot) -> bool {
         dot.number <= self.of(dot.replica)
     }
 
-    /// True if it has all that another one has.
+    /// True if this vector dominates or equals `other`.
     pub fn includes(&self, other: &Self) -> bool {
         self.0
             .iter()
@@ -47,7 +49,8 @@ impl Vector {
         *own = dot.number.max(*own);
     }
 
-    /// Adds all that another one has.
+    /// Merges `other` into this vector, by element-wise maximum.
+    #[doc(alias = "merge")]
     pub fn join(&mut self, other: &Self) {
         for (own, theirs) in self.0.iter_mut().zip(&other.0) {
             *own = (*own).max(*theirs);

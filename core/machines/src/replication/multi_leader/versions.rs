@@ -1,4 +1,4 @@
-//! The values of a key at one replica, and what becomes of them when another write arrives.
+//! The versions of a key at one replica, and conflict resolution between them.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use super::{Conflicts, Data, Dot, Vector, Write};
 /// A key at a replica.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Versions {
-    /// The writes that count, by their timestamps: the newest is the last.
+    /// The surviving writes, oldest first.
     writes: BTreeMap<(u64, Dot), Write>,
     crdt: Crdt,
 }
@@ -28,13 +28,13 @@ impl Versions {
         contents.fold(0, |merged, content| data.merge(merged, content))
     }
 
-    /// Values of all that count, the newest last.
+    /// The surviving values, oldest first.
     #[cfg(test)]
     pub(super) fn values(&self) -> Vec<u32> {
         self.writes.values().map(|write| write.value).collect()
     }
 
-    /// All writes of the key that these replace or are.
+    /// A version vector that covers the surviving writes and all that they superseded.
     pub(super) fn history(&self) -> Vector {
         let mut history = Vector::default();
         for write in self.writes.values() {
@@ -44,8 +44,7 @@ impl Versions {
         history
     }
 
-    /// Takes a write. Whatever the order in which replicas take the same writes, the same ones count in the end. Returns
-    /// those that do not count any more; the write itself may be among them.
+    /// Merges a write, and returns the superseded writes, which may include the new one. The survivors do not depend on the merge order.
     pub(super) fn merge(&mut self, write: Write, conflicts: Conflicts) -> Vec<Write> {
         match conflicts {
             Conflicts::LastWriteWins => {
@@ -67,7 +66,7 @@ impl Versions {
         }
     }
 
-    /// A write replaces those that its writer had seen, unless another writer had seen it.
+    /// Adds a sibling and removes the versions that it supersedes, unless it is already superseded itself.
     fn add_sibling(&mut self, write: Write) -> Vec<Write> {
         if self
             .writes

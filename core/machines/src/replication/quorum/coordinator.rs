@@ -1,11 +1,11 @@
-//! Coordinator: asks all replicas, and answers when enough of them have.
+//! Coordinator: sends each request to all replicas, and replies once a quorum has responded.
 //!
 //! ```text
 //! read:   READING --R values--> [WRITING BACK --W have it-->] answer --> [REPAIRING --all N, or timeout-->]
 //! write:  [ASKING --R values-->] WRITING --W have it--> answer --> [SPREADING --all N, or timeout-->]
 //! ```
 //!
-//! If there are spares, a replica that is away is replaced by one of them, whose answer counts in its place.
+//! In a sloppy quorum, a spare's response counts in place of an unreachable replica's.
 //!
 //! All of its state is volatile: a crash forgets the operations, and their clients get no answer.
 
@@ -18,25 +18,25 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Phase of an operation: the answers that its coordinator waits for.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Phase {
-    /// R values, to answer a read with.
+    /// A read waits for R values.
     Reading,
-    /// W replicas to confirm the version that a read has found.
+    /// A read waits for W replicas to store the version that it found.
     WritingBack(Versioned),
-    /// The values of the other replicas, to repair those that are behind. The read is answered.
+    /// A completed read waits for the remaining values, for read repair.
     Repairing,
-    /// R values, to find the version that a write must exceed.
+    /// A write waits for R values, to find the version that it must exceed.
     Asking {
         /// Value to write.
         value: u32,
     },
-    /// W replicas to confirm a write.
+    /// A write waits for W acknowledgements.
     Writing(Versioned),
-    /// The confirmations of the other replicas, or of spares in their place. The write is answered.
+    /// A completed write waits for the remaining replicas, or for spares to store hints.
     Spreading(Versioned),
 }
 
 impl Phase {
-    /// The version that replicas are to take, if it is no question.
+    /// The version being written, or `None` in a phase that reads.
     fn written(self) -> Option<Versioned> {
         match self {
             Self::Reading | Self::Repairing | Self::Asking { .. } => None,
@@ -81,14 +81,14 @@ impl<T> Pending<T> {
         self.counted(self.holders.iter()) >= self.settings.write
     }
 
-    /// Number of those among some replicas that count for quorums.
+    /// How many of `replicas` count towards the quorum, which may be local to a region.
     fn counted<'a>(&self, replicas: impl Iterator<Item = &'a u32>) -> u32 {
         let regions = &self.settings.regions;
         let near = replicas.filter(|replica| regions.are_near(**replica, self.coordinator));
         near.count() as u32
     }
 
-    /// The write that has to reach the other replicas, too, or spares that keep it for them.
+    /// The write that must still reach all N replicas or their spares, if quorums are sloppy.
     fn to_spread(&self) -> Option<Versioned> {
         match self.phase {
             Phase::Writing(copy) => Some(copy).filter(|_| self.settings.spares > 0),
@@ -100,7 +100,7 @@ impl<T> Pending<T> {
         }
     }
 
-    /// Replicas for which nobody has answered in this phase.
+    /// The replicas that have not responded in this phase, either directly or through a spare.
     fn unanswered(&self) -> Vec<u32> {
         let writes = self.phase.written().is_some();
         let answered = |replica: &u32| {
@@ -172,7 +172,7 @@ impl<T: Clone> Pending<T> {
         out.extend(others.map(|to| Output::Send { to, message }));
     }
 
-    /// Asks a spare for each replica that is away.
+    /// Sends the request to a spare for each unreachable replica.
     fn ask_spares(&mut self, round: Round, presence: &Presence, out: &mut Vec<Output<T>>) {
         let unanswered = self.unanswered().into_iter();
         for home in unanswered.filter(|home| presence.is_away(*home)) {
@@ -219,7 +219,7 @@ struct Versions {
 }
 
 impl Versions {
-    /// A version newer than all before it and than the latest that is known.
+    /// A version newer than both `latest` and every version generated before.
     fn next(&mut self, now: Instant, round: Round, latest: u64) -> Version {
         self.last = now.0.max(self.last + 1).max(latest + 1);
         Version {
@@ -253,14 +253,14 @@ impl<T: Clone> Coordinator<T> {
         self.operations.len() as u64
     }
 
-    /// Something is heard of a process.
+    /// Marks a process as reachable.
     pub(super) fn hear(&mut self, now: Instant, of: u32) {
         if self.settings.spares > 0 {
             self.presence.hear(now, of);
         }
     }
 
-    /// A read of a key, of which the user has seen a version of that timestamp.
+    /// Starts a read. `asked` is the key and the session's last seen timestamp.
     pub(super) fn read(&mut self, request: T, asked: (u32, u64), out: &mut Vec<Output<T>>) {
         let round = self.begin(out);
         let operation = self.operation(request, asked, Phase::Reading);
@@ -269,7 +269,7 @@ impl<T: Clone> Coordinator<T> {
         self.ask_spares(round, out);
     }
 
-    /// The same for a write.
+    /// Starts a write. `asked` is the key and the session's last seen timestamp.
     pub(super) fn write(
         &mut self,
         now: Instant,
@@ -310,7 +310,7 @@ impl<T: Clone> Coordinator<T> {
         let goes_on = match phase {
             Phase::Reading => {
                 operation.copies.insert(from, copy);
-                // The user is to see no less than before.
+                // A session must not read an older version than before.
                 let is_enough = operation.has_read_quorum() && operation.found() >= operation.seen;
                 !is_enough || operation.answer_read(round, out)
             }
@@ -347,7 +347,7 @@ impl<T: Clone> Coordinator<T> {
         let answer = match operation.phase {
             Phase::WritingBack(copy) => Some(QuorumReply::Value(Some(copy))),
             Phase::Writing(copy) => Some(QuorumReply::Written(copy.version)),
-            // Nobody waits for the confirmation of a repair.
+            // Repairs need no acknowledgement.
             Phase::Reading | Phase::Repairing | Phase::Asking { .. } | Phase::Spreading(_) => None,
         };
         if let Some(place) = operation.stand_ins.place_of(from, &operation.settings) {
@@ -388,12 +388,12 @@ impl<T: Clone> Coordinator<T> {
         }
     }
 
-    /// Turns to spares in place of replicas that are away, and looks again after a while.
+    /// Falls back to spares for unreachable replicas, and schedules the next check.
     fn ask_spares(&mut self, round: Round, out: &mut Vec<Output<T>>) {
         if self.settings.spares == 0 {
             return;
         }
-        // The rest of the answers, after a read has its own, is not worth a spare.
+        // Read repair does not use spares.
         let operation = self.operations.get_mut(&round);
         let Some(operation) = operation.filter(|one| one.phase != Phase::Repairing) else {
             return;
@@ -404,7 +404,7 @@ impl<T: Clone> Coordinator<T> {
         out.push(Output::timer(timer, operation.settings.patience));
     }
 
-    /// Some have not answered an operation for a while.
+    /// Marks unresponsive processes as unreachable, and falls back to spares.
     pub(super) fn notice_silence(
         &mut self,
         now: Instant,

@@ -1,16 +1,16 @@
-//! Newest versions by place, and which of them a crash could still take away.
+//! The newest version of each key, and whether it is durable.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use super::Versioned;
 
-/// The newest version for each place `K`.
+/// The newest version for each key `K`.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Copies<K> {
     /// Durable, by the log.
     newest: BTreeMap<K, Versioned>,
-    /// Volatile: for each place whose newest version may not be durable, the number of records up to that version.
+    /// Volatile: the record number of each version that may not be durable yet.
     unsynced: BTreeMap<K, u64>,
     /// Volatile: records since the process started.
     records: u64,
@@ -35,7 +35,7 @@ impl<K: Ord + Copy> Copies<K> {
         self.newest.iter().map(|(place, copy)| (*place, *copy))
     }
 
-    /// Those in a range of places.
+    /// The versions in a key range.
     pub(super) fn range(
         &self,
         places: RangeInclusive<K>,
@@ -57,18 +57,18 @@ impl<K: Ord + Copy> Copies<K> {
         newer
     }
 
-    /// Forgets what is at a place.
+    /// Removes a key.
     pub(super) fn forget(&mut self, place: K) {
         self.newest.remove(&place);
         self.unsynced.remove(&place);
     }
 
-    /// The caller persists a record.
+    /// Counts a record that the caller persists.
     pub(super) fn count_record(&mut self) {
         self.records += 1;
     }
 
-    /// The caller persists a record with the newest version of a place.
+    /// Counts a record that holds a key's newest version, and marks the key as unsynced.
     pub(super) fn note_record(&mut self, place: K) {
         self.count_record();
         self.unsynced.insert(place, self.records);
@@ -78,7 +78,7 @@ impl<K: Ord + Copy> Copies<K> {
         self.unsynced.retain(|_, record| *record > records);
     }
 
-    /// True if no crash can take the newest version of a place away.
+    /// True if the key's newest version is durable.
     pub(super) fn is_durable(&self, place: K) -> bool {
         !self.unsynced.contains_key(&place)
     }

@@ -1,4 +1,4 @@
-//! Hints: copies that a spare keeps for replicas that are away, until they have them.
+//! Hinted handoff: a spare stores writes for unreachable replicas, and delivers them later.
 //!
 //! ```text
 //! spare --- Write, one for each replica ---> away: no answer, and again after a while
@@ -13,7 +13,7 @@ use super::{Output, QuorumMessage, Record, Round, Versioned};
 /// A replica, and a key that it may lack.
 type Place = (u32, u32);
 
-/// Hints that are sent for each that is confirmed: those for a replica that is back double with every round trip.
+/// Hints sent per acknowledgement, so the handoff rate doubles with every round trip.
 const NEXT: usize = 2;
 
 /// Hints of a spare.
@@ -22,9 +22,9 @@ pub(super) struct Hints {
     copies: Copies<Place>,
     /// Volatile: round of the next handover.
     round: Round,
-    /// Volatile: what was sent since the last attempt and is not confirmed.
+    /// Volatile: unacknowledged hints of the current handoff attempt.
     under_way: BTreeMap<Round, (Place, Versioned)>,
-    /// Volatile: for each replica the key from which on nothing was sent since the last attempt.
+    /// Volatile: the next key to send to each replica in this attempt.
     next: BTreeMap<u32, u32>,
 }
 
@@ -78,7 +78,7 @@ impl Hints {
         out.push(Output::Send { to: from, message });
     }
 
-    /// Answers a read in place of a replica, with the newest copy that it keeps for any.
+    /// Serves a read from the newest hint for the key.
     pub(super) fn read<T>(
         &mut self,
         from: u32,
@@ -96,7 +96,7 @@ impl Hints {
         out.push(Output::Send { to: from, message });
     }
 
-    /// Begins to hand over: each replica gets one hint, and the others when it answers.
+    /// Starts a handoff attempt with one hint per replica. Acknowledgements trigger the rest.
     pub(super) fn hand_over<T>(&mut self, replicas: u32, out: &mut Vec<Output<T>>) {
         self.under_way.clear();
         self.next.clear();
@@ -105,12 +105,12 @@ impl Hints {
         }
     }
 
-    /// A replica has a hint on its disk.
+    /// Drops a hint that its replica has acknowledged, and sends more.
     pub(super) fn confirmed<T>(&mut self, round: Round, out: &mut Vec<Output<T>>) {
         let Some(((home, key), copy)) = self.under_way.remove(&round) else {
             return;
         };
-        // A newer one that has come since is still to be handed over.
+        // Keep the hint if a newer version has replaced it in the meantime.
         if self.copies.get((home, key)) == Some(copy) {
             self.copies.forget((home, key));
             self.copies.count_record();

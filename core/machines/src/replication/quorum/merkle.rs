@@ -7,8 +7,8 @@
 //! level 3  73..80 ........ 577..584        leaves: the keys that fall there
 //! ```
 //!
-//! The sum of a node is a hash of all versions below it, and changes with each of them. Where two sums are equal, nothing below
-//! needs a look. Source: Merkle 1987, "A digital signature based on a conventional encryption function".
+//! A node's hash covers all versions below it, so subtrees with equal hashes are skipped. Source: Merkle 1987, "A digital signature based
+//! on a conventional encryption function".
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,27 +25,27 @@ const FIRST_LEAF: u32 = 1 + CHILDREN + CHILDREN * CHILDREN;
 /// Number of leaves.
 const LEAVES: u32 = CHILDREN * CHILDREN * CHILDREN;
 
-/// The sums of the children of a node.
+/// The hashes of a Merkle tree node's children.
 pub type Sums = [u64; CHILDREN as usize];
 
 /// The tree of a replica.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct MerkleTree {
-    /// By number of the node; those that are not here are 0.
+    /// Hashes by node number. A missing node has hash 0.
     sums: BTreeMap<u32, u64>,
     /// The keys of each leaf.
     keys: BTreeSet<(u32, u32)>,
 }
 
 impl MerkleTree {
-    /// The node above all others.
+    /// The root node.
     pub(super) const ROOT: u32 = 0;
 
     pub(super) fn is_leaf(node: u32) -> bool {
         node >= FIRST_LEAF
     }
 
-    /// A key has another version, or its first one.
+    /// Updates the hashes after a key's version changes.
     pub(super) fn replace(&mut self, key: u32, before: Option<Version>, now: Version) {
         let leaf = FIRST_LEAF + (mixed(u64::from(key)) % u64::from(LEAVES)) as u32;
         self.keys.insert((leaf, key));
@@ -57,7 +57,7 @@ impl MerkleTree {
         }
     }
 
-    /// The sums of the children of a node that is no leaf.
+    /// The hashes of an inner node's children.
     pub(super) fn sums_below(&self, node: u32) -> Sums {
         let first = node * CHILDREN + 1;
         std::array::from_fn(|child| {
@@ -66,7 +66,7 @@ impl MerkleTree {
         })
     }
 
-    /// The children of a node whose sums are others than these.
+    /// The children of `node` whose hashes differ from `sums`.
     pub(super) fn differing(&self, node: u32, sums: Sums) -> impl Iterator<Item = u32> + use<> {
         let (own, first) = (self.sums_below(node), node * CHILDREN + 1);
         let pairs = (first..).zip(own.into_iter().zip(sums));

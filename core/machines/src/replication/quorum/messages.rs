@@ -1,4 +1,4 @@
-//! Messages, records and timers of a store with quorums, and what a process takes and gives.
+//! Messages, records, timers, inputs and outputs of a quorum store.
 
 use netsplit_base::machine;
 
@@ -7,14 +7,14 @@ use super::{Round, Sums, Version, Versioned};
 /// Record that a process persists.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Record {
-    /// A replica has another copy of a key, unless it has a newer one.
+    /// A replica stored a version of a key. Recovery keeps the newest version.
     Copy {
         /// The key.
         key: u32,
         /// The new copy.
         copy: Versioned,
     },
-    /// A spare keeps a copy for a replica that is away, unless it keeps a newer one for it.
+    /// A spare stored a hint: a write for an unreachable replica.
     Hint {
         /// The replica.
         home: u32,
@@ -23,7 +23,7 @@ pub enum Record {
         /// The copy.
         copy: Versioned,
     },
-    /// That replica has the copy, and the spare keeps it no more.
+    /// A spare delivered a hint and deleted it.
     HandedOver {
         /// The replica.
         home: u32,
@@ -35,14 +35,14 @@ pub enum Record {
 /// Message between processes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum QuorumMessage {
-    /// To a replica: report your copy.
+    /// Requests a replica's version of a key.
     Read {
         /// The coordinator's operation.
         round: Round,
         /// The key.
         key: u32,
     },
-    /// To a replica: take this copy, unless yours is newer.
+    /// Asks a replica to store a version, unless it has a newer one.
     Write {
         /// The coordinator's operation.
         round: Round,
@@ -51,7 +51,7 @@ pub enum QuorumMessage {
         /// The value and its version.
         copy: Versioned,
     },
-    /// To a spare: keep this copy for a replica that is away.
+    /// Asks a spare to store a hint for an unreachable replica.
     Hint {
         /// The coordinator's operation.
         round: Round,
@@ -62,21 +62,21 @@ pub enum QuorumMessage {
         /// The value and its version.
         copy: Versioned,
     },
-    /// To a replica: what do you have below this node of the Merkle tree, if it is something else?
+    /// Anti-entropy: compares a Merkle tree node. The receiver descends into the children whose hashes differ.
     Compare {
         /// Number of the node.
         node: u32,
-        /// The sums of its children here.
+        /// The sender's hashes of the node's children.
         sums: Sums,
     },
-    /// To a coordinator: this is my copy.
+    /// The response to `Read`.
     Value {
         /// The coordinator's operation.
         round: Round,
-        /// Copy, if there is one.
+        /// The stored value and its version, if any.
         copy: Option<Versioned>,
     },
-    /// To a coordinator: this version or a newer one is durable here.
+    /// Acknowledges a `Write` or `Hint`: that version or a newer one is durable.
     Written {
         /// The coordinator's operation.
         round: Round,
@@ -86,18 +86,18 @@ pub enum QuorumMessage {
 /// Timer of a process.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// An operation has waited long enough for its quorum.
+    /// An operation's quorum timeout.
     GiveUp(Round),
-    /// A replica that has not answered an operation by now may be away.
+    /// The timeout after which unresponsive replicas are replaced by spares.
     Silence {
         /// The operation.
         round: Round,
-        /// True if replicas were to take a version, false if they were asked for theirs.
+        /// True if the timer belongs to the write phase, false for the read phase.
         writes: bool,
     },
-    /// A spare tries to hand over its hints.
+    /// A spare's next hinted handoff attempt is due.
     HandOver,
-    /// A replica compares its copies with those of another one.
+    /// A replica's next anti-entropy round is due.
     Compare,
 }
 
@@ -121,7 +121,7 @@ pub enum Input<T> {
         key: u32,
         /// Value.
         value: u32,
-        /// As of a read.
+        /// Timestamp of the newest version of the key that the user has seen; 0 if none.
         seen: u64,
     },
     /// A message arrives.
@@ -147,11 +147,11 @@ pub enum QuorumReply {
     Value(Option<Versioned>),
     /// The write is confirmed.
     Written(Version),
-    /// Too few replicas answered in time, or none with what the user had seen. The outcome of a write is unknown.
+    /// Too few replicas responded in time, or none had the session's version. The outcome of a write is unknown.
     Unavailable {
-        /// Number that answered.
+        /// Number of replicas that responded.
         answered: u32,
-        /// Number that must answer.
+        /// The quorum size.
         needed: u32,
     },
 }

@@ -95,25 +95,25 @@ pub struct QuorumSettings {
     pub read: u32,
     /// After a read, replicas that were seen to be behind get the newest version. Default: yes.
     pub read_repair: bool,
-    /// A read is answered only when W replicas have what it shows. Default: no.
+    /// Makes a read write its result back to W replicas before it responds. Default: no.
     pub write_back: bool,
-    /// A write first asks R replicas for their versions, to be newer than all. Default: no, it trusts the clock.
+    /// Makes a write fetch the newest version from R replicas first, instead of trusting the clock. Default: no.
     pub read_before_write: bool,
-    /// Users are told which version they have seen, and say so when they come back. Default: no.
+    /// Enables session guarantees: a client sends the last version that it saw with each request. Default: no.
     pub sessions: bool,
-    /// Users also name the versions on which the writes that they have read depend. Default: no.
+    /// Extends a session to the causal dependencies of the writes that it has read. Default: no.
     pub dependencies: bool,
     /// Time to wait for a quorum, by the local clock. Default: 1 s.
     pub timeout: Span,
-    /// Processes beside the replicas that stand in for those that are away. Default: none.
+    /// Number of extra processes that store hints for unreachable replicas (a sloppy quorum). Default: none.
     pub spares: u32,
-    /// Time without a word after which a process that was asked is away. Default: 100 ms.
+    /// The timeout after which an unresponsive process is considered unreachable. Default: 100 ms.
     pub patience: Span,
-    /// Time between two attempts of a spare to hand over its hints, if it does. Default: 1 s.
+    /// Interval between hinted handoff attempts; `None` disables handoff. Default: 1 s.
     pub handoff: Option<Span>,
-    /// Time between two comparisons of a replica with another one, if they compare. Default: never.
+    /// Interval between Merkle tree comparisons. Default: `None`, which disables anti-entropy.
     pub anti_entropy: Option<Span>,
-    /// Where processes are, if only replicas near the coordinator count for W and R. Default: all do.
+    /// The region of each process. Only replicas in the coordinator's region count towards W and R. Default: a single region.
     pub regions: Regions,
 }
 
@@ -148,7 +148,7 @@ pub struct Round {
 }
 
 impl Round {
-    /// In place of an operation: nobody waits for the confirmation.
+    /// A placeholder for writes whose acknowledgement is ignored.
     const NOBODY: Self = Self {
         incarnation: u32::MAX,
         number: u32::MAX,
@@ -176,8 +176,12 @@ pub struct Versioned {
     pub value: u32,
 }
 
-/// Process of a store with quorums. By its number it is a replica (the first N), a spare (the next ones), or just a coordinator.
-/// Every process can coordinate.
+/// A process of a leaderless, Dynamo-style quorum store. The first N processes are replicas, the next ones are spares, and any others only
+/// coordinate. Every process can coordinate.
+///
+/// The [module documentation](self) describes the protocol.
+#[doc(alias = "leaderless")]
+#[doc(alias = "Dynamo")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Quorum<T> {
     settings: QuorumSettings,
@@ -188,8 +192,7 @@ pub struct Quorum<T> {
 }
 
 impl<T: Clone> Quorum<T> {
-    /// State of process `me` at its start, from the records of its log. `incarnation` is the number of earlier starts; the
-    /// driver keeps that count.
+    /// Starts process `me` from its persisted records. `incarnation` is the number of earlier starts, which the driver counts.
     pub fn recover(settings: QuorumSettings, me: u32, incarnation: u32, log: &[Record]) -> Self {
         Self {
             settings,
@@ -200,16 +203,16 @@ impl<T: Clone> Quorum<T> {
         }
     }
 
-    /// Starts the timer of the work that the process does by itself, if there is some.
+    /// Starts the anti-entropy or hinted handoff timer, if enabled.
     pub fn start(&self, out: &mut Vec<Output<T>>) {
         if let Some((timer, every)) = self.chore() {
-            // Not all at the same moment.
+            // Stagger the processes.
             let (min, max) = (Span::ZERO, every);
             out.push(Output::SetTimer { timer, min, max });
         }
     }
 
-    /// Work that the process does by itself, and how often.
+    /// The background task of this process and its interval.
     fn chore(&self) -> Option<(Timer, Span)> {
         let QuorumSettings {
             replicas, spares, ..
@@ -290,7 +293,7 @@ impl<T: Clone> Quorum<T> {
             QuorumMessage::Value { round, copy } => {
                 self.coordinator.value(now, from, round, copy, out);
             }
-            // One of the two knows the round at most: a spare that hands over coordinates nothing.
+            // At most one of them knows the round, because a spare that hands off hints does not coordinate.
             QuorumMessage::Written { round } => {
                 self.coordinator.written(from, round, out);
                 self.hints.confirmed(round, out);
@@ -303,12 +306,12 @@ impl<T: Clone> Quorum<T> {
         self.coordinator.configure(settings);
     }
 
-    /// The replica's copy of a key.
+    /// The locally stored value and version of a key.
     pub fn copy(&self, key: u32) -> Option<Versioned> {
         self.replica.copy(key)
     }
 
-    /// All copies of the replica, by key.
+    /// All locally stored values and versions, in key order.
     pub fn copies(&self) -> impl Iterator<Item = (u32, Versioned)> + '_ {
         self.replica.copies()
     }
@@ -318,12 +321,13 @@ impl<T: Clone> Quorum<T> {
         self.replica.keys()
     }
 
-    /// Number of copies that it keeps for replicas that are away.
+    /// Number of hints stored for unreachable replicas.
     pub fn hints(&self) -> u64 {
         self.hints.count()
     }
 
-    /// Number of operations in progress.
+    /// Number of operations in flight.
+    #[doc(alias = "in_flight")]
     pub fn under_way(&self) -> u64 {
         self.coordinator.under_way()
     }

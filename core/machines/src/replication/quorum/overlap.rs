@@ -1,10 +1,11 @@
 //! Probability that partial quorums do not intersect: closed forms.
-//!
-//! They hold for a write that stays at the W replicas that confirmed it. In practice it spreads to the others in the
-//! background, so the closed forms are upper bounds of staleness. Source: Bailis et al. 2012, "Probabilistically bounded
-//! staleness for practical partial quorums", section 3.1.
 
-/// Probability that R random replicas of N include none of W: `C(N-W, R) / C(N, R)`.
+/// Probability that a random read quorum misses a write quorum: `C(N-W, R) / C(N, R)`.
+///
+/// The formula assumes that a write stays on the W replicas that acknowledged it. In practice it spreads in the background, so this is an
+/// upper bound on stale reads.
+///
+/// Source: Bailis et al. 2012, "Probabilistically bounded staleness for practical partial quorums", section 3.1.
 pub fn miss_probability(replicas: u32, write: u32, read: u32) -> f64 {
     let missed = |drawn: u32| {
         let without = replicas.saturating_sub(write + drawn);

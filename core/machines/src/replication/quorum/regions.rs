@@ -1,16 +1,16 @@
 //! Local quorums: which replicas count for a coordinator.
-//!
-//! Source: Apache Cassandra, "Guarantees and consistency levels" (`LOCAL_QUORUM`).
 
-/// The most processes of a store: replicas, and as many beside them.
+/// Maximum number of processes: nine replicas and nine others.
 const MOST: usize = 18;
 
-/// The region of each process, by its number. By default all are in the same one.
+/// The region of each process, for local quorums. By default all processes share one region.
+///
+/// Source: Apache Cassandra, "Guarantees and consistency levels" (`LOCAL_QUORUM`).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Regions([u8; MOST]);
 
 impl Regions {
-    /// Regions by the names that processes have for theirs, in the order of their numbers.
+    /// Builds the mapping from one region name per process, in index order.
     pub fn of<'a>(names: impl IntoIterator<Item = &'a str>) -> Self {
         let (mut known, mut regions) = (Vec::new(), [0; MOST]);
         for (region, name) in regions.iter_mut().zip(names) {

@@ -1,4 +1,4 @@
-//! Replica: keeps the newest version of each key, and reports only what a crash cannot undo.
+//! Replica: stores the newest version of each key, and reports only durable versions.
 
 use super::copies::Copies;
 use super::merkle::{MerkleTree, Sums};
@@ -8,7 +8,7 @@ use super::{Output, QuorumMessage, QuorumSettings, Record, Round, Versioned};
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Replica {
     copies: Copies<u32>,
-    /// Its copies in short, if replicas compare them.
+    /// `None` unless anti-entropy is enabled.
     tree: Option<MerkleTree>,
     /// Volatile: comparisons that it has begun.
     comparisons: u32,
@@ -53,7 +53,7 @@ impl Replica {
         out.push(Output::Send { to: from, message });
     }
 
-    /// Begins to compare its copies with those of another replica, one after the other.
+    /// Starts anti-entropy with the next peer, in round-robin order.
     pub(super) fn compare_with_next<T>(
         &mut self,
         me: u32,
@@ -70,7 +70,7 @@ impl Replica {
         self.comparisons = self.comparisons.wrapping_add(1);
     }
 
-    /// Goes on where the other one has something else: further down, and at the leaves with its own copies.
+    /// Descends into the subtrees that differ, and sends the local versions of differing leaves.
     pub(super) fn compare<T>(&self, from: u32, node: u32, sums: Sums, out: &mut Vec<Output<T>>) {
         let Some(tree) = &self.tree else {
             return;

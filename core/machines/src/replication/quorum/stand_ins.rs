@@ -1,7 +1,7 @@
-//! Sloppy quorums: who is away, as far as a coordinator can tell, and which spares stand in for them.
+//! Sloppy quorums: a coordinator's failure detection, and its choice of spares.
 //!
-//! A process is away when it has left a question unanswered and nothing was heard of it since, for as long as `patience`. Replicas
-//! are asked all the same, so the first answer ends that.
+//! A process is unreachable once it has missed a request and sent nothing for `patience`. Unreachable replicas still receive requests, so
+//! their first response clears the mark.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use netsplit_base::time::{Instant, Span};
 
 use super::QuorumSettings;
 
-/// Processes as a coordinator hears of them.
+/// A coordinator's view of which processes are reachable.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Presence {
     /// Time of the last message of each.
@@ -23,7 +23,7 @@ impl Presence {
         self.away.remove(&of);
     }
 
-    /// A process has not answered. It is away, unless something else was heard of it.
+    /// Marks an unresponsive process as unreachable, unless it sent any message within `patience`.
     pub(super) fn miss(&mut self, now: Instant, process: u32, patience: Span) {
         let heard = self.heard.get(&process);
         if heard.is_none_or(|at| *at + patience <= now) {
@@ -36,12 +36,12 @@ impl Presence {
     }
 }
 
-/// The spares of one operation, by the replica in whose place each is.
+/// The spares of one operation, keyed by the replica that each replaces.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct StandIns(BTreeMap<u32, u32>);
 
 impl StandIns {
-    /// The replica for which an answer counts; `None` if nobody waits for it.
+    /// The replica that a response from `from` counts for; `None` for an unassigned spare.
     pub(super) fn place_of(&self, from: u32, settings: &QuorumSettings) -> Option<u32> {
         if from < settings.replicas {
             return Some(from);
@@ -50,8 +50,7 @@ impl StandIns {
         all.find_map(|(home, spare)| (*spare == from).then_some(*home))
     }
 
-    /// A spare that is to be asked in place of a replica that is away: the next one that is not in use, in the order of the ring.
-    /// One that is away itself gets a chance if nobody else is left, or it could never come back.
+    /// Assigns the next unused spare to an unreachable replica. Unreachable spares are a last resort, which lets their recovery be noticed.
     pub(super) fn next(
         &mut self,
         home: u32,

@@ -1,31 +1,32 @@
-//! WARS: from when on a read returns a write that was confirmed before it, by the times of the messages alone.
-//!
-//! ```text
-//! write    W --> replica --> A      confirmed with the W-th smallest W + A
-//! read     R --> replica --> S      answered with the R-th smallest R + S
-//! ```
-//!
-//! The read is fresh if one of the replicas that answer it first had the write when it was asked.
-//!
-//! Source: Bailis et al. 2012, "Probabilistically bounded staleness for practical partial quorums", section 4.1.
+//! The WARS model, which predicts staleness from message latencies.
 
 use netsplit_base::time::Span;
 
-/// Times of the messages of a write and of a read to one replica, and back.
+/// The four one-way latencies between a coordinator and one replica in the WARS model. See [`fresh_after`].
+#[doc(alias = "WARS")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Trip {
-    /// W: until the replica has the write.
+    /// W: latency of the write request.
     pub write: Span,
-    /// A: until its coordinator knows.
+    /// A: latency of the write acknowledgement.
     pub acknowledgement: Span,
-    /// R: until the replica is asked.
+    /// R: latency of the read request.
     pub read: Span,
-    /// S: until its answer is there.
+    /// S: latency of the read response.
     pub answer: Span,
 }
 
-/// Time between the confirmation of a write by so many replicas and the beginning of a read from so many, from which on the read
-/// returns the write. There is a trip for each replica.
+/// The minimum delay after a write's acknowledgement at which a new read returns it (t-visibility). `trips` has one entry per replica and
+/// is reordered; `write` and `read` are the quorum sizes.
+///
+/// ```text
+/// write    W --> replica --> A      confirmed with the W-th smallest W + A
+/// read     R --> replica --> S      answered with the R-th smallest R + S
+/// ```
+///
+/// A read is fresh if one of the first R replicas to respond had the write when the read reached it.
+///
+/// Source: Bailis et al. 2012, "Probabilistically bounded staleness for practical partial quorums", section 4.1.
 pub fn fresh_after(trips: &mut [Trip], write: u32, read: u32) -> Span {
     trips.sort_unstable_by_key(|trip| trip.write + trip.acknowledgement);
     let last = trips.get((write as usize).saturating_sub(1));

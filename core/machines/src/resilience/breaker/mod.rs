@@ -1,25 +1,4 @@
-//! A circuit breaker stops calls to a callee that keeps failing, and probes it with a few calls after a while.
-//!
-//! ```text
-//!            too many failures                 open_for is over
-//!  CLOSED ----------------------> OPEN ----------------------------> HALF-OPEN
-//!  calls pass          refuses every call at once             a few probes pass
-//!    ^                              ^  trial.failures of them failed     |  |
-//!    |                              +------------------------------------+  |
-//!    +----------------------------------------------------------------------+
-//!                      trial.successes of them succeeded
-//! ```
-//!
-//! Use it before every call to another process: callers of a dead or slow service fail fast and keep their
-//! threads, and the service gets time to recover. It costs requests that would have succeeded: those refused after the
-//! service has recovered, and those refused because the threshold is so low that chance opens the breaker.
-//!
-//! A result is counted only in the state in which its call began: a late result says nothing about the present state.
-//! gobreaker does the same (its "generation"); resilience4j counts late results.
-//!
-//! Sources: Nygard 2018, "Release It!", 2nd edition, section 5.2. The three libraries whose recorded behaviour
-//! this file reproduces: sony/gobreaker (generations, interval), failsafe-go (k of n, trial), resilience4j
-//! (rates, slow calls, minimum call count, time-based sliding window).
+//! The circuit breaker.
 
 mod settings;
 #[cfg(test)]
@@ -46,10 +25,10 @@ pub enum State {
     HalfOpen,
 }
 
-/// Calls that began in the present state, or in the present interval.
+/// Call counters since the breaker's last state change or interval reset.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Counts {
-    /// Calls that passed.
+    /// Calls that were admitted.
     pub requests: u32,
     /// Calls that succeeded.
     pub successes: u32,
@@ -62,7 +41,8 @@ pub struct Counts {
 }
 
 impl Counts {
-    /// Calls whose result is not known yet.
+    /// Number of calls in flight.
+    #[doc(alias = "in_flight")]
     pub fn under_way(&self) -> u32 {
         self.requests.saturating_sub(self.successes + self.failures)
     }
@@ -80,17 +60,18 @@ impl Counts {
     }
 }
 
-/// Permit for one call, returned with the result of the call.
+/// Permission for one call. Pass it to [`CircuitBreaker::success`], [`CircuitBreaker::failure`] or [`CircuitBreaker::release`] when the
+/// call ends; a dropped permit still occupies a half-open breaker's probe slot.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Permit {
     generation: u64,
     began: Instant,
 }
 
-/// The call must not be made now.
+/// The error returned when a circuit breaker rejects a call.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Rejected {
-    /// State that refuses it: open, or half-open with enough probes under way.
+    /// The breaker's state: open, or half-open with no probe slot free.
     pub state: State,
 }
 
@@ -105,7 +86,27 @@ pub struct Transition {
     pub to: State,
 }
 
-/// A circuit breaker.
+/// A circuit breaker stops calls to a callee that keeps failing, and probes it with a few calls after a while.
+///
+/// ```text
+///            too many failures                 open_for is over
+///  CLOSED ----------------------> OPEN ----------------------------> HALF-OPEN
+///  calls pass          refuses every call at once             a few probes pass
+///    ^                              ^  trial.failures of them failed     |  |
+///    |                              +------------------------------------+  |
+///    +----------------------------------------------------------------------+
+///                      trial.successes of them succeeded
+/// ```
+///
+/// Use it for remote calls: callers of a dead or slow service fail fast and keep their threads, and the service gets time to recover. The
+/// cost is rejected calls that would have succeeded, after the service has recovered or when random failures trip a low threshold.
+///
+/// A result is counted only in the state in which its call began: a late result says nothing about the present state.
+/// gobreaker does the same (its "generation"); resilience4j counts late results.
+///
+/// Sources: Nygard 2018, "Release It!", 2nd edition, section 5.2. The three libraries whose recorded behaviour
+/// this type reproduces: sony/gobreaker (generations, interval), failsafe-go (k of n, trial), resilience4j
+/// (rates, slow calls, minimum call count, time-based sliding window).
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct CircuitBreaker {
     settings: BreakerSettings,
@@ -146,7 +147,7 @@ impl CircuitBreaker {
     ///
     /// # Errors
     ///
-    /// If the call must not be made: answer it with a fallback or an error, at once.
+    /// Returns [`Rejected`] if the breaker is open or has no probe slot free. Fail fast or use a fallback.
     #[inline]
     pub fn allow(&mut self, now: Instant) -> Result<Permit, Rejected> {
         self.advance(now);
@@ -161,18 +162,18 @@ impl CircuitBreaker {
         })
     }
 
-    /// The call has succeeded.
+    /// Records a successful call.
     #[inline]
     pub fn success(&mut self, now: Instant, permit: Permit) {
         self.ended(now, permit, false);
     }
 
-    /// The call has failed or timed out.
+    /// Records a call that failed or timed out.
     pub fn failure(&mut self, now: Instant, permit: Permit) {
         self.ended(now, permit, true);
     }
 
-    /// The call was not made, or its result says nothing about the callee: it was cancelled, or refused as invalid.
+    /// Returns a permit without recording a result, for example after a cancelled call or an invalid request.
     pub fn release(&mut self, now: Instant, permit: Permit) {
         self.advance(now);
         if permit.generation == self.generation {
@@ -180,7 +181,7 @@ impl CircuitBreaker {
         }
     }
 
-    /// Opens it by hand, or for a failed health check.
+    /// Opens the breaker manually, for example after a failed health check.
     pub fn force_open(&mut self, now: Instant) {
         match self.state {
             State::Closed | State::HalfOpen => self.enter(State::Open, now),
@@ -218,12 +219,12 @@ impl CircuitBreaker {
         self.window.total()
     }
 
-    /// Share of failed calls in the window, 0 to 1; `None` while there are fewer than the minimum.
+    /// The failure ratio in the window, from 0 to 1; `None` below the minimum number of calls.
     pub fn failure_rate(&self) -> Option<f64> {
         self.share(self.window().failures)
     }
 
-    /// Share of slow calls in the window, 0 to 1; `None` while there are fewer than the minimum.
+    /// The slow-call ratio in the window, from 0 to 1; `None` below the minimum number of calls.
     pub fn slow_rate(&self) -> Option<f64> {
         self.share(self.window().slow)
     }
@@ -358,19 +359,18 @@ impl CircuitBreaker {
     }
 }
 
-/// Reason why a list of transitions cannot be that of a breaker.
+/// A transition that violates the circuit breaker's state machine. See [`first_illegal`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Illegal {
-    /// It does not begin in the state in which its predecessor ended, or goes back in time.
+    /// The transition does not start in the previous one's end state, or goes back in time.
     Broken(Transition),
-    /// No rule leads from one state to the other.
+    /// The state machine has no such transition.
     NoSuchRule(Transition),
-    /// It probed before it had been open long enough.
+    /// The breaker became half-open before `open_for` had elapsed.
     TooEarly(Transition),
 }
 
-/// Safety check: the first transition that breaks a rule, if one does. The list begins with a closed breaker; a breaker
-/// that was forced by hand may have left the open state early.
+/// Finds the first invalid transition of a breaker that starts closed. [`CircuitBreaker::force_half_open`] can cause [`Illegal::TooEarly`].
 pub fn first_illegal(transitions: &[Transition], open_for: Span) -> Option<Illegal> {
     let mut state = State::Closed;
     let mut since = Instant::ZERO;

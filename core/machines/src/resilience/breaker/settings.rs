@@ -4,20 +4,20 @@ use netsplit_base::time::Span;
 
 use std::ops::{AddAssign, SubAssign};
 
-/// Settings of a breaker. Shares are in thousandths, so that no rounding decides.
+/// Circuit breaker settings. Ratios are in thousandths, so that thresholds compare exactly.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct BreakerSettings {
-    /// Condition that opens it. Default: 5 consecutive failures.
+    /// The condition that opens the breaker. Default: 5 consecutive failures.
     pub trip: Trip,
     /// Calls that count as slow. Default: none.
     pub slow: Option<Slow>,
-    /// Time that it stays open. Default: 30 s.
+    /// How long the breaker stays open. Default: 30 s.
     pub open_for: Span,
-    /// Growth of that time with each failed trial, in thousandths. Default: 1000, none.
+    /// Multiplier of the open duration after each failed half-open trial, in thousandths. Default: 1000, no growth.
     pub growth: u32,
-    /// The longest time that it stays open. Default: an hour.
+    /// Maximum open duration. Default: 1 hour.
     pub longest: Span,
-    /// Condition on the probes. Default: one probe at a time, whose result decides.
+    /// The half-open policy. Default: a single probe decides.
     pub trial: Trial,
 }
 
@@ -31,13 +31,13 @@ pub enum Trip {
         /// Window of calls.
         window: Window,
     },
-    /// A share of failed or slow calls in the window.
+    /// A ratio of failed or slow calls in the window.
     Rate {
         /// Threshold of failed calls, in thousandths of all; 1 to 1000.
         failures: u32,
-        /// Threshold of slow calls, in thousandths of all, if they open it too.
+        /// Optional threshold of slow calls, in thousandths of all calls.
         slow: Option<u32>,
-        /// Number of calls below which the shares are not evaluated.
+        /// Minimum number of calls in the window before the ratios are evaluated.
         minimum_calls: u32,
         /// Window of calls.
         window: Window,
@@ -47,11 +47,11 @@ pub enum Trip {
 /// Window of calls that are evaluated.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Window {
-    /// A number of calls that ended last.
+    /// A count-based sliding window over the most recently completed calls.
     Calls(u32),
-    /// Calls that ended within this time, with a resolution of a twentieth of it.
+    /// A time-based sliding window, divided into 20 buckets.
     Time(Span),
-    /// Calls since the present interval of this length began; an interval of zero never ends.
+    /// A fixed window whose counts reset after this interval. Zero means never.
     Interval(Span),
 }
 
@@ -64,19 +64,20 @@ pub struct Slow {
     pub fails: bool,
 }
 
-/// Condition on the probes of a half-open breaker, which makes at most `successes + failures - 1` of them.
+/// The half-open policy of a breaker. A trial admits at most `successes + failures - 1` probe calls.
+#[doc(alias = "half-open")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Trial {
     /// Number of concurrent probes.
     pub probes: u32,
-    /// Number of successes that close it.
+    /// Number of successful probes that close the breaker.
     pub successes: u32,
-    /// Number of failures that open it again.
+    /// Number of failed probes that reopen the breaker.
     pub failures: u32,
 }
 
 impl Trip {
-    /// Consecutive failures: as many failures among as many calls.
+    /// Opens the breaker after `count` consecutive failures.
     pub const fn consecutive(count: u32) -> Self {
         let window = Window::Calls(count);
         Self::Failures { count, window }
@@ -111,9 +112,9 @@ impl Trip {
 }
 
 impl BreakerSettings {
-    /// Time that it stays open after so many failed trials in a row.
+    /// The open duration after `failed_trials` consecutive failed trials.
     pub fn open_after(&self, failed_trials: u32) -> Span {
-        // Beyond this the longest time has come, whatever the growth.
+        // Growth stops after 64 trials, which bounds the cost.
         let grown = (0..failed_trials.min(64)).fold(self.open_for, |time, _| {
             let grown = u128::from(time.0) * u128::from(self.growth.max(1000)) / 1000;
             Span(u64::try_from(grown).unwrap_or(u64::MAX))

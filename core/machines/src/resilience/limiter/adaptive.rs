@@ -1,39 +1,29 @@
-//! An adaptive limit finds how many calls a callee can take at once, from how long they take and how they fail.
-//!
-//! ```text
-//! AIMD       answered in time: limit + 1, if it was used      failed or slow: limit x 0.9
-//! gradient   limit x (usual latency / latency now) + sqrt(limit)       slower than usual: less at once
-//! ```
-//!
-//! Use it where the right limit is not known, or changes: with deployments, neighbours, the hour. It is found by going too far now and then, which
-//! costs a few slow or refused calls each time. Where the limit is known, a bulkhead needs no search.
-//!
-//! Sources: Chiu and Jain 1989, "Analysis of the increase and decrease algorithms for congestion avoidance"; Netflix's
-//! `concurrency-limits` (0.5), `AIMDLimit` and `Gradient2Limit`, of which the second smooths with 0.2 and tolerates 1.5 times the usual latency.
+//! Adaptive concurrency limits.
 
 use netsplit_base::time::Span;
 
-/// How the limit is searched.
+/// The algorithm that adjusts an adaptive concurrency limit.
+#[doc(alias = "Algorithm")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Search {
-    /// One more after each good call, a tenth less after each bad one.
+    /// Additive increase, multiplicative decrease: plus one after a success, minus 10% after a failed or slow call.
     Aimd,
-    /// In proportion to how much longer calls take than usual.
+    /// Scales the limit by the ratio of long-term latency to current latency.
     Gradient,
 }
 
 /// Settings of an adaptive limit.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct AdaptiveSettings {
-    /// How the limit is searched.
+    /// The algorithm. Default: AIMD.
     pub search: Search,
-    /// The limit at first. Default: 20.
+    /// The initial limit. Default: 20.
     pub initial: u32,
-    /// The least limit. Default: 1.
+    /// The minimum limit. Default: 1.
     pub min: u32,
-    /// The greatest limit. Default: 200.
+    /// The maximum limit. Default: 200.
     pub max: u32,
-    /// A call that takes longer is a bad one. Default: 5 s.
+    /// The latency above which a call counts as failed. Default: 5 s.
     pub slow: Span,
 }
 
@@ -49,23 +39,34 @@ impl Default for AdaptiveSettings {
     }
 }
 
-/// Share of the limit that remains after a bad call, in thousandths.
+/// The multiplicative decrease, in thousandths.
 const LESS: u64 = 900;
 /// Latency above which the limit falls, in thousandths of the usual one.
 const TOLERANCE: u64 = 1500;
-/// Share of the old limit in each new one, in fifths: the rest is what was just found.
+/// Smoothing: the weight of the old limit, in fifths.
 const KEPT: u64 = 4;
-/// Calls over which the usual latency is taken.
+/// Window of the long-term latency average, in calls.
 const LONG: u64 = 600;
 
-/// Calls under way, and how many there may be.
+/// An adaptive concurrency limit, which estimates a callee's capacity from latencies and failures.
+///
+/// ```text
+/// AIMD       answered in time: limit + 1, if it was used      failed or slow: limit x 0.9
+/// gradient   limit x (usual latency / latency now) + sqrt(limit)       slower than usual: less at once
+/// ```
+///
+/// Use it when the callee's capacity is unknown or changes. It probes by occasionally overshooting, which costs a few slow or rejected
+/// calls. If the capacity is known, use a bulkhead.
+///
+/// Sources: Chiu and Jain 1989, "Analysis of the increase and decrease algorithms for congestion avoidance"; Netflix's
+/// `concurrency-limits` (0.5), `AIMDLimit` and `Gradient2Limit`, of which the second smooths with 0.2 and tolerates 1.5 times the usual latency.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct AdaptiveLimit {
     settings: AdaptiveSettings,
     /// The limit, in thousandths.
     limit: u64,
     under_way: u32,
-    /// Latency of calls, over the last few hundred; zero before the first.
+    /// The long-term moving average of latency; zero before the first call.
     usual: Span,
 }
 
@@ -80,7 +81,7 @@ impl AdaptiveLimit {
         }
     }
 
-    /// Changes the settings. The limit that was found stays, if it is allowed.
+    /// Replaces the settings. The current limit is clamped to the new range, or reset if `initial` changes.
     pub fn configure(&mut self, settings: AdaptiveSettings) {
         if settings.initial != self.settings.initial {
             self.limit = u64::from(settings.initial) * 1000;
@@ -89,20 +90,20 @@ impl AdaptiveLimit {
         self.set(self.limit);
     }
 
-    /// A call asks to pass. One that does must [`leave`](Self::leave).
+    /// Returns true if a call is admitted. An admitted call must end with [`leave`](Self::leave).
     pub fn enter(&mut self) -> bool {
         let passes = self.under_way < self.limit();
         self.under_way += u32::from(passes);
         passes
     }
 
-    /// A call has ended after so long, with an answer or without.
+    /// Records the end of a call, and adjusts the limit. `answered` is false for a failure.
     pub fn leave(&mut self, latency: Span, answered: bool) {
         let under_way = self.under_way;
         debug_assert!(under_way > 0, "a call left that had not entered");
         self.under_way = under_way.saturating_sub(1);
         let good = answered && latency <= self.settings.slow;
-        // A limit that is not used is not tested by calls that go well.
+        // Successes say nothing about the limit while less than half of it is in use.
         let used = u64::from(under_way) * 2000 >= self.limit;
         match self.settings.search {
             _ if !good => self.set(self.limit * LESS / 1000),
@@ -112,20 +113,21 @@ impl AdaptiveLimit {
         }
     }
 
-    /// Calls that may be under way at once.
+    /// The current concurrency limit.
     pub fn limit(&self) -> u32 {
         (self.limit / 1000) as u32
     }
 
-    /// Calls that are.
+    /// Number of calls in flight.
+    #[doc(alias = "in_flight")]
     pub fn under_way(&self) -> u32 {
         self.under_way
     }
 
-    /// Gradient: as many as the latency allows, and room for a queue.
+    /// The gradient update: scales the limit by the latency ratio, and adds headroom for queueing.
     fn follow(&mut self, latency: Span) {
         let (latency, usual) = (latency.0.max(1), self.usual.0);
-        // The usual latency follows slowly, so that a slow time does not become usual at once.
+        // The average moves slowly, so that a latency spike does not become the baseline.
         self.usual = Span(if usual == 0 {
             latency
         } else {

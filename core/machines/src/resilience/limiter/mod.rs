@@ -1,14 +1,4 @@
 //! Rate and concurrency limiters.
-//!
-//! | limiter | guarantee | a burst | state |
-//! |---|---|---|---|
-//! | [`TokenBucket`] | at most `burst + rate t` calls in any time `t` | passes, or queues | one instant |
-//! | [`WindowLimiter`] | a maximum number of calls in a window | passes, doubled at a fixed window's boundary | a counter, or a log of calls |
-//! | [`AdaptiveLimit`] | as much concurrency as keeps latency low | moves the limit | two numbers |
-//! | [`AdaptiveThrottle`] | slightly more calls than the callee accepts | is rejected probabilistically | two sums |
-//!
-//! Use a limiter in front of anything that must not be overloaded, and an adaptive one when its capacity is unknown. The cost is calls that
-//! are rejected while capacity was available.
 
 mod adaptive;
 mod throttle;
@@ -22,37 +12,47 @@ pub use window::{Counting, WindowLimiter, WindowSettings};
 
 use netsplit_base::time::{Instant, Span};
 
-/// Answer of a limiter to a call.
+/// A rate limiter's decision.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Grant {
-    /// It may pass.
+    /// The call may proceed immediately.
     Now,
-    /// It may pass after this time; its place is taken.
+    /// The call may proceed after this delay. Its token is reserved.
     After(Span),
-    /// It may not. A call after this time would pass, if there was no other before.
+    /// The call is rejected. The duration is a retry-after hint.
     Denied(Span),
 }
 
-/// Settings of a limiter that needs to know nothing but the time.
+/// The algorithm and settings of a [`RateLimiter`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum RateSettings {
-    /// At a rate.
+    /// A token bucket.
     Bucket(TokenBucketSettings),
-    /// So many in a window.
+    /// A fixed or sliding window.
     Window(WindowSettings),
 }
 
-/// A limiter that needs to know nothing but the time.
+/// A rate limiter: either a token bucket or a window limiter. The table compares both with the adaptive limiters.
+///
+/// | limiter | guarantee | a burst | state |
+/// |---|---|---|---|
+/// | [`TokenBucket`] | at most `burst + rate t` calls in any time `t` | passes, or queues | one instant |
+/// | [`WindowLimiter`] | a maximum number of calls in a window | passes, doubled at a fixed window's boundary | a counter, or a log of calls |
+/// | [`AdaptiveLimit`] | as much concurrency as keeps latency low | moves the limit | two numbers |
+/// | [`AdaptiveThrottle`] | slightly more calls than the callee accepts | is rejected probabilistically | two sums |
+///
+/// Use a limiter in front of anything that must not be overloaded, and an adaptive one when its capacity is unknown. The cost is calls that
+/// are rejected while capacity was available.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum RateLimiter {
-    /// At a rate.
+    /// A token bucket.
     Bucket(TokenBucket),
-    /// So many in a window.
+    /// A fixed or sliding window.
     Window(WindowLimiter),
 }
 
 impl RateLimiter {
-    /// A limiter that nobody has passed.
+    /// Creates a limiter with its full quota available.
     pub fn new(settings: RateSettings) -> Self {
         match settings {
             RateSettings::Bucket(settings) => Self::Bucket(TokenBucket::new(settings)),
@@ -60,7 +60,7 @@ impl RateLimiter {
         }
     }
 
-    /// Changes the settings; a limiter of another sort begins anew.
+    /// Replaces the settings. Changing the algorithm resets the state.
     pub fn configure(&mut self, settings: RateSettings) {
         match (self, settings) {
             (Self::Bucket(own), RateSettings::Bucket(settings)) => own.configure(settings),
@@ -69,7 +69,7 @@ impl RateLimiter {
         }
     }
 
-    /// A call asks to pass, and would wait as long as its patience lasts.
+    /// Requests admission for a call that can wait up to `patience`. Only a token bucket delays calls.
     pub fn take(&mut self, now: Instant, patience: Span) -> Grant {
         match self {
             Self::Bucket(own) => own.take(now, patience),

@@ -1,31 +1,19 @@
-//! Adaptive throttling: a caller refuses its own calls by chance while the callee refuses many of them.
-//!
-//! ```text
-//!                          requests - K accepts
-//! chance to refuse = max(0, -------------------- )     of the last two minutes
-//!                              requests + 1
-//! ```
-//!
-//! Use it in callers of what may be overloaded: refusing a call costs the callee too, and with `K = 2` it never sees much more than twice
-//! what it accepts. A larger `K` sends more that will be refused, and notices sooner that the callee has recovered. It needs no limit and no
-//! word from anybody.
-//!
-//! Source: Beyer et al. 2016, "Site Reliability Engineering", chapter 21, "Client-side throttling".
+//! Client-side adaptive throttling.
 
 use netsplit_base::luck::Draw;
 use netsplit_base::time::{Instant, Span};
 
 use crate::resilience::recent::RecentTime;
 
-/// Number of slices of the time that counts.
+/// Number of buckets in the window.
 const SLICES: u64 = 100;
 
 /// Settings of adaptive throttling.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ThrottleSettings {
-    /// Requests for each one that is accepted, in thousandths, before any is refused. Default: 2000, twice as many.
+    /// `K`: the ratio of requests to accepts above which throttling starts, in thousandths. Default: 2000.
     pub multiplier: u32,
-    /// Time for which requests and answers count. Default: 2 minutes.
+    /// Length of the sliding window. Default: 2 minutes.
     pub window: Span,
 }
 
@@ -38,7 +26,19 @@ impl Default for ThrottleSettings {
     }
 }
 
-/// A caller's latest requests, and those that were accepted.
+/// Client-side adaptive throttling, which randomly drops requests while the callee rejects many of them.
+///
+/// ```text
+///                          requests - K accepts
+/// chance to refuse = max(0, -------------------- )     of the last two minutes
+///                              requests + 1
+/// ```
+///
+/// Use it in clients of a service that may be overloaded, since even rejecting a request costs the service work. With `K = 2`, the service
+/// receives about twice what it accepts at most. A larger `K` wastes more requests, but detects recovery sooner. It needs no configured
+/// capacity and no coordination.
+///
+/// Source: Beyer et al. 2016, "Site Reliability Engineering", chapter 21, "Client-side throttling".
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct AdaptiveThrottle {
     settings: ThrottleSettings,
@@ -47,7 +47,7 @@ pub struct AdaptiveThrottle {
 }
 
 impl AdaptiveThrottle {
-    /// A throttle that has seen nothing, and lets all pass.
+    /// Creates a throttle with no history, which admits the first request.
     pub fn new(settings: ThrottleSettings) -> Self {
         Self {
             settings,
@@ -56,7 +56,7 @@ impl AdaptiveThrottle {
         }
     }
 
-    /// Changes the settings. Slices of another length are not comparable: another window begins anew.
+    /// Replaces the settings. Changing the window resets the counts.
     pub fn configure(&mut self, settings: ThrottleSettings) {
         if settings.window != self.settings.window {
             *self = Self::new(settings);
@@ -64,14 +64,14 @@ impl AdaptiveThrottle {
         self.settings = settings;
     }
 
-    /// A request is to be sent. Returns whether it is; it counts in any case.
+    /// Counts a request, and returns true if it may be sent.
     pub fn ask(&mut self, now: Instant, draw: Draw) -> bool {
         let refused = draw.chance(self.chance_to_refuse(now));
         self.requests.add(now, 1);
         !refused
     }
 
-    /// The callee has accepted a request, whatever came of it.
+    /// Records that the callee accepted a request, regardless of its result.
     pub fn accepted(&mut self, now: Instant) {
         self.accepts.add(now, 1);
     }

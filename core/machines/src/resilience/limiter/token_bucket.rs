@@ -1,18 +1,4 @@
-//! A token bucket lets calls pass at a rate, and a burst of them at once after a quiet time.
-//!
-//! ```text
-//! one token each 1/rate --> [ o o o _ _ ]  holds `burst` tokens, what is more runs over
-//!                                |
-//! call ------ takes a token -----+--> passes;  none there: waits for the next one, or is refused
-//! ```
-//!
-//! Use it before whatever can do so many calls a second. In any time `t` at most `burst + rate t` calls pass. With a burst of one and
-//! calls that wait it is a leaky bucket used as a queue: what comes in bursts leaves evenly. It costs calls that are refused
-//! although the callee was idle a moment before.
-//!
-//! Nothing is counted: the bucket knows only when it will be full again, and each call moves that moment by one interval. Sources:
-//! Turner 1986, "New Directions in Communications"; ITU-T I.371, annex A, which shows that the two buckets are one (generic cell
-//! rate algorithm).
+//! The token bucket.
 
 use netsplit_base::time::{Instant, Span};
 
@@ -21,19 +7,35 @@ use super::Grant;
 /// Settings of a token bucket.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct TokenBucketSettings {
-    /// Time in which one token comes: the inverse of the rate.
+    /// The refill interval per token: the inverse of the rate.
     pub interval: Span,
-    /// Tokens that it holds.
+    /// The bucket's capacity, in tokens.
     pub burst: u32,
     /// Longest time that a call waits for its token.
     pub wait: Span,
 }
 
-/// A bucket of tokens, full at first.
+/// A token bucket rate limiter, which admits calls at a steady rate and allows a burst after an idle period.
+///
+/// ```text
+/// one token each 1/rate --> [ o o o _ _ ]  holds `burst` tokens, the excess is discarded
+///                                |
+/// call ------ takes a token -----+--> passes;  none there: waits for the next one, or is refused
+/// ```
+///
+/// At most `burst + rate t` calls pass in any period `t`. With a burst of one and waiting enabled, it is a leaky bucket that smooths bursts
+/// into an even rate. It may reject calls even though the callee has spare capacity.
+///
+/// The only state is the time at which the bucket is full again, and each call advances that time by one interval.
+///
+/// Sources: Turner 1986, "New Directions in Communications"; ITU-T I.371, annex A, which shows that both buckets are equivalent (the
+/// generic cell rate algorithm).
+#[doc(alias = "GCRA")]
+#[doc(alias = "LeakyBucket")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct TokenBucket {
     settings: TokenBucketSettings,
-    /// Time at which it is full if nobody takes a token.
+    /// When the bucket will be full if no more tokens are taken.
     full_at: Instant,
 }
 
@@ -49,7 +51,7 @@ impl TokenBucket {
         self.settings = settings;
     }
 
-    /// A call asks for a token, and would wait for it as long as its patience lasts.
+    /// Requests a token for a call that can wait up to `patience`, capped by [`TokenBucketSettings::wait`].
     pub fn take(&mut self, now: Instant, patience: Span) -> Grant {
         let TokenBucketSettings {
             interval,

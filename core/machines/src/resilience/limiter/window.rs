@@ -1,19 +1,4 @@
-//! A window limiter lets so many calls pass in each window of time.
-//!
-//! ```text
-//! calls           . . .:. .    :   |       limit 5 in 1 s
-//! fixed      |--------------|--------------|    counts from 0 in each: 10 calls may pass around the border
-//! log              |--------------|             remembers each call of the last second
-//! sliding    |--------------|--------------|    the count of this window, and of the last one the part that the
-//!                     `- - - - - - -'           last second still covers
-//! ```
-//!
-//! Use it for quotas ("1000 calls an hour"). A fixed window needs one number a client, and lets up to twice the limit pass at its border;
-//! a log is exact and needs a place for each call; the sliding window lies between them: one number more, right if calls come evenly. A
-//! call that is refused does not count.
-//!
-//! Sources: Redis documentation, `INCR`, "Pattern: rate limiter"; Sari 2017, "How we built rate limiting capable of scaling to
-//! millions of domains", Cloudflare, for the sliding window.
+//! Fixed-window and sliding-window rate limiting.
 
 use std::collections::VecDeque;
 
@@ -21,14 +6,14 @@ use netsplit_base::time::{Instant, Span};
 
 use super::Grant;
 
-/// How calls are counted.
+/// The algorithm of a window limiter.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Counting {
-    /// From zero in each window.
+    /// Fixed window: the counter resets at each boundary.
     Fixed,
-    /// Each call of the last window, one by one.
+    /// Sliding log: stores the time of every call in the window.
     Log,
-    /// This window, and the part of the last one that still counts.
+    /// Sliding window counter: the current count plus a weighted part of the previous window's.
     Sliding,
 }
 
@@ -43,20 +28,37 @@ pub struct WindowSettings {
     pub window: Span,
 }
 
-/// Calls that passed lately.
+/// A rate limiter that admits a maximum number of calls per time window.
+///
+/// ```text
+/// calls           . . .:. .    :   |       limit 5 in 1 s
+/// fixed      |--------------|--------------|    counts from 0 in each: 10 calls may pass around the border
+/// log              |--------------|             remembers each call of the last second
+/// sliding    |--------------|--------------|    the count of this window, and of the last one the part that the
+///                     `- - - - - - -'           last second still covers
+/// ```
+///
+/// Use it for quotas such as 1000 calls an hour. A fixed window needs one counter, but admits up to twice the limit around a boundary. A
+/// sliding log is exact, but stores every call. A sliding window counter needs two counters, and is accurate for evenly spread calls.
+/// Rejected calls are not counted.
+///
+/// Sources: Redis documentation, `INCR`, "Pattern: rate limiter"; Sari 2017, "How we built rate limiting capable of scaling to
+/// millions of domains", Cloudflare, for the sliding window.
+#[doc(alias = "SlidingWindow")]
+#[doc(alias = "FixedWindow")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct WindowLimiter {
     settings: WindowSettings,
     /// Number of the present window.
     number: u64,
-    /// Calls that passed in it, and in the one before.
+    /// Admitted calls in the current and the previous window.
     passed: (u32, u32),
-    /// Times of the calls that still count, if they are counted one by one.
+    /// The sliding log: the times of admitted calls.
     log: VecDeque<Instant>,
 }
 
 impl WindowLimiter {
-    /// A limiter that nobody has passed.
+    /// Creates a limiter with its full quota available.
     pub fn new(settings: WindowSettings) -> Self {
         Self {
             settings,
@@ -66,7 +68,7 @@ impl WindowLimiter {
         }
     }
 
-    /// Changes the settings. Counts of other windows say nothing about the new ones, and are dropped.
+    /// Replaces the settings. Changing the algorithm or the window length resets the counts.
     pub fn configure(&mut self, settings: WindowSettings) {
         let (old, new) = (self.settings, settings);
         if (old.counting, old.window) != (new.counting, new.window) {
@@ -75,7 +77,7 @@ impl WindowLimiter {
         self.settings = settings;
     }
 
-    /// A call asks to pass.
+    /// Admits or rejects a call.
     pub fn take(&mut self, now: Instant) -> Grant {
         match self.settings.counting {
             Counting::Log => self.take_by_log(now),

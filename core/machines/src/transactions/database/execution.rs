@@ -1,27 +1,27 @@
-//! Transactions as data: statements, and how far one is.
-//!
-//! ```text
-//! read a          a = 100
-//! require a >= 30
-//! work            (time passes, and the transaction stays open)
-//! write a: a - 30, b: b + 30     b is read now; both are written
-//! ```
-//!
-//! A name means the value that the transaction has read or written last, and is read where it has not been. So the gap between
-//! a read and the write that follows from it is as wide as the statements make it, as in a program that holds the value.
+//! Transaction statements and their execution.
 
 use super::{Abort, Database, Expression, Stop};
 
-/// A statement of a transaction; columns are named by their place.
+/// A statement of a transaction. Columns are identified by index.
+///
+/// ```text
+/// read a          a = 100
+/// require a >= 30
+/// work            (time passes, and the transaction stays open)
+/// write a: a - 30, b: b + 30     b is read now; both are written
+/// ```
+///
+/// A column name evaluates to the value that the transaction last read or wrote, and triggers a read on first use. As in application code
+/// that keeps a value in a variable, other transactions can run between a read and the write based on it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Statement {
     /// Reads columns, again if they were read before.
     Read(Vec<u32>),
-    /// Goes on only if this holds.
+    /// Aborts the transaction unless the condition holds.
     Require(Formula),
     /// Writes columns. All values are computed before the first is written.
     Write(Vec<(u32, Formula)>),
-    /// Nothing but time.
+    /// Spends time while the transaction stays open.
     Work,
 }
 
@@ -34,10 +34,10 @@ pub struct Formula {
 }
 
 impl Formula {
-    /// The expression with its names looked up. `Err` has a name that is no column.
+    /// Resolves the names in `expression` against `columns`.
     ///
     /// # Errors
-    /// If there is such a name.
+    /// Returns the first name that is not a column.
     pub fn new(expression: Expression, columns: &[&str]) -> Result<Self, String> {
         let place = |name: &String| {
             let place = columns.iter().position(|column| column == name);
@@ -54,7 +54,7 @@ impl Formula {
         })
     }
 
-    /// Its value in a row, if that fits.
+    /// Evaluates the formula, given each column's value. Returns `None` on overflow.
     pub fn evaluate(&self, value_of: impl Fn(u32) -> i64) -> Option<i64> {
         self.expression
             .evaluate(|name| value_of(self.columns[name]))
@@ -66,18 +66,18 @@ impl Formula {
     }
 }
 
-/// A transaction that is carried out in one row.
+/// The execution state of a transaction on one row.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Execution {
     transaction: u32,
     /// First item of the row.
     first: u32,
-    /// The value of each column, as far as it knows.
+    /// The last value read or written for each column.
     known: Vec<Option<i64>>,
 }
 
 impl Execution {
-    /// One that has begun, in a row with so many columns.
+    /// Starts executing an open transaction on `row`, in a table with `columns` columns.
     pub fn new(transaction: u32, row: u32, columns: u32) -> Self {
         Self {
             transaction,
@@ -86,10 +86,11 @@ impl Execution {
         }
     }
 
-    /// Carries out a statement. One that has to wait is carried out anew later.
+    /// Executes a statement. After [`Stop::Waits`], execute it again once the lock is granted.
     ///
     /// # Errors
     /// If the transaction has to wait, or is aborted.
+    #[doc(alias = "execute")]
     pub fn carry_out(&mut self, statement: &Statement, on: &mut Database) -> Result<(), Stop> {
         match statement {
             Statement::Read(columns) => {

@@ -1,19 +1,18 @@
-//! A small language of whole numbers: what transactions require and write.
-//!
-//! ```text
-//! condition = sum (">=" | "<=" | ">" | "<" | "==" | "!=") sum
-//! sum       = product (("+" | "-") product)*
-//! product   = factor ("*" factor)*
-//! factor    = number | name | "-" factor | "(" sum ")"
-//! ```
-//!
-//! An expression reads names and does nothing else. It is compiled to postfix order, so its evaluation needs a stack and no
-//! recursion. What does not fit into 64 bits has no value.
+//! Integer expressions for transaction conditions and writes.
 
-/// The longest text, in bytes. It bounds how deep parentheses can be.
+/// Maximum source length in bytes, which also bounds the nesting depth.
 const LONGEST: usize = 200;
 
-/// A sum or a condition.
+/// A parsed integer expression: either arithmetic (a sum) or a comparison (a condition).
+///
+/// ```text
+/// condition = sum (">=" | "<=" | ">" | "<" | "==" | "!=") sum
+/// sum       = product (("+" | "-") product)*
+/// product   = factor ("*" factor)*
+/// factor    = number | name | "-" factor | "(" sum ")"
+/// ```
+///
+/// Expressions have no side effects. They are compiled to postfix order and evaluated on a stack, with checked 64-bit arithmetic.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Expression {
     text: String,
@@ -25,7 +24,7 @@ pub struct Expression {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Op {
     Number(i64),
-    /// Value of a name, by its place among the names.
+    /// The value of the variable with this index in `names`.
     Name(usize),
     Negate,
     Add,
@@ -68,18 +67,18 @@ impl Relation {
 }
 
 impl Expression {
-    /// Reads a sum, such as `a - 100`.
+    /// Parses an arithmetic expression, such as `a - 100`.
     ///
     /// # Errors
-    /// A sentence that says what was found where, and what is allowed there.
+    /// Returns a message that says what was expected, what was found, and where.
     pub fn sum(text: &str) -> Result<Self, String> {
         Parser::read(text, Parser::sum)
     }
 
-    /// Reads a condition, such as `a + b >= 100`. Its value is 1 if it holds, else 0.
+    /// Parses a comparison, such as `a + b >= 100`. It evaluates to 1 if true and 0 if false.
     ///
     /// # Errors
-    /// As for a sum.
+    /// The same as for [`Self::sum`].
     pub fn condition(text: &str) -> Result<Self, String> {
         Parser::read(text, Parser::condition)
     }
@@ -89,12 +88,12 @@ impl Expression {
         &self.text
     }
 
-    /// Names that it reads, each once.
+    /// The distinct variable names, in order of first use.
     pub fn names(&self) -> &[String] {
         &self.names
     }
 
-    /// Value, given that of each name by its place among them. `None` if it does not fit into 64 bits.
+    /// Evaluates the expression. `value_of` takes an index into [`Self::names`]. Returns `None` on overflow.
     pub fn evaluate(&self, value_of: impl Fn(usize) -> i64) -> Option<i64> {
         let mut stack: Vec<i64> = Vec::with_capacity(self.code.len());
         for op in &self.code {
@@ -121,10 +120,10 @@ fn pair(stack: &mut Vec<i64>, of: impl Fn(i64, i64) -> Option<i64>) -> Option<i6
     of(left, right)
 }
 
-/// A text that is being read.
+/// A recursive descent parser.
 struct Parser<'a> {
     text: &'a str,
-    /// Bytes that are read.
+    /// The current byte offset.
     at: usize,
     names: Vec<String>,
     code: Vec<Op>,
@@ -224,7 +223,7 @@ impl<'a> Parser<'a> {
         rest
     }
 
-    /// Reads a sign, if it is next.
+    /// Consumes `sign` if it is the next token.
     fn takes(&mut self, sign: &str) -> bool {
         let is_next = self.rest().starts_with(sign);
         if is_next {
@@ -233,7 +232,7 @@ impl<'a> Parser<'a> {
         is_next
     }
 
-    /// The letters and digits that are next.
+    /// Peeks at the next identifier or number.
     fn word(&mut self) -> &'a str {
         let rest = self.rest();
         let end = rest.find(|c: char| !c.is_ascii_alphanumeric() && c != '_');

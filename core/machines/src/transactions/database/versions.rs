@@ -1,16 +1,16 @@
-//! Versions of items: a transaction reads those of the moment at which it began.
-//!
-//! ```text
-//! commits   1      2      3      4
-//! a         100    .      90     .
-//! b         .      5      .      6        a snapshot of commit 3 has a = 90 and b = 5
-//! ```
-//!
-//! An item that nobody has written has version 0. Versions that no open snapshot can see are dropped.
+//! Multi-version storage (MVCC) for snapshot reads.
 
 use std::collections::BTreeMap;
 
-/// Value of an item, and the commit that wrote it.
+/// A version of an item: its value, and the commit that wrote it.
+///
+/// ```text
+/// commits   1      2      3      4
+/// a         100    .      90     .
+/// b         .      5      .      6        a snapshot of commit 3 has a = 90 and b = 5
+/// ```
+///
+/// An item that was never written has version 0. Versions that no open snapshot can see are discarded.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Version {
     /// Number of the commit, from 1; 0 is the start.
@@ -19,10 +19,10 @@ pub struct Version {
     pub value: i64,
 }
 
-/// All versions that somebody may still read.
+/// The versions that open or future transactions can still read.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(super) struct Versions {
-    /// Values at the start, item by item; they repeat from row to row.
+    /// The initial column values of every row.
     start: Vec<i64>,
     /// Versions of the items that were written, oldest first.
     items: BTreeMap<u32, Vec<Version>>,
@@ -52,7 +52,7 @@ impl Versions {
         self.at(item, u32::MAX)
     }
 
-    /// A commit writes an item. Nobody reads anything older than the commit `oldest` any more.
+    /// Adds a version, and discards those that no snapshot from commit `oldest` on can see.
     pub(super) fn write(&mut self, item: u32, version: Version, oldest: u32) {
         let versions = self.items.entry(item).or_default();
         versions.push(version);

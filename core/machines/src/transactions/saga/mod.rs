@@ -39,10 +39,10 @@ pub use participant::{Command, Effect, Entry, Participant, ParticipantOutput, tr
 #[doc(hidden)]
 pub use crate::deprecated::saga::*;
 
-/// Idempotency key of an order: an order with a known key is a repetition.
+/// The idempotency key of a saga command, by which participants detect duplicates.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Key {
-    /// The saga. The client chooses the number, and uses the same to begin it again.
+    /// The saga ID. The client chooses it, and reuses it when retrying.
     pub saga: u64,
     /// The step, counted from 0.
     pub step: u32,
@@ -51,48 +51,51 @@ pub struct Key {
 /// A step: a participant, an action and its compensation. `C` is a command of the participants.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Step<C> {
-    /// Participant that does it.
+    /// The participant that executes the step.
     pub participant: u32,
-    /// Action.
+    /// The command that performs the step.
     pub action: C,
-    /// Compensation.
+    /// The command that undoes the action.
     pub compensation: C,
-    /// True if it is done at the same time as the step before it, and compensated at the same time as that.
+    /// True if this step runs in parallel with the previous one. Their compensations also run in parallel.
+    #[doc(alias = "parallel")]
     pub joined: bool,
 }
 
-/// Message from the orchestrator to a participant.
+/// A saga command, sent from the orchestrator to a participant.
+#[doc(alias = "Command")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Order<C> {
-    /// Do this action once.
+    /// Executes an action, at most once per key.
     Act {
-        /// Key of the order.
+        /// The idempotency key.
         key: Key,
         /// Action.
         command: C,
     },
-    /// Compensate the action once, if it was done, and refuse it later.
+    /// Undoes the action if it was executed, and makes the participant reject it if it arrives later.
     Compensate {
-        /// Key of the order to compensate.
+        /// The idempotency key of the action to undo.
         key: Key,
         /// Compensation.
         command: C,
     },
 }
 
-/// Message from a participant to the orchestrator.
+/// A participant's reply to a saga command.
+#[doc(alias = "Reply")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Report {
-    /// The action is done.
+    /// The action succeeded.
     Acted(Key),
-    /// The action is not done and never will be.
+    /// The action was rejected, and will never be executed.
     Refused(Key),
     /// The action is compensated.
     Compensated(Key),
 }
 
 impl<C> Order<C> {
-    /// Key of the order.
+    /// The command's idempotency key.
     pub fn key(&self) -> Key {
         match self {
             Self::Act { key, .. } | Self::Compensate { key, .. } => *key,
@@ -101,7 +104,7 @@ impl<C> Order<C> {
 }
 
 impl Report {
-    /// Key of the order that it answers.
+    /// The idempotency key of the command that this reply belongs to.
     pub fn key(self) -> Key {
         match self {
             Self::Acted(key) | Self::Refused(key) | Self::Compensated(key) => key,
@@ -121,14 +124,14 @@ pub enum SagaOutcome {
 /// Answer to the client of a saga.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum SagaReply {
-    /// It has ended.
+    /// The saga completed or was fully compensated.
     Ended(SagaOutcome),
-    /// It was given up during its compensations: some steps are done and others are not.
+    /// A compensation ran out of attempts, so the saga may be partly applied.
     GivenUp,
 }
 
 impl SagaOutcome {
-    /// Safety check: true if the steps, as their participants remember them, are all done or all not, as the outcome says.
+    /// Checks atomicity against the participants' records: every step must be in effect after `Completed`, and none after `Compensated`.
     pub fn agrees_with(self, steps: impl IntoIterator<Item = Option<Effect>>) -> bool {
         let mut done = steps
             .into_iter()

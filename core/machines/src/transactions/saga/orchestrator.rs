@@ -1,16 +1,4 @@
-//! Orchestrator: keeps the phase of each saga, and gives the next order.
-//!
-//! ```text
-//! ACTING 0 --acted--> ACTING 1 --acted--> ... --acted--> COMPLETED
-//!    |                   |  refused, or no answer to many attempts
-//!    v                   v
-//! COMPENSATING 0 <-- COMPENSATING 1 <-- ...        COMPENSATED when none is left
-//! ```
-//!
-//! Joined steps are in progress together. Who of them has answered is not in the log: after a crash all are ordered again, which changes nothing.
-//!
-//! If compensations have a limit, a saga that reaches it is given up: it stays in its phase until a client begins it
-//! again, a late report arrives, or the orchestrator restarts.
+//! The saga orchestrator and its log.
 
 use netsplit_base::machine;
 use netsplit_base::time::Span;
@@ -23,14 +11,14 @@ use std::sync::Arc;
 /// Settings of an orchestrator.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct SagaSettings {
-    /// Wait for the answer to the first attempt; twice as long for each further one. Default: 1 s.
+    /// Timeout of the first attempt. It doubles with each retry, and up to 50% jitter is added. Default: 1 s.
     pub timeout: Span,
-    /// Longest wait. Default: 30 s.
+    /// Maximum timeout, before jitter. Default: 30 s.
     pub longest: Span,
     /// Attempts of an action before the saga is aborted, at least 1. Default: 5.
     pub attempts: u32,
-    /// Attempts of a compensation before the saga is given up and left to an operator. Default: no limit, because a saga
-    /// promises never to leave half a transfer behind.
+    /// Maximum attempts of a compensation before the saga is abandoned to an operator. Default: unlimited, because giving up breaks
+    /// atomicity.
     pub compensations: Option<u32>,
 }
 
@@ -45,17 +33,17 @@ impl Default for SagaSettings {
     }
 }
 
-/// Record of the log. A repetition of the last record has no effect.
+/// A record in the saga log. Repeating a saga's latest record has no effect.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Record<C> {
-    /// A saga begins; no order was given before.
+    /// The saga started. This is logged before its first command is sent.
     Begun {
         /// The saga.
         saga: u64,
         /// Its steps.
         steps: Arc<[Step<C>]>,
     },
-    /// A step is done. The last one ends the saga.
+    /// All steps up to `step` succeeded. The final step completes the saga.
     Done {
         /// The saga.
         saga: u64,
@@ -66,10 +54,10 @@ pub enum Record<C> {
     Aborted {
         /// The saga.
         saga: u64,
-        /// Number of steps, the first ones, to compensate. Zero ends the saga.
+        /// Steps `0..left` must be compensated. Zero ends the saga.
         left: u32,
     },
-    /// A step is compensated. The first one ends the saga.
+    /// All steps from `step` on are compensated. Step 0 ends the saga.
     Compensated {
         /// The saga.
         saga: u64,
@@ -92,7 +80,7 @@ impl<C> Record<C> {
 /// Input of an orchestrator. `T` identifies a request.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Input<C, T> {
-    /// A client begins a saga. If the saga is known already, the client gets its outcome; if it was given up, it is retried.
+    /// Starts a saga. For a known ID, the client receives the existing saga's outcome, and an abandoned saga resumes.
     Begin {
         /// The request.
         request: T,
@@ -101,11 +89,11 @@ pub enum Input<C, T> {
         /// Its steps, at least one.
         steps: Arc<[Step<C>]>,
     },
-    /// A participant reports.
+    /// A participant's reply arrives.
     Received(Report),
     /// The timer of a saga expires.
     TimedOut(u64),
-    /// A saga has taken too long as a whole: it turns back if it is not done.
+    /// A saga's overall deadline expires. It is aborted if it is still executing actions.
     Overdue(u64),
 }
 
@@ -115,14 +103,14 @@ pub type Output<C, T> = machine::Output<Order<C>, Record<C>, u64, T, SagaReply>;
 /// Phase of a saga.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Phase {
-    /// The steps before this one are done; this one is in progress, with those that are joined to it.
+    /// Executing `step` and any steps parallel to it. All earlier steps have succeeded.
     Acting {
         /// The step.
         step: u32,
     },
-    /// The first `left` steps are to be compensated; the compensation of the last of them is in progress, with those that it is joined to.
+    /// Compensating step `left - 1` and any steps parallel to it. Earlier steps follow in reverse order.
     Compensating {
-        /// Number of these steps.
+        /// Number of steps still to compensate.
         left: u32,
     },
     /// The saga has ended.
@@ -134,7 +122,7 @@ pub enum Phase {
 pub struct SagaState {
     /// Phase; `None` if the saga is unknown.
     pub phase: Option<Phase>,
-    /// True if it was given up during its compensations.
+    /// True if the saga was abandoned because a compensation ran out of attempts.
     pub given_up: bool,
 }
 
@@ -145,15 +133,28 @@ struct Saga<C, T> {
     steps: Arc<[Step<C>]>,
     /// Durable, by the log: its phase.
     phase: Phase,
-    /// Volatile: number of attempts of the present order; 0 if the saga was given up.
+    /// Volatile: attempts of the current command; 0 if the saga was abandoned.
     attempt: u32,
-    /// Volatile: steps in progress that have answered, while others have not.
+    /// Volatile: the parallel steps that have already replied.
     answered: BTreeSet<u32>,
     /// Volatile: requests that wait for the outcome.
     requests: Vec<T>,
 }
 
-/// State of an orchestrator.
+/// A saga orchestrator. It logs each saga's progress, and sends its actions and compensations to the participants.
+///
+/// ```text
+/// ACTING 0 --acted--> ACTING 1 --acted--> ... --acted--> COMPLETED
+///    |                   |  rejected, or out of attempts
+///    v                   v
+/// COMPENSATING 0 <-- COMPENSATING 1 <-- ...        COMPENSATED when none is left
+/// ```
+///
+/// Joined steps run in parallel, and their individual replies are not logged. After a crash every parallel step is sent again, which is
+/// safe because steps are idempotent.
+///
+/// A saga whose compensation runs out of attempts is abandoned. It stays in its phase until a client retries it, a late reply arrives, or
+/// the orchestrator restarts.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Orchestrator<C, T> {
     settings: SagaSettings,
@@ -161,7 +162,7 @@ pub struct Orchestrator<C, T> {
 }
 
 impl<C: Clone, T> Orchestrator<C, T> {
-    /// The orchestrator at its start, from the records of its log; appends the orders that continue each unfinished saga.
+    /// Starts the orchestrator from its log, and outputs the commands that resume unfinished sagas.
     pub fn recover(settings: SagaSettings, log: &[Record<C>], out: &mut Vec<Output<C, T>>) -> Self {
         let sagas = BTreeMap::new();
         let mut orchestrator = Self { settings, sagas };
@@ -207,7 +208,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
         }
     }
 
-    /// True if a report answers an order that was given and not answered yet.
+    /// True if `report` replies to an outstanding command.
     pub fn awaits(&self, report: Report) -> bool {
         let saga = self.sagas.get(&report.key().saga);
         saga.is_some_and(|saga| saga.awaits(report))
@@ -218,7 +219,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
         self.sagas.get(&saga).map(|saga| &*saga.steps)
     }
 
-    /// Changes the settings from the next order on.
+    /// Replaces the settings; running timers are unaffected.
     pub fn configure(&mut self, settings: SagaSettings) {
         self.settings = settings;
     }
@@ -247,7 +248,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
 
     fn report(&mut self, report: Report, out: &mut Vec<Output<C, T>>) {
         let Key { saga: id, step } = report.key();
-        // A report about an unknown saga answers an order that was never given. Others are late, or repeated.
+        // Ignore late and duplicate replies, and those for unknown sagas.
         let Some(saga) = self.sagas.get_mut(&id).filter(|saga| saga.awaits(report)) else {
             return;
         };
@@ -264,7 +265,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
                 step: steps.start,
             },
             Report::Acted(_) | Report::Compensated(_) => return,
-            // Of those that are joined to it nobody knows what they have done.
+            // Parallel steps may have executed, so compensate the whole group.
             Report::Refused(_) => Record::Aborted {
                 saga: id,
                 left: if steps.len() == 1 { step } else { steps.end },
@@ -273,7 +274,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
         saga.enter(record, self.settings, out);
     }
 
-    /// Nobody knows what the steps in progress have done, so they are compensated too.
+    /// Aborts a saga. The steps in flight may have executed, so they are compensated too.
     fn turn_back(&mut self, id: u64, out: &mut Vec<Output<C, T>>) {
         if let Some(saga) = self.sagas.get_mut(&id)
             && let Phase::Acting { .. } = saga.phase
@@ -324,7 +325,7 @@ impl<C: Clone, T> Saga<C, T> {
         }
     }
 
-    /// The steps whose orders are given at the same time as that of one of them.
+    /// The group of parallel steps that contains `step`.
     fn joined_to(&self, step: u32) -> Range<u32> {
         let is_joined = |step: u32| self.steps.get(step as usize).is_some_and(|own| own.joined);
         let first = (1..=step).rev().find(|step| !is_joined(*step));
@@ -342,7 +343,7 @@ impl<C: Clone, T> Saga<C, T> {
         }
     }
 
-    /// True if a report answers an order that is given and not answered.
+    /// True if `report` replies to an outstanding command.
     fn awaits(&self, report: Report) -> bool {
         let is_answer = match (self.phase, report) {
             (Phase::Acting { .. }, Report::Acted(_) | Report::Refused(_))
@@ -382,7 +383,7 @@ impl<C: Clone, T> Saga<C, T> {
         }
     }
 
-    /// Gives the orders of the present phase that are not answered, or the answer to the client.
+    /// Sends the outstanding commands of the current phase, or replies to the clients if the saga has ended.
     fn proceed(&mut self, id: u64, settings: SagaSettings, out: &mut Vec<Output<C, T>>) {
         match self.phase {
             Phase::Acting { .. } | Phase::Compensating { .. } => {
@@ -398,7 +399,7 @@ impl<C: Clone, T> Saga<C, T> {
         }
     }
 
-    /// The order for a step in progress.
+    /// The command for a step in progress.
     fn order(&self, key: Key) -> Output<C, T> {
         let step = &self.steps[key.step as usize];
         let message = if let Phase::Acting { .. } = self.phase {
@@ -424,15 +425,15 @@ impl<C: Clone, T> Saga<C, T> {
         self.answer(SagaReply::GivenUp, out);
     }
 
-    /// Repeats what was not answered. Only outputs after a `Persist` in the same step wait for the disk, and the record of the
-    /// order may not be durable yet, so it is persisted again.
+    /// Resends outstanding commands. Their record may not be durable yet, and only outputs after a `Persist` in the same step wait for the
+    /// disk, so the record is persisted again.
     fn repeat(&mut self, id: u64, settings: SagaSettings, out: &mut Vec<Output<C, T>>) {
         self.attempt += 1;
         out.push(Output::Persist(self.last_record(id)));
         self.proceed(id, settings, out);
     }
 
-    /// One more request waits for the outcome.
+    /// Attaches a retried request to the saga, and resumes the saga if it was abandoned.
     fn join(&mut self, id: u64, request: T, settings: SagaSettings, out: &mut Vec<Output<C, T>>) {
         self.requests.push(request);
         match self.phase {
@@ -462,7 +463,7 @@ impl<C: Clone, T> Saga<C, T> {
         }
     }
 
-    /// Doubled with each attempt, with a jitter of up to half, so that sagas do not retry together.
+    /// The retry timer: exponential backoff with up to 50% jitter.
     fn timer(&self, id: u64, settings: SagaSettings) -> Output<C, T> {
         let doublings = (self.attempt - 1).min(32);
         let min = (settings.timeout * (1 << doublings)).min(settings.longest);

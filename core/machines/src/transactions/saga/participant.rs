@@ -1,12 +1,4 @@
-//! Participant: accounts that execute each order once, however often and in whatever order it arrives.
-//!
-//! ```text
-//! remembered for the key    Act                        Compensate
-//! nothing                   do it, or refuse it        note it: the action is refused when it comes
-//! acted                     say so again               make up for it
-//! refused                   say so again               say that it is made up for
-//! compensated               refuse                     say so again
-//! ```
+//! A saga participant that holds accounts.
 
 use netsplit_base::machine;
 
@@ -53,7 +45,7 @@ impl Command {
         }
     }
 
-    /// The account, and what it gets.
+    /// The account and the signed change to its balance.
     pub fn change(self) -> (u32, i64) {
         match self {
             Self::Debit { account, amount } => (account, -i64::from(amount)),
@@ -62,7 +54,7 @@ impl Command {
     }
 }
 
-/// Steps that move money from one account to another, each given with its participant.
+/// The two steps of a money transfer. `from` and `to` are `(participant, account)` pairs.
 pub fn transfer(from: (u32, u32), to: (u32, u32), amount: u32) -> Arc<[Step<Command>]> {
     let debit = Command::Debit {
         account: from.1,
@@ -75,7 +67,7 @@ pub fn transfer(from: (u32, u32), to: (u32, u32), amount: u32) -> Arc<[Step<Comm
     Arc::new([debit.at(from.0), credit.at(to.0)])
 }
 
-/// Effect of an order.
+/// The outcome that a participant has recorded for a step.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Effect {
     /// The action was done.
@@ -89,30 +81,38 @@ pub enum Effect {
 /// Record that a participant persists.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Entry {
-    /// The order.
+    /// The command's idempotency key.
     pub key: Key,
-    /// Effect of the order.
+    /// The outcome of the step.
     pub effect: Effect,
     /// The account.
     pub account: u32,
-    /// Amount added to the account; 0 if an answer is only repeated.
+    /// The change to the balance; 0 if the command had no effect, as for a duplicate.
     pub change: i64,
 }
 
 /// Output of a participant, which has no timers and no clients.
 pub type ParticipantOutput = machine::Output<Report, Entry, (), (), ()>;
 
-/// State of a participant.
+/// A saga participant that holds account balances. It executes each command at most once, despite duplicates and reordering.
+///
+/// ```text
+/// recorded effect    Act                  Compensate
+/// none               execute or reject    record it, so that a late action is rejected
+/// acted              repeat the reply     undo the action
+/// refused            repeat the reply     reply Compensated
+/// compensated        reject               repeat the reply
+/// ```
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Participant {
-    /// Durable, by the log: balance of each account.
+    /// Durable: balance of each account.
     balances: BTreeMap<u32, i64>,
-    /// Durable, by the log: effect of each order.
+    /// Durable: the outcome of each step.
     effects: BTreeMap<Key, Effect>,
 }
 
 impl Participant {
-    /// The participant at its start, from its accounts as opened and the records of its log.
+    /// Starts a participant from its opening balances and its log.
     pub fn recover(opened: &[(u32, i64)], log: &[Entry]) -> Self {
         let mut participant = Self {
             balances: opened.iter().copied().collect(),
@@ -124,10 +124,10 @@ impl Participant {
         participant
     }
 
-    /// Takes an order from the orchestrator and appends the outputs.
+    /// Handles a command from the orchestrator, and appends the outputs.
     ///
-    /// `willing` is false if a reason outside of this machine speaks against an action, such as a limit or a blocked
-    /// customer. Only the first answer counts: the effect of an order is remembered and reported again.
+    /// Pass `willing = false` to reject an action for a business reason, such as a blocked customer. It has no effect on a duplicate, which
+    /// receives the recorded outcome.
     pub fn step(
         &mut self,
         from: u32,
@@ -145,7 +145,7 @@ impl Participant {
             Order::Act { .. } => Report::Refused(key),
             Order::Compensate { .. } => Report::Compensated(key),
         };
-        // A repeated answer waits for the disk too: the first may not have left yet.
+        // A repeated reply also waits for the disk, because the first record may not be durable yet.
         let send = ParticipantOutput::Send { to: from, message };
         out.extend([ParticipantOutput::Persist(entry), send]);
     }
@@ -160,7 +160,7 @@ impl Participant {
         self.balances.values().sum()
     }
 
-    /// Effect of an order, if it has arrived.
+    /// The recorded outcome of a step, or `None` if no command for it has arrived.
     pub fn effect(&self, key: Key) -> Option<Effect> {
         self.effects.get(&key).copied()
     }

@@ -1,14 +1,4 @@
-//! Coordinator: collects votes, decides, and tells the decision until everybody has heard it.
-//!
-//! ```text
-//! VOTING --all yes--> COMMITTING --all done--> ENDED
-//!    |  a no, or no vote in time
-//!    v
-//! ABORTED
-//! ```
-//!
-//! With three phases it is PRECOMMITTING in between, until all are ready or have crashed. Its participants may have settled a
-//! transaction while it was gone, so it may not presume anything, and is ASKING them.
+//! The 2PC and 3PC coordinator.
 
 use netsplit_base::machine;
 
@@ -24,23 +14,23 @@ pub enum CoordinatorRecord<C> {
     Committed {
         /// The transaction.
         transaction: u64,
-        /// The life that began it.
+        /// The coordinator incarnation that started the transaction.
         life: u32,
-        /// Its parts: the participant of each, and what it does.
+        /// The participant and command of each branch.
         parts: Arc<[(u32, C)]>,
     },
-    /// Everybody has heard of it, or it was aborted.
+    /// All participants acknowledged the commit, or a 3PC transaction aborted.
     Ended {
         /// The transaction.
         transaction: u64,
     },
-    /// A transaction of three phases begins.
+    /// A 3PC transaction started.
     Begun {
         /// The transaction.
         transaction: u64,
-        /// The life that begins it.
+        /// The coordinator incarnation that started the transaction.
         life: u32,
-        /// Its parts: the participant of each, and what it does.
+        /// The participant and command of each branch.
         parts: Arc<[(u32, C)]>,
     },
 }
@@ -54,12 +44,12 @@ pub enum CoordinatorInput<C, T> {
         request: T,
         /// Number of the transaction, chosen by the client.
         transaction: u64,
-        /// Its parts, at least one: the participant of each, and what it does.
+        /// The participant and command of each branch. Must not be empty.
         parts: Arc<[(u32, C)]>,
-        /// Phases that it takes.
+        /// The commit protocol.
         phases: Phases,
     },
-    /// A participant answers, or asks.
+    /// A participant's message arrives.
     Received {
         /// The participant.
         from: u32,
@@ -74,18 +64,28 @@ pub enum CoordinatorInput<C, T> {
 pub type CoordinatorOutput<C, T> =
     machine::Output<Order<C>, CoordinatorRecord<C>, u64, T, Decision>;
 
-/// State of a coordinator.
+/// A transaction coordinator. It collects votes, decides, and resends a commit until every participant has acknowledged it.
+///
+/// ```text
+/// VOTING --all yes--> COMMITTING --all done--> ENDED
+///    |  a no, or no vote in time
+///    v
+/// ABORTED
+/// ```
+///
+/// 3PC adds PRECOMMITTING after the vote, until all participants acknowledge or time out. Participants can then decide on their own, so a
+/// restarted coordinator cannot presume abort. It queries them instead (ASKING).
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Coordinator<C, T> {
     patience: Patience,
     life: u32,
-    /// Durable, by the log: those that are committed, and those of three phases. Volatile: all others.
+    /// Committed and 3PC transactions are durable; all others are volatile.
     transactions: BTreeMap<u64, Transaction<C, T>>,
 }
 
 impl<C: Clone, T> Coordinator<C, T> {
-    /// The coordinator at its start, from the records of its log; tells all decisions of which somebody may not have heard. `life`
-    /// counts its starts.
+    /// Starts the coordinator from its log, resends unacknowledged commits, and queries undecided 3PC transactions. `life` is the
+    /// incarnation number, which must increase with each start.
     pub fn recover(
         patience: Patience,
         life: u32,
@@ -110,7 +110,7 @@ impl<C: Clone, T> Coordinator<C, T> {
                     parts,
                 } => {
                     let parts = Arc::clone(parts);
-                    // How many phases it took does not matter any more.
+                    // After the decision, all protocols behave alike.
                     let decided = Transaction::new(*life, parts, Phases::Two, Phase::Committing);
                     transactions.insert(*transaction, decided);
                 }
@@ -148,19 +148,19 @@ impl<C: Clone, T> Coordinator<C, T> {
         }
     }
 
-    /// Phase of a transaction, and the life that began it; `None` if it is unknown.
+    /// The incarnation that started a transaction, and the transaction's phase; `None` if it is unknown.
     pub fn phase(&self, transaction: u64) -> Option<(u32, Phase)> {
         let own = self.transactions.get(&transaction)?;
         Some((own.life, own.phase))
     }
 
-    /// Every transaction that is known, with the life that began it and its phase.
+    /// The ID, coordinator incarnation and phase of every known transaction.
     pub fn phases(&self) -> impl Iterator<Item = (u64, u32, Phase)> + '_ {
         let all = self.transactions.iter();
         all.map(|(id, own)| (*id, own.life, own.phase))
     }
 
-    /// Changes the patience from the next message on.
+    /// Sets the timeouts; running timers are unaffected.
     pub fn configure(&mut self, patience: Patience) {
         self.patience = patience;
     }
@@ -189,24 +189,24 @@ impl<C: Clone, T> Coordinator<C, T> {
     fn hear(&mut self, from: u32, answer: Answer, out: &mut Vec<CoordinatorOutput<C, T>>) {
         let key = answer.key();
         if key.life > self.life {
-            // Another process has taken its place, and knows better.
+            // The transaction belongs to a newer incarnation of the coordinator.
             return;
         }
         let known = self.transactions.get_mut(&key.transaction);
         let Some(own) = known.filter(|own| own.life == key.life) else {
-            // What the log does not know was aborted.
+            // Presumed abort: a transaction that is not in the log was aborted.
             return presume_abort(from, answer, out);
         };
         match own.phase {
             Phase::Voting => match answer {
                 Answer::Yes(_) => own.count_vote(key, self.patience, out),
                 Answer::No(_) => own.abort(key.transaction, out),
-                // It will hear the decision when there is one.
+                // The participant receives the decision once it is made.
                 Answer::Ask(_) | Answer::Done(_) | Answer::Ready(_) => {}
             },
             Phase::PreCommitting => match answer {
                 Answer::Ready(_) => own.count_ready(key, self.patience, out),
-                // They took the coordinator for gone.
+                // The participants timed out and decided without the coordinator.
                 Answer::Done(_) => own.commit(key.transaction, self.patience, out),
                 Answer::No(_) => own.abort(key.transaction, out),
                 Answer::Ask(_) | Answer::Yes(_) => {}
@@ -218,7 +218,7 @@ impl<C: Clone, T> Coordinator<C, T> {
                 Answer::Yes(_) | Answer::Ready(_) => {}
             },
             Phase::Committing => match answer {
-                // Who was cut off may have settled it otherwise: nothing that is said now changes that.
+                // A partitioned 3PC participant may have aborted, and resending cannot change that.
                 Answer::Done(_) | Answer::No(_) => own.count_done(key, out),
                 Answer::Ask(_) | Answer::Yes(_) => own.repeat_commit(from, key, out),
                 Answer::Ready(_) => {}
@@ -243,14 +243,14 @@ impl<C: Clone, T> Coordinator<C, T> {
                 own.tell(id, self.patience, out);
             }
             Phase::Voting | Phase::Asking => own.tell(id, self.patience, out),
-            // Who is not ready has crashed, and will ask.
+            // 3PC assumes that an unresponsive participant has crashed, and will inquire after it restarts.
             Phase::PreCommitting => own.commit(id, self.patience, out),
             Phase::Ended(_) => {}
         }
     }
 }
 
-/// Answers a participant that has promised something for a transaction that is not committed.
+/// Tells a prepared participant to abort a transaction that did not commit.
 fn presume_abort<C, T>(from: u32, answer: Answer, out: &mut Vec<CoordinatorOutput<C, T>>) {
     match answer {
         Answer::Yes(key) | Answer::Ask(key) | Answer::Ready(key) => {

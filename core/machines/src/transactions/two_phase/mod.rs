@@ -56,14 +56,15 @@ pub use transaction::Phase;
 
 use netsplit_base::time::Span;
 
-/// How patient both sides are.
+/// Timeouts and the retry limit of coordinators and participants.
+#[doc(alias = "Timeouts")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Patience {
-    /// Wait for the first answer; twice as long for each further one. Default: 1 s.
+    /// Timeout of the first attempt. It doubles with each retry, and up to 50% jitter is added. Default: 1 s.
     pub timeout: Span,
-    /// Longest wait. Default: 30 s.
+    /// Maximum timeout, before jitter. Default: 30 s.
     pub longest: Span,
-    /// Number of times that votes are asked for before the transaction is aborted, at least once. Default: once.
+    /// Maximum number of `Prepare` attempts before the transaction is aborted, at least 1. Default: 1.
     pub attempts: u32,
 }
 
@@ -78,8 +79,7 @@ impl Default for Patience {
 }
 
 impl Patience {
-    /// The shortest and the longest wait after so many attempts. Spread by half, so that those who failed together do not come back
-    /// together.
+    /// The timeout range of an attempt: exponential backoff with up to 50% jitter.
     #[doc(hidden)]
     pub fn wait(self, attempt: u32) -> (Span, Span) {
         let doublings = attempt.saturating_sub(1).min(32);
@@ -87,7 +87,7 @@ impl Patience {
         (min, min.scaled(1.5))
     }
 
-    /// A wait for longer than a coordinator that is there may be silent: until it gives up on votes, and half a timeout for the way.
+    /// A timeout range that exceeds a live coordinator's longest silence: all its vote timeouts, plus half a timeout for network delay.
     fn outlast(self) -> (Span, Span) {
         let votes = (1..=self.attempts).fold(Span::ZERO, |sum, attempt| sum + self.wait(attempt).1);
         let min = votes + self.timeout.scaled(0.5);
@@ -95,76 +95,83 @@ impl Patience {
     }
 }
 
-/// Number of phases of a commit.
+/// The atomic commit protocol.
+#[doc(alias = "CommitProtocol")]
+#[doc(alias = "2PC")]
+#[doc(alias = "3PC")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Phases {
-    /// Promise, and decision: who has promised waits for the coordinator.
+    /// Two-phase commit (2PC): a prepared participant blocks until the coordinator responds.
     Two,
-    /// The same two, and a participant in doubt also asks the others.
+    /// 2PC with cooperative termination: an in-doubt participant also queries the other participants.
     Cooperative,
-    /// Before the decision everybody hears that all have promised: participants can settle it without the coordinator.
+    /// Three-phase commit (3PC): a pre-commit phase lets the participants decide without the coordinator.
     Three,
 }
 
-/// The participants of a transaction, where they may turn to each other.
+/// The information that a participant needs to run the termination protocol with its peers.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Peers {
-    /// Number of parts.
+    /// Number of branches in the transaction.
     pub parts: u32,
-    /// True if they may decide without the coordinator; otherwise they only tell what they have heard.
+    /// True in 3PC, where participants may decide without the coordinator. Otherwise they only relay a known decision.
     pub decide: bool,
 }
 
-/// One participant's part of a transaction.
+/// The ID of a transaction branch: one participant's part of a transaction.
+#[doc(alias = "BranchId")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Key {
-    /// The transaction. The client chooses the number, and uses the same to begin it again.
+    /// The transaction ID. The client chooses it, and reuses it when retrying.
     pub transaction: u64,
-    /// The life of the coordinator that began it: a transaction that an earlier life left undecided is another one.
+    /// The coordinator incarnation. It distinguishes a retry from an attempt left undecided by a crash.
+    #[doc(alias = "incarnation")]
     pub life: u32,
-    /// The part, from 0.
+    /// The branch index, starting at 0.
     pub part: u32,
 }
 
-/// Message to a participant. `C` is a command of the participants.
+/// A request from the coordinator to a participant. `C` is the participant's command type.
+#[doc(alias = "Request")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Order<C> {
-    /// Can you do this? If so, promise it.
+    /// Asks the participant to prepare a command and vote.
     Prepare {
-        /// The part.
+        /// The branch.
         key: Key,
         /// The command.
         command: C,
-        /// The participants, if they may turn to each other.
+        /// Present if the participants may run a termination protocol.
         peers: Option<Peers>,
     },
-    /// Do what you have promised.
+    /// Commits a prepared branch.
     Commit(Key),
-    /// Forget it.
+    /// Rolls a branch back.
     Abort(Key),
-    /// Everybody has promised: it will be done. Only in three phases.
+    /// Announces that all participants voted yes (3PC only).
     PreCommit(Key),
-    /// The coordinator was gone: what has become of it? Only in three phases.
+    /// A restarted coordinator's query for the outcome of a branch (3PC only).
     Inquire(Key),
 }
 
-/// Message to the coordinator.
+/// A participant's vote, acknowledgement or inquiry to the coordinator.
+#[doc(alias = "Vote")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Answer {
-    /// The part is promised: it can be done whatever happens.
+    /// A yes vote: the branch is durably prepared.
     Yes(Key),
-    /// The part will not be done.
+    /// A no vote, or a report that the branch aborted.
     No(Key),
-    /// The part is done.
+    /// Acknowledges that the branch committed.
     Done(Key),
-    /// Is the transaction of this part committed or aborted?
+    /// An in-doubt participant's request for the decision.
     Ask(Key),
-    /// It is known here that everybody has promised. Only in three phases.
+    /// Acknowledges `PreCommit` (3PC only).
     Ready(Key),
 }
 
 impl<C> Order<C> {
-    /// The part that it is about.
+    /// The branch that this message concerns.
     pub fn key(&self) -> Key {
         match self {
             Self::Prepare { key, .. }
@@ -177,7 +184,7 @@ impl<C> Order<C> {
 }
 
 impl Answer {
-    /// The part that it is about.
+    /// The branch that this message concerns.
     pub fn key(self) -> Key {
         match self {
             Self::Yes(key)
@@ -192,8 +199,8 @@ impl Answer {
 /// Decision on a transaction.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Decision {
-    /// All parts are done.
+    /// Every branch commits.
     Committed,
-    /// None is.
+    /// Every branch rolls back.
     Aborted,
 }

@@ -1,4 +1,4 @@
-//! One transaction, as its coordinator sees it: its phase, and who has not answered in it.
+//! The coordinator's state for one transaction.
 
 use netsplit_base::machine;
 
@@ -10,15 +10,15 @@ use std::sync::Arc;
 /// Phase of a transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Phase {
-    /// Votes are missing.
+    /// Waiting for votes.
     Voting,
-    /// It is committed, and not everybody has heard of it.
+    /// Committed, and waiting for acknowledgements.
     Committing,
-    /// It is over.
+    /// Finished with this decision.
     Ended(Decision),
-    /// All have promised, and not all are ready.
+    /// All participants voted yes, and some have yet to acknowledge `PreCommit` (3PC only).
     PreCommitting,
-    /// It was under way when the coordinator crashed: its participants know what has become of it.
+    /// The coordinator restarted before it decided, and is querying the participants (3PC only).
     Asking,
 }
 
@@ -29,9 +29,9 @@ pub(super) struct Transaction<C, T> {
     parts: Arc<[(u32, C)]>,
     phases: Phases,
     pub(super) phase: Phase,
-    /// Parts that have not answered in this phase.
+    /// The branches that have not responded in this phase.
     missing: BTreeSet<u32>,
-    /// Messages to each of them in this phase.
+    /// Number of attempts in this phase.
     pub(super) attempt: u32,
     /// Requests that wait for the outcome.
     pub(super) requests: Vec<T>,
@@ -58,7 +58,7 @@ impl<C: Clone, T> Transaction<C, T> {
         }
     }
 
-    /// Sends what the phase is about to all that have not answered.
+    /// Sends the current phase's message to every branch that has not responded.
     pub(super) fn tell(
         &mut self,
         id: u64,
@@ -113,7 +113,7 @@ impl<C: Clone, T> Transaction<C, T> {
         self.missing.is_empty()
     }
 
-    /// A part is promised. With the last one the transaction is committed, or about to be.
+    /// Counts a yes vote. The last one starts the commit or pre-commit phase.
     pub(super) fn count_vote(
         &mut self,
         key: Key,
@@ -140,7 +140,7 @@ impl<C: Clone, T> Transaction<C, T> {
         }
     }
 
-    /// A participant has crashed since its promise, and does not know. If nobody does, nothing was done.
+    /// Counts a participant that restarted and is in doubt. If all are, none has committed, so the transaction aborts.
     pub(super) fn count_clueless(&mut self, key: Key, out: &mut Vec<CoordinatorOutput<C, T>>) {
         if self.is_last(key) {
             self.abort(key.transaction, out);
@@ -158,8 +158,7 @@ impl<C: Clone, T> Transaction<C, T> {
         self.enter(Phase::Committing, id, patience, out);
     }
 
-    /// Tells all parts to forget it. Nothing has to be written down: a part that does not hear of it asks. That it has ended spares the next
-    /// life the questions.
+    /// Aborts all branches. Presumed abort needs no log record, but 3PC writes one to avoid querying the participants after a restart.
     pub(super) fn abort(&mut self, id: u64, out: &mut Vec<CoordinatorOutput<C, T>>) {
         self.phase = Phase::Ended(Decision::Aborted);
         out.push(machine::Output::CancelTimer(id));
@@ -174,7 +173,7 @@ impl<C: Clone, T> Transaction<C, T> {
         }
     }
 
-    /// The log says that it is over.
+    /// Replays an `Ended` record.
     pub(super) fn end(&mut self) {
         let decision = match self.phase {
             Phase::Asking => Decision::Aborted,
@@ -195,7 +194,7 @@ impl<C: Clone, T> Transaction<C, T> {
         }
     }
 
-    /// Tells one part again that the transaction is committed, once that is surely on disk.
+    /// Resends `Commit` to one branch, once the commit record is durable.
     pub(super) fn repeat_commit(&self, to: u32, key: Key, out: &mut Vec<CoordinatorOutput<C, T>>) {
         if self.phase == Phase::Committing {
             out.push(machine::Output::Persist(self.committed(key.transaction)));

@@ -1,14 +1,4 @@
-//! A 2PC participant: it holds accounts, each locked by one transaction from prepare to the decision.
-//!
-//! ```text
-//!                    account is free           decision
-//! Prepare --> WAITING ---------> PREPARED ---------------> done, or forgotten
-//!                | Abort            | decision times out: Ask, repeatedly
-//!                v                  | crash: recovers as PREPARED, and reacquires its locks
-//!            forgotten
-//! ```
-//!
-//! In 3PC it also learns that all participants voted yes (PRECOMMITTED), and need not block: see [`termination`].
+//! The 2PC and 3PC participant.
 
 mod termination;
 
@@ -21,7 +11,7 @@ use crate::transactions::saga::Command;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use termination::{Claim, Stance};
 
-/// Part of a transaction at a participant.
+/// A transaction branch: one participant's part of a transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Branch {
     /// Its key.
@@ -30,34 +20,35 @@ pub struct Branch {
     pub coordinator: u32,
     /// The command.
     pub command: Command,
-    /// The participants of the transaction, if they may turn to each other.
+    /// Present if the participants may run a termination protocol.
     pub peers: Option<Peers>,
 }
 
 impl Branch {
-    /// The owner of the lock on its account: the transaction, and the life of the coordinator that began it.
+    /// The lock owner: the transaction ID and the coordinator incarnation.
     fn holder(&self) -> (u64, u32) {
         (self.key.transaction, self.key.life)
     }
 }
 
-/// State of a part.
+/// The state of a transaction branch.
+#[doc(alias = "BranchState")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Turn {
-    /// It is promised: it may be committed or aborted, and nobody here knows which.
+    /// The participant voted yes, and is in doubt until it learns the decision.
     Prepared,
-    /// It is done.
+    /// The branch committed.
     Committed,
-    /// It is forgotten.
+    /// The branch rolled back.
     Aborted,
-    /// It is promised, and everybody else has promised too.
+    /// The branch is prepared, and all participants are known to have voted yes (3PC only).
     PreCommitted,
 }
 
 /// Record that a participant persists.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct BranchRecord {
-    /// The part.
+    /// The branch.
     pub branch: Branch,
     /// Its new state.
     pub turn: Turn,
@@ -66,18 +57,18 @@ pub struct BranchRecord {
 /// Input of a participant.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum ParticipantInput {
-    /// The coordinator orders something.
+    /// A request from the coordinator arrives.
     Received {
         /// The coordinator.
         from: u32,
-        /// The order.
+        /// The request.
         order: Order<Command>,
-        /// False if a reason outside of this machine speaks against it, such as a blocked customer.
+        /// False to vote no for a business reason, such as a blocked customer.
         willing: bool,
     },
-    /// Another participant of the same transaction says something.
+    /// A termination protocol message from another participant arrives.
     Heard(PeerMessage),
-    /// A part has been in doubt for long.
+    /// The timer of an in-doubt branch expires.
     TimedOut(Key),
 }
 
@@ -86,27 +77,27 @@ pub enum ParticipantInput {
 pub enum ParticipantMessage {
     /// To a coordinator.
     Answer(Answer),
-    /// To another participant, which is known by its part of the transaction.
+    /// To another participant, addressed by its branch index.
     Peer(PeerMessage),
 }
 
 /// Output of a participant, which has no clients.
 pub type ParticipantOutput = machine::Output<ParticipantMessage, BranchRecord, Key, (), ()>;
 
-/// A part that is promised.
+/// A prepared, in-doubt branch.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Doubt {
     branch: Branch,
-    /// Durable, by the log: everybody has promised.
+    /// Durable: true if the branch is pre-committed.
     ready: bool,
-    /// Volatile: what is done when the decision does not come.
+    /// Volatile: the action to take when the decision times out.
     stance: Stance,
-    /// Volatile: the last claim to decide in place of the coordinator.
+    /// Volatile: the highest ballot of a backup coordinator.
     claim: Claim,
 }
 
 impl Turn {
-    /// The state of a part that is promised: everybody else has promised too if it is ready.
+    /// `PreCommitted` if `ready`, otherwise `Prepared`.
     fn promised(ready: bool) -> Self {
         if ready {
             Self::PreCommitted
@@ -119,27 +110,37 @@ impl Turn {
 /// A lock on an account.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Lock {
-    /// The transaction that holds it, and the life of its coordinator.
+    /// The holder's transaction ID and coordinator incarnation.
     holder: (u64, u32),
-    /// Its parts that are promised.
+    /// The holder's prepared branches.
     promised: BTreeSet<Key>,
-    /// Others that need the account, with their willingness.
+    /// Queued branches, each with its `willing` flag.
     waiting: VecDeque<(Branch, bool)>,
 }
 
-/// State of a participant.
+/// A 2PC participant: it holds accounts, each locked by one transaction from prepare to the decision.
+///
+/// ```text
+///                    account is free           decision
+/// Prepare --> WAITING ---------> PREPARED ---------------> COMMITTED or ABORTED
+///                | Abort            | decision times out: Ask, repeatedly
+///                v                  | crash: recovers as PREPARED, and reacquires its locks
+///             ABORTED
+/// ```
+///
+/// In 3PC it also learns that all participants voted yes (PRECOMMITTED), and need not block: see [`PeerWord`].
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Participant {
     patience: Patience,
-    /// Durable, by the log: balance of each account.
+    /// Durable: balance of each account.
     balances: BTreeMap<u32, i64>,
-    /// By the log: parts that are promised.
+    /// Durable: the prepared branches.
     prepared: BTreeMap<Key, Doubt>,
-    /// Durable, by the log: parts that are done.
+    /// Durable: the committed branches.
     done: BTreeMap<Key, Branch>,
-    /// Durable, by the log: parts that were forgotten, where others may ask for them.
+    /// Durable: the aborted branches that peers may ask about.
     forgotten: BTreeSet<Key>,
-    /// Follows from what is promised, but for those that wait.
+    /// Holders are rebuilt from the prepared branches; wait queues are volatile.
     locks: BTreeMap<u32, Lock>,
     /// Volatile: the account that each part waits for.
     waiting: BTreeMap<Key, u32>,
@@ -148,8 +149,7 @@ pub struct Participant {
 }
 
 impl Participant {
-    /// The participant at its start, from its accounts as opened and the records of its log. It asks what has become of all that it has
-    /// promised.
+    /// Starts a participant from its opening balances and its log, and requests the decision for every in-doubt branch.
     pub fn recover(
         patience: Patience,
         opened: &[(u32, i64)],
@@ -203,7 +203,7 @@ impl Participant {
         }
     }
 
-    /// Changes the patience from the next wait on.
+    /// Sets the timeouts; running timers are unaffected.
     pub fn configure(&mut self, patience: Patience) {
         self.patience = patience;
     }
@@ -218,17 +218,17 @@ impl Participant {
         self.total
     }
 
-    /// Parts that are in doubt.
+    /// The prepared branches whose decision is not known here.
     pub fn in_doubt(&self) -> impl ExactSizeIterator<Item = Key> + '_ {
         self.prepared.keys().copied()
     }
 
-    /// True if a part is done.
+    /// True if the branch has committed.
     pub fn is_done(&self, key: Key) -> bool {
         self.done.contains_key(&key)
     }
 
-    /// Promises a part, waits for its account, or refuses it.
+    /// Votes on a branch, or queues it until its account is unlocked.
     fn prepare(&mut self, branch: Branch, willing: bool, out: &mut Vec<ParticipantOutput>) {
         let Branch { key, command, .. } = branch;
         match self.decision(key) {
@@ -255,7 +255,7 @@ impl Participant {
         } = branch;
         let promised = self.prepared.get(&key).map(|doubt| doubt.ready);
         if promised.is_some() || willing && self.covers(branch.command) {
-            // Once more, if it was promised before: the first record may not be on disk yet.
+            // Persist again for a duplicate, because the first record may not be durable yet.
             let turn = Turn::promised(promised.unwrap_or_default());
             self.persist(branch, turn, out);
             out.push(answer(coordinator, Answer::Yes(key)));
@@ -267,7 +267,7 @@ impl Participant {
         }
     }
 
-    /// True if the account exists and covers a debit, whatever else is promised on it.
+    /// True if the account exists, and its balance covers this command and all prepared debits.
     fn covers(&self, command: Command) -> bool {
         let (account, change) = command.change();
         let lock = self.locks.get(&account);
@@ -284,14 +284,14 @@ impl Participant {
     fn commit(&mut self, from: u32, key: Key, out: &mut Vec<ParticipantOutput>) {
         let promised = self.prepared.get(&key).map(|doubt| doubt.branch);
         let Some(branch) = promised.or_else(|| self.done.get(&key).copied()) else {
-            // It was settled without the coordinator, and otherwise.
+            // The participants may have aborted without the coordinator.
             if self.forgotten.contains(&key) {
                 out.push(answer(from, Answer::No(key)));
             }
             return;
         };
         out.push(machine::Output::CancelTimer(key));
-        // Once more, if it was done before: the first record may not be on disk yet.
+        // Persist again for a duplicate, because the first record may not be durable yet.
         self.persist(branch, Turn::Committed, out);
         out.push(answer(from, Answer::Done(key)));
         self.go_on(branch, out);
@@ -321,7 +321,7 @@ impl Participant {
         }
     }
 
-    /// The next transaction in line gets the account of a part that is over, if it is free now.
+    /// Passes a finished branch's account lock to the next waiting transaction, if the lock is now free.
     fn go_on(&mut self, over: Branch, out: &mut Vec<ParticipantOutput>) {
         let (account, _) = over.command.change();
         while let Some(lock) = self.locks.get_mut(&account)

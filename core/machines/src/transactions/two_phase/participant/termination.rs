@@ -1,18 +1,4 @@
-//! Termination: participants that have waited too long for a decision make one, in transactions of three phases.
-//!
-//! ```text
-//! whose time runs out first         the others
-//!   | Follow: I am ready ------------->|       or not: all are as it is, so that whoever comes next decides the same
-//!   |<----------------------- Follows -|       who is silent for long has crashed
-//!   | Decided: committed ------------->|       aborted, if it was not ready
-//! ```
-//!
-//! Who is ready knows that everybody has promised; who is not knows that nobody has committed: the coordinator does so only when all that
-//! have not crashed are ready. A participant that has crashed since its promise may have missed the end of it: it takes part in
-//! no decision, and asks until somebody knows.
-//!
-//! Source: Skeen 1981, "Nonblocking commit protocols", section 6. There the processes stand in line to decide; here a later claim counts
-//! more than an earlier one, as a ballot does.
+//! The termination protocol, which resolves in-doubt branches without the coordinator.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -26,48 +12,63 @@ use crate::transactions::two_phase::{Answer, Decision, Key, Patience};
 /// Message between two participants of a transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct PeerMessage {
-    /// The part of the receiver.
+    /// The receiver's branch.
     pub key: Key,
-    /// The part of the sender.
+    /// The sender's branch index.
     pub from: u32,
     /// Its content.
     pub word: PeerWord,
 }
 
-/// Content of such a message.
+/// The payload of a termination protocol message, by which participants resolve a transaction without the coordinator.
+///
+/// ```text
+/// backup coordinator               other participants
+///   | Follow: pre-committed or not --->|    adopt that state, so that a later backup decides the same
+///   |<----------------------- Follows -|    a participant that times out is assumed to have crashed
+///   | Decided ------------------------>|    commit if pre-committed, otherwise abort
+/// ```
+///
+/// In 3PC, the first participant to time out becomes the backup coordinator. If it is pre-committed, all participants voted yes. If it is
+/// not, none has committed, because the coordinator commits only after every live participant is pre-committed. A participant that
+/// restarted after voting may have missed the decision, so it never takes over, and polls until it learns the outcome.
+///
+/// Source: Skeen 1981, "Nonblocking commit protocols", section 6. The paper ranks the backups in a fixed order; here the highest ballot
+/// wins.
+#[doc(alias = "termination")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum PeerWord {
-    /// I am about to decide: be as I am.
+    /// A backup coordinator's request to adopt its state before it decides.
     Follow {
-        /// Number of the claim: the higher one counts, and among equal ones that of the lower part.
+        /// The backup's ballot. The higher round wins, and the lower branch index breaks ties.
         round: u32,
-        /// True if everybody has promised.
+        /// True if the backup is pre-committed.
         ready: bool,
     },
-    /// I am.
+    /// Acknowledges `Follow`.
     Follows,
-    /// It is settled.
+    /// Announces the decision.
     Decided(Decision),
-    /// Do you know the decision?
+    /// Requests the decision, if the receiver knows it.
     Asks,
 }
 
-/// A claim to decide: its round, and the part of who makes it.
+/// A backup coordinator's ballot: its round and branch index.
 pub(super) type Claim = (u32, Reverse<u32>);
 
-/// The conduct of a participant when the decision on a part does not come.
+/// The action that a participant takes when the decision times out.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) enum Stance {
-    /// It asks who may know it, and has done so that many times.
+    /// Polls for the decision. Counts the attempts so far.
     Ask(u32),
-    /// It decides in place of the coordinator.
+    /// Becomes the backup coordinator.
     TakeOver,
-    /// It is about to decide, and waits for these parts to follow.
+    /// Acts as backup coordinator, and awaits acknowledgements from these branches.
     Lead(BTreeSet<u32>),
 }
 
 impl Stance {
-    /// The stance on a part that has just been promised.
+    /// The initial action for a newly prepared branch.
     pub(super) fn of(branch: &Branch) -> Self {
         if branch.peers.is_some_and(|peers| peers.decide) {
             Self::TakeOver
@@ -76,7 +77,7 @@ impl Stance {
         }
     }
 
-    /// The shortest and the longest wait.
+    /// The timeout range.
     pub(super) fn wait(&self, patience: Patience) -> (Span, Span) {
         match self {
             Self::Ask(asked) => patience.wait(asked + 1),
@@ -87,7 +88,7 @@ impl Stance {
 }
 
 impl Participant {
-    /// The outcome of a part, as far as it is settled and remembered.
+    /// The recorded decision for a branch, if any. Aborts are recorded only for prepared branches that have peers.
     pub fn decision(&self, key: Key) -> Option<Decision> {
         if self.is_done(key) {
             Some(Decision::Committed)
@@ -98,7 +99,7 @@ impl Participant {
         }
     }
 
-    /// A part has been in doubt for long.
+    /// Handles the timeout of an in-doubt branch.
     pub(super) fn time_out(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
         match self.prepared.get(&key).map(|doubt| &doubt.stance) {
             Some(Stance::Ask(_)) => self.ask(key, out),
@@ -108,7 +109,7 @@ impl Participant {
         }
     }
 
-    /// Asks everybody who may know the decision on a part.
+    /// Requests the decision from the coordinator and any peers.
     pub(super) fn ask(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
         let Some(doubt) = self.prepared.get_mut(&key) else {
             return;
@@ -123,10 +124,10 @@ impl Participant {
         self.wait(key, out);
     }
 
-    /// The coordinator says that everybody has promised.
+    /// Handles the coordinator's `PreCommit`.
     pub(super) fn pre_commit(&mut self, from: u32, key: Key, out: &mut Vec<ParticipantOutput>) {
         match self.prepared.get(&key) {
-            // It was taken for gone, and comes too late.
+            // Too late: this participant has already taken over as backup coordinator.
             Some(doubt) if matches!(doubt.stance, Stance::Lead(_)) => {}
             Some(doubt) => {
                 self.persist(doubt.branch, Turn::PreCommitted, out);
@@ -137,17 +138,17 @@ impl Participant {
         }
     }
 
-    /// Tells a coordinator that was gone what has become of a part.
+    /// Reports the state of a branch to the coordinator.
     pub(super) fn inform(&mut self, from: u32, key: Key, out: &mut Vec<ParticipantOutput>) {
         let says = match self.decision(key) {
             Some(Decision::Committed) => Answer::Done(key),
             Some(Decision::Aborted) => Answer::No(key),
             None => match self.prepared.get(&key).map(|doubt| &doubt.stance) {
                 Some(Stance::Ask(_)) => Answer::Ask(key),
-                // It will be settled soon, whatever the coordinator thinks.
+                // The termination protocol will decide this branch.
                 Some(Stance::TakeOver | Stance::Lead(_)) => return,
                 None => {
-                    // It has promised nothing, and will not.
+                    // The branch is not prepared. Remove it from any lock queue.
                     self.abort(key, out);
                     Answer::No(key)
                 }
@@ -156,7 +157,7 @@ impl Participant {
         out.push(answer(from, says));
     }
 
-    /// Another participant of the transaction says something.
+    /// Handles a message from another participant.
     pub(super) fn hear(&mut self, message: PeerMessage, out: &mut Vec<ParticipantOutput>) {
         let PeerMessage { key, from, word } = message;
         match word {
@@ -173,7 +174,7 @@ impl Participant {
         }
     }
 
-    /// Claims to decide. Before it does, all must be as it is: else the next one could decide otherwise, if this one crashes.
+    /// Becomes the backup coordinator. Peers must adopt its state before it decides, so that a successor would decide the same.
     fn take_over(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
         let Some(doubt) = self.prepared.get_mut(&key) else {
             return;
@@ -186,7 +187,7 @@ impl Participant {
         self.wait(key, out);
     }
 
-    /// Another participant is about to decide.
+    /// Adopts the state of a backup coordinator with a higher ballot.
     fn follow(&mut self, key: Key, claim: Claim, ready: bool, out: &mut Vec<ParticipantOutput>) {
         let (_, Reverse(from)) = claim;
         let says = if let Some(decision) = self.decision(key) {
@@ -204,7 +205,7 @@ impl Participant {
             self.wait(key, out);
             PeerWord::Follows
         } else {
-            // It has promised nothing, and will not.
+            // The branch is not prepared. Remove it from any lock queue.
             self.abort(key, out);
             PeerWord::Follows
         };
@@ -222,7 +223,7 @@ impl Participant {
         }
     }
 
-    /// All that have not crashed are as this one is.
+    /// Decides as backup coordinator, once all live peers have adopted its state.
     fn decide(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
         let decision = match self.prepared.get(&key) {
             Some(doubt) if doubt.ready => Decision::Committed,
@@ -231,7 +232,7 @@ impl Participant {
         self.settle(key, decision, out);
     }
 
-    /// Carries out a decision of the participants. Who leads tells the others.
+    /// Applies a decision of the termination protocol. The backup coordinator also broadcasts it.
     fn settle(&mut self, key: Key, decision: Decision, out: &mut Vec<ParticipantOutput>) {
         let Some(doubt) = self.prepared.get(&key) else {
             return;
@@ -248,7 +249,7 @@ impl Participant {
     }
 }
 
-/// The other parts of a transaction, if its participants may turn to each other.
+/// The indices of the other branches; empty without a termination protocol.
 fn others(branch: &Branch) -> impl Iterator<Item = u32> + use<> {
     let own = branch.key.part;
     (0..branch.peers.map_or(0, |peers| peers.parts)).filter(move |part| *part != own)
