@@ -9,8 +9,7 @@ use crate::panel::Mark;
 pub struct Frame {
     /// The moment, in seconds since the start of the run.
     pub at: f64,
-    /// Length, in seconds, of the window before the moment over which rates and shares of time are measured; all of its bins
-    /// have ended.
+    /// Length in seconds of the trailing window over which rates and utilisation are measured. It covers only completed time bins.
     pub window: f64,
     /// Each process, in the order of the topology.
     pub processes: Vec<ProcessFrame>,
@@ -20,7 +19,7 @@ pub struct Frame {
     pub messages: Vec<Flight>,
     /// Indices of the faults that are active, in the order of the scenario.
     pub faults: Vec<u32>,
-    /// Indices of the links that are cut within a node; for those between nodes, their routes say how many.
+    /// Indices of the partitioned links within a node. [`RouteFrame::cut`] covers the links between nodes.
     pub cut: Vec<u32>,
 }
 
@@ -29,17 +28,17 @@ pub struct Frame {
 pub struct ProcessFrame {
     /// `up`, `paused`, `crashed`, `host down`.
     pub status: String,
-    /// Requests that hold a slot.
+    /// Number of running requests.
     pub busy: u32,
-    /// Requests that wait for a slot.
+    /// Number of queued requests.
     pub queued: u32,
-    /// Share of the slots that held a request, from 0 to 1, over the window; 0 where slots are without limit.
+    /// Mean fraction of busy workers over the window, from 0 to 1; 0 without a concurrency limit.
     pub utilisation: f64,
     /// Values that its machine reports, for the inspector.
     pub rows: Vec<Row>,
-    /// Mark that sets it apart from the other processes of its node.
+    /// A badge that distinguishes the process from its node's other replicas.
     pub mark: Option<Mark>,
-    /// Effects of faults on it while it keeps working.
+    /// The faults that degrade the process without stopping it.
     pub impairments: Vec<Impairment>,
 }
 
@@ -71,22 +70,22 @@ pub enum Kind {
 pub struct Row {
     /// Name of the value.
     pub label: String,
-    /// Its value, as people read it.
+    /// The value, formatted for display.
     pub value: String,
 }
 
 /// A route at one moment, over the window before it.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct RouteFrame {
-    /// Attempts a second; on a route between machines, messages.
+    /// Attempts per second, or messages per second on a route between protocol state machines.
     pub rate: f64,
-    /// Share of the ended attempts that failed, from 0 to 1.
+    /// Fraction of completed attempts that failed, from 0 to 1.
     pub failed: f64,
-    /// Share of its links that are cut, from 0 to 1.
+    /// Fraction of the route's links that are partitioned, from 0 to 1.
     pub cut: f64,
-    /// The state of its callers that matters most.
+    /// A badge for the most significant state among the route's callers.
     pub mark: Option<Mark>,
-    /// Effects of faults on its links, each as on the worst link.
+    /// The faults that degrade the route, each as measured on its worst link.
     pub impairments: Vec<Impairment>,
 }
 
@@ -95,11 +94,11 @@ pub struct RouteFrame {
 pub struct Flight {
     /// Index of the link in the topology.
     pub link: u32,
-    /// Share of the way that it has travelled, from 0 to 1.
+    /// Fraction of the link travelled, from 0 to 1.
     pub progress: f64,
     /// `read`, `write`, `success`, `failure`.
     pub kind: String,
-    /// The request of a client that it is about.
+    /// The client request that the message belongs to.
     pub request: u32,
     /// Attempt of the call that it belongs to, from 1.
     pub attempt: u16,

@@ -3,8 +3,8 @@
 //! A machine is a plain value. A step takes an input and the local time and returns outputs, in order. It holds no clock,
 //! no random state and no connection, so a simulation, a model checker and a service can all drive the same code.
 //!
-//! One rule binds the driver: within the outputs of one step, an [`Output::Send`] or [`Output::Reply`] that follows an
-//! [`Output::Persist`] leaves only when the persisted record is durable.
+//! The driver must follow one durability rule: an [`Output::Send`] or [`Output::Reply`] that follows an [`Output::Persist`] in the same
+//! step is sent only once that record is durable.
 
 use crate::time::Span;
 
@@ -19,7 +19,7 @@ pub enum Output<M, P, T, R, V> {
         /// The message.
         message: M,
     },
-    /// Make this durable.
+    /// Write a record to stable storage.
     Persist(P),
     /// Start or restart a timer. The driver draws the duration from the range.
     SetTimer {
@@ -42,7 +42,7 @@ pub enum Output<M, P, T, R, V> {
 }
 
 impl<M, P, T, R, V> Output<M, P, T, R, V> {
-    /// Starts or restarts a timer that ends after exactly that time.
+    /// Starts or restarts a timer with a fixed duration.
     pub fn timer(timer: T, span: Span) -> Self {
         Self::SetTimer {
             timer,

@@ -1,7 +1,7 @@
 //! Sorting, compiled once.
 //!
-//! The sort of the standard library is compiled anew for every type and every comparison, five kilobytes of program each
-//! time. It is the right one for long lists; lists of at most some thousands of entries are sorted here.
+//! The standard library's sort is monomorphised for every type and comparator, at about 5 KB of code each. These functions share one
+//! instance. Use them for lists of up to a few thousand items, and the standard sort for longer ones.
 
 use std::cmp::Ordering;
 
@@ -34,7 +34,7 @@ pub fn by<T>(items: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
     }
 }
 
-/// For each place of the sorted list, the present place of its item.
+/// The sorting permutation: the current index of the item at each sorted position.
 fn order(count: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
     let mut order: Vec<usize> = (0..count).collect();
     order.sort_by(|one, other| compare(*one, *other));

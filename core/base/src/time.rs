@@ -19,7 +19,8 @@ pub const SECOND: u64 = 1_000_000_000;
 )]
 pub struct Instant(pub u64);
 
-/// A length of simulated time, in nanoseconds.
+/// A duration of simulated time, in nanoseconds.
+#[doc(alias = "Duration")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug)]
 pub struct Span(pub u64);
 
@@ -29,7 +30,7 @@ impl Instant {
     /// Later than every event: "not yet".
     pub const NEVER: Self = Self(u64::MAX);
 
-    /// Seconds since the start, for charts and sentences; never for ordering.
+    /// Seconds since the start, for display; never for ordering.
     pub fn as_secs(self) -> f64 {
         self.0 as f64 / SECOND as f64
     }
@@ -70,12 +71,12 @@ impl Span {
         Self(nearest(seconds * SECOND as f64))
     }
 
-    /// Seconds, for charts and sentences; never for ordering.
+    /// Seconds, for display; never for ordering.
     pub fn as_secs(self) -> f64 {
         self.0 as f64 / SECOND as f64
     }
 
-    /// Milliseconds, for charts and sentences.
+    /// Milliseconds, for display.
     pub fn as_millis(self) -> f64 {
         self.0 as f64 / 1e6
     }

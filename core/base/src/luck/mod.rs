@@ -33,7 +33,7 @@ pub struct Seed(pub u64);
 
 /// Source of a draw: the hash of a named path such as `orders/2`.
 ///
-/// It is named, never numbered, so that inserting another node before it leaves its luck unchanged.
+/// Entities are identified by name, so inserting another node does not change their random values.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Entity(u64);
 
@@ -99,7 +99,7 @@ pub enum Purpose {
     Kind = 18,
     /// Length of a period of uptime or downtime under random outages.
     Outage = 19,
-    /// Failure that a handler brings about.
+    /// A failure injected by a handler.
     Fail = 20,
     /// Refusal of a call by a limit.
     Limit = 21,
@@ -109,7 +109,7 @@ pub enum Purpose {
     Placement = 23,
     /// Time that a process takes to start.
     Boot = 24,
-    /// Member of a group that is asked next.
+    /// The next probe target of a failure detector.
     Probe = 25,
     /// Arm of a weighted branch in a handler.
     Branch = 40,
@@ -131,34 +131,34 @@ impl DrawKey {
 
     /// One leg of one attempt of a call.
     ///
-    /// Attempt and leg flip bits of the fortune; another fortune that differs in just those bits is as unlikely as any
-    /// other coincidence among 2^64.
+    /// The attempt and leg are XOR-ed into the request's key. A resulting collision is as unlikely as any other 64-bit collision.
     pub const fn leg(fortune: Fortune, attempt: u16, leg: u16) -> Self {
         Self(fortune.0 ^ (attempt as u64) << 48 ^ (leg as u64) << 32)
     }
 }
 
-/// Luck of one request, or of one call that it causes: the same under every design.
+/// The random key of a request or of one of its calls. It is the same in every design (common random numbers).
 ///
-/// It derives from names and places, never from the order of events, so a request that takes another path through the
-/// system keeps its luck on the parts that both paths share.
+/// It derives from names and positions, never from event order. A request that takes a different path therefore keeps its random values on
+/// the parts that both paths share.
+#[doc(alias = "RandomKey")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 // Four-byte alignment lets a packet and the tag of its event fit into 48 bytes.
 #[repr(C, packed(4))]
 pub struct Fortune(u64);
 
 impl Fortune {
-    /// The n-th request of a user of a client.
+    /// The key of a user's n-th request.
     pub const fn of_request(client: Entity, user: u32, ordinal: u32) -> Self {
         Self(mixed(client.0 ^ ((user as u64) << 32 | ordinal as u64)))
     }
 
-    /// The fortune as a number that identifies the request or call.
+    /// The key as an integer that identifies the request or call.
     pub const fn as_u64(self) -> u64 {
         self.0
     }
 
-    /// Fortune of the call that this request or call makes along a route at a place in its handler.
+    /// Derives the key of a nested call from its route and its position in the handler.
     #[must_use]
     pub const fn call(self, route: Entity, place: u64) -> Self {
         Self(mixed(self.0 ^ route.0.rotate_left(17)).wrapping_add(mixed(place)))
@@ -174,14 +174,16 @@ pub const fn mixed(word: u64) -> u64 {
     word ^ (word >> 31)
 }
 
-/// Source of all draws of a run. It has no state, so a copy draws the same.
+/// A seeded, counter-based random number generator. It has no mutable state, so copies produce the same draws.
+#[doc(alias = "Rng")]
+#[doc(alias = "random")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Luck {
     seed: Seed,
 }
 
 impl Luck {
-    /// The luck of the run with this seed.
+    /// Creates the generator for a seed.
     pub const fn new(seed: Seed) -> Self {
         Self { seed }
     }
@@ -196,14 +198,14 @@ impl Luck {
     }
 }
 
-/// One outcome: two independent words of 64 bits.
+/// A random draw: two independent 64-bit words.
 ///
 /// All methods read the first word, except [`second`](Self::second), which reads the other, and
 /// [`two_below`](Self::two_below), which reads both. They are views of one outcome and not independent: one draw decides
 /// one thing.
 ///
 /// Only the inputs are kept, and the words are computed when one is read: most draws are offered and never read, such as
-/// the luck of a message on a link with a constant latency.
+/// the draw for a message on a link with a constant latency.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Draw {
     key: [u64; 2],

@@ -1,4 +1,4 @@
-//! Standard normal law: quantile, distribution function and density.
+//! Standard normal distribution: quantile, distribution function and density.
 //!
 //! The quantile is Wichura, "Algorithm AS241: the percentage points of the normal distribution"
 //! (Applied Statistics 37, 1988), routine PPND16: about one part in 10^16. Unlike Box-Muller and the ziggurat, it maps

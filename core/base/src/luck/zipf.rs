@@ -1,8 +1,4 @@
-//! Keys of unequal popularity: Zipf's law over `0..n`, key 0 the most popular.
-//!
-//! Key k has weight 1 / (k + 1)^s. Inverting a table of cumulative weights is exact for every exponent, 0 and 1 included,
-//! with one uniform per key; the usual rejection needs several. The guide table (Chen and Asau, "On generating random
-//! variates from an empirical distribution", 1974) makes the search constant on average.
+//! The Zipf distribution.
 
 use std::sync::Arc;
 
@@ -12,7 +8,11 @@ const MOST_KEYS: u32 = 1_000_000;
 /// Largest exponent; beyond it nearly every request goes to one key.
 const STEEPEST: f64 = 10.0;
 
-/// A Zipf law with its tables, which clones share.
+/// A Zipf distribution over the keys `0..n`, where key 0 is the most popular. Clones share the lookup tables.
+///
+/// Key k has weight 1 / (k + 1)^s. Inverting a table of cumulative weights is exact for every exponent, 0 and 1 included,
+/// with one uniform per key; the usual rejection needs several. The guide table (Chen and Asau, "On generating random
+/// variates from an empirical distribution", 1974) makes the search constant on average.
 #[derive(Clone, Debug)]
 pub struct Zipf {
     /// Cumulative probability of each key.
@@ -22,11 +22,11 @@ pub struct Zipf {
 }
 
 impl Zipf {
-    /// The law over `n` keys with exponent `s`: 0 is uniform, 0.99 is the value of the YCSB benchmark.
+    /// Creates a distribution over `n` keys with exponent `s`: 0 is uniform, and the YCSB benchmark uses 0.99.
     ///
     /// # Errors
     ///
-    /// One sentence when `n` is outside 1 to 1,000,000 or `s` outside 0 to 10.
+    /// Returns a message if `n` is outside 1 to 1,000,000, or `s` is outside 0 to 10.
     pub fn new(n: u32, s: f64) -> Result<Self, String> {
         if n == 0 || n > MOST_KEYS {
             return Err(format!("expected 1 to {MOST_KEYS} keys, found {n}"));

@@ -1,4 +1,4 @@
-//! Code shared by all declared types, over data: compiled once, not once for each type.
+//! The data-driven code behind all declared types, compiled once instead of once per type.
 
 use serde_json::{Map, Value, json};
 
@@ -27,7 +27,7 @@ pub struct Declaration {
 /// A range without bounds.
 pub const ANY: (f64, f64) = (f64::NEG_INFINITY, f64::INFINITY);
 
-/// A value of any declared type, without its type.
+/// A type-erased [`Field`].
 pub trait Held {
     /// See [`Field::write`].
     fn written(&self) -> Value;
@@ -167,7 +167,7 @@ pub fn find(declared: &[Declaration], held: &[&dyn Held], path: &[&str]) -> Opti
     held.get(index)?.found(rest)
 }
 
-/// Every parameter of these fields and below them, with its path; groups stand before what they hold.
+/// Every parameter of these fields and below them, with its path; a group precedes its fields.
 pub fn list(
     declared: &[Declaration],
     held: &[&dyn Held],

@@ -11,10 +11,10 @@ use super::{Bytes, Declaration, Issues, Kind, Money, Param, Path, Rate, Share};
 use crate::luck::Distribution;
 use crate::time::Span;
 
-/// The field in which a document names its schema, for the editor that it is written with.
+/// The key with which a document tells editors its JSON Schema.
 pub const SCHEMA: &str = "$schema";
 
-/// A value that can stand in a scenario.
+/// A type that can be a scenario value: it can be parsed, validated, printed and described.
 pub trait Field: Sized {
     /// Kind of value.
     const KIND: Kind;
@@ -34,7 +34,7 @@ pub trait Field: Sized {
     /// JSON Schema of the value.
     fn schema() -> Value;
 
-    /// The least JSON for a group in which all is left to defaults; `null` if it is no group, or has a required field.
+    /// The minimal JSON of a group with all defaults; `null` if the type is not a group or has a required field.
     fn bare() -> Value {
         Value::Null
     }
@@ -49,7 +49,7 @@ pub trait Field: Sized {
         None
     }
 
-    /// Every parameter below this value, with its path; groups stand before what they hold.
+    /// Every parameter below this value, with its path; a group precedes its fields.
     fn list(&self, _prefix: &str, _into: &mut Vec<(String, Param)>) {}
 
     /// Name by which paths refer to this value in a list, if it has one.
@@ -67,7 +67,7 @@ pub fn is_name(text: &str) -> bool {
     (1..=LONGEST_NAME).contains(&text.len()) && text.bytes().all(is_plain)
 }
 
-/// True if a text may be the name of an item of a list: a number is a place.
+/// True if `text` is a valid list item name. Numbers are not, because paths use them as indices.
 pub fn is_item_name(text: &str) -> bool {
     is_name(text) && !text.bytes().all(|c| c.is_ascii_digit())
 }
@@ -78,7 +78,7 @@ pub fn item_name(item: &Value) -> Option<&str> {
     is_item_name(name).then_some(name)
 }
 
-/// Place of an item in a list, by its number or by its name.
+/// The index of a list item, given its index or name.
 pub fn place(items: &[Value], part: &str) -> Option<usize> {
     if let Ok(index) = part.parse::<usize>() {
         return (index < items.len()).then_some(index);
@@ -237,7 +237,7 @@ impl<'a> Object<'a> {
         value
     }
 
-    /// Reports every field that was not asked for. The whole may name its schema, for the editor that it is written with.
+    /// Reports every unknown key. The root object may also have `$schema`.
     pub fn close(&self, issues: &mut Issues) {
         let is_known = |name: &&String| {
             self.known.contains(&name.as_str()) || *name == SCHEMA && self.path.as_str().is_empty()

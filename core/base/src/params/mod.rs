@@ -43,7 +43,7 @@ use serde::{Deserialize, Serialize};
 /// Reads a whole value.
 ///
 /// # Errors
-/// Everything that is wrong with it, each with its path, what was found and what is allowed.
+/// Returns every validation error, each with its path.
 #[doc(hidden)]
 pub fn read<T: Field>(value: &serde_json::Value) -> Result<T, Issues> {
     let mut issues = Issues::default();
@@ -64,7 +64,7 @@ pub enum Kind {
     Factor,
     /// A span of time; magnitudes are seconds.
     Time,
-    /// A part of a whole; magnitudes run from 0 to 1, written in percent.
+    /// A ratio; magnitudes run from 0 to 1, and are written as percentages.
     Share,
     /// A rate; magnitudes are per second.
     Rate,
@@ -72,23 +72,23 @@ pub enum Kind {
     Bytes,
     /// US dollars per month.
     Money,
-    /// Yes or no.
+    /// A boolean.
     Flag,
     /// Free text.
     Text,
-    /// Names, one behind the other.
+    /// A list of names.
     Names,
-    /// Whatever the parameter at another path takes.
+    /// Any value. Its type is that of the parameter that it is assigned to.
     Any,
     /// A probability distribution of times.
     Distribution,
     /// A group of further fields.
     Group,
-    // Words are the program's own and cannot be read back. These stand last, so that the others keep their numbers.
-    /// One of a few words.
+    // Static strings cannot be deserialised. These variants come last, so that the others keep their indices.
+    /// One of a fixed set of options.
     #[serde(skip_deserializing)]
     Choice(&'static [&'static str]),
-    /// Several of a few words.
+    /// A list of options from a fixed set.
     #[serde(skip_deserializing)]
     Several(&'static [&'static str]),
 }
@@ -112,7 +112,7 @@ pub struct Param {
     pub max: f64,
     /// Default as written in a scenario; `null` where absence is the default.
     pub default: serde_json::Value,
-    /// For a group that may be left out, what has to be written for it to be there with its defaults; else `null`.
+    /// The minimal JSON that enables a group with its defaults; `null` if there is none.
     pub bare: serde_json::Value,
     /// True if the field may be left out to mean "none" or "without limit".
     pub optional: bool,
@@ -120,7 +120,7 @@ pub struct Param {
     pub required: bool,
     /// True if the value may change in the middle of a run; structure (replicas, hosts) may not.
     pub live: bool,
-    /// True if it decides which other fields there are.
+    /// True if the field is a discriminator, which selects the object's other fields.
     pub tag: bool,
 }
 
@@ -141,7 +141,7 @@ impl Kind {
     /// Reads typed text as a magnitude of this kind.
     ///
     /// # Errors
-    /// A sentence that says what was found and what is allowed.
+    /// Returns a message that says what was expected and what was found.
     pub fn parse(self, text: &str) -> Result<f64, String> {
         match self {
             Self::Time => text
@@ -185,13 +185,13 @@ impl Kind {
 }
 
 impl Param {
-    /// True if the range spans decades, so that a slider should move in equal ratios, not in equal steps.
+    /// True if the range spans orders of magnitude, so that its slider should be logarithmic.
     pub fn is_logarithmic(&self) -> bool {
         is_logarithmic(self.min, self.max)
     }
 }
 
-/// True if a range spans decades, so that a slider over it should move in equal ratios.
+/// True if the range spans orders of magnitude, so that its slider should be logarithmic.
 pub fn is_logarithmic(min: f64, max: f64) -> bool {
     min > 0.0 && max / min >= 500.0
 }

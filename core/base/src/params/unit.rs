@@ -3,12 +3,14 @@
 use std::fmt;
 use std::str::FromStr;
 
-/// A part of a whole, from 0 to 1; written as a percentage, and read as a decimal fraction too: `0.2` is `20%`.
+/// A ratio, where 1 is 100%. It is printed as a percentage, and parsed from either `20%` or `0.2`.
+#[doc(alias = "Ratio")]
+#[doc(alias = "Percentage")]
 #[derive(Clone, Copy, PartialEq, PartialOrd, Default, Debug)]
 pub struct Share(pub f64);
 
 impl Share {
-    /// The share in whole thousandths.
+    /// The ratio rounded to whole thousandths.
     pub fn thousandths(self) -> u32 {
         libm::round(self.0 * 1000.0) as u32
     }

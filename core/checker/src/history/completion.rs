@@ -1,9 +1,8 @@
-//! Completions: what the end of an operation says, and whether it speaks of the operation that began.
+//! Interprets completion events, and matches them to their invocations.
 //!
-//! A failed compare-and-set says that another value was there, if nothing else is given as the reason. An error such as
-//! `:connection-refused` or `[:temporarily-unavailable "..."]` says only that nothing happened; one that is called mismatch, precondition failed or
-//! the like says what the failure alone does. The reason stands in a field of its own or, as in old logs, in place of the value
-//! (`:fail :cas :timed-out`).
+//! A failed compare-and-set implies a value mismatch if it gives no reason, or a reason such as "mismatch" or "precondition failed". Other
+//! errors, such as `:connection-refused` or `[:temporarily-unavailable "..."]`, imply only that it had no effect. The reason is in its own
+//! field or, in old logs, replaces the value (`:fail :cas :timed-out`).
 
 use netsplit_base::params::Issue;
 
@@ -49,7 +48,7 @@ const MISMATCH: [&str; 12] = [
     "wrongvalue",
 ];
 
-/// Words for things other than the value that may not match: nothing is known of the value then.
+/// Words for a mismatch of something other than the value, which reveals nothing about the value.
 const OF_OTHERS: [&str; 8] = [
     "version", "revision", "epoch", "leader", "cluster", "type", "schema", "checksum",
 ];
@@ -81,7 +80,7 @@ pub(super) fn is_of(invocation: &HistoryEvent, completion: &HistoryEvent) -> boo
         && !(invocation.function.asks_by_value() && other_value(invocation, completion))
 }
 
-/// Refuses a completion that speaks of another operation than the one that its process began.
+/// Rejects a completion whose key or value differs from its invocation's.
 pub(super) fn matching(invocation: &HistoryEvent, completion: &HistoryEvent) -> Result<(), Issue> {
     let of_value = || invocation.function.asks_by_value() && other_value(invocation, completion);
     let (name, found, began) = if other_key(invocation, completion) {
@@ -109,7 +108,7 @@ fn other_key(invocation: &HistoryEvent, completion: &HistoryEvent) -> bool {
     said(completion.key.as_ref()).is_some_and(|key| key != began)
 }
 
-/// A completion need not repeat the value, and where nothing came of it, the reason may stand in its place.
+/// True if the values differ. A completion may omit the value, and an unsuccessful one may replace it with a reason.
 fn other_value(invocation: &HistoryEvent, completion: &HistoryEvent) -> bool {
     let began = invocation.value.as_ref().unwrap_or(&Form::Nil);
     let is_reason = |value: &Form| {
@@ -119,7 +118,7 @@ fn other_value(invocation: &HistoryEvent, completion: &HistoryEvent) -> bool {
     said(completion.value.as_ref()).is_some_and(|value| value != began && !is_reason(value))
 }
 
-/// A field that says something: nil is what many libraries write where there is nothing to say.
+/// Treats a nil field as absent, as many libraries do.
 fn said(field: Option<&Form>) -> Option<&Form> {
     field.filter(|form| **form != Form::Nil)
 }

@@ -18,7 +18,7 @@ use super::form::Form;
 use super::operation::Value;
 use super::options::ReadOptions;
 
-/// The entries of a text, each made of its fields.
+/// Parses the text, and converts each operation map with `of`.
 pub(super) fn entries<'o, T>(
     text: &str,
     options: &'o ReadOptions,

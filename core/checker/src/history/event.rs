@@ -6,7 +6,7 @@ use super::error::at_line;
 use super::form::Form;
 use super::operation::Value;
 
-/// The beginning or the end of an operation.
+/// The invocation or completion of an operation.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) struct HistoryEvent {
     pub(super) line: u32,
@@ -95,14 +95,14 @@ impl Function {
         }
     }
 
-    /// True if the value of an invocation says what is asked for: that of a read is what comes back, and that of a lock is whatever a test
-    /// notes beside it, such as the owner or a fencing token.
+    /// True if the invocation's value is an argument. A read's value is its result, and a lock operation's is an annotation such as a
+    /// fencing token.
     pub(super) fn asks_by_value(self) -> bool {
         matches!(self, Self::Write | Self::CompareAndSet | Self::Append)
     }
 }
 
-/// A field that is there, but is not what it should be.
+/// The error for a field with an invalid value.
 pub(super) fn wrong(line: u32, name: &str, found: &Form, allowed: &str) -> Issue {
     let found = Value::from(found.clone());
     at_line(line, format!("expected {allowed}, found {name} {found}"))

@@ -8,7 +8,7 @@ use super::form::Form;
 use super::operation::WriteOrder;
 use super::options::ReadOptions;
 
-/// The fields that mean something.
+/// The recognised fields.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Field {
     Process,
@@ -27,7 +27,7 @@ pub(super) enum Field {
     Return,
     Input,
     Output,
-    /// The field that was named as the one where the value of a read stands.
+    /// The field named by `--read-value`.
     ReadValue,
 }
 
@@ -35,7 +35,7 @@ pub(super) enum Field {
 const FIELDS: usize = 17;
 
 impl Field {
-    /// The field of that name. Of records, which libraries in many languages write, case and underscores do not matter.
+    /// Looks a field up by name. Record fields ignore case and underscores, because libraries spell them differently.
     fn of(name: &str) -> Option<Self> {
         let exact = match name {
             "process" => Some(Self::Process),
@@ -84,7 +84,7 @@ impl Field {
     }
 }
 
-/// The fields of an entry as found, before anything is known of them.
+/// The unvalidated fields of an entry.
 pub(super) struct Fields<'o> {
     pub(super) line: u32,
     pub(super) options: &'o ReadOptions,
@@ -100,7 +100,7 @@ impl<'o> Fields<'o> {
         }
     }
 
-    /// True if a field of that name has a meaning.
+    /// True if `name` is a recognised field.
     pub(super) fn has(&self, name: &str) -> bool {
         self.is_read_value(name) || Field::of(name).is_some()
     }
@@ -109,13 +109,13 @@ impl<'o> Fields<'o> {
         self.options.read_value.as_deref() == Some(name)
     }
 
-    /// Keeps a field, if its name means something.
+    /// Stores a field if it is recognised.
     pub(super) fn put(&mut self, name: &str, form: Form) -> Result<(), Issue> {
         if self.is_read_value(name) {
             self.set(Field::ReadValue, Some(form.clone()))?;
         }
         match Field::of(name) {
-            // Of an operation that has crashed Jepsen tells both the exception and an error, which is the shorter one.
+            // Jepsen logs both an exception and a shorter error for a crashed operation. Prefer the error.
             Some(Field::Error) => {
                 let slot = &mut self.found[Field::Error as usize];
                 if !slot.as_ref().is_some_and(is_error) || name == "error" && is_error(&form) {
@@ -128,7 +128,7 @@ impl<'o> Fields<'o> {
         }
     }
 
-    /// Keeps a field, which must not stand there twice.
+    /// Stores a field, and rejects a duplicate.
     pub(super) fn set(&mut self, field: Field, form: Option<Form>) -> Result<(), Issue> {
         let slot = &mut self.found[field as usize];
         if slot.is_some() {
@@ -164,7 +164,7 @@ impl<'o> Fields<'o> {
         !has(Field::Type) && has(Field::Call) && has(Field::Input)
     }
 
-    /// An event of any function, or nothing if the nemesis speaks.
+    /// An event of any function, or `None` for a nemesis event.
     pub(super) fn plain(mut self) -> Result<Option<PlainEvent>, Issue> {
         let line = self.line;
         let process = match self.take(Field::Process) {
@@ -249,7 +249,7 @@ impl<'o> Fields<'o> {
         inner.event()
     }
 
-    /// The value that a read returned. None is no nil: the value may stand elsewhere.
+    /// The value that a read returned. A missing field is an error rather than nil, because the value may be in another field.
     fn returned(&mut self) -> Result<Form, Issue> {
         let (field, name) = match &self.options.read_value {
             Some(name) => (Field::ReadValue, shorten(name)),
@@ -266,7 +266,7 @@ impl<'o> Fields<'o> {
     }
 }
 
-/// A read that completed without saying what it returned.
+/// The error for a successful read without a value.
 pub(super) fn without_value(line: u32, name: &str) -> Issue {
     at_line(
         line,
@@ -300,7 +300,7 @@ pub(super) fn whole(line: u32, name: &str, form: &Form, allowed: &str) -> Result
     number.ok_or_else(|| wrong(line, name, form, allowed))
 }
 
-/// Languages without options write an error that there is not as false or as an empty text.
+/// False for nil, `false` and the empty string, which all mean "no error".
 pub(super) fn is_error(form: &Form) -> bool {
     let is_nothing = match form {
         Form::Nil => true,

@@ -4,13 +4,13 @@ use std::fmt;
 
 use super::operation::Value;
 
-/// A piece of data. Equal data are equal forms.
+/// A parsed value in canonical form, so that equal values compare equal.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum Form {
     Nil,
-    /// A whole number that fits.
+    /// An integer that fits in 64 bits.
     Int(i64),
-    /// Any other number, in its one spelling.
+    /// Any other number, in canonical form.
     Number(String),
     Text(String),
     /// Without its colon.
@@ -57,7 +57,7 @@ impl Form {
         }
     }
 
-    /// A number in its one spelling.
+    /// A number in canonical form.
     pub(super) fn number(spelling: String) -> Self {
         spelling
             .parse()

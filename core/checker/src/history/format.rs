@@ -11,15 +11,15 @@ use super::operation::{History, WriteOrder};
 use super::options::ReadOptions;
 use super::{edn_maps, jepsen_log, json, pairing};
 
-/// Larger files are refused: a checker that swaps is a checker that hangs.
+/// Maximum size of a history file in bytes, which bounds memory use.
 pub const LARGEST: usize = 100_000_000;
 
-/// A history that was read.
+/// A parsed history, with the properties detected while parsing.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ReadHistory {
     /// The history.
     pub history: History,
-    /// Place where its keys were found; never [`Keys::Detect`].
+    /// Where the keys were found; never [`Keys::Detect`].
     pub keys: Keys,
     /// True if an operation is invoked with a list of lists, as a transaction is.
     pub has_nested_lists: bool,
@@ -28,7 +28,7 @@ pub struct ReadHistory {
 /// Reads a history with the default options.
 ///
 /// # Errors
-/// The first thing that is wrong: the line, what was found, and what is allowed.
+/// Returns the first parse error, with its line.
 pub fn read(bytes: &[u8]) -> Result<History, Issue> {
     read_with(bytes, &ReadOptions::default()).map(|read| read.history)
 }
@@ -36,7 +36,7 @@ pub fn read(bytes: &[u8]) -> Result<History, Issue> {
 /// Reads a history with options.
 ///
 /// # Errors
-/// The first thing that is wrong: the line, what was found, and what is allowed.
+/// Returns the first parse error, with its line.
 pub fn read_with(bytes: &[u8], options: &ReadOptions) -> Result<ReadHistory, Issue> {
     let text = text(bytes)?;
     let entries = match format(text)? {
@@ -84,7 +84,7 @@ static PLAIN: ReadOptions = ReadOptions {
 /// Reads the events of a history, each made of its fields.
 ///
 /// # Errors
-/// The first thing that is wrong: the line, what was found, and what is allowed.
+/// Returns the first parse error, with its line.
 pub(super) fn events<T>(
     bytes: &[u8],
     of: fn(Fields<'static>) -> Result<Option<T>, Issue>,

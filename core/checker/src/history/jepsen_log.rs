@@ -1,4 +1,4 @@
-//! Lines of a jepsen.log, among whatever else was logged.
+//! Parses the operation lines of a jepsen.log.
 //!
 //! ```text
 //! INFO  jepsen.util - 0   :invoke :read   nil
@@ -23,7 +23,7 @@ use super::options::ReadOptions;
 /// The words that stand for the type of a line.
 const KINDS: [&str; 4] = [":invoke", ":ok", ":fail", ":info"];
 
-/// True if any line is of interest.
+/// True if the text has an operation line.
 pub(super) fn looks_like(text: &str) -> bool {
     text.lines().any(|line| split(line).is_some())
 }
@@ -82,14 +82,14 @@ fn entry(
             fields.set(Field::Value, value)?;
             fields.set(Field::Error, error(reader.rest()))?;
         }
-        // In place of the value an exception may stand, printed as nobody can read it.
+        // An unparsable exception may replace the value.
         Err(_) if says_why => fields.set(Field::Error, error(before))?,
         Err(issue) => return Err(issue),
     }
     Entry::of(fields)
 }
 
-/// An error as the form that it is, or as the text that it is.
+/// Parses an error as EDN, or else keeps it as a string.
 fn error(text: &str) -> Option<Form> {
     let text = text.trim();
     let form = edn::only_form(text).ok().flatten();

@@ -1,4 +1,4 @@
-//! JSON: objects one after another, mostly one a line, or in one array; the format for histories of one's own.
+//! Parses JSON histories: a sequence of objects, usually one per line, or one array.
 //!
 //! ```text
 //! {"process": 0, "type": "invoke", "f": "write", "key": "x", "value": 3, "time": 120}
@@ -8,8 +8,8 @@
 //! | field | meaning | allowed |
 //! |---|---|---|
 //! | `process` | the client: does one thing at a time | a number or a text; lines of `"nemesis"` are ignored |
-//! | `type` | beginning or end | `invoke`; `ok`: it happened; `fail`: it did not; `info`: nobody knows |
-//! | `f` | what is asked for | `read` or `get`, `write` or `put`, `cas`, `append` |
+//! | `type` | invocation or completion | `invoke`; `ok`: it happened; `fail`: it did not; `info`: indeterminate |
+//! | `f` | the operation | `read` or `get`, `write` or `put`, `cas`, `append` |
 //! | `key` | of which register, optional | anything; without it there is one register, or `value` holds the key too (see `keys`) |
 //! | `value` | written, appended, or returned by an `ok` read; of a `cas` the pair expected, new | anything; `null` is nil |
 //! | `time` | moment, optional: counts if every line has it | nanoseconds, a whole number |
@@ -34,7 +34,7 @@ use super::options::ReadOptions;
 /// Deeper nesting of a value is refused, as in EDN.
 const DEEPEST: u32 = 64;
 
-/// The entries of a text, each made of its fields.
+/// Parses the text, and converts each object with `of`.
 pub(super) fn entries<'o, T>(
     text: &str,
     options: &'o ReadOptions,
@@ -216,7 +216,7 @@ impl<'a> Reader<'a> {
         Form::map(pairs).map_err(|name| twice(self.line, &name))
     }
 
-    /// Passes the bracket that opens a list, or the comma before its next item. Returns false, and is past the list, where that ends.
+    /// Consumes an opening bracket or a comma. At the end of the collection, consumes the closing bracket and returns false.
     fn goes_on(&mut self, end: u8) -> bool {
         let is_over = self.next() == Some(end);
         self.take(1);

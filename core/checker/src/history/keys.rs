@@ -1,13 +1,4 @@
 //! Keys of operations: a field of their own, or the first part of the value.
-//!
-//! ```text
-//! {:f :write, :value [7 3]}         key 7, value 3            as in the independent tests of Jepsen and in Maelstrom's lin-kv
-//! {:f :cas,   :value [7 [3 4]]}     key 7, from 3 to 4
-//! {:f :read,  :value [7 nil]}       key 7, an invocation
-//! ```
-//!
-//! By default, values are read as such tuples if no event has a field `key` and every read is invoked with `[key nil]`:
-//! nobody asks a register for a pair. Source: jepsen.independent.
 
 use std::str::FromStr;
 
@@ -17,10 +8,20 @@ use super::error::at_line;
 use super::event::{Function, HistoryEvent, Kind, wrong};
 use super::form::Form;
 
-/// Place of the key of an operation.
+/// Where a history stores each operation's key: in its own field, or in a tuple with the value.
+///
+/// ```text
+/// {:f :write, :value [7 3]}         key 7, value 3            as in the independent tests of Jepsen and in Maelstrom's lin-kv
+/// {:f :cas,   :value [7 [3 4]]}     key 7, from 3 to 4
+/// {:f :read,  :value [7 nil]}       key 7, an invocation
+/// ```
+///
+/// By default, values are read as tuples if no event has a `key` field and every read is invoked with `[key nil]`.
+///
+/// Source: jepsen.independent.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum Keys {
-    /// In tuples if reads are invoked that way, else in the field.
+    /// Uses tuples if reads are invoked with them, and otherwise the `key` field.
     #[default]
     Detect,
     /// In the value: `[key value]`.

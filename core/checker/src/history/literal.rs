@@ -9,9 +9,8 @@ use super::{edn, json};
 impl FromStr for Value {
     type Err = String;
 
-    /// A value as given on a command line: `nil`, `3`, `"3"` in quotes for the text, what only EDN has (`:a`,
-    /// `true`, `3.5`, `[1 2]`) or JSON has (`{"a": 1}`) as histories have it, else the text itself. What begins as EDN and is not
-    /// whole is no text by mistake.
+    /// Parses a command-line value as EDN (`nil`, `3`, `"3"`, `:a`, `[1 2]`) or JSON (`{"a": 1}`), or else as a plain string. Text that
+    /// starts like EDN but is malformed is an error.
     fn from_str(text: &str) -> Result<Self, String> {
         let as_text = || Self::Text(text.to_owned());
         let read =

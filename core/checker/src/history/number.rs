@@ -18,7 +18,7 @@ pub(super) struct Decimal {
 /// Largest exponent that is read: beyond it, sums with lengths of texts might overflow.
 const LARGEST_EXPONENT: u64 = 1_000_000_000_000_000;
 
-/// Most zeros that are written out; beyond it, an exponent stands.
+/// Maximum number of zeros printed before switching to exponent notation.
 const MOST_ZEROS: i64 = 400;
 
 impl Decimal {
@@ -61,7 +61,7 @@ fn parse_exponent(text: &str) -> Option<i64> {
 }
 
 impl fmt::Display for Decimal {
-    /// The one spelling of the number: a whole number as its digits, a fraction with a point.
+    /// The canonical form of the number: a whole number as its digits, a fraction with a point.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (digits, exponent) = (&self.digits, self.exponent);
         if digits.is_empty() {

@@ -5,13 +5,13 @@ use std::fmt;
 use netsplit_base::params::shorten;
 use netsplit_base::sort;
 
-/// Operations of clients: what each asked for and was told, and when.
+/// A history of client operations, with their arguments, results and times.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct History {
-    /// Unit of its moments.
+    /// The unit of its timestamps.
     pub clock: Clock,
-    /// Names of the processes (the clients, one thing at a time each), by index; none if each is known by the request that it made.
-    /// Processes with the same name are one session.
+    /// Process names by index. A process is a client with one operation in flight at a time, and processes with the same name form one
+    /// session. Empty if operations are identified by request number.
     pub processes: Vec<String>,
     /// Names of the keys, by index; a history of one register has the one key [`Value::Nil`].
     pub keys: Vec<Value>,
@@ -28,24 +28,25 @@ pub(crate) enum WriteOrder {
     RealTime,
 }
 
-/// Unit of moments.
+/// The unit of a history's timestamps.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum Clock {
     /// Nanoseconds.
     #[default]
     Nanoseconds,
-    /// Indices of events, where times or lines contradict them.
+    /// Event indices, used when times or line order contradict them.
     Index,
-    /// Lines of a file, where there are no times.
+    /// Line numbers, used when the file has no times.
     Lines,
 }
 
-/// A moment of a history. Two things at the same moment happen in either order, unless one process does both.
+/// A timestamp in a history. Events with equal timestamps are concurrent, unless they belong to one process.
+#[doc(alias = "Timestamp")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug)]
 pub struct Moment {
     /// Nanoseconds, the index of an event, or its line.
     pub at: u64,
-    /// Place in the order of events, which decides between equals; 0 where nothing does.
+    /// A tie-breaker for equal values of `at`: the event's position in the history, or 0 if ties are unordered.
     pub turn: u32,
 }
 
@@ -56,7 +57,7 @@ pub struct Operation {
     pub process: u32,
     /// Index of the key that it is about.
     pub key: u32,
-    /// Request of the client.
+    /// The function and its arguments.
     pub call: Call,
     /// Moment of its invocation.
     pub invoked: Moment,
@@ -68,7 +69,7 @@ pub struct Operation {
     pub source: u32,
 }
 
-/// Request of an operation.
+/// The function that an operation invokes, with its arguments.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Call {
     /// Returns the value of the key.
@@ -82,24 +83,25 @@ pub enum Call {
         /// The value that replaces it.
         new: Value,
     },
-    /// Puts text at the end of the value.
+    /// Appends a string to the value.
     Append(Value),
-    /// Takes a lock.
+    /// Acquires a lock.
     Acquire,
-    /// Gives a lock back.
+    /// Releases a lock.
     Release,
 }
 
 /// Outcome of an operation.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Completion {
-    /// Nobody knows whether it took effect, or will.
+    /// Indeterminate: the operation may take effect at any time after its invocation, or never.
     Unknown,
     /// It took effect.
     Done,
     /// A read took effect and returned this.
     Returned(Value),
-    /// A compare-and-set found another value than the expected one, if failures say that much.
+    /// A compare-and-set failed, apparently on a value mismatch. [`FailedCas`](crate::verdicts::linearizability::FailedCas) decides whether
+    /// the checker relies on that.
     Mismatch,
     /// It did not take effect, and says nothing about the value.
     Failed,
@@ -115,12 +117,12 @@ pub enum Value {
     Int(i64),
     /// A text.
     Text(String),
-    /// Anything else, in the one spelling that equal values have: `:a`, `[1 2]`, `#{1 2}`, `true`, `18446744073709551616`.
+    /// Anything else, in canonical form: `:a`, `[1 2]`, `#{1 2}`, `true`, `18446744073709551616`.
     Form(String),
 }
 
 impl Moment {
-    /// A moment in nanoseconds, at which things happen in either order.
+    /// A timestamp in nanoseconds, without a tie-breaker.
     pub const fn nanos(at: u64) -> Self {
         Self { at, turn: 0 }
     }
@@ -147,7 +149,7 @@ impl Moment {
     }
 }
 
-/// As many decimals of seconds as tell moments apart: milli-, micro- or nanoseconds.
+/// The number of decimals (3, 6 or 9) needed to distinguish these timestamps in seconds.
 pub fn decimals(moments: impl IntoIterator<Item = Moment>) -> usize {
     let mut moments: Vec<u64> = moments.into_iter().map(|moment| moment.at).collect();
     sort::ascending(&mut moments);
@@ -161,7 +163,7 @@ pub fn decimals(moments: impl IntoIterator<Item = Moment>) -> usize {
 }
 
 impl fmt::Display for Value {
-    /// The value in a sentence: one line, not long.
+    /// Formats the value on one line, shortened if necessary.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Nil => f.write_str("nil"),

@@ -1,4 +1,4 @@
-//! The order of events: by index, by time, or as they stand.
+//! Orders events by index, time or line.
 //!
 //! If every event has an index, the index is the order, whatever the times say: clocks of several machines drift apart, and
 //! Jepsen numbers events as it sees them. Otherwise times decide, if every event has one. Events at the same time may have
@@ -54,7 +54,7 @@ fn each_index_once(events: &[HistoryEvent]) -> Result<(), Issue> {
 /// Criterion by which one event comes before another.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Order {
-    /// The index; times agree with it, and tell a reader more.
+    /// By index. The times agree with it, and are used for display.
     IndexWithTime,
     /// The index, with which times or lines do not agree.
     Index,

@@ -13,7 +13,7 @@ use super::operation::{Call, Clock, Completion, History, Moment, Operation, Valu
 use super::order::{self, Order};
 use super::record::Record;
 
-/// The history that events tell.
+/// Builds a history from invocation and completion events.
 pub(super) fn history(mut events: Vec<HistoryEvent>) -> Result<History, Issue> {
     let order = order::sort(&mut events)?;
     let mut pairing = Pairing::default();
@@ -34,7 +34,7 @@ pub(super) fn history(mut events: Vec<HistoryEvent>) -> Result<History, Issue> {
     Ok(pairing.finish(order.clock()))
 }
 
-/// The history that records of whole operations tell.
+/// Builds a history from records of whole operations.
 pub(super) fn history_of_records(mut records: Vec<Record>) -> Result<History, Issue> {
     let ends = |record: &Record| {
         let completion = record.completion.as_ref();
@@ -200,7 +200,7 @@ struct Turns {
     completions: VecDeque<HistoryEvent>,
 }
 
-/// Events of one process at one moment that are searched for the next one; beyond them, the order of lines counts.
+/// Maximum number of a process's simultaneous events searched for a match. Beyond it, line order decides.
 const LOOK_AHEAD: usize = 16;
 
 impl Turns {

@@ -187,7 +187,7 @@ struct Output<'o> {
 }
 
 impl Output<'_> {
-    /// The completion at that time; none if nobody knows whether the operation took effect.
+    /// The completion event at time `at`; `None` if the outcome is indeterminate.
     fn completion(self, invocation: &HistoryEvent, at: u64) -> Result<Option<HistoryEvent>, Issue> {
         let function = invocation.function;
         let object = match &self.form {
@@ -243,7 +243,7 @@ impl Output<'_> {
     }
 }
 
-/// True for what may come back without effect and without an error.
+/// True for functions that can return false without an error.
 fn can_be_refused(function: Function) -> bool {
     matches!(
         function,
@@ -251,7 +251,7 @@ fn can_be_refused(function: Function) -> bool {
     )
 }
 
-/// True for an error that says that there is none, as some services report it.
+/// True for the error value "ok", which some services report on success.
 fn is_fine(error: &Form) -> bool {
     error.name().is_some_and(|name| plain(name) == "ok")
 }

@@ -1,12 +1,12 @@
-//! Histories of any operations: of sets, counters, banks, queues and transactions, as tests under Jepsen write them.
+//! Parses Jepsen workload histories: sets, counters, banks, queues and transactions.
 //!
 //! ```text
 //! {:process 0, :type :invoke, :f :txn, :value [[:append 3 1] [:r 4 nil]]}
 //! {:process 0, :type :ok,     :f :txn, :value [[:append 3 1] [:r 4 [7]]]}
 //! ```
 //!
-//! An operation is an invocation and, later, a completion of the same process, as in histories of registers. What its value means is for
-//! the checker of the workload to say. Operations that do not overlap need not name a process.
+//! As in register histories, an operation is an invocation followed by a completion from the same process. The workload's checker
+//! interprets the values. Operations that do not overlap need not name a process.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -20,7 +20,8 @@ use super::form::Form;
 use super::format;
 use super::operation::Value;
 
-/// An operation and what became of it.
+/// An operation of a workload history, with its outcome.
+#[doc(alias = "Operation")]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Step {
     /// Line of its invocation.
@@ -35,34 +36,34 @@ pub struct Step {
     pub told: Tree,
     /// How it ended.
     pub end: End,
-    /// Number of events before its invocation, and before its completion.
+    /// The event indices of its invocation and completion. The second is `u32::MAX` if the outcome is unknown.
     pub turns: (u32, u32),
 }
 
 /// How an operation ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum End {
-    /// It happened.
+    /// The operation took effect (`:ok`).
     Done,
-    /// It did not happen.
+    /// The operation had no effect (`:fail`).
     Failed,
-    /// Nobody knows.
+    /// The outcome is indeterminate (`:info`, or no completion).
     Unknown,
 }
 
-/// A value with its parts.
+/// A structured value: a scalar, a list or a map.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Tree {
-    /// A value without parts.
+    /// A scalar.
     Leaf(Value),
     /// A vector, a list or a set.
     List(Vec<Tree>),
-    /// Names and their values.
+    /// A map, as key-value pairs.
     Map(Vec<(Value, Tree)>),
 }
 
 impl Tree {
-    /// The value, if it has no parts.
+    /// The value, if it is a scalar.
     pub fn leaf(&self) -> Option<&Value> {
         match self {
             Self::Leaf(value) => Some(value),
@@ -70,7 +71,7 @@ impl Tree {
         }
     }
 
-    /// The whole number.
+    /// The value, if it is an integer.
     pub fn number(&self) -> Option<i64> {
         match self {
             Self::Leaf(Value::Int(number)) => Some(*number),
@@ -78,7 +79,7 @@ impl Tree {
         }
     }
 
-    /// The parts of a list; nil has none.
+    /// The items, if the value is a list. Nil counts as an empty list.
     pub fn list(&self) -> Option<&[Self]> {
         match self {
             Self::List(items) => Some(items),
@@ -100,7 +101,7 @@ impl From<Form> for Tree {
                     .map(|(name, value)| (Value::from(name), Self::from(value)))
                     .collect(),
             ),
-            // A word means the same as a keyword of EDN and as a text of JSON.
+            // An EDN keyword equals the JSON string with the same name.
             Form::Keyword(name) => Self::Leaf(Value::Text(name)),
             other => Self::Leaf(Value::from(other)),
         }
@@ -139,7 +140,7 @@ impl fmt::Display for Tree {
 /// Reads the operations of a history, in the order of their invocations.
 ///
 /// # Errors
-/// The first thing that is wrong: the line, what was found, and what is allowed.
+/// Returns the first parse error, with its line.
 pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
     let mut events = format::events(bytes, Fields::plain)?;
     if events.iter().all(|event| event.index.is_some()) {

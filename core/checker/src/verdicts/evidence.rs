@@ -1,4 +1,4 @@
-//! Evidence as a table: who asked for what, was told what, and when.
+//! Formats the operations of a violation as a table.
 
 use super::judge::{Judged, JudgedKeys, JudgedWorkload};
 use super::linearizability::{FailedCas, Options};
@@ -8,16 +8,16 @@ use crate::history::{self, Clock, Completion, History, Moment, Operation, Value}
 /// Names of the columns.
 pub const HEADINGS: [&str; 5] = ["client", "operation", "result", "invoked", "completed"];
 
-/// An operation that shows a verdict.
+/// One operation in an evidence table.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Row {
     /// Contents of the columns.
     pub cells: [String; 5],
-    /// True for the operation that does not fit to the others.
+    /// True for the operation that exposes the violation.
     pub is_last: bool,
 }
 
-/// The operations that show why a history is not what it should be; none if it is.
+/// The operations that demonstrate a violation; empty if there is none.
 pub fn rows(judged: &Judged) -> Vec<Row> {
     match judged {
         Judged::Keys(judged) => of_keys(judged),
@@ -25,7 +25,7 @@ pub fn rows(judged: &Judged) -> Vec<Row> {
     }
 }
 
-/// The operations that show why a promise on keys is not kept.
+/// The operations that demonstrate a violation in a register, key-value or lock history.
 pub fn of_keys(judged: &JudgedKeys) -> Vec<Row> {
     let Some(violation) = &judged.finding.violation else {
         return Vec::new();
@@ -58,7 +58,7 @@ pub fn of_keys(judged: &JudgedKeys) -> Vec<Row> {
     operations.map(row).collect()
 }
 
-/// The operations of the first fault.
+/// The operations of the first anomaly.
 fn of_workload(judged: &JudgedWorkload) -> Vec<Row> {
     let shows = |step: &&Step| {
         let fault = judged.judgement.evidence.first();
@@ -82,7 +82,7 @@ fn of_workload(judged: &JudgedWorkload) -> Vec<Row> {
     steps.map(row).collect()
 }
 
-/// Decisions of the reader that a person might not expect.
+/// Notes on parser decisions that may surprise the user, such as detected key tuples.
 pub fn remarks(judged: &JudgedKeys) -> Vec<&'static str> {
     let keys = "values are read as [key value] tuples, because every read is invoked with [key nil]; use --keys none to read them literally";
     let order = "events are ordered by index, although their timestamps or their order in the file disagree with the index field";
@@ -94,7 +94,7 @@ pub fn remarks(judged: &JudgedKeys) -> Vec<&'static str> {
     keys.into_iter().chain(order).collect()
 }
 
-/// The name of a process in a sentence: one short line, whatever it is in the file.
+/// A process's display name, shortened to one line.
 pub fn client(name: &str) -> String {
     let short = Value::Form(name.to_owned()).to_string();
     if name.bytes().all(|byte| byte.is_ascii_digit()) {
@@ -104,7 +104,7 @@ pub fn client(name: &str) -> String {
     }
 }
 
-/// The answer that the client got.
+/// An operation's result, formatted for display.
 pub fn told(options: &Options, operation: &Operation) -> String {
     match &operation.outcome {
         Completion::Unknown => "unknown".to_owned(),

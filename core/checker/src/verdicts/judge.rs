@@ -1,4 +1,4 @@
-//! Judges a history from elsewhere, by the checker that is asked for or by the one that its operations call for.
+//! The entry point for history files: parses one, and runs the requested or detected checker.
 
 use std::str::FromStr;
 
@@ -13,7 +13,8 @@ use super::workloads::{self, Judgement, Workload};
 use crate::history::workload::Step;
 use crate::history::{self, History, Keys, ReadOptions, WriteOrder};
 
-/// Checker of a history.
+/// The checker to run on a history.
+#[doc(alias = "Checker")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Judge {
     /// The checker of operations on keys, with a model of each key.
@@ -44,12 +45,12 @@ impl FromStr for Judge {
     }
 }
 
-/// A promise that a history should keep.
+/// The consistency guarantee or isolation level to check.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Consistency {
-    /// Promise on operations on keys.
+    /// A guarantee for operations on keys.
     Keys(Guarantee),
-    /// Level of isolation of transactions.
+    /// An isolation level for transactions.
     Transactions(Level),
 }
 
@@ -124,20 +125,22 @@ fn unknown_name(text: &str, levels: &str) -> String {
     )
 }
 
-/// Question about a history.
+/// The options of a history check.
+#[doc(alias = "CheckOptions")]
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Question {
-    /// The checker; without one, the operations of the history decide.
+    /// The checker; `None` detects it from the history's operations.
     pub judge: Option<Judge>,
-    /// The promise that the history should keep; without it, linearizable or serializable.
+    /// The guarantee to check; `None` means linearizable for keys, and serializable for transactions.
     pub consistency: Option<Consistency>,
-    /// Places of keys and values.
+    /// Parser options.
     pub reading: ReadOptions,
-    /// Options of the checkers of operations on keys; their model is that of the judge.
+    /// Checker options. Their `model` is replaced by the selected or detected one.
     pub options: Options,
 }
 
-/// A judged history.
+/// A checked history, with its verdict.
+#[doc(alias = "CheckResult")]
 #[derive(Clone, PartialEq, Debug)]
 pub enum Judged {
     /// Operations on keys.
@@ -146,24 +149,24 @@ pub enum Judged {
     Workload(JudgedWorkload),
 }
 
-/// A history of operations on keys, and whether it keeps a promise.
+/// The check result of a register, key-value or lock history.
 #[derive(Clone, PartialEq, Debug)]
 pub struct JudgedKeys {
     /// Operations of clients.
     pub history: History,
-    /// Place of the keys in the file.
+    /// Where the file stores its keys.
     pub keys: Keys,
-    /// True if that place was detected and is not the plain one.
+    /// True if key tuples were detected automatically.
     pub is_detected: bool,
     /// Options of the checker.
     pub options: Options,
-    /// The promise.
+    /// The guarantee that was checked.
     pub guarantee: Guarantee,
     /// Verdict and evidence.
     pub finding: Finding,
 }
 
-/// A history of a workload, and whether it keeps its promises.
+/// The check result of a workload history.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct JudgedWorkload {
     /// The workload.
@@ -177,7 +180,7 @@ pub struct JudgedWorkload {
 }
 
 impl Judged {
-    /// True if the history is what it should be.
+    /// The verdict: passed, failed or inconclusive.
     pub fn holds(&self) -> Holds {
         match self {
             Self::Keys(judged) => judged.finding.holds,
@@ -185,7 +188,7 @@ impl Judged {
         }
     }
 
-    /// The checker that has judged it.
+    /// The checker that was used.
     pub fn judge(&self) -> Judge {
         match self {
             Self::Keys(judged) => Judge::Keys(judged.options.model),
@@ -206,10 +209,10 @@ pub struct Report {
     pub anomalies: Vec<String>,
 }
 
-/// Reads a history and judges it; `begins` is told how many operations there are before they are judged.
+/// Parses and checks a history. `begins` is called with the number of operations before the check starts.
 ///
 /// # Errors
-/// The first thing that is wrong: the line, what was found, and what is allowed.
+/// Returns the first invalid line of the history, or an option that does not apply to its model.
 pub fn judge(
     bytes: &[u8],
     question: &Question,
@@ -312,7 +315,7 @@ fn level(
     }
 }
 
-/// Refuses a consistency that such a history cannot have.
+/// The error for a consistency model that does not apply to this history.
 fn unfit(consistency: ConsistencyModel, of: &str, allowed: &str) -> Issue {
     Issue::whole(format!(
         "expected a consistency model that applies to {of} of this history ({allowed}), found {}",
@@ -364,7 +367,7 @@ fn judge_keys(
     }))
 }
 
-/// The checker counts requests where there are times; in a file, the number of an operation is its line.
+/// Relabels an error's operation number as a line number, which it is in a file.
 fn by_line(issue: Issue) -> Issue {
     Issue {
         path: issue.path.replace("operation ", "line "),

@@ -1,20 +1,20 @@
-//! The operations that contradict one another, and no more.
+//! Finds a minimal set of contradictory operations.
 //!
-//! To leave an operation out of the evidence is to forget its outcome, which only ever allows more. So what contradicts itself after that
-//! did so before, and a set from which nothing more can be forgotten is found by bisection: Junker 2004, the algorithm QUICKXPLAIN.
+//! Removing an operation from the evidence makes it indeterminate, which can only allow more orders. Violations are therefore monotone, and
+//! bisection finds a minimal set (Junker 2004, QUICKXPLAIN).
 
-/// Something that knows if operations contradict one another.
+/// A checker that tests subsets of a history.
 pub(super) trait Oracle {
-    /// True if operations contradict one another, whatever the outcome of all others was: those that are needed, and the rest.
+    /// True if `needed` and `rest` together are a violation, whatever the outcomes of the other operations.
     fn is_violation(&mut self, needed: &[usize], rest: &[usize]) -> bool;
 
-    /// True if it has no more answers.
+    /// True if the step budget has run out.
     fn is_exhausted(&self) -> bool;
 }
 
-/// The first number from `low` to `high` that is a violation, if every number behind it is one too, and `high` is.
+/// The first violation in `low..=high`. The predicate must be monotone, and true at `high`.
 ///
-/// Mostly it is not many more than `low`, so the steps double before they halve.
+/// Uses exponential search, because the result is usually near `low`.
 pub(super) fn first(
     mut low: usize,
     mut high: usize,
@@ -32,11 +32,11 @@ pub(super) fn first(
     low
 }
 
-/// The candidates that cannot be spared, and the last operation itself. Those that should be spared stand first.
+/// A minimal violating subset of `candidates`, plus `last`. Earlier candidates are removed first.
 pub(super) fn needed(oracle: &mut impl Oracle, last: usize, candidates: &[usize]) -> Vec<usize> {
     let mut needed = vec![last];
     let mut rest = candidates;
-    // The needed ones, with the rest, are a violation all along; with no answers left, the rest stays.
+    // Invariant: `needed` and `rest` together are a violation. If the budget runs out, all of `rest` is kept.
     while let Some(spare) = spare(oracle, &needed, rest) {
         let end = if oracle.is_exhausted() {
             rest.len()
@@ -49,7 +49,7 @@ pub(super) fn needed(oracle: &mut impl Oracle, last: usize, candidates: &[usize]
     needed
 }
 
-/// Largest number of operations at the beginning of `rest` that can be spared; `None` if all can.
+/// The length of the longest removable prefix of `rest`; `None` if all of it is removable.
 fn spare(oracle: &mut impl Oracle, needed: &[usize], rest: &[usize]) -> Option<usize> {
     if oracle.is_violation(needed, &[]) {
         return None;

@@ -1,8 +1,8 @@
-//! Simple laws in nanoseconds, with precomputed constants: quantile, distribution function, mean.
+//! Primitive distributions in nanoseconds: their quantile function, CDF and mean.
 
 use crate::luck::{ln, normal};
 
-/// One law without parts. Lengths are nanoseconds.
+/// A primitive (non-mixture) distribution, in nanoseconds.
 #[derive(Clone, Debug)]
 pub(super) enum Law {
     /// Always the same.
@@ -11,13 +11,13 @@ pub(super) enum Law {
     Uniform { low: f64, width: f64 },
     /// Memoryless.
     Exponential { mean: f64 },
-    /// The bell curve; what would lie below zero is zero.
+    /// Normal, clamped at zero.
     Normal { mean: f64, sd: f64 },
     /// `median` times e to a normal of deviation `sigma`.
     Lognormal { median: f64, sigma: f64 },
     /// A power-law tail above `minimum`.
     Pareto { minimum: f64, alpha: f64 },
-    /// Straight lines between points of (probability, length), both rising, from 0 to 1.
+    /// Linear interpolation between ascending `(probability, duration)` points.
     Quantiles(Box<[(f64, f64)]>),
 }
 
@@ -37,7 +37,7 @@ impl Law {
         }
     }
 
-    /// Share of samples of at most `x`.
+    /// The cumulative distribution function at `x`.
     pub(super) fn cdf(&self, x: f64) -> f64 {
         match self {
             Self::Constant(value) => f64::from(u8::from(x >= *value)),

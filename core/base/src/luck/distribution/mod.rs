@@ -1,18 +1,4 @@
 //! Duration distributions: syntax, validation, means and quantiles.
-//!
-//! | syntax | distribution |
-//! |---|---|
-//! | `250ms` | constant |
-//! | `uniform(5ms, 10ms)` | uniform between two durations |
-//! | `exp(5ms)` | exponential with this mean: memoryless |
-//! | `normal(10ms, 2ms)` | normal with this mean and standard deviation, clamped at zero |
-//! | `lognormal(p50=20ms, p99=90ms)` | lognormal through these two percentiles: fits most latencies |
-//! | `pareto(50ms, 1.5)` | power-law tail with this minimum and exponent |
-//! | `mix(95%: exp(5ms), 5%: pareto(50ms, 1.5))` | weighted mixture |
-//! | `75ms + exp(5ms)` | a constant plus another distribution |
-//! | `quantiles(0%: 1ms, 50%: 5ms, 100%: 200ms)` | measured percentiles, interpolated linearly |
-//!
-//! Samples are capped at one hour: a power-law tail would otherwise produce centuries.
 
 mod law;
 mod sampler;
@@ -31,22 +17,36 @@ const LONGEST: Span = Span(3600 * SECOND);
 /// Maximum number of parts of all mixtures together, or of points of one list of quantiles.
 const MOST_PARTS: usize = 32;
 
-/// Tolerance of the sum of shares: the resolution of ten decimals of a percentage.
+/// Tolerance of the sum of weights: the resolution of ten decimals of a percentage.
 const TOLERANCE: f64 = 1e-9;
 
 /// Smallest and largest probability that a draw can have.
 const PROBABILITIES: (f64, f64) = (f64::EPSILON / 2.0, 1.0 - f64::EPSILON / 2.0);
 
-/// Distribution of a time span, written and serialised as text: see the table of this module.
+/// A probability distribution of durations, parsed from and serialised as text.
+///
+/// | syntax | distribution |
+/// |---|---|
+/// | `250ms` | constant |
+/// | `uniform(5ms, 10ms)` | uniform between two durations |
+/// | `exp(5ms)` | exponential with this mean: memoryless |
+/// | `normal(10ms, 2ms)` | normal with this mean and standard deviation, clamped at zero |
+/// | `lognormal(p50=20ms, p99=90ms)` | lognormal through these two percentiles: fits most latencies |
+/// | `pareto(50ms, 1.5)` | power-law tail with this minimum and exponent |
+/// | `mix(95%: exp(5ms), 5%: pareto(50ms, 1.5))` | weighted mixture |
+/// | `75ms + exp(5ms)` | a constant plus another distribution |
+/// | `quantiles(0%: 1ms, 50%: 5ms, 100%: 200ms)` | measured percentiles, interpolated linearly |
+///
+/// Samples are capped at one hour: a power-law tail would otherwise produce centuries.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Distribution {
-    /// Always the same.
+    /// A constant duration.
     Constant(Span),
-    /// Evenly spread.
+    /// Uniform between two durations.
     Uniform {
-        /// The shortest.
+        /// The minimum.
         low: Span,
-        /// The longest.
+        /// The maximum.
         high: Span,
     },
     /// Exponential, as the time between independent arrivals is.
@@ -68,14 +68,14 @@ pub enum Distribution {
         /// The 99th percentile, above the median.
         p99: Span,
     },
-    /// Pareto: the share of samples above `x` is `(minimum / x)^alpha`.
+    /// Pareto: the fraction of samples above `x` is `(minimum / x)^alpha`.
     Pareto {
-        /// The shortest.
+        /// The minimum (scale).
         minimum: Span,
         /// The exponent of the tail, from 0.1 to 100; the mean is infinite up to 1.
         alpha: f64,
     },
-    /// One of several distributions, each with its share of all samples.
+    /// A weighted mixture of distributions. The weights sum to 1.
     Mixture(Vec<(f64, Distribution)>),
     /// A constant plus a sample of another distribution.
     Shifted {
@@ -84,7 +84,7 @@ pub enum Distribution {
         /// The other distribution, neither constant nor shifted itself.
         rest: Box<Distribution>,
     },
-    /// Points of (probability, span), joined by straight lines.
+    /// An empirical distribution: `(probability, duration)` points, interpolated linearly.
     Quantiles(Vec<(f64, Span)>),
 }
 
@@ -93,7 +93,7 @@ impl Distribution {
     ///
     /// # Errors
     ///
-    /// One sentence: what was found and what is allowed.
+    /// Returns a message that says what was expected and what was found.
     pub fn check(&self) -> Result<(), String> {
         self.check_level(0)?;
         let parts = self.parts();
@@ -110,19 +110,19 @@ impl Distribution {
         Sampler::compile(self)
     }
 
-    /// Mean in seconds; `None` if it is infinite: a Pareto law with an exponent of at most 1.
+    /// Mean in seconds; `None` if it is infinite: a Pareto distribution with an exponent of at most 1.
     ///
-    /// It is that of the law itself, not reduced by the cap of one hour.
+    /// The mean ignores the one-hour cap on samples.
     pub fn mean(&self) -> Option<f64> {
         self.sampler().mean()
     }
 
-    /// Share of samples that are at most `span`.
+    /// The cumulative distribution function: the probability that a sample is at most `span`.
     pub fn cdf(&self, span: Span) -> f64 {
         self.sampler().cdf(span)
     }
 
-    /// Span that a share `p` of samples does not exceed; 0 and 1 mean the extremes of a draw.
+    /// The `p`-quantile. 0 and 1 give the smallest and largest possible samples.
     ///
     /// Unless the distribution is a mixture, this is exactly the sample of a draw with uniform `p`.
     pub fn quantile(&self, p: f64) -> Span {

@@ -1,18 +1,18 @@
-//! Sampler: a distribution compiled to a flat list of laws, each with its share and its offset.
+//! A distribution compiled for sampling: a flat list of components, each with a weight and an offset.
 
 use super::law::Law;
 use super::{Distribution, LONGEST};
 use crate::luck::{Draw, normal};
 use crate::time::{SECOND, Span};
 
-/// One law of the flattened list. Lengths are nanoseconds.
+/// One component of the flattened mixture.
 #[derive(Clone, Debug)]
 struct Part {
-    /// Share of all samples that come from this law.
+    /// The component's weight.
     share: f64,
-    /// Sum of the shares up to and including this one.
+    /// The cumulative weight, including this component.
     until: f64,
-    /// Constant added to each sample of the law.
+    /// A constant added to each sample.
     offset: Span,
     law: Law,
 }
@@ -77,7 +77,7 @@ impl Sampler {
         }
     }
 
-    /// Share of samples of at most `span`; all are at most an hour.
+    /// The cumulative distribution function at `span`, with samples capped at one hour.
     pub(super) fn cdf(&self, span: Span) -> f64 {
         if span >= LONGEST {
             return 1.0;
@@ -95,7 +95,7 @@ impl Sampler {
         Some(total / SECOND as f64)
     }
 
-    /// Shortest span that a share `p` of samples does not exceed.
+    /// The `p`-quantile.
     pub(super) fn quantile(&self, p: f64) -> Span {
         match &*self.parts {
             [only] => only.at(p),
@@ -126,12 +126,12 @@ impl Part {
     }
 }
 
-/// The part whose range of shares contains `at`; the last one if rounding left the sum below one.
+/// The part whose range of weights contains `at`; the last one if rounding left the sum below one.
 fn choose(parts: &[Part], at: f64) -> Option<&Part> {
     parts.iter().find(|part| at < part.until).or(parts.last())
 }
 
-/// Appends the laws of `distribution`. Nested mixtures multiply their shares, so one uniform chooses among all.
+/// Appends the components of `distribution`. Nested mixtures multiply their weights, so one uniform chooses among all.
 fn flatten(distribution: &Distribution, share: f64, offset: Span, parts: &mut Vec<Part>) {
     let nanos = |span: &Span| span.0 as f64;
     let law = match distribution {
@@ -171,9 +171,9 @@ fn flatten(distribution: &Distribution, share: f64, offset: Span, parts: &mut Ve
     });
 }
 
-/// The lognormal law with this median and 99th percentile.
+/// The lognormal distribution with this median and 99th percentile.
 fn lognormal(p50: f64, p99: f64) -> Law {
-    /// The 99th percentile of the standard normal law.
+    /// The 99th percentile of the standard normal distribution.
     const Z99: f64 = 2.326_347_874_040_841;
     Law::Lognormal {
         median: p50,

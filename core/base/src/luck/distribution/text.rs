@@ -9,7 +9,7 @@ use std::str::FromStr;
 /// Maximum depth of nested mixtures: deeper text is refused, so that no input can exhaust the stack.
 const DEEPEST: u32 = 4;
 
-/// Description of a time, for sentences of refusal.
+/// The expected form of a duration, for error messages.
 const TIME: &str = "a time such as 250ms, 1.5s or 2min";
 
 /// Name and example of each function.
@@ -30,7 +30,7 @@ impl FromStr for Distribution {
     ///
     /// # Errors
     ///
-    /// One sentence: what was found and what is allowed.
+    /// Returns a message that says what was expected and what was found.
     fn from_str(text: &str) -> Result<Self, String> {
         let distribution = read(text, 0)?;
         distribution.check()?;
@@ -157,7 +157,7 @@ fn read_number(text: &str) -> Result<f64, String> {
         .ok_or_else(refuse)
 }
 
-/// A share of one, written in percent.
+/// Parses a percentage into a fraction.
 fn read_percentage(text: &str) -> Result<f64, String> {
     let refuse = || refuse(text, "a percentage such as 95%");
     let number = text.trim().strip_suffix('%').ok_or_else(refuse)?;
@@ -218,7 +218,7 @@ fn write_pairs(
     write!(f, ")")
 }
 
-/// Sentence of refusal; a long input is shortened.
+/// Formats a parse error, shortening long input.
 pub(super) fn refuse(found: &str, allowed: &str) -> String {
     format!("expected {allowed}, found \"{}\"", shorten(found.trim()))
 }

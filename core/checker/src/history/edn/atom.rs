@@ -1,11 +1,11 @@
-//! Forms of one word: numbers, keywords, symbols, characters.
+//! EDN atoms: numbers, keywords, symbols and characters.
 //!
-//! A word that is none of them is refused; the error says what is allowed in its place.
+//! Any other token is rejected, with a description of what was expected.
 
 use crate::history::form::Form;
 use crate::history::number::Decimal;
 
-/// Forms that are allowed in place of a wrong word.
+/// A description of the expected syntax, for error messages.
 type Allowed = &'static str;
 
 const NUMBER: Allowed = "a number such as 3, -7N, 2.5, 1e9, 0.1M, 2/3 or 0xff";
@@ -13,7 +13,7 @@ const KEYWORD: Allowed = "a keyword such as :a or :b/c";
 const SYMBOL: Allowed = "a value";
 const CHARACTER: Allowed = "a character such as \\a, \\newline or \\u03bb";
 
-/// The form of a word.
+/// Parses one token.
 pub(super) fn form(word: &str) -> Result<Form, Allowed> {
     let unsigned = word.strip_prefix(['-', '+']).unwrap_or(word);
     match word {

@@ -1,4 +1,4 @@
-//! The reader: from text to forms, one after another.
+//! A streaming EDN parser.
 
 use netsplit_base::params::{Issue, shorten};
 
@@ -27,7 +27,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// The line on which the reader stands.
+    /// The current line.
     pub(in crate::history) fn line(&self) -> u32 {
         self.line
     }
@@ -218,7 +218,7 @@ impl<'a> Reader<'a> {
         self.found("the end of the file", &allowed)
     }
 
-    /// The character that a backslash and what follows it stand for.
+    /// Parses an escape sequence after its backslash.
     fn escaped(&mut self) -> Result<char, Issue> {
         let start = self.rest;
         let character = match self.bump() {
@@ -237,7 +237,7 @@ impl<'a> Reader<'a> {
         character.ok_or_else(|| self.refused("\\", &shown, allowed))
     }
 
-    /// The character of a code of four digits, or of two such codes where one does not suffice.
+    /// Parses a four-digit Unicode escape, or a surrogate pair.
     fn code_point(&mut self) -> Option<char> {
         let first = self.code_unit()?;
         if !(0xd800..0xdc00).contains(&first) {
@@ -275,7 +275,7 @@ impl<'a> Reader<'a> {
     fn word(&mut self) -> Result<Form, Issue> {
         let word = self.token();
         if word.is_empty() {
-            // A letter that ends words and begins nothing.
+            // A delimiter that cannot start a form.
             let letter: String = self.peek().into_iter().collect();
             return Err(self.refused("", &letter, "a value"));
         }
@@ -373,7 +373,7 @@ fn qualified(namespace: &str, name: Form) -> Form {
     }
 }
 
-/// The one form that a text is, or what is wrong with it; nothing if the text is blank.
+/// Parses text that contains exactly one form. Returns `None` for blank text.
 pub(in crate::history) fn only_form(text: &str) -> Result<Option<Form>, Issue> {
     let mut reader = Reader::at_line(text, 1);
     let form = reader.form()?;

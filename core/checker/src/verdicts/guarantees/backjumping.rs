@@ -18,7 +18,7 @@ use super::graph::Graph;
 /// The place of a node that is not in the order yet: after all others.
 const UNPLACED: usize = usize::MAX;
 
-/// Something that needs a place in the order.
+/// A node to order: an operation, a join or an initial value.
 #[derive(Clone, Default)]
 struct Node {
     /// Nodes that must come before it.
@@ -31,9 +31,9 @@ struct Node {
 
 /// Why a search has found no order.
 pub(super) enum Failure {
-    /// These nodes have none.
+    /// These nodes cannot be ordered.
     Cycle(BTreeSet<usize>),
-    /// Its steps are used up.
+    /// The step budget ran out.
     Exhausted,
 }
 
@@ -77,9 +77,9 @@ struct Search<'a> {
     places: Vec<usize>,
     /// The writes of each key in that order.
     writes: BTreeMap<usize, Vec<usize>>,
-    /// Of each value: so many of its first reads are placed.
+    /// For each value, the number of its leading reads that are placed.
     read: Vec<usize>,
-    /// By the write that was undone for them.
+    /// Nogoods, keyed by the write that they caused to be undone.
     learned: BTreeMap<usize, Vec<Nogood>>,
     reached: usize,
 }
@@ -203,7 +203,7 @@ impl Search<'_> {
         self.spend(placed)
     }
 
-    /// Looks at all that a node of a cycle waits for: one of them can be placed, or there is something to learn.
+    /// Explores the wait-for graph from a node on a cycle. Either places a node, or learns a nogood and backjumps.
     fn resolve(&mut self, start: usize) -> Result<(), Failure> {
         let mut found = Nogood::default();
         let (mut open, mut met) = (vec![start], BTreeSet::from([start]));
@@ -224,7 +224,7 @@ impl Search<'_> {
         Ok(())
     }
 
-    /// Takes back the order from a place on.
+    /// Backtracks to position `place`.
     fn undo(&mut self, place: usize) {
         self.reached = self.order[place].1;
         for (node, _) in self.order.drain(place..) {

@@ -1,4 +1,4 @@
-//! Values that operations found and left behind, as numbers: two values of a key are equal if their numbers are.
+//! Reduces operations to accesses: the values that they read and wrote, interned as integers per key.
 
 use std::collections::BTreeMap;
 
@@ -9,49 +9,49 @@ use crate::history::{Call, Completion, History, Operation, Value, WriteOrder};
 use crate::verdicts::linearizability::{FailedCas, Model, Nil, Options, text};
 use crate::verdicts::minimal;
 
-/// An operation that may tell something.
+/// An access: an operation that read or may have written a value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Deed {
     /// Index of the operation in the history.
     pub(super) operation: u32,
     pub(super) session: u32,
-    /// The place of the first deed that was invoked after it had completed; `u32::MAX` if its outcome is unknown.
+    /// The index of the first access invoked after this one completed; `u32::MAX` if its outcome is unknown.
     pub(super) successor: u32,
     pub(super) key: u32,
-    /// The value that it found.
+    /// The value read.
     pub(super) found: Option<u32>,
-    /// The value that it did not find.
+    /// The expected value of a failed compare-and-set.
     pub(super) missed: Option<u32>,
-    /// The value that it left behind.
+    /// The value written.
     pub(super) left: Option<u32>,
-    /// False if nobody knows whether it took effect.
+    /// False if the outcome is indeterminate.
     pub(super) is_known: bool,
 }
 
-/// Whose value an operation found.
+/// The write that an operation read from.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Source {
-    /// That of a deed, by its place.
+    /// The access with this index.
     Deed(u32),
-    /// That from before all operations.
+    /// The initial value.
     Start,
-    /// Nobody's.
+    /// No operation wrote the value.
     Nobody,
 }
 
-/// All operations that may tell something, in the order of their invocations.
+/// All accesses, in invocation order.
 pub(super) struct Deeds {
     pub(super) list: Vec<Deed>,
-    /// The places of the deeds of each session.
+    /// The access indices of each session.
     pub(super) sessions: Vec<Vec<u32>>,
-    /// The value of each key at first.
+    /// The initial value of each key.
     pub(super) initial: Vec<u32>,
     /// Number of values.
     pub(super) values: usize,
     pub(super) write_order: WriteOrder,
 }
 
-/// Numbers of values, each of a key.
+/// Interns each key's values as integers.
 struct Numbers<'o> {
     options: &'o Options,
     of: Vec<BTreeMap<Value, u32>>,
@@ -71,10 +71,10 @@ impl Numbers<'_> {
 }
 
 impl Deeds {
-    /// The deeds of a history.
+    /// Extracts the accesses of a history.
     ///
     /// # Errors
-    /// An append or a lock: neither leaves a value of its own.
+    /// Rejects appends and lock operations, which write no distinct value.
     pub(super) fn new(
         history: &History,
         options: &Options,
@@ -109,10 +109,10 @@ impl Deeds {
         })
     }
 
-    /// Whose value each deed found, where only one can have written it.
+    /// The reads-from relation: the source of each access's read.
     ///
     /// # Errors
-    /// A value that was found, and that two have written, or that was there from the beginning and was written again.
+    /// Rejects a value that was read and has several possible sources.
     pub(super) fn sources(
         &self,
         history: &History,
@@ -139,7 +139,7 @@ impl Deeds {
             };
             match again[found] {
                 None => Ok(Some(source[found])),
-                // Nobody knows if it found anything.
+                // An indeterminate operation may not have read anything.
                 Some(_) if !deed.is_known => Ok(None),
                 Some(second) => Err(self.ambiguous(history, guarantee, source[found], second)),
             }
@@ -215,7 +215,7 @@ impl Numbers<'_> {
             }),
             (Call::CompareAndSet { expected, new }, _) => {
                 let (found, left) = (self.of(key, expected), self.of(key, new));
-                // Who replaces a value by itself only looks.
+                // A compare-and-set that leaves the value unchanged is a read.
                 let is_look = found == left;
                 (deed.is_known || !is_look).then_some(Deed {
                     found: Some(found),
@@ -227,7 +227,7 @@ impl Numbers<'_> {
     }
 }
 
-/// Sets the session and the successor of each deed, and returns the deeds of each session. Processes with one name are one session.
+/// Sets each access's session and successor, and returns the accesses by session. Processes with the same name form one session.
 fn assign_sessions(history: &History, deeds: &mut [Deed]) -> Vec<Vec<u32>> {
     let mut names = BTreeMap::new();
     let named = history.processes.iter().zip(0..);
@@ -251,7 +251,7 @@ fn assign_sessions(history: &History, deeds: &mut [Deed]) -> Vec<Vec<u32>> {
     sessions
 }
 
-/// Refuses an operation that a guarantee cannot be judged with.
+/// The error for an operation that a guarantee's checker does not support.
 fn refused(operation: &Operation, found: &str, guarantee: Guarantee, allowed: &str) -> Issue {
     Issue {
         path: format!("line {}", operation.source),

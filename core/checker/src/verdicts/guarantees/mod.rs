@@ -41,27 +41,27 @@ use deeds::{Deeds, Source};
 #[doc(hidden)]
 pub use decision::Decision;
 
-/// Promise of a store on operations on its keys.
+/// A consistency model or session guarantee for operations on keys.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum Guarantee {
-    /// One order, which respects time, explains what everybody found.
+    /// Linearizability: a total order that respects real time explains every result.
     #[default]
     Linearizable,
-    /// One order explains it, which keeps that of each client.
+    /// Sequential consistency: a total order that respects each client's program order explains every result.
     Sequential,
-    /// Nobody finds an effect without its causes.
+    /// Causal consistency: no client observes a write without its causal dependencies.
     Causal,
-    /// Every client finds what it wrote, or something newer.
+    /// A client reads its own latest write, or a newer one.
     ReadYourWrites,
-    /// No client finds something older than before.
+    /// A client never reads an older value than it read before.
     MonotonicReads,
     /// The writes of each client are seen in their order.
     MonotonicWrites,
-    /// A write is seen after what its client had found before.
+    /// A write becomes visible only after the writes that its client had read.
     WritesFollowReads,
 }
 
-/// All promises and their names, the strongest first.
+/// All guarantees and their names, strongest first.
 pub const GUARANTEES: [(Guarantee, &str); 7] = [
     (Guarantee::Linearizable, "linearizable"),
     (Guarantee::Sequential, "sequential"),
@@ -87,7 +87,7 @@ impl Guarantee {
         found.map_or("", |(_, name)| name)
     }
 
-    /// The verdict in a few words: on a history that keeps it, or on one that does not.
+    /// A short verdict label, such as "Linearizable" or "Not linearizable".
     pub fn verdict(self, holds: bool) -> &'static str {
         let (well, badly) = match self {
             Self::Linearizable => ("Linearizable", "Not linearizable"),
@@ -105,10 +105,10 @@ impl Guarantee {
     }
 }
 
-/// Checks a history by a promise.
+/// Checks a history against a guarantee.
 ///
 /// # Errors
-/// An operation that the model does not have, or that the promise cannot be judged with: with its line, and what is allowed.
+/// Returns the line of an operation that the model or the guarantee's checker does not support.
 pub fn check(history: &History, options: &Options, guarantee: Guarantee) -> Result<Finding, Issue> {
     check_in_order(history, options, guarantee, WriteOrder::Causal)
 }
@@ -196,14 +196,14 @@ pub fn decide(history: &History, guarantees: &[Guarantee]) -> Result<Vec<Decisio
     Ok(guarantees.iter().map(decide).collect())
 }
 
-/// Most steps of one search while the evidence is made smaller, and the budget of all of them as a multiple of that.
+/// The step limit of one search during shrinking, and the total budget as a multiple of it.
 const STEPS: (u64, u64) = (500_000, 40);
 
-/// Knows if deeds contradict a promise.
+/// Checks subsets of a history against a guarantee.
 struct Judge<'d> {
     guarantee: Guarantee,
     deeds: &'d Deeds,
-    /// Whose value each deed found, if every write has a value of its own.
+    /// The reads-from relation, if written values are unique.
     sources: Option<&'d [Option<Source>]>,
     /// Limit of steps of one search, and of all.
     steps: u64,
@@ -212,7 +212,7 @@ struct Judge<'d> {
 }
 
 impl Judge<'_> {
-    /// Says if the promise is kept by the deeds that count, whatever became of the others.
+    /// Checks the accesses selected by `counts`, and treats the others as indeterminate.
     fn holds(&mut self, counts: &[bool]) -> Holds {
         let steps = self.steps.min(self.budget);
         let decider = Decider::new(self.deeds, self.sources, counts, steps);
@@ -228,7 +228,7 @@ impl Judge<'_> {
         }
     }
 
-    /// The first deed whose completion violates the guarantee, and the deeds that completed before it.
+    /// The first access whose completion violates the guarantee, and the accesses that completed before it.
     fn first_violation(&mut self, history: &History) -> (usize, Vec<usize>) {
         let deeds = &self.deeds.list;
         let operation = |place: usize| &history.operations[deeds[place].operation as usize];
@@ -244,7 +244,7 @@ impl Judge<'_> {
         (ended[first], ended[..first].to_vec())
     }
 
-    /// The finding on a history that breaks the promise: the operations that show it, and no more.
+    /// Builds the finding for a violation, with a minimal set of operations.
     fn violated(&mut self, history: &History) -> Finding {
         (self.steps, self.budget) = (STEPS.0, STEPS.0 * STEPS.1);
         let deeds = &self.deeds.list;

@@ -1,17 +1,17 @@
-//! The search for one order of all operations that keeps that of each client, and in which everybody finds what was written last.
+//! The general search for a sequentially consistent order.
 //!
 //! ```text
 //!   client 0   [done] [done] [next] ....
 //!   client 1   [done] [next] ....              configuration = how far each client is + the value of each key
 //! ```
 //!
-//! To decide if there is one is NP-hard (Gibbons and Korach 1997, "Testing shared memories", section 3), so the search has a limit of steps.
-//! As in the search for a linearization, configurations are tried once; what only looks, and may look now, goes first and is never
-//! reconsidered; and a value is not replaced for good while somebody still has to find it. A value that nobody looks at any more is as good as any other:
-//! if every write has a value of its own, how far each client is says all, and the search is polynomial for a fixed number of clients (Biswas and Enea 2019,
-//! "On the complexity of checking transactional consistency", section 4).
+//! The problem is NP-hard (Gibbons and Korach 1997, "Testing shared memories", section 3), so the search has a step limit. As in the
+//! linearizability search, configurations are memoised, enabled reads are ordered greedily, and a value is not lost while a pending read
+//! needs it. Values that no pending operation reads are equivalent. With unique values, the clients' positions therefore determine the
+//! configuration, and the search is polynomial for a fixed number of clients (Biswas and Enea 2019, "On the complexity of checking
+//! transactional consistency", section 4).
 //!
-//! An operation that may or may not have taken effect is ordered only where a read needs its value, or another than the present one.
+//! An indeterminate write is ordered only if a read needs its value, or a failed compare-and-set needs the value to change.
 
 use super::deeds::{Deed, Deeds};
 use crate::verdicts::linearizability::Memo;
@@ -27,32 +27,32 @@ pub(super) enum Found {
     Undecided,
 }
 
-/// A deed that may have taken effect.
+/// An indeterminate write.
 struct Maybe {
     deed: u32,
     /// True if it must follow the earlier operations of its session.
     is_in_session: bool,
 }
 
-/// Numbers of deeds that are not ordered yet, by what they do to a value.
+/// Counts of the unordered accesses to one value.
 #[derive(Clone, Copy, Default)]
 struct Left {
-    /// They must find it.
+    /// Accesses that must read the value.
     find: u32,
-    /// They may find it, or must not.
+    /// Accesses that may read the value, or must not.
     look: u32,
-    /// They bring it about, or may.
+    /// Accesses that write or may write the value.
     bring: u32,
 }
 
-/// The next in the order: the next deed of a client, or one that may have taken effect.
+/// A choice: a client's next access, or an indeterminate write.
 #[derive(Clone, Copy)]
 enum Next {
     Client(u32),
     Maybe(u32),
 }
 
-/// An ordered deed, and how to undo it.
+/// An ordered access, and how to undo it.
 struct Ordered {
     next: Next,
     deed: u32,
@@ -64,17 +64,17 @@ struct Ordered {
 
 struct Search<'d> {
     deeds: &'d [Deed],
-    /// The deeds of each client whose outcome is known.
+    /// The accesses of each client whose outcome is known.
     clients: Vec<Vec<u32>>,
     /// The clients of each session: a session with overlapping operations is split into sequential clients.
     sessions: Vec<Vec<usize>>,
-    /// Number of ordered deeds of each client.
+    /// Number of ordered accesses of each client.
     places: Vec<u32>,
     maybes: Vec<Maybe>,
     used: Vec<bool>,
     values: Vec<u32>,
     left: Vec<Left>,
-    /// For each key, how many must still find another value than one.
+    /// For each key, the number of unordered failed compare-and-sets.
     misses: Vec<u32>,
     open: usize,
     stack: Vec<Ordered>,
@@ -82,7 +82,7 @@ struct Search<'d> {
     key: Vec<u64>,
 }
 
-/// Searches for an order of the deeds that count; the others may have taken effect. Subtracts the steps that it used.
+/// Searches for an order of the accesses that count; the others may have taken effect. Subtracts the steps that it used.
 pub(super) fn search(deeds: &Deeds, counts: &[bool], steps: &mut u64) -> Found {
     let mut search = Search::new(deeds, counts);
     let mut after = None;
@@ -162,7 +162,7 @@ impl<'d> Search<'d> {
         self.count(deed, counts && deed.is_known, true);
     }
 
-    /// Counts a deed that is not ordered yet, or no longer.
+    /// Adds an access to the unordered counts, or removes it.
     fn count(&mut self, deed: &Deed, is_sure: bool, is_left: bool) {
         let change = |number: &mut u32| *number = if is_left { *number + 1 } else { *number - 1 };
         if let Some(found) = deed.found {
@@ -182,7 +182,7 @@ impl<'d> Search<'d> {
         }
     }
 
-    /// The next deed of a client that only looks, and may look now.
+    /// A client's next access that is read-only and enabled.
     fn look(&self, steps: &mut u64) -> Option<(Next, u32)> {
         let next = |client: usize| self.clients[client].get(self.places[client] as usize);
         *steps = steps.saturating_sub(self.clients.len() as u64);
@@ -194,7 +194,7 @@ impl<'d> Search<'d> {
         })
     }
 
-    /// True if all deeds that precede a deed in its session are ordered.
+    /// True if all accesses that precede an access in its session are ordered.
     fn is_due(&self, place: u32) -> bool {
         let session = &self.sessions[self.deeds[place as usize].session as usize];
         session.iter().all(|client| {
@@ -203,14 +203,14 @@ impl<'d> Search<'d> {
         })
     }
 
-    /// True if a deed may come next by what it found.
+    /// True if the key's current value agrees with what the access observed.
     fn fits(&self, deed: &Deed) -> bool {
         let value = self.values[deed.key as usize];
         deed.found.is_none_or(|found| found == value)
             && deed.missed.is_none_or(|missed| missed != value)
     }
 
-    /// The first deed from one on, in the order of their invocations, that may come next and changes a value.
+    /// The first enabled write from index `from`, in invocation order.
     ///
     /// Most histories have an order near to that in which things happened.
     fn change(&self, from: u32, steps: &mut u64) -> Option<(Next, u32)> {
@@ -244,7 +244,7 @@ impl<'d> Search<'d> {
             && !self.loses(deed, false)
     }
 
-    /// True if a deed replaces, for good, a value that somebody still has to find.
+    /// True if an access overwrites a value that a pending read needs and no pending write restores.
     fn loses(&self, deed: &Deed, is_sure: bool) -> bool {
         let value = self.values[deed.key as usize];
         let left = &self.left[value as usize];
@@ -272,7 +272,7 @@ impl<'d> Search<'d> {
         self.count(deed, matches!(next, Next::Client(_)), false);
     }
 
-    /// Undoes choices up to and including the last one that had an alternative, and returns that deed.
+    /// Undoes choices up to and including the last one that had an alternative, and returns that access.
     fn undo(&mut self) -> Option<u32> {
         loop {
             let last = self.stack.pop()?;

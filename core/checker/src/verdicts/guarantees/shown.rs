@@ -1,4 +1,4 @@
-//! The sentences: what is kept, or who did what, in the order of each client.
+//! Verdict messages for the consistency guarantees.
 
 use netsplit_base::sort;
 
@@ -6,7 +6,7 @@ use super::Guarantee;
 use crate::history::{Call, Completion, History, Operation, Value};
 use crate::verdicts::evidence::client;
 
-/// The sentence for a history that keeps a promise. It is partial if failed compare-and-sets have told something.
+/// The message for a passing history. `is_partial` is true if it has failed compare-and-sets, which weaker models do not check.
 pub(super) fn kept(history: &History, guarantee: Guarantee, is_partial: bool) -> String {
     let how = match guarantee {
         Guarantee::Linearizable | Guarantee::Sequential => {
@@ -32,10 +32,10 @@ pub(super) fn kept(history: &History, guarantee: Guarantee, is_partial: bool) ->
     format!("{}: in {count}, {how}.{rest}", guarantee.verdict(true))
 }
 
-/// Most operations that a sentence names.
+/// Maximum number of operations named in a message.
 const MOST: usize = 10;
 
-/// The sentence for operations that break a promise: who did what, and whoever shows it last.
+/// The message for a violation: the operations by client, ending with the client that exposes it.
 pub(super) fn broken(history: &History, operations: &[usize], last: usize) -> String {
     let process = |index: &usize| &history.processes[history.operations[*index].process as usize];
     let named = &operations[operations.len().saturating_sub(MOST)..];

@@ -1,17 +1,17 @@
-//! Small circles of dependencies: the evidence that somebody reads.
+//! Finds short dependency cycles to show as evidence.
 //!
-//! Circles of two are found exactly, and most are of two. Longer ones are searched from one transaction after the other until the
-//! steps are used up, so the one that is shown may not be the very smallest of a large tangle.
+//! Two-transaction cycles, the most common kind, are always found. The search for longer ones has a step budget, so in a large component
+//! the result may not be the shortest.
 
 use std::collections::{BTreeMap, VecDeque};
 
 use super::graph::{Components, Graph};
 use super::{Dependency, Edge};
 
-/// Steps of the search for longer circles, for each dependency.
+/// Steps of the search for longer cycles, for each dependency.
 const STEPS: usize = 20;
 
-/// One of the smallest circles, if there is any; of several as small, one with few overwritten reads.
+/// A short cycle, if there is any. Among two-transaction cycles, prefers fewer rw edges.
 pub(super) fn smallest(graph: &Graph) -> Option<Vec<Edge>> {
     let circles = graph.on_circles();
     let mut edges = graph.edges().iter();
@@ -42,7 +42,7 @@ fn pair(graph: &Graph) -> Option<Vec<Edge>> {
     pairs.min_by_key(plainness).map(Vec::from)
 }
 
-/// The smallest circle that the steps suffice to find.
+/// The shortest cycle found within the step budget.
 fn longer(graph: &Graph, circles: &Components) -> Option<Vec<Edge>> {
     let mut steps = graph.edges().len() * STEPS;
     let mut best: Option<Vec<Edge>> = None;
@@ -60,7 +60,7 @@ fn longer(graph: &Graph, circles: &Components) -> Option<Vec<Edge>> {
     best
 }
 
-/// The shortest way from a transaction on a circle back to itself. The first search takes the steps that it needs.
+/// The shortest cycle through `start`, by breadth-first search. It finishes even if the budget runs out.
 fn shortest(
     graph: &Graph,
     circles: &Components,
@@ -80,7 +80,7 @@ fn shortest(
             if came_by.contains_key(&edge.to) {
                 continue;
             }
-            // A way through moments is one edge, from the transaction before them.
+            // A path through junctions counts as one edge.
             let from = if is_moment(node) {
                 came_by[&node].from
             } else {
@@ -100,7 +100,7 @@ fn shortest(
     None
 }
 
-/// The edges of a circle, from its start on.
+/// The edges of a cycle, from its start on.
 fn way_to(start: u32, came_by: &BTreeMap<u32, Edge>) -> Vec<Edge> {
     let (mut way, mut at) = (Vec::new(), start);
     while let Some(edge) = came_by.get(&at) {

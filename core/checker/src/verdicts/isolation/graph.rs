@@ -1,4 +1,4 @@
-//! A graph of dependencies, and which transactions are on a circle of it.
+//! The dependency graph and its strongly connected components.
 
 use super::{Dependency, Edge};
 
@@ -12,21 +12,21 @@ pub(super) struct Graph {
     transactions: u32,
 }
 
-/// For each transaction the number of the largest set in which each reaches each.
+/// The strongly connected component of each transaction.
 #[derive(Debug)]
 pub(super) struct Components {
     of: Vec<u32>,
-    /// For each set whether it has more than one transaction.
+    /// For each component, whether it has more than one transaction.
     is_circle: Vec<bool>,
 }
 
 impl Components {
-    /// True if a transaction is on a circle.
+    /// True if a transaction is on a cycle.
     pub(super) fn contains(&self, node: u32) -> bool {
         self.is_circle[self.of[node as usize] as usize]
     }
 
-    /// True if an edge is on a circle.
+    /// True if an edge is on a cycle.
     pub(super) fn contains_edge(&self, edge: &Edge) -> bool {
         self.of[edge.from as usize] == self.of[edge.to as usize]
     }
@@ -36,7 +36,7 @@ impl Components {
 const UNSEEN: u32 = u32::MAX;
 
 impl Graph {
-    /// The dependencies of some kinds between so many transactions.
+    /// A graph of `nodes` transactions, with the edges whose type satisfies `counts`.
     pub(super) fn new(nodes: usize, edges: &[Edge], counts: impl Fn(Dependency) -> bool) -> Self {
         let edges = edges.iter().filter(|edge| counts(edge.dependency));
         let mut edges: Vec<_> = edges.copied().collect();
@@ -84,7 +84,7 @@ impl Graph {
         &self.edges[first as usize..end as usize]
     }
 
-    /// Finds what is on circles: the strongly connected components, after Tarjan 1972, with a stack instead of recursion.
+    /// Finds the strongly connected components with an iterative version of Tarjan's algorithm (1972).
     pub(super) fn on_circles(&self) -> Components {
         let nodes = self.nodes() as usize;
         let mut search = Search {
@@ -109,9 +109,9 @@ impl Graph {
 
 /// A search for components.
 struct Search {
-    /// In which order transactions were reached.
+    /// The discovery index of each node.
     order: Vec<u32>,
-    /// For each the first of those in `open` that it reaches.
+    /// The low-link of each node.
     lowest: Vec<u32>,
     /// Transactions whose component is not complete.
     open: Vec<u32>,
@@ -154,7 +154,7 @@ impl Search {
         *own = (*own).min(to);
     }
 
-    /// All that a transaction reaches is known. If that is nobody before it, its component is complete.
+    /// Finishes a node, and pops its component if the node is the root.
     fn leave(&mut self, node: u32, before: Option<u32>) {
         let lowest = self.lowest[node as usize];
         if let Some(before) = before {

@@ -1,4 +1,4 @@
-//! Levels of isolation, and the circles of dependencies that each forbids.
+//! Isolation levels, and the dependency cycles that each forbids.
 
 use std::str::FromStr;
 
@@ -7,17 +7,17 @@ use netsplit_base::params::choose;
 use super::graph::Graph;
 use super::{Dependency, Edge, cycles};
 
-/// Level of isolation.
+/// A transaction isolation level.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub enum Level {
-    /// Nobody reads what is not committed, and writes do not mix.
+    /// No dirty reads and no dirty writes.
     ReadCommitted,
-    /// Each reads of one moment, and none of two overwrites what the other wrote meanwhile.
+    /// Snapshot isolation: each transaction reads from one snapshot, and concurrent transactions write different items.
     Snapshot,
-    /// As if they ran one after the other.
+    /// Equivalent to a serial execution.
     #[default]
     Serializable,
-    /// The same, each after all that had ended when it began.
+    /// Serializable, in an order that respects real time.
     StrictSerializable,
 }
 
@@ -33,7 +33,7 @@ impl FromStr for Level {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        // A database of a scenario calls it so.
+        // The name used by a scenario's database.
         if text == "snapshot" {
             return Ok(Self::Snapshot);
         }
@@ -52,7 +52,7 @@ impl Level {
         }
     }
 
-    /// One of the smallest circles that the level forbids beyond those of writes and committed reads.
+    /// A short cycle that this level forbids, other than G0 and G1c.
     pub(super) fn circle(self, transactions: usize, edges: &[Edge]) -> Option<Vec<Edge>> {
         match self {
             Self::ReadCommitted => None,
@@ -66,7 +66,7 @@ impl Level {
     }
 }
 
-/// Two transactions that each read an item before the other wrote it, and wrote it: whichever came first, its update is lost.
+/// Finds a lost update: two transactions with rw edges to each other on the same item.
 fn two_updates(transactions: usize, edges: &[Edge]) -> Option<Vec<Edge>> {
     let is_read = |dependency| dependency == Dependency::ReadBefore;
     let reads = Graph::new(transactions, edges, is_read);
@@ -81,10 +81,10 @@ fn two_updates(transactions: usize, edges: &[Edge]) -> Option<Vec<Edge>> {
     })
 }
 
-/// A circle in which no two reads of what was overwritten follow one another: under snapshot isolation there is none (Fekete et al. 2005,
-/// "Making Snapshot Isolation Serializable", theorem 2.1).
+/// Finds a cycle without two adjacent rw edges, which snapshot isolation forbids (Fekete et al. 2005, "Making Snapshot Isolation
+/// Serializable", theorem 2.1).
 ///
-/// Each transaction stands for two, by how it was reached: from one that was reached by such a read no other such read goes on.
+/// Each transaction becomes two nodes. The node entered by an rw edge has no outgoing rw edges.
 fn without_neighbours(transactions: usize, edges: &[Edge]) -> Option<Vec<Edge>> {
     let by_read = transactions as u32;
     let doubled = edges.iter().flat_map(|edge| {

@@ -32,32 +32,32 @@ pub use model::IsolationLevel;
 pub(super) use model::{Isolation, Precedence};
 pub use real_time::{Period, check_real_time};
 
-/// History of transactions, which are numbered by their places.
+/// A transaction history with its version order. Transactions are identified by index.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct History {
     /// All transactions.
     pub transactions: Vec<Transaction>,
     /// For each item the committed transactions that wrote it, in the order of their versions.
     pub versions: BTreeMap<u32, Vec<u32>>,
-    /// Versions whose order is known only from those who replaced one by another.
+    /// Additional ordering constraints, for versions whose total order is unknown.
     pub updates: Vec<Update>,
 }
 
-/// A transaction that wrote after a version, if perhaps not the next one.
+/// A version order constraint: a transaction wrote an item after a given version, not necessarily directly after it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Update {
     /// The item.
     pub item: u32,
-    /// The transaction that had written that version; `None` is the start.
+    /// The writer of the earlier version; `None` for the initial version.
     pub before: Option<u32>,
-    /// The transaction that wrote after it.
+    /// The writer of the later version.
     pub by: u32,
 }
 
 /// A transaction.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Transaction {
-    /// True if it was aborted: nobody should have read what it wrote.
+    /// True if the transaction aborted, so that its writes must not be read.
     pub aborted: bool,
     /// Its reads of values that others wrote.
     pub reads: Vec<Read>,
@@ -68,22 +68,26 @@ pub struct Transaction {
 pub struct Read {
     /// The item.
     pub item: u32,
-    /// The transaction that had written the version that was read; `None` is the start.
+    /// The writer of the version read; `None` for the initial version.
     pub writer: Option<u32>,
     /// True if the writer wrote the item again later.
     pub intermediate: bool,
 }
 
-/// Why one transaction comes before another.
+/// The type of a dependency edge from an earlier transaction to a later one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Dependency {
-    /// The other one wrote the next version.
+    /// A write dependency (ww): the later transaction overwrote the earlier one's version.
+    #[doc(alias = "ww")]
     Overwritten,
-    /// The other one read what it wrote.
+    /// A read dependency (wr): the later transaction read the earlier one's version.
+    #[doc(alias = "wr")]
     Read,
-    /// It read a version, and the other one wrote the next.
+    /// An anti-dependency (rw): the later transaction overwrote a version that the earlier one read.
+    #[doc(alias = "rw")]
+    #[doc(alias = "anti-dependency")]
     ReadBefore,
-    /// It had ended when the other one began. This is about no item.
+    /// Real-time order: the earlier transaction completed before the later one began. It involves no item.
     RealTime,
 }
 
@@ -94,43 +98,43 @@ pub struct Edge {
     pub from: u32,
     /// The transaction that comes after.
     pub to: u32,
-    /// Why.
+    /// The dependency type.
     pub dependency: Dependency,
-    /// The item that it is about.
+    /// The item that both transactions accessed.
     pub item: u32,
 }
 
-/// A way in which transactions noticed each other.
+/// An isolation anomaly, such as a lost update.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Anomaly {
-    /// Versions of two transactions alternate (G0).
+    /// A cycle of write dependencies (G0).
     DirtyWrite,
-    /// Somebody read what was never committed (G1a).
+    /// A transaction read a version written by an aborted transaction (G1a).
     AbortedRead,
-    /// Somebody read what was not the last word of its writer (G1b).
+    /// A transaction read a version that was not its writer's final one (G1b).
     IntermediateRead,
-    /// Transactions read of each other in a circle (G1c).
+    /// A cycle of write and read dependencies (G1c).
     CircularInformation,
     /// Two transactions read the same version and both wrote the next.
     LostUpdate,
-    /// Reads of one transaction are of different moments (G-single).
+    /// A transaction read an inconsistent snapshot: a cycle with exactly one anti-dependency (G-single).
     ReadSkew,
     /// Two transactions each read what the other overwrote.
     WriteSkew,
-    /// A longer circle with several reads of what was overwritten (G2).
+    /// A longer cycle with several anti-dependencies (G2).
     AntiDependencyCycle,
     /// The order of writes contradicts real time.
     ReorderedWrite,
-    /// Somebody read what real time puts later.
+    /// A read observed a write that follows it in real time.
     FutureRead,
-    /// Somebody missed a write that real time puts earlier.
+    /// A read missed a write that precedes it in real time.
     StaleRead,
-    /// Several reads of what was overwritten contradict real time together.
+    /// A cycle of real-time edges and several anti-dependencies.
     StaleReads,
 }
 
 impl Anomaly {
-    /// Name in a sentence.
+    /// The common name, such as "a lost update".
     pub const fn name(self) -> &'static str {
         match self {
             Self::DirtyWrite => "a dirty write",
@@ -165,7 +169,7 @@ impl Anomaly {
         }
     }
 
-    /// The name of a circle.
+    /// Classifies a dependency cycle.
     fn of(circle: &[Edge]) -> Self {
         let count = |wanted| {
             let edges = circle.iter().filter(|edge| edge.dependency == wanted);
@@ -188,30 +192,30 @@ impl Anomaly {
 pub struct Finding {
     /// The anomaly.
     pub anomaly: Anomaly,
-    /// A circle of dependencies, one of the smallest; for a read of what was aborted or in the middle, that read alone.
+    /// A short dependency cycle, or the single wr edge of an aborted or intermediate read.
     pub edges: Vec<Edge>,
 }
 
 /// Result of the analysis of a history's dependencies.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Report {
-    /// The worst anomaly, if there is any; without one the history is serializable.
+    /// The most severe anomaly; `None` if the history satisfies the checked level.
     pub finding: Option<Finding>,
-    /// Transactions that are on a circle of dependencies, in the order of their numbers.
+    /// The transactions on any dependency cycle, in ascending order.
     pub entangled: Vec<u32>,
 }
 
-/// Finds out whether the transactions could have run one after the other.
+/// Checks a history for serializability.
 pub fn check(history: &History) -> Report {
     check_at(history, Level::Serializable)
 }
 
-/// Finds out whether the transactions were as isolated as a level promises, apart from real time: see [`check_real_time`].
+/// Checks a history against an isolation level. Real-time order is checked separately, by [`check_real_time`].
 pub fn check_at(history: &History, level: Level) -> Report {
     let mut edges = dependencies(history);
     let all = Graph::new(history.transactions.len(), &edges, |_| true);
     let on_circles = all.on_circles();
-    // Every circle is among these, which are few or none.
+    // Keep only the edges on cycles, which are usually few.
     edges.retain(|edge| on_circles.contains_edge(edge));
     let entangled =
         (0..history.transactions.len() as u32).filter(|node| on_circles.contains(*node));
@@ -224,7 +228,7 @@ pub fn check_at(history: &History, level: Level) -> Report {
         cycles::smallest(&graph)
     });
     let circle = |mut edges: Vec<Edge>| {
-        // It is told from a read on, if it has one.
+        // Start the cycle at an rw edge, if it has one.
         let mut reads = edges.iter();
         let first = reads.position(|edge| edge.dependency == Dependency::ReadBefore);
         edges.rotate_left(first.unwrap_or_default());
@@ -247,7 +251,7 @@ pub fn check_at(history: &History, level: Level) -> Report {
     }
 }
 
-/// The first read of what nobody should have read.
+/// The first aborted or intermediate read.
 fn wrong_read(history: &History) -> Option<Finding> {
     let reads = history.transactions.iter().enumerate();
     let committed = reads.filter(|(_, own)| !own.aborted);
@@ -274,7 +278,7 @@ fn wrong_read(history: &History) -> Option<Finding> {
 /// All dependencies between different transactions that have committed.
 fn dependencies(history: &History) -> Vec<Edge> {
     let mut edges = Vec::new();
-    // Who wrote the next version of each, sorted by item and writer; two who replaced the same one are both there.
+    // The successors of each version, sorted by item and writer. A version can have several.
     let mut next: Vec<(u32, Option<u32>, u32)> = Vec::new();
     for (item, writers) in &history.versions {
         let item = *item;

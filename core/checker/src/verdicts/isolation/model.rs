@@ -1,7 +1,4 @@
 //! Isolation levels by Elle's names: each combines forbidden dependency cycles with an order of transactions.
-//!
-//! Sources: Adya 1999, "Weak Consistency", chapter 3; Daudjee and Salem 2006, "Lazy Database Replication with Snapshot Isolation";
-//! `elle.consistency-model` (names).
 
 use std::str::FromStr;
 
@@ -10,6 +7,9 @@ use netsplit_base::params::choose;
 use super::Level;
 
 /// An isolation level that a history of transactions can be checked against. It includes every [`Level`].
+///
+/// Sources: Adya 1999, "Weak Consistency", chapter 3; Daudjee and Salem 2006, "Lazy Database Replication with Snapshot Isolation";
+/// `elle.consistency-model` (names).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 #[non_exhaustive]
 pub enum IsolationLevel {

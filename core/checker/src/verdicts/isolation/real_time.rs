@@ -1,13 +1,4 @@
-//! Strict serializability: a transaction comes after all that had ended when it began.
-//!
-//! ```text
-//! T1 ---------------.        T2        T3
-//! ^                  \       ^         ^
-//! start of T1 ------> start of T2 --> start of T3
-//! ```
-//!
-//! An edge for each such pair would make the square of the history. So the starts are nodes of their own, in a chain, and a transaction
-//! leads to the first start after its end: three edges for each, however many overlap.
+//! The real-time check of strict serializability.
 
 use std::collections::BTreeMap;
 
@@ -21,11 +12,21 @@ pub struct Period {
     pub began: u32,
     /// The moment at which its commit was confirmed; `u32::MAX` if it never was.
     pub ended: u32,
-    /// The items that it has surely written.
+    /// The items that the transaction definitely wrote.
     pub written: Vec<u32>,
 }
 
-/// Finds a circle through real time in a serializable history. Each transaction has a period, and they are in the order of their starts.
+/// Finds a strict serializability violation in a serializable history. `periods` has one entry per transaction, and must be sorted by start
+/// time.
+///
+/// ```text
+/// T1 ---------------.        T2        T3
+/// ^                  \       ^         ^
+/// start of T1 ------> start of T2 --> start of T3
+/// ```
+///
+/// One edge per ordered pair would take quadratic space. Instead, start times form a chain of extra nodes, and each transaction points to
+/// the first start after its end. That takes three edges per transaction.
 pub fn check_real_time(history: &History, periods: &[Period]) -> Option<Finding> {
     let edges = circle(history, periods).or_else(|| {
         let mut history = history.clone();
@@ -55,7 +56,7 @@ fn circle(history: &History, periods: &[Period]) -> Option<Vec<Edge>> {
     })
 }
 
-/// A dependency that goes back in time, and the way forth.
+/// A two-edge cycle: a dependency that contradicts real time, and the real-time edge.
 fn pair(edges: &[Edge], periods: &[Period]) -> Option<Vec<Edge>> {
     let goes_back =
         |edge: &&Edge| periods[edge.to as usize].ended < periods[edge.from as usize].began;
@@ -90,7 +91,7 @@ fn before(from: u32, to: u32) -> Edge {
     }
 }
 
-/// The order of versions that time tells: of the writers that began when a version was surely there, the first to end.
+/// Infers version order from real time. A version precedes the earliest-finishing writer among those that began after it existed.
 fn updates(history: &History, periods: &[Period]) -> Vec<Update> {
     let writers = first_to_end(periods);
     let update = |((item, before), since)| {

@@ -100,7 +100,7 @@ impl Case<'_> {
             .unwrap_or_else(|| self.unexplained())
     }
 
-    /// Says who held the lock that somebody got, or who had given it back already.
+    /// Names the client that held the lock, or that had already released it.
     fn owner(&self) -> String {
         let is_same = |other: &&&Operation| other.call == self.last.call && **other != self.last;
         let others = self.shown.iter().filter(is_same);
@@ -140,7 +140,7 @@ impl Case<'_> {
         }
     }
 
-    /// The value that the last operation must have found.
+    /// The value that the last operation must have observed.
     fn sought(&self) -> Option<&Value> {
         match (&self.last.call, &self.last.outcome) {
             (Call::Read, Completion::Returned(value)) => Some(value),
@@ -150,8 +150,7 @@ impl Case<'_> {
         }
     }
 
-    /// Says so if nothing had written the value by then, and it is not the initial one. Appends leave no whole values to
-    /// compare.
+    /// Reports a value that is not initial and had not been written yet. Skipped if the history has appends.
     fn never_written(&self, value: &Value) -> Option<String> {
         let appends = |operation: &&&Operation| matches!(operation.call, Call::Append(_));
         if *value == self.options.initial || self.all.iter().any(|operation| appends(&operation)) {

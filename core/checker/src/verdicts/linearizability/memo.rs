@@ -1,7 +1,6 @@
-//! A set of configurations that were tried: open addressing on digests, whole keys compared.
+//! The set of visited configurations: an open-addressing hash set.
 //!
-//! A digest alone would make the checker wrong once in a great while; the keys make it exact. They stand one
-//! after another in one vector, so that adding one allocates nothing in the steady state.
+//! Full keys are compared, so hash collisions cannot change a verdict. All keys share one vector, which avoids an allocation per insert.
 
 /// A set of sequences of words.
 pub(in crate::verdicts) struct Memo {

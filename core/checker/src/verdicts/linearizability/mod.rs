@@ -38,11 +38,11 @@ use shrink::{Set, may_be_violated_before, shrink};
 /// Verdict on a history.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Finding {
-    /// Holds if the history is linearizable.
+    /// Whether the history satisfies the checked guarantee.
     pub holds: Holds,
     /// The verdict in one sentence.
     pub says: String,
-    /// Evidence that it is not.
+    /// The evidence, if the guarantee is violated.
     pub violation: Option<Violation>,
 }
 
@@ -51,10 +51,10 @@ pub struct Finding {
 pub struct Violation {
     /// The operations, as indices into the history, in the order of their invocations.
     ///
-    /// They cannot be ordered even if the outcome of every other operation is forgotten; as soon as the outcome of one
-    /// of these is forgotten too, what completed by then can be ordered.
+    /// They cannot be ordered even if every other operation is treated as indeterminate. In a minimal set, treating any one of them as
+    /// indeterminate too removes the violation.
     pub operations: Vec<usize>,
-    /// The operation whose completion shows it: what completed before can be ordered.
+    /// The operation whose completion exposes the violation. All operations that completed earlier can be ordered.
     pub last: usize,
     /// True if the set is known to be minimal; if not, the limit of steps was reached on the way.
     pub minimal: bool,
@@ -82,10 +82,10 @@ impl Violation {
 /// The maximum number of operations of a proof whose values are traced back to a write.
 const MAX_EXPLAINED: usize = 64;
 
-/// Checks a history.
+/// Checks a history for linearizability.
 ///
 /// # Errors
-/// An operation that the model does not have.
+/// Returns the first operation that the model does not support.
 pub fn check(history: &History, options: &Options) -> Result<Finding, Issue> {
     allowed(history, options)?;
     let keys = by_key(history);
@@ -119,7 +119,7 @@ pub fn check(history: &History, options: &Options) -> Result<Finding, Issue> {
     })
 }
 
-/// Orders the operations of a key, each counting as `role` says: by their values if these tell who wrote them, else by a search.
+/// Checks one key, with each operation's `role`: by zones if every read identifies its write, otherwise by search.
 fn decide<'h>(
     options: &'h Options,
     timeline: &Timeline<'h>,
@@ -196,7 +196,7 @@ fn by_key(history: &History) -> Vec<Vec<&Operation>> {
     keys
 }
 
-/// Not inlined, so that the page loads it later.
+/// Builds the finding for a violation.
 #[inline(never)]
 fn violated(history: &History, options: &Options, operations: &[&Operation], set: &Set) -> Finding {
     let shown: Vec<&Operation> = set

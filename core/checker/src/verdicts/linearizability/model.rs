@@ -1,10 +1,8 @@
-//! Models: the values that a read may return after given writes, reduced to states that are one number each.
+//! Sequential specifications, with each state encoded as one integer.
 //!
-//! Only values that some operation of known outcome looks at make a difference. All others share one state,
-//! [`State::UNSEEN`]: no read returns them, no compare-and-set expects them, and what leads out of one leads out of all.
-//! For key-value stores the states are the beginnings of the texts that reads returned: appending to a text that no
-//! read begins with never makes one that a read returned, so there, too, all others are one. Merging states
-//! that nothing tells apart changes no answer and keeps the search small.
+//! Only values that some operation observes matter. All others share the state [`State::UNSEEN`], since no read returns them and no
+//! compare-and-set expects them. For key-value stores, the states are the prefixes of the strings that reads returned: appending to any
+//! other string cannot produce an observed one. Merging indistinguishable states preserves the verdict and keeps the search small.
 //!
 //! Sources: Lowe 2017, "Testing for linearizability", section 2 (sequential specifications); the models of Porcupine.
 
@@ -18,16 +16,16 @@ use super::problem::NONE;
 use super::value_counts::Account;
 use crate::history::{Call, Completion, Operation, Value};
 
-/// The values of a lock: nobody has it, or somebody.
+/// The two states of a lock.
 pub(super) static FREE: Value = Value::Nil;
 pub(super) static HELD: Value = Value::Int(1);
 
-/// Value of the key, as far as any operation looks at it.
+/// The value of a key, with all unobserved values merged.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) struct State(u64);
 
 impl State {
-    /// A value that no operation of known outcome looks at.
+    /// A value that no operation of known outcome observes.
     pub(super) const UNSEEN: Self = Self(u64::MAX);
 
     /// The state as a word of a memo.
@@ -39,20 +37,20 @@ impl State {
 /// Effect of an operation on a state, and the states in which it may take effect.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum Effect {
-    /// Nothing, in this state only.
+    /// Requires this state, and leaves it unchanged.
     Read(State),
-    /// Nothing, in any state but this.
+    /// Requires any other state, and leaves it unchanged.
     Mismatch(State),
-    /// Leads from any state to this.
+    /// Sets this state.
     Write(State),
-    /// Leads from the first state, and from no other, to the second.
+    /// Requires the first state, and sets the second.
     Swap(State, State),
-    /// Leads from a text to a longer one, which ends in the piece of this index.
+    /// Appends the string with this index.
     Append(u32),
 }
 
 impl Effect {
-    /// True if it leaves every state as it is.
+    /// True if the effect is read-only.
     pub(super) fn only_looks(self) -> bool {
         match self {
             Self::Read(_) | Self::Mismatch(_) => true,
@@ -62,7 +60,7 @@ impl Effect {
     }
 }
 
-/// The states of one key: what is looked at, sorted.
+/// The state space of one key: its observed values, sorted.
 pub(super) struct States<'h> {
     options: &'h Options,
     seen: Seen<'h>,
@@ -73,7 +71,7 @@ pub(super) struct States<'h> {
 enum Seen<'h> {
     /// A state is the index of its value.
     Values(Vec<&'h Value>),
-    /// A state is the length of a text, below the index of the first text that begins with it.
+    /// A state is a prefix: the index of the first string that has it in the high bits, and its length in the low bits.
     Texts(Vec<Cow<'h, str>>),
 }
 
@@ -159,7 +157,7 @@ impl<'h> States<'h> {
         }
     }
 
-    /// Number of values that are looked at: each has a slot in the value counts.
+    /// Number of values that are observed: each has a slot in the value counts.
     pub(super) fn slots(&self) -> usize {
         match &self.seen {
             Seen::Values(values) => values.len(),
@@ -167,12 +165,12 @@ impl<'h> States<'h> {
         }
     }
 
-    /// True if states grow out of one another, rather than replace one another.
+    /// True for the key-value model, whose values grow by appends.
     pub(super) fn grows(&self) -> bool {
         matches!(self.seen, Seen::Texts(_))
     }
 
-    /// The slot of a state that is looked at.
+    /// The slot of a state that is observed.
     pub(super) fn slot(&self, state: State) -> Option<u32> {
         match &self.seen {
             _ if state == State::UNSEEN => None,
@@ -189,7 +187,7 @@ impl<'h> States<'h> {
         if self.grows() { 0 } else { slot }
     }
 
-    /// The values that an effect gives and takes; that of an operation of unknown outcome takes nothing, since it need not happen.
+    /// The values that an effect produces and requires. An indeterminate operation requires none, since it need not take effect.
     pub(super) fn account(&self, effect: Effect, known: bool) -> Account {
         let slot = |state| self.slot(state).unwrap_or(NONE);
         let given = |state| match self.slots() {
@@ -239,7 +237,7 @@ fn split(state: State) -> (usize, usize) {
 
 /// The state of the text that is `length` bytes of text `first`, then `piece`.
 ///
-/// All texts that begin so stand together behind `first`, since they are sorted.
+/// The strings are sorted, so all with this prefix are contiguous, at or after `first`.
 fn beginning(texts: &[Cow<'_, str>], first: usize, length: usize, piece: &str) -> State {
     let Some(start) = texts.get(first).map(|text| &text.as_bytes()[..length]) else {
         return State::UNSEEN;
@@ -268,7 +266,7 @@ pub(in crate::verdicts) fn text(value: &Value) -> Cow<'_, str> {
     }
 }
 
-/// The value that an operation of known outcome tells of.
+/// The value that a completed operation returned or expected.
 fn looked_at(operation: &Operation) -> Option<&Value> {
     match &operation.outcome {
         Completion::Returned(value) => Some(value),
@@ -276,7 +274,7 @@ fn looked_at(operation: &Operation) -> Option<&Value> {
     }
 }
 
-/// The value that an operation has to find, other than by reading it.
+/// The value that a compare-and-set or lock operation requires.
 pub(super) fn expected(operation: &Operation) -> Option<&Value> {
     match &operation.call {
         Call::CompareAndSet { expected, .. } => Some(expected),

@@ -21,7 +21,7 @@ pub struct Options {
     pub steps: u64,
 }
 
-/// Model of a key.
+/// The sequential specification (data type) of each key.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Model {
     /// Read and write.
@@ -30,30 +30,30 @@ pub enum Model {
     CasRegister,
     /// Get, put and append of text; a key that is absent holds the empty text.
     KeyValue,
-    /// Acquire and release of a lock, which is free at first. Whoever wants may release it, as Knossos has it.
+    /// A lock that starts free. As in Knossos, any client may release it.
     Mutex,
 }
 
 /// Meaning of a read of nil.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Nil {
-    /// There is no value, as histories of etcd mean it.
+    /// The key has no value, as in etcd histories.
     Absent,
-    /// It says nothing and is always right, as Knossos has it.
+    /// The result is unknown and matches any state, as in Knossos.
     Unknown,
 }
 
 /// Meaning of a failed compare-and-set.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum FailedCas {
-    /// The value was not the expected one, as histories of etcd mean it.
+    /// The value differed from the expected one, as in etcd histories.
     Observed,
-    /// It had no effect, and no more, as Jepsen defines `:fail`.
+    /// The operation had no effect and reveals nothing, as Jepsen defines `:fail`.
     NoEffect,
 }
 
 impl Default for Options {
-    /// A compare-and-set register that is absent at first, with plain reading of nil and failure; 20 million steps.
+    /// An initially absent compare-and-set register, with [`Nil::Absent`], [`FailedCas::Observed`] and 20 million steps.
     fn default() -> Self {
         Self {
             model: Model::CasRegister,
@@ -83,8 +83,8 @@ impl Options {
 }
 
 impl Model {
-    /// The simplest model that has all operations of a history. Where reads return the empty text and nobody wrote
-    /// it, keys are texts that are absent at first: a store of keys and values, even if nothing was appended.
+    /// The simplest model that supports all of a history's operations. A read of an empty string that was never written implies the
+    /// key-value model, even without appends.
     pub fn of(history: &History) -> Self {
         let has = |wanted: fn(&Call) -> bool| {
             history

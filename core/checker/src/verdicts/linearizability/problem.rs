@@ -1,9 +1,8 @@
-//! The question put to the search: the operations of one key as a list of calls and returns.
+//! The input of the search: one key's operations as a list of calls and returns.
 //!
-//! Operations of known outcome must all be ordered. The others may be: they have no return, so they hold nothing
-//! up, and they stand apart, in classes. Two of them that do the same are interchangeable but for the moment
-//! from which they may happen: of any order that uses `n` of a class, another uses the `n` that were invoked first,
-//! at the same places. So a class is a sequence that is used from its beginning, and how many are used is all there is to know.
+//! Every completed operation must be ordered. Indeterminate operations are optional, and block nothing because they have no return. Those
+//! with the same effect form a class, and differ only in invocation time: an order that uses any `n` of a class can use the first `n`
+//! instead. The search therefore tracks only a count per class.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,9 +25,9 @@ pub(super) struct Problem<'h> {
     pub(super) nodes: Vec<Node>,
     /// Operations that may have taken effect.
     pub(super) classes: Vec<Class>,
-    /// States from which compare-and-sets of unknown outcome lead on.
+    /// The states that indeterminate compare-and-sets expect.
     pub(super) chains: BTreeSet<State>,
-    /// True if some failed compare-and-set needs a value that differs: then even one that nobody looks at can matter.
+    /// True if a failed compare-and-set requires a different value, so that even unobserved values matter.
     pub(super) difference_matters: bool,
 }
 
@@ -54,7 +53,7 @@ pub(super) struct Node {
     pub(super) called: u32,
 }
 
-/// Operations that may have taken effect, and would all do the same.
+/// Indeterminate operations with the same effect.
 pub(super) struct Class {
     pub(super) effect: Effect,
     pub(super) account: Account,
@@ -67,15 +66,15 @@ pub(super) struct Class {
 /// Role of an operation in a problem.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Role {
-    /// With its outcome, and its completion if it has one.
+    /// Included with its recorded outcome.
     Counts,
-    /// As if nobody knew its outcome: it may have taken effect at any time after its invocation, or never.
+    /// Treated as indeterminate: it may take effect at any time after its invocation, or never.
     Forgotten,
-    /// Not at all.
+    /// Excluded.
     Absent,
 }
 
-/// Calls and returns of the operations of a key in the order in which they happened: sorted once, asked about often.
+/// One key's calls and returns in time order, sorted once and shared by all searches.
 pub(super) struct Timeline<'h> {
     /// The operations.
     pub(super) operations: &'h [&'h Operation],
@@ -281,7 +280,7 @@ fn previous(
     (operations[last as usize].known() == Some(operation.invoked)).then_some(last)
 }
 
-/// True if nobody looks at the value that an effect leaves behind.
+/// True if an effect writes a value that no operation observes.
 ///
 /// From there on until the next write no read and no compare-and-set succeeds. So an order in which such an operation
 /// of unknown outcome takes effect remains right without it, unless a failed compare-and-set needs the difference.

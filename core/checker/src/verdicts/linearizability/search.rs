@@ -1,4 +1,4 @@
-//! The search for an order: just-in-time linearization with memory.
+//! The search for an order: just-in-time linearization with memoisation.
 //!
 //! ```text
 //!   configuration = operations ordered so far (set) + state
@@ -13,22 +13,22 @@
 //! verifying concurrent objects"; Lowe 2017, "Testing for linearizability", section 4 (just-in-time linearization, memory);
 //! Horn and Kroening 2015, "Faster linearizability checking via P-compositionality".
 //!
-//! Some rules are added. None loses an order:
+//! Five pruning rules are added, none of which loses a valid order:
 //!
-//! 1. A candidate that only looks, and may look now, is ordered at once and never reconsidered: in any order that
+//! 1. An enabled read-only candidate is ordered at once and never reconsidered: in any order that
 //!    continues from here it can be moved to the front, since it changes no state and nothing must precede it.
 //! 2. An operation of unknown outcome is ordered only if it changes the state, and what follows it is something that could not have come before it.
 //!    Otherwise it could be moved behind its successor (it has no return, so it may come later) or be left out
-//!    (where a write follows, nobody sees it). Candidates that only look have all been taken before (1),
+//!    (where a write follows, no read observes it). Read-only candidates have all been taken before (1),
 //!    and a compare-and-set that is possible only now depends on it; so the rule is: no write follows it directly.
-//! 3. The state in which no value is looked at is reached by an operation of unknown outcome only if a failed compare-and-set
+//! 3. The unobserved state is reached by an operation of unknown outcome only if a failed compare-and-set
 //!    needs it (see `problem`).
 //!
-//! 4. A write of a value that nobody looks at goes before any other write, if no failed compare-and-set
+//! 4. A write of an unobserved value goes before any other write, if no failed compare-and-set
 //!    needs the difference: moved there from where it stood, it is replaced at once, and no read misses it.
 //! 5. A configuration in which some read can no longer find its value is not entered (see `value_counts`).
 //!
-//! All operations that completed before the furthest first return that any configuration met can be ordered: that configuration does it.
+//! The search tracks the furthest first return that it reached. All operations that completed before that return can be ordered.
 
 use std::iter;
 
@@ -42,7 +42,7 @@ use super::value_counts::{Account, ValueCounts};
 pub(super) enum SearchResult {
     /// There is an order.
     Ordered,
-    /// There is none. What completed before this operation (by index among those of the key) can be ordered.
+    /// No order exists. The operations that completed before the one with this index can be ordered.
     Stuck(usize),
     /// The steps were used up.
     Undecided,
@@ -58,7 +58,7 @@ pub(super) fn search(problem: &Problem<'_>, steps: &mut u64) -> SearchResult {
 
 struct Search<'p> {
     problem: &'p Problem<'p>,
-    /// The list: neighbours of each node, in a circle through the head, node 0.
+    /// A circular doubly linked list, with node 0 as its head.
     next: Vec<u32>,
     previous: Vec<u32>,
     state: State,
@@ -66,7 +66,7 @@ struct Search<'p> {
     armed: bool,
     /// Bit set of the operations of known outcome that are ordered.
     ordered: Vec<u64>,
-    /// Number of those that are not.
+    /// Number of completed operations still to order.
     left: usize,
     /// Number of ordered operations of each class.
     used: Vec<u32>,
@@ -90,7 +90,7 @@ struct Frame {
 /// The operation that is ordered next.
 #[derive(Clone, Copy)]
 enum Choice {
-    /// An operation that only looks, by the node of its call: the only choice there is.
+    /// A read-only operation, by its call node. It has no alternatives to try.
     Look(u32),
     /// An operation of known outcome, by the node of its call.
     Known(u32),
@@ -187,7 +187,7 @@ impl<'p> Search<'p> {
         self.maybe_from_return(0, node)
     }
 
-    /// The first candidate that writes a value at which nobody looks, if such a write goes before others.
+    /// The first candidate that writes an unobserved value, if rule 4 applies.
     fn blind_write(&self) -> Option<u32> {
         if self.problem.difference_matters {
             return None;
@@ -237,8 +237,7 @@ impl<'p> Search<'p> {
         None
     }
 
-    /// The state after the operation called at a node, if that may come next. With `looks`, only operations that only look
-    /// count; without, only the others.
+    /// The state after the operation called at `node`, if it may come next. `looks` selects read-only operations or all others.
     fn leads_to(&self, node: u32, looks: bool) -> Option<State> {
         let known = self.known(node);
         if known.effect.only_looks() != looks || !self.may_follow(known.effect, known.after) {
@@ -260,7 +259,7 @@ impl<'p> Search<'p> {
         (state != self.state && matters && !loses && self.opens(state)).then_some(state)
     }
 
-    /// True if a state makes something possible that was not, as far as can be seen at once.
+    /// True if `state` may enable another operation.
     fn opens(&self, state: State) -> bool {
         let by_known = |node| {
             let effect = self.known(node).effect;

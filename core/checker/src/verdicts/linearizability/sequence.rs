@@ -1,6 +1,6 @@
-//! Operations that follow one another have one order only, so it is enough to go through them: no search, no memory.
+//! The fast path for operations that do not overlap: they have only one order, so a linear scan suffices.
 //!
-//! Most keys of a store are like that: asked for now and then, by one request at a time.
+//! Most keys of a store are accessed by one request at a time.
 
 use super::model::{FREE, HELD};
 use super::options::{FailedCas, Model, Nil, Options};

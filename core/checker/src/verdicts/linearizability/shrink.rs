@@ -1,4 +1,4 @@
-//! The operations that cannot be ordered, and no more.
+//! Shrinks a violation to a minimal set of operations.
 //!
 //! To leave an operation out of the evidence is to forget its outcome: a read then says nothing, and a write may
 //! have taken effect at any time after its invocation, or never. Simply deleting operations would not do: without the write of 7,
@@ -17,9 +17,9 @@ use crate::verdicts::minimal::{self, Oracle};
 pub(super) struct Set {
     /// Their indices among the operations of the key, sorted.
     pub(super) operations: Vec<usize>,
-    /// The one whose completion shows it.
+    /// The operation whose completion exposes the violation.
     pub(super) last: usize,
-    /// True if none of them can be spared.
+    /// True if no operation can be removed.
     pub(super) minimal: bool,
 }
 
@@ -30,7 +30,7 @@ const STEPS: (u64, u64) = (500_000, 50);
 /// Budget of all searches together, as a multiple of that of one.
 const QUESTIONS: u64 = 40;
 
-/// The evidence that operations cannot be ordered, given one before whose completion they can.
+/// Finds a minimal violating set. The operations that completed before `ordered_before` are known to be linearizable.
 pub(super) fn shrink(options: &Options, timeline: &Timeline<'_>, ordered_before: usize) -> Set {
     let steps = STEPS.0 + STEPS.1 * timeline.operations.len() as u64;
     shrink_within(steps, options, timeline, ordered_before)
@@ -110,7 +110,7 @@ fn roles(operations: &[&Operation], last: usize) -> Vec<Role> {
 struct Shrink<'a> {
     options: &'a Options,
     timeline: &'a Timeline<'a>,
-    /// With everything forgotten.
+    /// The base roles, in which no operation's outcome counts.
     roles: Vec<Role>,
     steps: u64,
     budget: u64,
@@ -118,7 +118,7 @@ struct Shrink<'a> {
 }
 
 impl Shrink<'_> {
-    /// Number of completions, in their order, that can be explained; at least `low`, and not all.
+    /// The length of the longest linearizable prefix of `completed`, which is at least `low`.
     fn first_violation(&mut self, completed: &[usize], low: usize) -> usize {
         minimal::first(low, completed.len() - 1, |middle| {
             self.roles = roles(self.timeline.operations, completed[middle]);

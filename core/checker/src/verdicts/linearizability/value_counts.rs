@@ -1,11 +1,11 @@
-//! Counts of values: how many operations still have to find each, and how many can still bring it about.
+//! Pruning by supply and demand: how many unordered operations write each value, and how many must read it.
 //!
 //! When a value is replaced for the last time while a read of it is still to be ordered, no order is left. To see that at
 //! once, rather than when the read is due, saves most of the searching where values are unique. It cuts off only what
 //! leads nowhere, so it changes no answer; but it makes the search stop before the completion that shows a violation,
 //! which is why `shrink` looks for that one.
 //!
-//! In a key-value store one text follows from another, so there only a put is counted as bringing any text about.
+//! In the key-value model, appends extend earlier strings, so every put counts as a possible source of every string.
 
 use super::model::{State, States};
 use super::problem::{NONE, Problem};
@@ -13,13 +13,13 @@ use super::problem::{NONE, Problem};
 /// Effect of an operation on the value counts: slots, or [`NONE`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Account {
-    /// The value that it brings about.
+    /// The value written.
     pub(super) gives: u32,
-    /// The value that it has to find.
+    /// The value required.
     pub(super) takes: u32,
 }
 
-/// Values that operations not yet ordered give and take.
+/// The supply of and demand for each value among the unordered operations.
 pub(super) struct ValueCounts<'p> {
     states: &'p States<'p>,
     supply: Vec<u32>,
@@ -59,7 +59,7 @@ impl<'p> ValueCounts<'p> {
         }
     }
 
-    /// Strikes off an operation that is ordered now.
+    /// Removes an operation that has been ordered.
     pub(super) fn strike(&mut self, account: Account) {
         if account.gives != NONE {
             self.supply[account.gives as usize] -= 1;
@@ -70,7 +70,7 @@ impl<'p> ValueCounts<'p> {
         }
     }
 
-    /// True if an operation that leads from one state to another leaves others without the value that they have to find.
+    /// True if a transition makes a value unreachable that unordered operations still require.
     pub(super) fn loses(&self, account: Account, from: State, to: State) -> bool {
         if from == to {
             return false;

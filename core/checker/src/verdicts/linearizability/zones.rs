@@ -1,4 +1,4 @@
-//! Histories whose values tell who wrote them: decided without a search, in the time of sorting.
+//! The O(n log n) check for histories in which every read identifies its write.
 //!
 //! ```text
 //!   value 1   |-write-|      |-read-|             held for certain from the first end to the last start
@@ -6,13 +6,13 @@
 //!   value 2        |---write---|                  may have been there and gone before or after that
 //! ```
 //!
-//! If a value was written once, all who found it did so in one stretch of time. The first of them to end and the last to begin span the
-//! zone of the value: forward if the one is before the other, else backward. There is an order if and only if no two forward zones overlap and no
-//! backward zone lies within a forward one. Source: Gibbons and Korach 1997, "Testing shared memories", section 4.
+//! If a value is written once, its write and its reads are contiguous in any valid order. Their earliest return and latest call span the
+//! value's zone, which is forward if the return comes first, and backward otherwise. An order exists if and only if no two forward zones
+//! overlap and no backward zone lies within a forward one. Source: Gibbons and Korach 1997, "Testing shared memories", section 4.
 //!
-//! A compare-and-set comes right behind those who found the value that it replaced. So both values are one stretch with one zone, in which the
-//! order is known; two that replaced the same value exclude each other. What failed compare-and-sets saw is held against one order, the one in which
-//! every value comes as early as it can. If that does not explain it, another may: then the search has to decide.
+//! A compare-and-set directly follows the reads of the value that it replaced, so both values form one ordered chain with one zone. Two
+//! that replaced the same value are a violation. Failed compare-and-sets are checked only against the order that writes every value as
+//! early as possible; if that fails, the search decides.
 
 use std::collections::BTreeMap;
 
@@ -32,14 +32,14 @@ struct Span {
 /// Facts about a value.
 #[derive(Clone, Copy)]
 struct Held {
-    /// Number of writes that may have brought it about, and one of them.
+    /// Number of writes that may have produced the value. `write` is one of them.
     writers: u32,
     write: u32,
     /// The compare-and-set that replaced it.
     heir: u32,
-    /// True if somebody found it.
+    /// True if an operation observed the value.
     is_found: bool,
-    /// First end and last start of those who found it and left it as it was.
+    /// The earliest return and latest call among the value's reads.
     found: Span,
 }
 
@@ -53,7 +53,7 @@ struct Write {
     is_done: bool,
 }
 
-/// A stretch of time in which values followed each other for certain.
+/// The zone of a chain of values linked by compare-and-sets.
 #[derive(Clone, Copy)]
 struct Stretch {
     first_end: u32,
@@ -62,7 +62,7 @@ struct Stretch {
     write: u32,
 }
 
-/// All values of a key, and who wrote, found and missed them.
+/// The values of one key, with their writes, reads and failed compare-and-sets.
 struct Values<'h> {
     options: &'h Options,
     numbers: BTreeMap<&'h Value, u32>,
@@ -75,7 +75,7 @@ struct Values<'h> {
 /// The empty text, which an absent key of a key-value store holds.
 static EMPTY: Value = Value::Text(String::new());
 
-/// True if the operations of a key can be ordered, false if not, each counting as `role` says; `None` if their values do not tell.
+/// Whether one key's operations are linearizable in the given roles; `None` if the search must decide.
 pub(super) fn judge<'h>(
     options: &'h Options,
     timeline: &Timeline<'h>,
@@ -148,7 +148,7 @@ impl<'h> Values<'h> {
         Some(number)
     }
 
-    /// Adds an operation; `None` if its value does not tell who wrote it, as with appends and locks.
+    /// Adds an operation. Returns `None` for an unsupported one, such as an append or a lock operation.
     fn add(&mut self, operation: &'h Operation, span: Span, is_known: bool) -> Option<()> {
         let span = if is_known {
             span
@@ -208,8 +208,8 @@ impl<'h> Values<'h> {
         });
     }
 
-    /// Finds out which writes took effect and what each replaced. False if somebody found a value that nobody can have written, or if two
-    /// replaced the same; `None` if a value that was found may be that of several.
+    /// Infers which writes took effect and what each replaced. Returns false if an observed value has no writer or was replaced twice, and
+    /// `None` if it has several possible writers.
     fn settle(&mut self) -> Option<bool> {
         let all = 0..self.held.len() as u32;
         let mut found: Vec<u32> = all
@@ -244,7 +244,7 @@ impl<'h> Values<'h> {
         Some(true)
     }
 
-    /// True if all stretches can follow one another; `None` if a failed compare-and-set may need another order.
+    /// True if all zones can follow one another; `None` if a failed compare-and-set may need another order.
     fn follow(&self, timeline: &Timeline<'_>) -> Option<bool> {
         let is_root = |write: &Write| write.is_done && write.after == NONE;
         let roots = (0..self.writes.len()).filter(|index| is_root(&self.writes[*index]));
@@ -283,8 +283,7 @@ impl<'h> Values<'h> {
         is_certain.then_some(true)
     }
 
-    /// Goes through a stretch: each write with its value, then those who found that, as one span from their last start to their first end.
-    /// Stops where `visit` says no, and is false then.
+    /// Visits a chain: each write with its value, then that value's reads as one span. Returns false as soon as `visit` does.
     fn each(&self, root: u32, mut visit: impl FnMut(Span, Option<u32>) -> bool) -> bool {
         let mut next = root;
         loop {
@@ -311,7 +310,7 @@ impl<'h> Values<'h> {
         }
     }
 
-    /// True if every failed compare-and-set finds another value than the expected one just before it returns, in the order of these stretches.
+    /// True if every failed compare-and-set finds another value than the expected one just before it returns, in the order of these zones.
     fn explains_misses(&self, stretches: &[Stretch]) -> bool {
         if self.missed.is_empty() {
             return true;

@@ -1,18 +1,18 @@
-//! A counter: a read finds at least what was surely added before it began, and at most what may have been added before it ended.
+//! The counter workload: a read must include every add acknowledged before it began, and no add invoked after it ended.
 //!
 //! ```text
 //! add 1 |----|      add 2 |------?           read |-----|      at least 1, at most 3
 //! ```
 //!
-//! An addition whose end nobody knows counts as possible. As in Jepsen's checker of counters, which knows additions only; subtractions work the
-//! other way round.
+//! An indeterminate add may or may not count, as in Jepsen's counter checker. Subtractions, which Jepsen does not support, move the bounds
+//! the opposite way.
 
 use netsplit_base::params::Issue;
 
 use super::{Fault, Judgement, Step, unfit, unknown};
 use crate::history::workload::End;
 
-/// Something that moves the bounds, or a read that is judged by them.
+/// An event that moves the counter's bounds, or is checked against them.
 enum Turn<'a> {
     /// An addition begins: it may count from now on.
     Begins(i64),

@@ -20,9 +20,9 @@ use crate::history::workload::End;
 /// A read of a group of keys.
 struct Read<'a> {
     step: &'a Step,
-    /// All of them, in order.
+    /// The keys read, sorted.
     keys: Vec<&'a Value>,
-    /// Those that have a value, in order.
+    /// The keys that had a value, sorted.
     seen: Vec<&'a Value>,
 }
 
@@ -100,7 +100,7 @@ fn aborted_reads(steps: &[Step], reads: &[&Read<'_>]) -> Vec<Fault> {
     aborted.collect()
 }
 
-/// Tells of two groups that share a key, if there are such: a fork between them would not be seen. The reads are sorted by their groups.
+/// Describes two key groups that overlap, since a fork between them would be missed. `reads` must be sorted by group.
 fn overlap(reads: &[&Read<'_>]) -> Option<String> {
     let groups = reads.chunk_by(|one, other| one.keys == other.keys);
     let groups = groups.map(|all| all[0]).filter(|one| one.keys.len() > 1);

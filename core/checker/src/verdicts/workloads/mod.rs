@@ -28,7 +28,7 @@ use crate::verdicts::isolation::{IsolationLevel, Level};
 use crate::verdicts::linearizability::Options;
 pub(super) use set::is_keyed as is_keyed_set;
 
-/// A workload, by what its operations work on.
+/// A Jepsen workload: the data type and operations of a test.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Workload {
     /// Transactions that append to lists and read them.
@@ -68,7 +68,7 @@ impl Workload {
         found.map_or("", |(_, name)| name)
     }
 
-    /// The workload that has such operations, if there is one.
+    /// Detects the workload from a history's operations.
     pub fn of(steps: &[Step]) -> Option<Self> {
         let found = steps.iter().find_map(|step| match step.function.as_str() {
             "transfer" => Some(Self::Bank),
@@ -80,7 +80,7 @@ impl Workload {
         found.or_else(|| long_fork::only_reads(steps).then_some(Self::LongFork))
     }
 
-    /// Reads tell where things are added: to a number, or to a set.
+    /// Distinguishes a counter from a set by the values that reads return.
     fn of_additions(steps: &[Step]) -> Self {
         let has_number = |step: &Step| {
             step.function == "read" && step.end == End::Done && step.told.number().is_some()
@@ -109,34 +109,38 @@ impl FromStr for Workload {
     }
 }
 
-/// Judgement of a history.
+/// The verdict on a workload history, with its evidence.
+#[doc(alias = "Verdict")]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Judgement {
-    /// True if it is what the workload promises.
+    /// Whether the history satisfies the workload's invariants.
     pub holds: Holds,
     /// The result in a sentence.
     pub says: String,
-    /// Faults of the history; the first ones of many.
+    /// The anomalies found, truncated if there are many.
     pub evidence: Vec<Fault>,
 }
 
-/// A fault of a history.
+/// An anomaly found in a workload history.
+#[doc(alias = "Anomaly")]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Fault {
     /// Description in sentences.
     pub says: String,
-    /// Operations that show it, each by the number of events before its invocation.
+    /// The operations involved, each identified by the event index of its invocation.
     pub turns: Vec<u32>,
-    /// Circle of dependencies, where transactions are not isolated.
+    /// The dependency cycle, for an isolation anomaly.
+    #[doc(alias = "cycle")]
     pub circle: Vec<Link>,
 }
 
-/// Reason why one transaction comes before another.
+/// A dependency edge between two transactions, with its explanation.
+#[doc(alias = "Edge")]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Link {
-    /// The transaction that comes before, by the number of events before its invocation.
+    /// The earlier transaction, identified by the event index of its invocation.
     pub from: u32,
-    /// The transaction that comes after, likewise.
+    /// The later transaction, identified by the event index of its invocation.
     pub to: u32,
     /// The key that both are about; empty for real time and session order.
     pub key: String,
@@ -147,7 +151,7 @@ pub struct Link {
 }
 
 impl Fault {
-    /// A fault that some operations show.
+    /// An anomaly that involves these operations.
     fn shown_by(steps: &[&Step], says: String) -> Self {
         Self {
             says,
@@ -157,11 +161,11 @@ impl Fault {
     }
 }
 
-/// The most sentences of evidence.
+/// Maximum number of anomalies reported.
 const MOST: usize = 8;
 
 impl Judgement {
-    /// The result of a check that found these problems; without any the first sentence holds, else the second.
+    /// A pass with the message `well` if `evidence` is empty, and otherwise a failure with the message `badly`.
     fn of(well: String, badly: String, mut evidence: Vec<Fault>) -> Self {
         let more = evidence.len().saturating_sub(MOST);
         evidence.truncate(MOST);
@@ -180,7 +184,7 @@ impl Judgement {
         }
     }
 
-    /// The result of a history that has nothing to judge.
+    /// An inconclusive verdict.
     fn undecided(says: &str) -> Self {
         Self {
             holds: Holds::Undecided,
@@ -190,11 +194,11 @@ impl Judgement {
     }
 }
 
-/// Judges a history; transactions by the consistency that they should have. `options` give the initial value, the meaning of nil and
+/// Checks a workload history. `level` applies to `list-append` and `rw-register`. `options` give the initial value, the meaning of nil and
 /// the search budget.
 ///
 /// # Errors
-/// An operation that the workload does not have, with its line.
+/// Returns the line of an operation that the workload does not support.
 pub fn check(
     workload: Workload,
     steps: &[Step],
@@ -229,7 +233,7 @@ pub(super) fn check_with_anomalies(
     Ok((judgement?, Vec::new()))
 }
 
-/// An operation that a workload does not have.
+/// The error for an unsupported operation.
 fn unknown(step: &Step, allowed: &str) -> Issue {
     Issue {
         path: format!("line {}", step.line),
@@ -237,7 +241,7 @@ fn unknown(step: &Step, allowed: &str) -> Issue {
     }
 }
 
-/// A value that an operation cannot have.
+/// The error for an operation with an invalid value.
 fn unfit(step: &Step, allowed: &str) -> Issue {
     Issue {
         path: format!("line {}", step.line),
@@ -248,7 +252,7 @@ fn unfit(step: &Step, allowed: &str) -> Issue {
     }
 }
 
-/// The parts of a list that an operation was told.
+/// The items of the list that an operation returned.
 fn told_list<'a>(step: &'a Step, allowed: &str) -> Result<&'a [Tree], Issue> {
     step.told.list().ok_or_else(|| unfit(step, allowed))
 }

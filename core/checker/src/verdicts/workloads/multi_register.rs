@@ -20,7 +20,7 @@ use crate::history::Value;
 use crate::history::workload::End;
 use crate::verdicts::linearizability::{Nil, Options};
 
-/// A transaction that is tried costs a step for so many numbers of the state that it makes: the limit of steps bounds memory, too.
+/// Trying a transaction costs one step per this many integers of state, so that the step limit also bounds memory.
 const NUMBERS: usize = 4;
 
 /// A read or a write, with numbers for its key and its value. Value 0 is the initial one.
@@ -37,14 +37,14 @@ struct Transaction<'a> {
     accesses: Vec<Access>,
 }
 
-/// A beginning of an order.
+/// A prefix of a linearization.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct State {
     /// Number of completions that it explains.
     explained: usize,
     /// Number of transactions that were invoked before the next completion.
     invoked: usize,
-    /// Those of them that are not in the order yet.
+    /// The invoked transactions that are not ordered yet.
     open: Vec<u32>,
     values: Vec<u32>,
 }
@@ -106,7 +106,7 @@ impl<'a> Transaction<'a> {
         Ok(Self { step, accesses })
     }
 
-    /// The values after it, if it reads what is there.
+    /// The register values after this transaction; `None` if its reads do not match.
     fn after(&self, values: &[u32]) -> Option<Vec<u32>> {
         let mut values = values.to_vec();
         for access in &self.accesses {
@@ -190,7 +190,7 @@ impl<'a> Search<'a> {
                 values,
                 ..*state
             });
-            // One that only reads stands in nobody's way, so there is nothing else to try.
+            // A read-only transaction disables no other, so no alternative needs trying.
             if transaction.keys(true).next().is_none() {
                 return vec![next];
             }

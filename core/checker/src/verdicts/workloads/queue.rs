@@ -1,8 +1,7 @@
-//! A queue: all that was confirmed comes out, and nothing that nobody put in.
+//! The queue workload: every acknowledged element must be dequeued, and every dequeued element must have been enqueued.
 //!
-//! `enqueue` puts an element in, `dequeue` takes one out, `drain` takes out all that are left; a history should end with a drained queue, or
-//! what is left counts as lost. What comes out more often than it was put in is told, and no violation: such a queue delivers at least once.
-//! As in Jepsen's checker of total queues.
+//! `drain` dequeues all remaining elements. A history should end with it, since elements left in the queue count as lost. Duplicates are
+//! reported but allowed (at-least-once delivery), as in Jepsen's total-queue checker.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +11,7 @@ use super::{Fault, Judgement, Step, Tree, told_list, unfit, unknown};
 use crate::history::Value;
 use crate::history::workload::End;
 
-/// An element: how often it was surely put in, perhaps put in, and taken out.
+/// An element's acknowledged enqueues, possible enqueues and dequeues.
 struct Count<'a> {
     /// The operation that put it in or took it out first.
     first: &'a Step,
@@ -40,7 +39,7 @@ impl Count<'_> {
 /// All elements.
 type Counts<'a> = BTreeMap<&'a Value, Count<'a>>;
 
-/// State of an element that an operation names, as far as it is known.
+/// The counts of an element, created on first use.
 fn of<'c, 'a>(
     counts: &'c mut Counts<'a>,
     step: &'a Step,

@@ -1,7 +1,8 @@
-//! A set: the last read finds all that was confirmed or read before it began, and no read finds what nobody added.
+//! The set workload: the final read must contain every element acknowledged or read before it began, and no element may be read without
+//! being added.
 //!
-//! An addition whose end nobody knows may be there or not, and reads before the last may be stale. As in Jepsen's checker `set-full`.
-//! Where additions are tuples `[key element]`, each key is a set of its own, which is read with `[key nil]`.
+//! As in Jepsen's `set-full`, an indeterminate add may or may not appear, and earlier reads may be stale. If adds are `[key element]`
+//! tuples, each key is a separate set, read with `[key nil]`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,7 +17,7 @@ use crate::history::workload::End;
 struct Set<'a> {
     /// Elements whose addition has not failed, each with the turn at which it was first invoked.
     tried: BTreeMap<&'a Value, u32>,
-    /// Elements that were there, each with the operation that told so first.
+    /// Elements known to have been present, each with the first operation that showed it.
     known: BTreeMap<&'a Value, &'a Step>,
     /// The read that began last, and what it found.
     last: Option<(&'a Step, &'a [Tree])>,

@@ -8,13 +8,13 @@ use super::{Fault, Step, Tree, Workload, unfit, unknown};
 use crate::history::Value;
 use crate::history::workload::End;
 
-/// A small operation of a transaction, `[:r 3 [1 2]]`: its word, its key, its value.
+/// A micro-operation such as `[:r 3 [1 2]]`: its function, key and value.
 pub(super) type Part<'a> = (&'a str, &'a Value, &'a Tree);
 
-/// The small operations of a transaction: as it was told if it happened, else as it asked.
+/// A transaction's micro-operations: from its completion if it succeeded, otherwise from its invocation.
 pub(super) fn parts(step: &Step) -> Result<Vec<Part<'_>>, Issue> {
     const ALLOWED: &str = "a list of micro-operations such as [:r 3 nil]";
-    // Jepsen's test of long forks calls them by what they do.
+    // Jepsen's long-fork test names its transactions `read` and `write`.
     if !["txn", "read", "write"].contains(&step.function.as_str()) {
         return Err(unknown(step, "txn"));
     }
@@ -39,7 +39,7 @@ pub(super) fn parts(step: &Step) -> Result<Vec<Part<'_>>, Issue> {
     read.collect()
 }
 
-/// The workload whose transactions have small operations like these: a write tells it, or a read of a list.
+/// Detects the workload from a transaction's micro-operations.
 pub(super) fn workload(step: &Step) -> Option<Workload> {
     parts(step).ok()?.iter().find_map(|part| match part {
         ("append", ..) | ("r", _, Tree::List(_)) => Some(Workload::ListAppend),
@@ -49,7 +49,7 @@ pub(super) fn workload(step: &Step) -> Option<Workload> {
     })
 }
 
-/// The fault of a transaction on registers that reads another value of a key than it has last read or written.
+/// Finds an internal inconsistency: a read that contradicts the transaction's own last read or write of the key.
 pub(super) fn internal(step: &Step) -> Option<Fault> {
     let mut known = BTreeMap::new();
     let (_, key, _) = parts(step).ok()?.into_iter().find(|&(word, key, value)| {
