@@ -1,21 +1,22 @@
-//! Active health checks: a load balancer probes each backend, and stops using those that fail.
-//!
-//! ```text
-//!        `failures` consecutive failed checks (fall)
-//! up  ---------------------------------------------->  down
-//!     <----------------------------------------------
-//!        `successes` consecutive passed checks (rise)
-//! ```
-//!
-//! Unlike outlier detection, the checks need no user request to fail, but they see only what they test.
-//!
-//! Source: `HAProxy` configuration manual, `inter`, `rise` and `fall`; Envoy, "Health checking".
+//! Active health checks.
 
 use netsplit_base::sort;
 
 use super::{Probe, ProbeSettings};
 
-/// A load balancer's view of its backends. The caller sends the checks and reports their results.
+/// Active health checks: a load balancer probes each backend, and stops using those that fail.
+///
+/// ```text
+///        `failures` consecutive failed checks (fall)
+/// up  ---------------------------------------------->  down
+///     <----------------------------------------------
+///        `successes` consecutive passed checks (rise)
+/// ```
+///
+/// The caller sends the checks and reports their results. Unlike outlier detection, the checks need no user request to fail, but they see
+/// only what they test.
+///
+/// Source: `HAProxy` configuration manual, `inter`, `rise` and `fall`; Envoy, "Health checking".
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct HealthChecks {
     probes: Vec<Probe>,

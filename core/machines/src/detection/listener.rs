@@ -1,11 +1,4 @@
-//! A listener: it takes members for failed when their heartbeats stop.
-//!
-//! ```text
-//! heard of a member --> its silence begins anew --> wake-up when it will be too long --> suspected --> failed
-//! ```
-//!
-//! [`Silence`] decides how long is too long. Members of a group listen to each other ([`super::Heartbeats`]), and a registry listens
-//! to the processes that register.
+//! The receiving side of heartbeat failure detection.
 
 use std::fmt::Debug;
 
@@ -13,25 +6,34 @@ use netsplit_base::time::{Instant, Span};
 
 use super::{Opinion, Output, Suspicions, Wake, wake_after};
 
-/// Rule for the time that a member may be silent.
+/// A heartbeat timeout policy, which decides when a silent member becomes suspected.
+#[doc(alias = "TimeoutPolicy")]
 pub trait Silence {
     /// Its settings.
     type Settings: Copy + Debug;
 
-    /// A member that was heard of now.
+    /// Starts monitoring a member, as if a heartbeat had arrived at `now`.
     fn begin(settings: Self::Settings, now: Instant) -> Self;
 
-    /// Other settings hold from now on.
+    /// Replaces the settings.
     fn configure(&mut self, settings: Self::Settings);
 
-    /// The member was heard of.
+    /// Records a heartbeat.
     fn heard(&mut self, now: Instant);
 
-    /// Moment from which on it is suspected, unless it is heard of before.
+    /// When the member becomes suspected, unless a heartbeat arrives first.
     fn suspects_at(&self) -> Instant;
 }
 
-/// Listens for the heartbeats of members with numbers from 0 on.
+/// A heartbeat monitor, which marks members as failed when their heartbeats stop. Members are numbered from 0.
+///
+/// ```text
+/// heartbeat --> the timeout restarts --> it expires --> suspected --> the grace period ends --> failed
+/// ```
+///
+/// The [`Silence`] policy decides when a heartbeat is overdue. Group members monitor each other ([`Heartbeats`](super::Heartbeats)), and a
+/// service registry monitors its instances.
+#[doc(alias = "HeartbeatMonitor")]
 #[derive(Clone, Debug)]
 pub struct Listener<S: Silence> {
     settings: S::Settings,
@@ -40,21 +42,21 @@ pub struct Listener<S: Silence> {
     suspicions: Suspicions,
 }
 
-/// A member that is listened for.
+/// A monitored member.
 #[derive(Clone, Debug)]
 struct Heard<S> {
     silence: S,
-    /// Time of the wake-up that checks on it, if one is set.
+    /// When the member's timer fires, if it is set.
     looks_at: Option<Instant>,
-    /// Number of wake-ups so far: only the last one counts.
+    /// The timer generation. Timers of earlier generations are ignored.
     settings: u32,
 }
 
-/// The shortest time until a wake-up: a fast clock would not see less pass.
+/// The minimum timer duration, so that the local clock always advances before a timer fires.
 const SHORTEST: Span = Span(1_000);
 
 impl<S: Silence> Listener<S> {
-    /// A listener for up to `size` members, who are suspected for the time of `grace` before they have failed.
+    /// Creates a monitor for up to `size` members. A suspected member is marked as failed after `grace`.
     pub fn new(grace: Span, settings: S::Settings, size: u32) -> Self {
         Self {
             settings,
@@ -64,7 +66,7 @@ impl<S: Silence> Listener<S> {
         }
     }
 
-    /// Other settings hold from now on.
+    /// Replaces the settings.
     pub fn configure(&mut self, grace: Span, settings: S::Settings) {
         self.settings = settings;
         self.suspicions.configure(grace);
@@ -73,7 +75,7 @@ impl<S: Silence> Listener<S> {
         }
     }
 
-    /// Begins anew: nobody is suspected, and it listens for some members.
+    /// Clears all suspicions, and starts monitoring the members in `to`.
     pub fn listen<M>(
         &mut self,
         now: Instant,
@@ -84,8 +86,9 @@ impl<S: Silence> Listener<S> {
         self.go_on(now, to, doing);
     }
 
-    /// Listens again for some members after a time in which it heard nothing, with the opinions of before: whoever has not failed counts
-    /// as heard of now.
+    /// Resumes monitoring the members in `to` after an outage. Failed members stay failed; the others are marked as up and get a fresh
+    /// timeout.
+    #[doc(alias = "resume")]
     pub fn go_on<M>(
         &mut self,
         now: Instant,
@@ -106,14 +109,14 @@ impl<S: Silence> Listener<S> {
         }
     }
 
-    /// A member was heard of.
+    /// Records a heartbeat, and marks the member as up.
     pub fn heard<M>(&mut self, now: Instant, member: u32, doing: &mut Vec<Output<M>>) {
         self.members[member as usize].silence.heard(now);
         self.suspicions.change(member, Opinion::Up, doing);
         self.look_after(now, member, doing);
     }
 
-    /// A member has announced that it leaves: it counts as failed at once, until it is heard of again.
+    /// Marks a member that left gracefully as failed, until its next heartbeat.
     pub fn left<M>(&mut self, member: u32, doing: &mut Vec<Output<M>>) {
         if let Some(own) = self.members.get_mut(member as usize) {
             own.looks_at = None;
@@ -122,7 +125,7 @@ impl<S: Silence> Listener<S> {
         self.suspicions.change(member, Opinion::Failed, doing);
     }
 
-    /// The time of a wake-up is over.
+    /// Handles an expired timer.
     pub fn woken<M>(&mut self, now: Instant, wake: Wake, doing: &mut Vec<Output<M>>) {
         match self.suspicions.member(wake) {
             None => self.look(now, wake, doing),
@@ -133,12 +136,12 @@ impl<S: Silence> Listener<S> {
         }
     }
 
-    /// The opinion on a member.
+    /// The status of a member.
     pub fn opinion(&self, of: u32) -> Opinion {
         self.suspicions.of(of)
     }
 
-    /// Sees to it that a silence will be noticed in time: what was bearable before may be too long now.
+    /// Sets the member's timer, unless one already fires in time. An adaptive timeout may have become shorter.
     fn look_after<M>(&mut self, now: Instant, member: u32, doing: &mut Vec<Output<M>>) {
         let own = &mut self.members[member as usize];
         let at = own.silence.suspects_at().max(now + SHORTEST);
@@ -154,7 +157,7 @@ impl<S: Silence> Listener<S> {
         wake_after(at - now, wake, doing);
     }
 
-    /// Looks if a member has been silent for too long; it may have been heard of since the wake-up was set.
+    /// Suspects an overdue member, or sets the timer again if a heartbeat has arrived since.
     fn look<M>(&mut self, now: Instant, wake: Wake, doing: &mut Vec<Output<M>>) {
         let member = wake.reason;
         let own = &mut self.members[member as usize];

@@ -40,42 +40,45 @@ pub use swim::{Fact, Swim, SwimMessage, SwimSettings};
 use netsplit_base::luck::Draw;
 use netsplit_base::time::{Instant, Span};
 
-/// Opinion of a member on another one.
+/// A member's status, as seen by another member's failure detector.
+#[doc(alias = "MemberStatus")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub enum Opinion {
-    /// It is up.
+    /// The member is considered alive.
     #[default]
     Up,
-    /// It may have failed: it still has time to show that it has not.
+    /// The member is unresponsive, and its grace period is running.
     Suspected,
-    /// It has failed.
+    /// The member is considered dead.
     Failed,
 }
 
-/// Settings that every detector has.
+/// The timing settings common to all failure detectors.
+#[doc(alias = "Timing")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Pace {
-    /// Time between two heartbeats, or two questions.
+    /// Interval between heartbeats or probes.
     pub interval: Span,
     /// Time for which a member is only suspected before it counts as failed.
     pub grace: Span,
-    /// True if all members begin their intervals when they start; else each begins at a moment of its own.
+    /// True to send the first heartbeat or probe at startup; false to start at a random offset within the interval.
     pub together: bool,
 }
 
-/// A reason to be woken, with a number that tells an old setting from the present one.
+/// A timer ID, with a generation number that identifies stale timers.
+#[doc(alias = "Timer")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Wake {
-    /// The reason; the detector chooses the number.
+    /// Which timer this is. Each detector defines its own numbering.
     pub reason: u32,
-    /// Number of the setting.
+    /// The timer's generation.
     pub setting: u32,
 }
 
-/// Something that happens to a member. `M` is the message of its detector.
+/// An input to a failure detector with message type `M`.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Input<M> {
-    /// It starts, for the first time or after a crash. It knows nothing of what was before, and what was to wake it is void.
+    /// The member starts or restarts with empty state. The driver must discard its earlier timers.
     Started,
     /// A message of another member has arrived.
     Received {
@@ -84,44 +87,44 @@ pub enum Input<M> {
         /// The message.
         message: M,
     },
-    /// The time of a [`Output::Wake`] is over.
+    /// A timer set by [`Output::Wake`] expires.
     Woken(Wake),
 }
 
-/// Something that a member does.
+/// An output of a failure detector.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Output<M> {
-    /// It sends a message to another member.
+    /// Send a message to another member.
     Send {
         /// The other member.
         to: u32,
         /// The message.
         message: M,
     },
-    /// It wants to be woken after a time between these two.
+    /// Set a timer for a random duration between `min` and `max`.
     Wake {
-        /// Why.
+        /// The timer ID to pass back in [`Input::Woken`].
         wake: Wake,
         /// The shortest time.
         min: Span,
         /// The longest time.
         max: Span,
     },
-    /// It has another opinion on a member than before.
+    /// A member's status changed.
     Thinks {
         /// The member.
         of: u32,
-        /// The opinion.
+        /// The new status.
         opinion: Opinion,
     },
 }
 
-/// A member of a group that watches the others. Members have numbers from 0 on.
+/// The failure detector of one group member. Members are numbered from 0.
 pub trait Detector {
     /// Message between members.
     type Message: Clone + 'static;
 
-    /// Takes an input at the local time. `draw` is for what it leaves to chance in this step.
+    /// Handles an input at the local time, and appends the outputs to `doing`. `draw` supplies this step's randomness.
     fn step(
         &mut self,
         now: Instant,
@@ -130,22 +133,22 @@ pub trait Detector {
         doing: &mut Vec<Output<Self::Message>>,
     );
 
-    /// Its opinion on a member; it never doubts itself.
+    /// The status of member `of`. A member always considers itself up.
     fn opinion(&self, of: u32) -> Opinion;
 }
 
-/// An interval begins.
+/// The periodic heartbeat or probe timer.
 const NEXT_INTERVAL: Wake = Wake {
     reason: u16::MAX as u32,
     setting: 0,
 };
 
-/// The members of a group without one of them.
+/// All members except `own`.
 fn others(size: u32, own: u32) -> impl Iterator<Item = u32> + Clone {
     (0..size).filter(move |member| *member != own)
 }
 
-/// Wakes a member for the first time.
+/// Schedules the first interval.
 fn begin<M>(pace: Pace, doing: &mut Vec<Output<M>>) {
     let longest = if pace.together {
         Span::ZERO
@@ -159,7 +162,7 @@ fn begin<M>(pace: Pace, doing: &mut Vec<Output<M>>) {
     });
 }
 
-/// Wakes a member when the interval is over that begins now.
+/// Schedules the next interval.
 fn go_on<M>(pace: Pace, doing: &mut Vec<Output<M>>) {
     wake_after(pace.interval, NEXT_INTERVAL, doing);
 }

@@ -1,15 +1,4 @@
-//! Probes: each member asks all others whether they are up, and counts answers that do not come.
-//!
-//! ```text
-//! every interval   a --ping--> b        a: no answer within the timeout, three times in a row -> suspected
-//!                  a <--ack--- b        a: one answer -> up
-//! ```
-//!
-//! A crash is noticed after (k-1) P + T to k P + T, for a period P, a timeout T and k failures. Use it where whoever asks decides, as balancers
-//! and kubelets do: the one that is asked needs to know nobody. It costs twice the messages of heartbeats.
-//!
-//! Source: Kubernetes, "Configure liveness, readiness and startup probes": `periodSeconds`, `timeoutSeconds`, `failureThreshold`,
-//! `successThreshold`; the active health checks of Envoy and `HAProxy` are the same.
+//! Failure detection by periodic probes.
 
 use netsplit_base::luck::Draw;
 use netsplit_base::time::{Instant, Span};
@@ -24,9 +13,9 @@ use super::{
 pub struct ProbeSettings {
     /// Time limit for an answer; no longer than the interval.
     pub timeout: Span,
-    /// Failures in a row that make a member suspicious.
+    /// Number of consecutive failures after which a member is suspected.
     pub failures: u32,
-    /// Answers in a row that clear it.
+    /// Number of consecutive successes after which a member is up again.
     pub successes: u32,
 }
 
@@ -41,16 +30,16 @@ impl ProbeSettings {
     }
 }
 
-/// State of one member that is probed. It can be used alone: its user reports how each probe has ended.
+/// The health of one probed target, with failure and success thresholds. The caller sends the probes and reports their results.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Probe {
     is_ready: bool,
-    /// Probes in a row that say the opposite.
+    /// Number of consecutive results that contradict the current state.
     against: u32,
 }
 
 impl Probe {
-    /// A member that is ready, or is not.
+    /// Creates a probe with the given initial readiness.
     pub fn new(is_ready: bool) -> Self {
         Self {
             is_ready,
@@ -63,7 +52,7 @@ impl Probe {
         self.is_ready
     }
 
-    /// A probe has ended. Returns true if the member is ready now and was not, or the other way round.
+    /// Records a probe result. Returns true if readiness changed.
     pub fn ended(&mut self, settings: ProbeSettings, answered: bool) -> bool {
         if answered == self.is_ready {
             self.against = 0;
@@ -86,13 +75,24 @@ impl Probe {
 /// Messages between members.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum ProbeMessage {
-    /// Are you up? The number of the round comes back with the answer.
+    /// A probe, with its round number.
     Ping(u32),
-    /// Yes.
+    /// Acknowledges the ping of this round.
     Ack(u32),
 }
 
-/// A member that probes all others.
+/// A failure detector that pings all other members, and suspects one after consecutive timeouts.
+///
+/// ```text
+/// every interval   a --ping--> b        a: no answer within the timeout, three times in a row -> suspected
+///                  a <--ack--- b        a: one answer -> up
+/// ```
+///
+/// With period P, timeout T and failure threshold k, a crash is detected after (k-1) P + T to k P + T. The target need not know its
+/// probers, which suits load balancers and kubelets. Probes take twice as many messages as heartbeats.
+///
+/// Source: Kubernetes, "Configure liveness, readiness and startup probes": `periodSeconds`, `timeoutSeconds`, `failureThreshold`,
+/// `successThreshold`; the active health checks of Envoy and `HAProxy` are the same.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Probes {
     pace: Pace,
@@ -112,7 +112,7 @@ struct Probed {
     has_ended: bool,
 }
 
-/// The time for the answers of a round is over.
+/// The timer for a round's probe timeout.
 const TIMEOUT: u32 = 0;
 
 impl Probes {
@@ -132,7 +132,7 @@ impl Probes {
         }
     }
 
-    /// Other settings hold from now on.
+    /// Replaces the settings.
     pub fn configure(&mut self, pace: Pace, settings: ProbeSettings) {
         self.pace = pace;
         self.settings = settings;
@@ -208,7 +208,7 @@ impl Detector for Probes {
                     to: from,
                     message: ProbeMessage::Ack(round),
                 }),
-                // One that comes after its time, or twice, is worth nothing.
+                // Late and duplicate acknowledgements are ignored.
                 ProbeMessage::Ack(round) => {
                     if round == self.rounds && !self.members[from as usize].has_ended {
                         self.ended(from, true, doing);

@@ -1,65 +1,66 @@
-//! A consumer group: the processes of a subscriber share out the partitions of a log, one owner each.
-//!
-//! ```text
-//!                  a member fails, or comes                        every member was heard of
-//! all have owners -------------------------> members join again -----------------------------> shared out anew
-//!                                            eager: who joins gives up all that it has
-//!                                            cooperative: it keeps what it has
-//! ```
-//!
-//! One owner each keeps the events of a partition in their order, however many processes there are. The price is the rebalance: what a
-//! failed member had waits until its session is over and all others were heard of, and with the eager protocol everything else waits
-//! for the slowest member too. A member that hands a partition in ends the event that it is at.
-//!
-//! The group sees only heartbeats, failures and restarts. With static membership a restart is not reported, so a member that returns within
-//! its session keeps its partitions. A member that only paused for longer has lost them, whatever it does with its events in flight.
-//!
-//! Sources: Kreps, Narkhede and Rao 2011, "Kafka: a distributed messaging system for log processing", section 3.2; KIP-429, "Kafka
-//! Consumer Incremental Rebalance Protocol"; KIP-345, "Introduce static membership protocol".
+//! Consumer groups and rebalancing.
 
 use std::collections::BTreeSet;
 
-/// The way in which partitions change their owners.
+/// The rebalance protocol of a consumer group.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Rebalance {
     /// Each member gives up all partitions when it joins again.
     Eager,
-    /// Each member keeps its partitions, but for those that go to others.
+    /// Members keep their partitions, except those that are reassigned.
     Cooperative,
 }
 
 /// A change of a group. Partitions and members have numbers from 0 on.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum GroupChange {
-    /// The members are to join again.
+    /// A rebalance started, so all members must rejoin.
     Rebalances,
-    /// A partition has an owner from now on.
+    /// A partition was assigned to a member.
     Owned {
         /// The partition.
         partition: u16,
         /// The member.
         by: u16,
     },
-    /// A partition has no owner: its last one gave it up.
+    /// A partition was revoked from its owner.
     GivenUp {
         /// The partition.
         partition: u16,
     },
-    /// A partition has no owner: its last one has failed.
+    /// A partition lost its owner to a failure or restart.
     Orphaned {
         /// The partition.
         partition: u16,
     },
 }
 
-/// Members of a subscriber, and the partitions of each.
+/// A consumer group, which assigns each partition of a log to one of its members.
+///
+/// ```text
+///          a member fails or joins                all members have rejoined
+/// stable --------------------------> rebalancing --------------------------> partitions are reassigned
+///                                    eager: a rejoining member gives up its partitions
+///                                    cooperative: it keeps them
+/// ```
+///
+/// A single owner preserves the order within a partition. The cost is rebalancing: a failed member's partitions stall until its session
+/// times out and all other members have rejoined. With the eager protocol, every other partition also waits for the slowest member. A
+/// member finishes its current event when it gives up a partition.
+///
+/// The group sees only heartbeats, failures and restarts. With static membership a restart is not reported, so a member that returns within
+/// its session keeps its partitions. A member that only paused for longer has lost them, whatever it does with its events in flight.
+///
+/// Sources: Kreps, Narkhede and Rao 2011, "Kafka: a distributed messaging system for log processing", section 3.2; KIP-429, "Kafka
+/// Consumer Incremental Rebalance Protocol"; KIP-345, "Introduce static membership protocol".
+#[doc(alias = "ConsumerGroup")]
 #[derive(Clone, Debug)]
 pub struct Group {
     rebalance: Rebalance,
-    /// By partition.
+    /// The owner of each partition.
     owners: Vec<Option<u16>>,
     members: Vec<Member>,
-    /// Members that have yet to join, while they are to.
+    /// Number of members that have yet to rejoin; `None` outside a rebalance.
     missing: Option<u32>,
 }
 
@@ -71,7 +72,7 @@ struct Member {
 }
 
 impl Group {
-    /// So many members that are all up, and no partition has an owner yet: [`Group::start`] gives them theirs.
+    /// Creates a group with all members up. Call [`Group::start`] to assign the partitions.
     pub fn new(rebalance: Rebalance, partitions: u16, members: u16) -> Self {
         let member = Member {
             is_up: true,
@@ -86,7 +87,7 @@ impl Group {
         }
     }
 
-    /// The same group, in which only the first `count` members are up. The others join when they are heard of.
+    /// Starts with only the first `count` members up. The others join with their first heartbeat.
     #[must_use]
     pub fn with_initial(mut self, count: u16) -> Self {
         for member in self.members.iter_mut().skip(count.into()) {
@@ -95,7 +96,7 @@ impl Group {
         self
     }
 
-    /// Shares out the partitions for the first time.
+    /// Makes the initial partition assignment.
     pub fn start(&mut self, changes: &mut Vec<GroupChange>) {
         self.share_out(changes);
     }
@@ -110,7 +111,7 @@ impl Group {
         self.members[member as usize].partitions.iter().copied()
     }
 
-    /// A member was heard of: it joins if it is to, or if it is new.
+    /// Handles a heartbeat. A new member triggers a rebalance, and during one the heartbeat counts as rejoining.
     pub fn heard(&mut self, member: u16, changes: &mut Vec<GroupChange>) {
         let own = &mut self.members[member as usize];
         if !std::mem::replace(&mut own.is_up, true) {
@@ -134,7 +135,7 @@ impl Group {
         self.end_if_complete(changes);
     }
 
-    /// A member has failed: it has been silent for too long.
+    /// Removes a member whose session timed out, and rebalances.
     pub fn failed(&mut self, member: u16, changes: &mut Vec<GroupChange>) {
         let own = &mut self.members[member as usize];
         if !std::mem::replace(&mut own.is_up, false) {
@@ -186,7 +187,7 @@ impl Group {
         }
     }
 
-    /// A member has nothing any more. Returns what it had.
+    /// Revokes and returns all of a member's partitions.
     fn take_all(&mut self, member: u16) -> BTreeSet<u16> {
         let taken = std::mem::take(&mut self.members[member as usize].partitions);
         for partition in &taken {
@@ -195,7 +196,7 @@ impl Group {
         taken
     }
 
-    /// Gives partitions without an owner to those who have fewest, then moves others until all have the same number, or one more.
+    /// Assigns unowned partitions to the least loaded members, then moves partitions until the counts differ by at most one.
     fn share_out(&mut self, changes: &mut Vec<GroupChange>) {
         let up = (0..).zip(&self.members).filter(|(_, own)| own.is_up);
         let mut counts: BTreeSet<(usize, u16)> = up

@@ -1,11 +1,12 @@
 //! Messaging state machines: subscriptions, consumer groups, the transactional outbox and event sourcing.
 //!
-//! | files | job |
+//! | types | purpose |
 //! |---|---|
-//! | `subscription`, `group`, `log_reader` | delivery from a log or a queue, and partition assignment |
-//! | `sequences`, `change` | per-entity sequence numbers, and the changes that drivers report |
-//! | `outbox` | publishing events that were written in a database transaction |
-//! | `event_store`, `ledger` | event sourcing, and reservations driven by events |
+//! | [`Subscription`], [`Group`], [`LogReader`] | delivery from a log or a queue, and partition assignment |
+//! | [`Sequences`] | per-entity sequence numbers |
+//! | [`Outbox`] | publishing events that were written in a database transaction |
+//! | [`EventStore`], [`Ledger`] | event sourcing, and reservations driven by events |
+//! | [`EventChange`], [`SourceChange`] | the observations that drivers report |
 
 mod change;
 mod event_store;

@@ -1,27 +1,26 @@
-//! Back-off: the wait before a retry, longer after each failure, and spread by jitter.
-//!
-//! ```text
-//! attempt   1          2             3                    4
-//!           x--v(1)----x----v(2)-----x--------v(3)--------x        v(n) = min(cap, base factor^(n-1))
-//!
-//! jitter    none          v              everybody who failed together comes back together
-//!           full          U(0, v)
-//!           equal         v/2 + U(0, v/2)
-//!           decorrelated  min(cap, U(base, 3 previous))
-//!           additive      v + U(0, v/2)
-//! ```
-//!
-//! Use it for every retry. Growth gives the callee time to recover; jitter spreads callers that failed together and would
-//! otherwise collide again. It costs waiting: that of unlucky callers, and that of all callers when the callee recovers
-//! at once.
-//!
-//! Sources: Brooker 2015, "Exponential Backoff And Jitter", AWS Architecture Blog, for the jitters but the
-//! last; Metcalfe and Boggs 1976, "Ethernet", section 4, for the growth.
+//! Retry backoff and jitter.
 
 use netsplit_base::luck::Draw;
 use netsplit_base::time::Span;
 
-/// Wait between attempts.
+/// Exponential backoff with jitter: the delay before each retry.
+///
+/// ```text
+/// attempt   1          2             3                    4
+///           x--v(1)----x----v(2)-----x--------v(3)--------x        v(n) = min(cap, base factor^(n-1))
+///
+/// jitter    none          v              callers that failed together retry together
+///           full          U(0, v)
+///           equal         v/2 + U(0, v/2)
+///           decorrelated  min(cap, U(base, 3 previous))
+///           additive      v + U(0, v/2)
+/// ```
+///
+/// Use it for every retry. Growth gives the callee time to recover, and jitter desynchronises callers that failed together. The cost is
+/// added latency, even when the callee recovers immediately.
+///
+/// Sources: Brooker 2015, "Exponential Backoff And Jitter", AWS Architecture Blog, for full, equal and decorrelated jitter; Metcalfe and
+/// Boggs 1976, "Ethernet", section 4, for the growth.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Backoff {
     /// Growth of the wait. Default: exponential.
@@ -35,7 +34,7 @@ pub struct Backoff {
 pub enum Growth {
     /// No wait.
     None,
-    /// By a factor each time.
+    /// The delay is multiplied by `factor` after each attempt.
     Exponential {
         /// The first wait. Default: 100 ms.
         base: Span,
@@ -46,7 +45,7 @@ pub enum Growth {
     },
 }
 
-/// Jitter of waits.
+/// How a backoff delay is randomised.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Jitter {
     /// No jitter.

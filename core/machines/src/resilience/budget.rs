@@ -1,17 +1,4 @@
-//! A retry budget limits the retries of a caller to a share of its requests and a few per second.
-//!
-//! ```text
-//!                     +------------------------+
-//! request:  + 1   --> |  sum of the last ttl,  | --> a retry passes while the balance covers it
-//! retry: - 1/ratio -> |  and the reserve       |
-//!                     +------------------------+     reserve = minimum x ttl / ratio
-//! ```
-//!
-//! Use it wherever calls are retried: when all calls fail, retries add at most the ratio to the load, where n attempts
-//! each would multiply it by n. It costs retries that would have helped, when many requests fail by chance at once.
-//!
-//! Both deposits and withdrawals are forgotten after `ttl`, a tenth of it at a time. Source: Finagle's
-//! `RetryBudget` (Oliver 2016, "Retry Budgets"), as in Linkerd and tower.
+//! The retry budget.
 
 use netsplit_base::time::{Instant, Span};
 
@@ -62,7 +49,20 @@ impl BudgetSettings {
     }
 }
 
-/// Retry budget of a caller.
+/// A retry budget, which limits a caller's retries to a ratio of its requests plus a minimum rate.
+///
+/// ```text
+///                     +------------------------+
+/// request:  + 1   --> |  sum of the last ttl,  | --> a retry passes while the balance covers it
+/// retry: - 1/ratio -> |  and the reserve       |
+///                     +------------------------+     reserve = minimum x ttl / ratio
+/// ```
+///
+/// Use it to prevent retry storms: when every call fails, retries add at most `ratio` to the load, whereas n attempts per call multiply it
+/// by n. The cost is that useful retries are denied during a burst of failures.
+///
+/// Both deposits and withdrawals are forgotten after `ttl`, a tenth of it at a time. Source: Finagle's
+/// `RetryBudget` (Oliver 2016, "Retry Budgets"), as in Linkerd and tower.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct RetryBudget {
     settings: BudgetSettings,
@@ -76,8 +76,7 @@ impl RetryBudget {
         Self { settings, recent }
     }
 
-    /// Changes the settings from now on. The balance stays, but slices of another length are not comparable: another time to
-    /// live clears it.
+    /// Replaces the settings. The balance is kept unless `ttl` changes.
     pub fn configure(&mut self, settings: BudgetSettings) {
         if settings.ttl != self.settings.ttl {
             self.recent = RecentTime::new(settings.ttl, SLICES);

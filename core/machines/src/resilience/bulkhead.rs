@@ -1,48 +1,48 @@
-//! A bulkhead gives a caller a fixed number of permits for calls to one callee, so that a slow callee cannot take every
-//! thread.
-//!
-//! ```text
-//! enter -> [ permit | permit | ... ] -> leave
-//!    |         ^ free again
-//!    +-> [ queue, first come first served ] -- waited too long --> full
-//!    +-> full
-//! ```
-//!
-//! Use it where one process calls several others: without it the slowest callee ends up with all of the caller's threads, and
-//! the calls to the rest wait for nothing. It costs calls that would have succeeded: those refused while all permits are in
-//! use. With independent arrivals and no queue, the share of refused calls is Erlang's B formula; with an unbounded queue,
-//! the share that waits is his C formula.
-//!
-//! Sources: Nygard 2018, "Release It!", 2nd edition, section 5.3; resilience4j's `SemaphoreBulkhead` (permits, wait), which lets
-//! any number wait, and Hystrix's thread pool (permits, queue).
+//! The bulkhead.
 
 use std::collections::VecDeque;
 
 use netsplit_base::time::Span;
 
-/// Limits on the calls that are under way and on those that wait.
+/// The concurrency and queue limits of a bulkhead.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct BulkheadSettings {
-    /// Calls under way at once.
+    /// Maximum number of concurrent calls.
     pub permits: u32,
-    /// Calls that may wait.
+    /// Maximum queue length.
     pub queue: u32,
     /// Longest time that a call may wait.
     pub wait: Span,
 }
 
-/// The answer to a call that wants to enter.
+/// A bulkhead's admission decision.
+#[doc(alias = "Admission")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Entry {
-    /// It has a permit.
+    /// The call holds a permit.
     Entered,
-    /// It waits, for this long at most.
+    /// The call is queued. Remove it with [`Bulkhead::give_up`] if it is still waiting after this timeout.
     Queued(Span),
-    /// There is no room.
+    /// The call is rejected, because the queue is full.
     Full,
 }
 
-/// Permits and the queue for them. `T` names a call.
+/// A bulkhead, which limits concurrent calls to one callee so that a slow callee cannot take every thread. `T` identifies a call.
+///
+/// ```text
+/// enter -> [ permit | permit | ... ] -> leave
+///    |         ^ free again
+///    +-> [ queue, first come first served ] -- waited too long --> full
+///    +-> full
+/// ```
+///
+/// Use it when a process has several dependencies. Without it, the slowest one ends up holding all of the caller's threads and starves the
+/// others. The cost is calls rejected while all permits are in use. With Poisson arrivals, Erlang B gives the rejection probability without
+/// a queue, and Erlang C the probability of waiting with an unbounded queue.
+///
+/// Sources: Nygard 2018, "Release It!", 2nd edition, section 5.3; resilience4j's `SemaphoreBulkhead` (permits, wait), which lets
+/// any number wait, and Hystrix's thread pool (permits, queue).
+#[doc(alias = "semaphore")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Bulkhead<T> {
     settings: BulkheadSettings,
@@ -65,7 +65,8 @@ impl<T: PartialEq> Bulkhead<T> {
         self.settings = settings;
     }
 
-    /// Asks for a permit for a call, which does not overtake those that wait.
+    /// Requests a permit. Calls are admitted in FIFO order.
+    #[doc(alias = "acquire")]
     pub fn enter(&mut self, call: T) -> Entry {
         if self.waiting.is_empty() && self.out < self.settings.permits {
             self.out += 1;
@@ -78,7 +79,8 @@ impl<T: PartialEq> Bulkhead<T> {
         }
     }
 
-    /// Takes back the permit of a call that has ended.
+    /// Releases a permit. Call [`Self::enter_next`] to pass it to a queued call.
+    #[doc(alias = "release")]
     pub fn leave(&mut self) {
         debug_assert!(self.out > 0, "a permit came back that was not out");
         self.out = self.out.saturating_sub(1);
@@ -94,13 +96,14 @@ impl<T: PartialEq> Bulkhead<T> {
         Some(next)
     }
 
-    /// Removes a call from the queue. Returns false if it did not wait.
+    /// Removes a call from the queue. Returns false if it was not queued.
     pub fn give_up(&mut self, call: &T) -> bool {
         let place = self.waiting.iter().position(|waiting| waiting == call);
         place.and_then(|place| self.waiting.remove(place)).is_some()
     }
 
     /// Number of permits in use.
+    #[doc(alias = "in_flight")]
     pub fn under_way(&self) -> u32 {
         self.out
     }

@@ -1,59 +1,59 @@
-//! A connection pool keeps connections to a callee open, so that most calls need not wait for a new one.
-//!
-//! ```text
-//! call -> [ idle | idle | ... ] -> busy -> idle -> ... -> idle for too long -> closed
-//!    |          ^ opened, or free again
-//!    +-> [ queue, first come first served ] -- waited too long --> none
-//! ```
-//!
-//! The connection that was used last is used next, so that those that are not needed stay idle and are closed. The pool opens
-//! one for each call that waits, up to its size. After a refusal it pauses, and then tries one at a time until one is opened.
-//!
-//! A multiplexed pool (HTTP/2) carries several calls on each connection. It spreads calls over its connections, and opens another
-//! only when all streams are in use.
-//!
-//! Use it where a connection costs much more than a call, as with databases: a process for each, a handshake, memory. It
-//! costs the callee a place for each connection, used or not. Pools count for themselves, so the callee must have room for
-//! `processes x size`, or some callers will be refused.
-//!
-//! Sources: `HikariCP` (`maximumPoolSize`, `minimumIdle`, `idleTimeout`, `connectionTimeout`) and Tomcat's JDBC pool
-//! (`initialSize`, `minIdle`), each with names of its own for these.
+//! The connection pool.
 
 use std::collections::VecDeque;
 
 use netsplit_base::time::{Instant, Span};
 
-/// Size of a pool of connections, and its times.
+/// The size limits and timeouts of a connection pool.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ConnectionSettings {
-    /// The most connections.
+    /// Maximum number of connections.
     pub size: u32,
-    /// Connections that it opens at the start, and is complete with.
+    /// Number of connections opened at startup.
     pub initial: u32,
-    /// Connections that it keeps, whether they are used or not.
+    /// Minimum number of connections, kept open even when idle.
+    #[doc(alias = "min")]
     pub least: u32,
-    /// Time that one beyond these may be idle.
+    /// Idle timeout for connections above the minimum.
     pub idle: Span,
-    /// Longest time that a call may wait for one.
+    /// Maximum time that a call waits for a connection.
     pub wait: Span,
     /// Pause after a connection was refused.
     pub pause: Span,
 }
 
-/// The answer to a call that needs a connection.
+/// The result of acquiring a connection from the pool.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Lease<C> {
-    /// It has this one.
+    /// The call acquired this connection.
     Connection(C),
-    /// It waits, for this long at most.
+    /// The call is queued, with this timeout.
     Queued(Span),
 }
 
-/// Connections to one callee, and the queue for them. `T` names a call, `C` a connection.
+/// A pool of reusable connections to one callee, with a FIFO wait queue. `T` identifies a call, and `C` a connection.
+///
+/// ```text
+/// call -> [ idle | idle | ... ] -> busy -> idle -> ... -> idle for too long -> closed
+///    |          ^ opened, or free again
+///    +-> [ queue, first come first served ] -- waited too long --> none
+/// ```
+///
+/// Idle connections are reused in LIFO order, so surplus ones reach their idle timeout. The pool opens a connection for each waiting call,
+/// up to its size. After a failed connect it backs off, then tries one connection at a time until it succeeds.
+///
+/// A multiplexed pool (HTTP/2) carries several calls on each connection. It spreads calls over its connections, and opens another
+/// only when all streams are in use.
+///
+/// Use it when a connection costs much more than a call, as with databases. Idle connections still count towards the callee's limit. Each
+/// process has its own pool, so the callee must accept `processes x size` connections, or some callers are refused.
+///
+/// Sources: `HikariCP` (`maximumPoolSize`, `minimumIdle`, `idleTimeout`, `connectionTimeout`) and Tomcat's JDBC pool
+/// (`initialSize`, `minIdle`).
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct ConnectionPool<T, C> {
     settings: ConnectionSettings,
-    /// Idle connections, each with the time from which it is idle: the longest first.
+    /// Idle connections and when each became idle, oldest first.
     idle: VecDeque<(C, Instant)>,
     busy: u32,
     /// The maximum number of calls on one connection.
@@ -62,7 +62,7 @@ pub struct ConnectionPool<T, C> {
     in_use: Vec<(C, u32)>,
     opening: u32,
     waiting: VecDeque<T>,
-    /// True until it first had all connections that it opens at the start.
+    /// True until the initial connections have been opened.
     is_starting: bool,
     /// True from a refusal until a connection is opened.
     was_refused: bool,
@@ -98,7 +98,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         self.settings = settings;
     }
 
-    /// The pool as it is when its process has been up for long, with what it had of the connections that it keeps.
+    /// Warm-starts the pool with connections that are already open.
     pub fn resume(&mut self, connections: impl IntoIterator<Item = C>, now: Instant) {
         let connections = connections.into_iter();
         self.idle
@@ -106,12 +106,13 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         self.is_starting = self.open() < self.least();
     }
 
-    /// Connections that it keeps.
+    /// The minimum pool size, capped at the maximum.
     pub fn least(&self) -> u32 {
         self.settings.least.min(self.settings.size)
     }
 
-    /// Asks for a connection for a call, which does not overtake those that wait.
+    /// Acquires a connection, or queues the call in FIFO order.
+    #[doc(alias = "acquire")]
     pub fn lease(&mut self, call: T) -> Lease<C> {
         if self.waiting.is_empty()
             && let Some(connection) = self.lease_if(|_| true)
@@ -159,7 +160,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         self.idle.pop_front().map(|(connection, _)| connection)
     }
 
-    /// Number of connections to open now. They count as being opened from here on.
+    /// Returns how many connections the driver should open now, and counts them as pending.
     pub fn open_more(&mut self, now: Instant) -> u32 {
         let more = match (self.was_refused, self.opening) {
             (false, _) => self.missing(),
@@ -170,14 +171,14 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         more
     }
 
-    /// Connections that it wants and does not have.
+    /// Number of further connections needed.
     fn missing(&self) -> u32 {
         let needed = self.busy + self.waiting().div_ceil(self.streams);
         let wanted = needed.max(self.kept()).min(self.settings.size);
         wanted.saturating_sub(self.open() + self.opening)
     }
 
-    /// Connections that it has even if nobody uses them.
+    /// Number of connections to keep open even when idle.
     fn kept(&self) -> u32 {
         if self.is_starting {
             self.least()
@@ -187,7 +188,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         }
     }
 
-    /// A connection is there.
+    /// Adds a newly established connection to the pool.
     pub fn opened(&mut self, connection: C, now: Instant) {
         self.opening = self.opening.saturating_sub(1);
         self.was_refused = false;
@@ -195,7 +196,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         self.is_starting &= self.open() < self.kept();
     }
 
-    /// A connection was refused, or nobody answered.
+    /// Records a refused or timed-out connection attempt, and starts the backoff.
     pub fn refused(&mut self, now: Instant) {
         self.opening = self.opening.saturating_sub(1);
         self.was_refused = true;
@@ -224,7 +225,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         }
     }
 
-    /// A call has ended. Its connection is free, unless it is of no use any more.
+    /// Returns a call's connection to the pool. Pass `None` if the connection is no longer usable.
     pub fn give_back(&mut self, connection: Option<C>, now: Instant) {
         debug_assert!(self.busy > 0, "a connection came back that was not out");
         self.busy = self.busy.saturating_sub(1);
@@ -244,15 +245,15 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         std::mem::take(&mut self.waiting)
     }
 
-    /// Removes a call from the queue. Returns false if it did not wait.
+    /// Removes a call from the queue. Returns false if it was not queued.
     pub fn give_up(&mut self, call: &T) -> bool {
         let place = self.waiting.iter().position(|waiting| waiting == call);
         place.and_then(|place| self.waiting.remove(place)).is_some()
     }
 
-    /// The callee has closed a connection. One that a call uses exclusively is noticed when that call ends.
+    /// Removes a connection that the callee closed. One in exclusive use is noticed only when its call ends.
     pub fn lose(&mut self, connection: C) {
-        // Whoever closes all begins with those that were opened first, and these are in front unless they were used.
+        // Search from the front: a callee that closes all connections starts with the oldest.
         let place = self.idle.iter().position(|(idle, _)| *idle == connection);
         place.and_then(|place| self.idle.remove(place));
         if let Some(place) = self.in_use.iter().position(|(own, _)| *own == connection) {
@@ -261,7 +262,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         }
     }
 
-    /// A connection to be closed because it was idle for too long, if there is one.
+    /// Removes and returns a connection whose idle timeout has expired, if any.
     pub fn close_idle(&mut self, now: Instant) -> Option<C> {
         let until = self.idle_until()?;
         let (connection, _) = self.idle.front().copied().filter(|_| until <= now)?;
@@ -269,30 +270,31 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         Some(connection)
     }
 
-    /// Time up to which the next connection to be closed may be idle.
+    /// When the next idle timeout expires.
     fn idle_until(&self) -> Option<Instant> {
         let (_, since) = self.idle.front()?;
         (self.open() > self.kept()).then(|| *since + self.settings.idle)
     }
 
-    /// Time of the next look at it, if nothing happens before: to close idle connections, or to try again after a refusal.
+    /// When the driver should next poll the pool, to close idle connections or to retry a failed connect.
+    #[doc(alias = "poll_timeout")]
     pub fn next_look(&self) -> Option<Instant> {
         let retries = self.was_refused && self.opening == 0 && self.missing() > 0;
         let retry = retries.then_some(self.paused_until);
         [self.idle_until(), retry].into_iter().flatten().min()
     }
 
-    /// True once it has had all connections that it opens at the start.
+    /// True once the pool has opened its initial connections.
     pub fn is_complete(&self) -> bool {
         !self.is_starting || self.kept() == 0
     }
 
-    /// Connections that are open.
+    /// Number of open connections.
     pub fn open(&self) -> u32 {
         self.idle.len() as u32 + self.busy
     }
 
-    /// Connections that are being opened.
+    /// Number of connection attempts in flight.
     pub fn opening(&self) -> u32 {
         self.opening
     }

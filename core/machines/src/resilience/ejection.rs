@@ -1,28 +1,20 @@
-//! Outlier ejection leaves out a process that keeps failing, and lets it come back.
-//!
-//! ```text
-//! app/1  ok ok ok ok ok ok ...                     app/2 fails 5 times in a row: out for 30 s, the next time for 60 s
-//! app/2  ok x  x  x  x  x  |--- out ---| ok ...
-//! ```
-//!
-//! Use it where one of many processes may be broken while the rest is well: a breaker would stop calls to all of them. It costs capacity, so only a share
-//! of the processes may be out; when most of them fail, the fault is not theirs, and leaving them out would bury the rest.
-//!
-//! Source: Envoy 1.32, "Outlier detection": `consecutive_5xx`, `base_ejection_time`, `max_ejection_time`, `max_ejection_percent`.
-//! [`EjectionRules`] adds Envoy's `interval` and panic threshold, and the `max_fails` and `fail_timeout` of nginx 1.22.
+//! Outlier detection.
 
 use netsplit_base::time::{Instant, Span};
 
 /// Settings of outlier ejection.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct EjectionSettings {
-    /// Failures in a row after which a process is left out. Default: 5.
+    /// Number of consecutive failures that eject a process. Default: 5.
     pub failures: u32,
-    /// Time for which it is left out; times the number of times that it was. Default: 30 s.
+    /// Base ejection time, multiplied by the number of times that the process has been ejected. Default: 30 s.
+    #[doc(alias = "base_ejection_time")]
     pub lasts: Span,
-    /// The longest such time. Default: 5 min.
+    /// Maximum ejection time. Default: 5 min.
+    #[doc(alias = "max_ejection_time")]
     pub longest: Span,
-    /// Share of the processes that may be out at once, in thousandths; one may in any case. Default: 100.
+    /// Maximum fraction of ejected processes, in thousandths; see also [`EjectionRules::always_one`]. Default: 100.
+    #[doc(alias = "max_ejection_percent")]
     pub most: u32,
 }
 
@@ -87,7 +79,20 @@ enum Trial {
     Sent,
 }
 
-/// A caller's record of all processes that it may call.
+/// Outlier detection, which temporarily ejects a failing process from load balancing.
+///
+/// ```text
+/// app/1  ok ok ok ok ok ok ...                     app/2 fails 5 times in a row: out for 30 s, the next time for 60 s
+/// app/2  ok x  x  x  x  x  |--- out ---| ok ...
+/// ```
+///
+/// Use it when one instance may fail while the rest are healthy; a circuit breaker would stop calls to all of them. Ejection reduces
+/// capacity, so the ejected fraction is capped. If most instances fail, the cause is probably shared, and ejecting them would overload the
+/// rest.
+///
+/// Source: Envoy 1.32, "Outlier detection": `consecutive_5xx`, `base_ejection_time`, `max_ejection_time`, `max_ejection_percent`.
+/// [`EjectionRules`] adds Envoy's `interval` and panic threshold, and the `max_fails` and `fail_timeout` of nginx 1.22.
+#[doc(alias = "OutlierDetection")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Ejection {
     settings: EjectionSettings,
@@ -95,12 +100,12 @@ pub struct Ejection {
     /// Number of the first process.
     first: u32,
     records: Vec<Record>,
-    /// Those that are left out, in their order.
+    /// The ejected processes, in ascending order.
     out: Vec<u32>,
 }
 
 impl Ejection {
-    /// A caller of so many processes, the first of which has this number.
+    /// Tracks the processes `first..first + processes`.
     pub fn new(settings: EjectionSettings, first: u32, processes: u32) -> Self {
         Self {
             settings,
@@ -121,7 +126,7 @@ impl Ejection {
         self.rules = rules;
     }
 
-    /// The processes that are left out now, in their order.
+    /// The currently ejected processes, in ascending order.
     pub fn out(&mut self, now: Instant) -> &[u32] {
         let (first, records) = (self.first, &self.records);
         self.out
@@ -150,7 +155,7 @@ impl Ejection {
         }
     }
 
-    /// A call to a process has ended. Returns how long it is left out, if it is from now on.
+    /// Records the result of a call. Returns the ejection time if this result ejects the process.
     pub fn ended(&mut self, now: Instant, process: u32, success: bool) -> Option<Span> {
         let may = self.may_leave_out(now, process);
         let (settings, rules) = (self.settings, self.rules);

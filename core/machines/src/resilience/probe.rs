@@ -1,39 +1,21 @@
-//! A startup probe asks a new process again and again whether it is ready, and has one that never is restarted.
-//!
-//! ```text
-//!            delay         ready
-//! started ---------> probe ------> serves
-//!    ^                |  ^
-//!    |        not yet |  | period
-//!    |                +--+
-//!    |                | too often
-//!    +--- back-off ---+
-//! ```
-//!
-//! The first restart follows at once, the next after the back-off, which doubles each time up to a longest; whoever served
-//! for long enough begins anew. Use it where a start takes long, or depends on others: until it has succeeded nobody is sent
-//! to the process. It costs the restart of processes that would have been ready a little later, and all that they had begun.
-//!
-//! Source: Kubernetes, "Configure Liveness, Readiness and Startup Probes" (`initialDelaySeconds`, `periodSeconds`,
-//! `failureThreshold`) and "Pod Lifecycle", section on how pods handle problems with containers: 10 s, 20 s, 40 s... up to 300 s, anew
-//! after ten minutes without a problem.
+//! Startup probes and restart backoff.
 
 use netsplit_base::time::{Instant, Span};
 
 use crate::detection::{self, Probe};
 
-/// Times of the probes, and the failures after which a process is given up.
+/// The timing, failure threshold and restart backoff of a startup probe.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ProbeSettings {
-    /// From the start to the first probe.
+    /// Delay before the first probe.
     pub delay: Span,
-    /// From one probe to the next.
+    /// Interval between probes.
     pub period: Span,
     /// Failures in a row after which the process is restarted.
     pub failures: u32,
     /// Wait before the second restart.
     pub back_off: Span,
-    /// The longest such wait.
+    /// Maximum restart backoff.
     pub longest: Span,
 }
 
@@ -51,26 +33,45 @@ impl ProbeSettings {
 /// Result of a probe.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Probed {
-    /// The process serves from now on.
+    /// The process is ready for traffic.
     Serves,
-    /// It is asked again after this time.
+    /// Probe again after this delay.
     Again(Span),
-    /// It is stopped, and started again after this time.
+    /// Kill the process, and restart it after this delay.
     Restart(Span),
 }
 
-/// The probes of one process, whatever lives it has had.
+/// A startup probe, which polls a new process until it is ready and restarts it after too many failures.
+///
+/// ```text
+///            delay         ready
+/// started ---------> probe ------> serves
+///    ^                |  ^
+///    |        not yet |  | period
+///    |                +--+
+///    |                | too often
+///    +--- back-off ---+
+/// ```
+///
+/// The first restart is immediate. Later ones wait for a backoff that doubles up to a maximum, and resets after ten minutes in service. Use
+/// it when startup is slow or has dependencies: the process receives no traffic until a probe succeeds. The risk is restarting a process
+/// that was almost ready.
+///
+/// Source: Kubernetes, "Configure Liveness, Readiness and Startup Probes" (`initialDelaySeconds`, `periodSeconds`,
+/// `failureThreshold`) and "Pod Lifecycle", section on how pods handle problems with containers: 10 s, 20 s, 40 s... up to 300 s, reset
+/// after ten minutes without a problem.
+#[doc(alias = "CrashLoopBackOff")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct StartupProbe {
     /// Counts the failures of this start; `None` before the first.
     failures: Option<Probe>,
-    /// Restarts since it last served for long enough.
+    /// Number of restarts since the backoff was last reset.
     restarts: u32,
-    /// Time from which it serves, if it does.
+    /// When the process became ready, if it is.
     serves_since: Option<Instant>,
 }
 
-/// Time that a process must have served for its restarts to be forgotten.
+/// The uptime after which the restart backoff resets.
 const FORGOTTEN: Span = Span::from_millis(600_000);
 
 impl StartupProbe {
@@ -84,7 +85,7 @@ impl StartupProbe {
         settings.delay
     }
 
-    /// The process was asked whether it is ready.
+    /// Records a probe result, and returns the next action.
     pub fn probed(&mut self, ready: bool, now: Instant, settings: &ProbeSettings) -> Probed {
         if ready {
             self.serves_since = Some(now);

@@ -1,15 +1,15 @@
-//! Connection backoff: the time between the starts of two attempts to connect to a server that is down.
-//!
-//! It keeps callers from flooding a server that restarts. The cost is that a caller may notice the recovery up to one delay late.
-//!
-//! Source: gRPC, "Connection Backoff Protocol".
+//! Connection backoff.
 
 use netsplit_base::luck::Draw;
 use netsplit_base::time::Span;
 
 use super::{Backoff, Growth, Jitter};
 
-/// Exponential backoff with symmetric jitter.
+/// Exponential backoff with symmetric jitter, measured between the starts of connection attempts.
+///
+/// It keeps callers from flooding a server that restarts. The cost is that a caller may notice the recovery up to one delay late.
+///
+/// Source: gRPC, "Connection Backoff Protocol".
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct ConnectBackoff {
     backoff: Backoff,
@@ -26,7 +26,7 @@ impl ConnectBackoff {
         Self { backoff, jitter }
     }
 
-    /// The delay after that many consecutive failures, from 1.
+    /// The delay after `failures` consecutive failures, counted from 1.
     pub fn delay(&self, failures: u32, draw: Draw) -> Span {
         let delay = self.backoff.wait(failures, Span::ZERO, draw);
         if failures <= 1 {

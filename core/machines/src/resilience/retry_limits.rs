@@ -1,48 +1,37 @@
-//! Limits on all retries of a caller together: a budget, tokens, or a share of the calls under way.
-//!
-//! ```text
-//! budget   as many retries as a share of the calls of the last seconds       Finagle, Linkerd, tower
-//! tokens   a failure takes one, a success gives a part of one back;          gRPC
-//!          no retry with half of them or fewer
-//! active   retries under way are a share of the calls under way              Envoy
-//! ```
-//!
-//! Use one wherever calls are retried. A budget follows the load; tokens need no clock, and stop retries after a few failures in a row; the share
-//! of what is under way also counts how long calls take. Each costs retries that would have helped.
-//!
-//! Sources: gRPC proposal A6, "gRPC Retry Design", "Throttling Retry Attempts and Hedged RPCs"; Envoy 1.32, `RetryBudget` of circuit
-//! breakers.
+//! Aggregate retry limits.
 
 use netsplit_base::time::Instant;
 
 use super::budget::{BudgetSettings, RetryBudget};
 
-/// Limits on retries, each if it is there.
+/// The enabled retry limits. A retry must satisfy all of them.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct RetryLimitSettings {
-    /// By the calls of the last seconds.
+    /// A retry budget over recent calls.
     pub budget: Option<BudgetSettings>,
-    /// By tokens.
+    /// gRPC-style retry throttling.
     pub tokens: Option<TokenSettings>,
-    /// By the calls under way.
+    /// An Envoy-style limit on concurrent retries.
     pub active: Option<ActiveSettings>,
 }
 
-/// Tokens that failures take and successes give back.
+/// gRPC-style retry throttling: failures consume tokens, and successes refund them.
+#[doc(alias = "retryThrottling")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct TokenSettings {
-    /// The most tokens, and those at first. gRPC allows up to 1000.
+    /// The initial and maximum number of tokens. gRPC allows up to 1000.
+    #[doc(alias = "maxTokens")]
     pub most: u32,
     /// Thousandths of a token that a success gives back.
     pub ratio: u32,
 }
 
-/// A share of the calls under way.
+/// An Envoy-style retry budget, which limits concurrent retries to a ratio of the calls in flight.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ActiveSettings {
-    /// Retries for each call under way, in thousandths. Default: 200.
+    /// Maximum ratio of retries to calls in flight, in thousandths. Default: 200.
     pub share: u32,
-    /// Retries that may be under way in any case. Default: 3.
+    /// Number of concurrent retries allowed regardless of the ratio. Default: 3.
     pub minimum: u32,
 }
 
@@ -55,7 +44,19 @@ impl Default for ActiveSettings {
     }
 }
 
-/// A caller's record of its calls and retries on one route.
+/// Aggregate limits on a caller's retries over one route, which prevent retry storms.
+///
+/// | limit | rule | used by |
+/// |---|---|---|
+/// | budget | retries are a ratio of recent calls | Finagle, Linkerd, tower |
+/// | tokens | a failure costs a token, a success refunds a fraction; retries need more than half of the tokens | gRPC |
+/// | active | retries in flight are a ratio of calls in flight | Envoy |
+///
+/// A budget scales with the load. Tokens need no clock, and stop retries after a few consecutive failures. The in-flight ratio also
+/// reflects call latency. Each limit can deny a retry that would have succeeded.
+///
+/// Sources: gRPC proposal A6, "gRPC Retry Design", "Throttling Retry Attempts and Hedged RPCs"; Envoy 1.32, `RetryBudget` of circuit
+/// breakers.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct RetryLimits {
     settings: RetryLimitSettings,
@@ -84,18 +85,18 @@ impl RetryLimits {
         self.budget.configure(settings.budget.unwrap_or_default());
     }
 
-    /// A call begins.
+    /// Records the start of a call.
     pub fn call_begins(&mut self, now: Instant) {
         self.calls += 1;
         self.budget.deposit(now);
     }
 
-    /// A call ends, with whatever attempts it had.
+    /// Records the end of a call, after its last attempt.
     pub fn call_ends(&mut self) {
         self.calls = self.calls.saturating_sub(1);
     }
 
-    /// An attempt has ended.
+    /// Records the result of an attempt.
     pub fn attempt_ended(&mut self, success: bool, was_retry: bool) {
         self.retries = self.retries.saturating_sub(u32::from(was_retry));
         if let Some(TokenSettings { most, ratio }) = self.settings.tokens {

@@ -1,21 +1,4 @@
-//! Retry rules decide which failures are worth another attempt, and which calls may be repeated.
-//!
-//! ```text
-//! failure --> transient? --no--> give up        429 502 503 504, timeout, refused: yes
-//!               | yes                           400 401 403 404 409: no, it would fail again
-//!             safe to repeat? --no--> give up   GET PUT DELETE, or any with an idempotency key: yes
-//!               | yes                           POST: no, it might be done twice
-//!             attempts left? --no--> give up
-//!               | yes
-//!             wait, then try again
-//! ```
-//!
-//! Use them wherever calls are retried: without them callers repeat calls that cannot succeed, and charge a customer
-//! twice when only the answer was lost. They only require to know what a call does. Each layer that retries multiplies
-//! the load of the layers below it: retry in one.
-//!
-//! Sources: Fielding et al. 2022, RFC 9110, sections 9.2.2 (idempotent methods) and 15 (status codes);
-//! Beyer et al. 2016, "Site Reliability Engineering", chapter 22, "Retries".
+//! Retry policies and failure classification.
 
 use netsplit_base::luck::Draw;
 use netsplit_base::time::Span;
@@ -33,7 +16,7 @@ pub enum Failure {
     Forbidden,
     /// 404: the resource does not exist.
     NotFound,
-    /// 409: the resource has changed since.
+    /// 409: the request conflicts with a concurrent change.
     Conflict,
     /// 429: too many requests.
     TooManyRequests,
@@ -107,13 +90,13 @@ impl Failure {
 /// HTTP method of a call.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Method {
-    /// Reads.
+    /// Reads a resource; idempotent.
     Get,
-    /// Sets a state.
+    /// Replaces a resource; idempotent.
     Put,
-    /// Removes something.
+    /// Deletes a resource; idempotent.
     Delete,
-    /// Does something anew each time.
+    /// Not idempotent: each call may have a new effect.
     Post,
 }
 
@@ -155,8 +138,8 @@ impl Default for RetryRules {
 }
 
 impl RetryRules {
-    /// True if a failed call may be retried. A call that was refused, came over a limit or met a conflict has done nothing, so it
-    /// may be retried whatever it does.
+    /// True if a failed call may be retried. A refused connection, a 409 and a 429 have no side effects, so they are exempt from
+    /// `idempotent_only`.
     pub fn allow(self, failure: Failure, operation: CallKind) -> bool {
         let worthwhile = failure.is_transient() || !self.transient_only;
         let did_nothing = matches!(
@@ -168,7 +151,23 @@ impl RetryRules {
     }
 }
 
-/// Retry policy.
+/// A retry policy: which failures are retried, how often, and with what backoff.
+///
+/// ```text
+/// failure --> transient? --no--> give up        429 502 503 504, timeout, refused: yes
+///               | yes                           400 401 403 404 409: no, it would fail again
+///             safe to repeat? --no--> give up   GET PUT DELETE, or any with an idempotency key: yes
+///               | yes                           POST: no, it might be done twice
+///             attempts left? --no--> give up
+///               | yes
+///             wait, then try again
+/// ```
+///
+/// Without these rules, callers retry calls that cannot succeed, or charge a customer twice when only the response was lost. Each layer
+/// that retries multiplies the load on the layers below, so retry in one layer only.
+///
+/// Sources: Fielding et al. 2022, RFC 9110, sections 9.2.2 (idempotent methods) and 15 (status codes);
+/// Beyer et al. 2016, "Site Reliability Engineering", chapter 22, "Retries".
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Retry {
     /// Maximum number of attempts, the first included. Default: 3.

@@ -1,10 +1,4 @@
-//! Load balancing: how a caller picks one of several processes.
-//!
-//! The load balancer counts its outstanding requests, sent and not yet answered; a real balancer knows no more.
-//! Least outstanding requests adapts to slow servers by itself, because their requests stay unanswered.
-//! Two choices do nearly as well with far less work: each request looks at two processes, however many there are,
-//! and independent balancers do not all pick the same idle one.
-//! Source: Mitzenmacher 2001, "The power of two choices in randomized load balancing", section 1.
+//! Load balancing.
 
 mod hashing;
 mod weighted;
@@ -18,29 +12,36 @@ use std::ops::Range;
 /// Load-balancing policy.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Policy {
-    /// A random one, each with equal probability.
+    /// A uniformly random process.
     Random,
-    /// One after the other.
+    /// Each process in turn.
     RoundRobin,
-    /// The one of two random ones with fewer outstanding requests; among equals the first.
+    /// Power of two choices: of two random processes, the one with fewer outstanding requests.
+    #[doc(alias = "P2C")]
     TwoChoices,
-    /// The one with the fewest outstanding requests; among equals the next in turn.
+    /// The process with the fewest outstanding requests. Ties are broken round robin.
     LeastOutstanding,
-    /// One of the nearest, if it is known how far they are; among equals the next in turn.
+    /// Round robin among the nearest processes, or among all if no distances are set.
     Nearest,
 }
 
-/// Picks one of several processes for each request.
+/// A load balancer, which picks one of several processes for each request.
+///
+/// Like a real balancer, it knows only its own outstanding requests. Least outstanding requests adapts to slow servers, because their
+/// requests stay outstanding longer. Power of two choices does nearly as well in constant time, and keeps independent balancers from all
+/// picking the same idle server.
+///
+/// Source: Mitzenmacher 2001, "The power of two choices in randomized load balancing", section 1.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct LoadBalancer {
     /// Number of the first process; other fields count from it.
     first: u32,
     outstanding: Vec<u32>,
-    /// The same numbers, kept to find the smallest: from the first choice by it on.
+    /// A minimum tree over `outstanding`, built on first use.
     fewest: Option<Minima>,
     /// Next process in turn.
     next: u32,
-    /// Processes that are as far as each other, the nearest first, each group in turn; none if nobody has said how far they are.
+    /// Processes grouped by distance, nearest first; empty if no distances are set.
     groups: Vec<VecDeque<u32>>,
     /// Process known to lead, until it fails.
     preferred: Option<u32>,
@@ -87,7 +88,7 @@ impl LoadBalancer {
         }
     }
 
-    /// Says how far each process is, by any measure.
+    /// Sets each process's distance for [`Policy::Nearest`], in any unit.
     pub fn place(&mut self, distances: &[u8]) {
         let mut groups: BTreeMap<u8, VecDeque<u32>> = BTreeMap::new();
         for (process, distance) in (0..).zip(distances) {
@@ -96,8 +97,8 @@ impl LoadBalancer {
         self.groups = groups.into_values().collect();
     }
 
-    /// Picks a process and counts a request to it. `avoid` lists processes that are to be passed over, in their order, such as the
-    /// one at which the last attempt failed; if there are no others, it does not count.
+    /// Picks the known leader, or else a process by `policy`, and counts a request to it. `avoid` lists processes to skip, in ascending
+    /// order; it is ignored if it lists all of them.
     pub fn choose(&mut self, policy: Policy, draw: Draw, avoid: &[u32]) -> u32 {
         self.choose_leader(avoid)
             .unwrap_or_else(|| self.spread(policy, draw, avoid))
@@ -124,7 +125,7 @@ impl LoadBalancer {
         }
     }
 
-    /// The same, whoever leads.
+    /// Like [`Self::choose`], but ignores the known leader.
     pub fn spread(&mut self, policy: Policy, draw: Draw, avoid: &[u32]) -> u32 {
         if self.draws_start {
             self.draw_start(draw, avoid);
@@ -175,7 +176,7 @@ impl LoadBalancer {
         self.count(chosen - self.first, 1);
     }
 
-    /// A request to `chosen` was answered or given up.
+    /// Records the end of a request to `chosen`.
     pub fn done(&mut self, chosen: u32, success: bool) {
         let chosen = chosen - self.first;
         if !success {
@@ -250,7 +251,7 @@ impl LoadBalancer {
         least
     }
 
-    /// The process at a place among all but those to avoid: from each of them on, the others move up by one place.
+    /// The process at index `place` among those not in `avoid`.
     fn stepping_over(&self, avoid: &[u32], place: u32) -> u32 {
         avoid.iter().fold(place, |place, avoided| {
             place + u32::from(place >= avoided - self.first)

@@ -1,14 +1,4 @@
-//! Service discovery: which processes of a callee there are, as a registry lists them and as a caller remembers it.
-//!
-//! ```text
-//! registry   a b c      b has crashed, and its time to live runs out      a c
-//! caller     a b c   asks: a b c             calls b, in vain                    asks: a c
-//! ```
-//!
-//! A caller that keeps its list saves a question before each call, and goes on without the registry. It pays with calls to processes that
-//! are gone, for as long as the registry is late and the list is old.
-//!
-//! Sources: Richardson 2018, "Microservices patterns", section 3.2.4 (client-side and server-side discovery); RFC 1035, section 3.2.1 (time to live).
+//! Client-side service discovery.
 
 use netsplit_base::time::Instant;
 
@@ -17,10 +7,10 @@ use netsplit_base::time::Instant;
 pub struct Listing(pub u32);
 
 impl Listing {
-    /// A list holds so many processes.
+    /// Maximum number of processes in a listing.
     pub const MOST: u32 = u32::BITS;
 
-    /// True if a process is listed, by its place among those of the callee.
+    /// True if the process with index `place` is listed.
     pub fn has(self, place: u32) -> bool {
         self.0.checked_shr(place).is_some_and(|bits| bits & 1 == 1)
     }
@@ -67,20 +57,30 @@ impl FromIterator<u32> for InstanceSet {
     }
 }
 
-/// The list of a caller.
+/// A caller's cached list of a service's instances, refreshed from a service registry.
+///
+/// ```text
+/// registry   a b c      b has crashed, and its time to live runs out      a c
+/// caller     a b c   asks: a b c             calls b, in vain                    asks: a c
+/// ```
+///
+/// Caching saves a lookup per call, and lets the caller work while the registry is down. The cost is calls to dead instances, until both
+/// the registry and the cache have caught up.
+///
+/// Sources: Richardson 2018, "Microservices patterns", section 3.2.4 (client-side and server-side discovery); RFC 1035, section 3.2.1 (time to live).
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Endpoints {
     /// `None` until a registry has answered.
     listed: Option<InstanceSet>,
-    /// Time from which the list is too old.
+    /// When the cached list expires.
     asks_at: Instant,
     is_asking: bool,
-    /// Number of questions so far.
+    /// Number of registry lookups so far.
     asked: u32,
 }
 
 impl Endpoints {
-    /// A caller that takes all processes for listed until it hears otherwise, and asks at its first call.
+    /// Creates a list that is due for a refresh. Until the registry responds, every instance counts as listed.
     pub fn new(now: Instant) -> Self {
         Self {
             listed: None,
@@ -90,21 +90,21 @@ impl Endpoints {
         }
     }
 
-    /// Which of the first 32 processes it may call.
+    /// The listed instances among the first 32.
     pub fn listed(&self) -> Listing {
         (0..Listing::MOST)
             .filter(|place| self.contains(*place))
             .collect()
     }
 
-    /// True if it may call this instance.
+    /// True if the instance is listed.
     pub fn contains(&self, instance: u32) -> bool {
         self.listed
             .as_ref()
             .is_none_or(|listed| listed.contains(instance))
     }
 
-    /// The number of a question that is due, if one is: it is asked now.
+    /// Starts a refresh if the list has expired and none is in flight. Returns the lookup's sequence number.
     pub fn ask(&mut self, now: Instant) -> Option<u32> {
         if self.is_asking || now < self.asks_at {
             return None;
@@ -114,7 +114,7 @@ impl Endpoints {
         Some(self.asked)
     }
 
-    /// The same list after a crash of the caller, which asks again at its next call.
+    /// The list after a restart of the caller: unchanged, but due for a refresh.
     #[must_use]
     pub fn restarted(self, now: Instant) -> Self {
         Self {
@@ -124,9 +124,9 @@ impl Endpoints {
         }
     }
 
-    /// The question has ended, with a list or without an answer; the next one is due then.
+    /// Completes a refresh, and schedules the next one for `asks_at`. `listed` is `None` if the lookup failed.
     ///
-    /// Without an answer the old list holds. So it does after an empty one, which says more about the registry than about the processes.
+    /// A failed lookup keeps the old list. So does an empty result, which more likely indicates a registry fault.
     pub fn learn(&mut self, listed: Option<Listing>, asks_at: Instant) {
         let instances = |listed: Listing| {
             (0..Listing::MOST)

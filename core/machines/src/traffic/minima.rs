@@ -1,4 +1,4 @@
-//! Smallest of many numbers that change, found without looking at all of them.
+//! A segment tree that finds the minimum of a changing array.
 //!
 //! ```text
 //!              1                 each node has the smaller of the two below it
@@ -6,9 +6,9 @@
 //!        4   2   3   1           the numbers, in their order
 //! ```
 //!
-//! A change and a search each take as many steps as the tree has levels.
+//! Updates and searches take logarithmic time.
 
-/// Numbers in their order, with a tree of minima above them.
+/// An array of numbers, stored as the leaves of a minimum tree.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Minima {
     /// The root is node 1, and the children of a node n are 2n and 2n + 1. The last half are the numbers, filled up with
@@ -28,7 +28,7 @@ impl Minima {
         Self { nodes }
     }
 
-    /// Changes the number at a place. Not inlined: few policies need it, and each request passes by.
+    /// Updates the number at index `place`. Not inlined, because the caller is on every request's path and few policies need this.
     #[inline(never)]
     pub(super) fn set(&mut self, place: u32, number: u32) {
         let mut node = self.leaves() + place as usize;
@@ -39,7 +39,7 @@ impl Minima {
         }
     }
 
-    /// The place of the smallest number; of several, the first from `start` on, around the end.
+    /// The index of the minimum. Ties go to the first index from `start`, wrapping around.
     pub(super) fn smallest_in_turn(&self, start: u32) -> u32 {
         let smallest = self.nodes[1];
         self.first(start, smallest)
@@ -51,7 +51,7 @@ impl Minima {
         self.nodes.len() / 2
     }
 
-    /// The first place from `start` on whose number is not above `most`.
+    /// The first index from `start` whose number is at most `most`.
     fn first(&self, start: u32, most: u32) -> Option<u32> {
         let mut node = self.leaves() + start as usize;
         while self.nodes[node] > most {

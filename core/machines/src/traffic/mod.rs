@@ -1,13 +1,13 @@
 //! Traffic state machines: arrivals, load balancing, queueing, caching, sharding, service discovery, autoscaling and rollouts.
 //!
-//! | files | job |
+//! | types | purpose |
 //! |---|---|
-//! | `arrivals` | when requests arrive |
-//! | `balancing`, `minima`, `discovery` | which instance gets a request |
-//! | `pool`, `codel`, `turns`, `pace` | threads, queue disciplines and slowdown under load |
-//! | `cache` | eviction, expiry and request coalescing |
-//! | `placement`, `directory`, `handover` | which shard has a key, and how keys move |
-//! | `autoscaler`, `rollout` | how many replicas exist, and of which version |
+//! | [`RateCurve`], [`Gaps`] | when requests arrive |
+//! | [`LoadBalancer`], [`Endpoints`] | which instance gets a request |
+//! | [`Pool`], [`CoDel`], [`Turns`], [`Pace`] | threads, queue disciplines and slowdown under load |
+//! | [`Cache`] | eviction, expiry and request coalescing |
+//! | [`Placement`], [`Directory`], [`Handovers`] | which shard has a key, and how keys move |
+//! | [`Autoscaler`], [`Deployment`] | how many replicas exist, and of which version |
 
 mod arrivals;
 mod autoscaler;

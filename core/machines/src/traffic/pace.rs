@@ -1,30 +1,33 @@
-//! Pace of a process: work takes longer where much is done at once, and while the process is new.
-//!
-//! ```text
-//! factor = (1 + a (n - 1) + b (n - 1)^2) x (cold ... 1 while it warms up)       n requests at work
-//! ```
-//!
-//! Processors, locks and caches are shared, so a process at work on many requests is slower on each: `a` is what they take from each other, `b` what it costs
-//! to keep them apart. A new one has cold caches and code that is not compiled yet. With `a` and `b` the throughput has a peak, and
-//! falls beyond it: the universal scalability law (Gunther 2007, "Guerrilla Capacity Planning", section 4.3).
+//! Slowdown from contention and warm-up.
 
 use netsplit_base::time::Span;
 
-/// How work slows down.
+/// A slowdown model: service time grows with concurrency, and while a process warms up.
+///
+/// ```text
+/// factor = (1 + a (n - 1) + b (n - 1)^2) x (cold ... 1 while it warms up)       n concurrent requests
+/// ```
+///
+/// Concurrent requests share CPUs, locks and caches: `a` models contention, and `b` the cost of coherency. With both, throughput peaks and
+/// then falls, as in the universal scalability law (Gunther 2007, "Guerrilla Capacity Planning", section 4.3). A new process is also slowed
+/// by cold caches and JIT compilation.
+#[doc(alias = "Slowdown")]
+#[doc(alias = "contention")]
+#[doc(alias = "USL")]
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Pace {
-    /// Share that each further request adds (`a`, contention).
+    /// The contention coefficient `a`: the relative slowdown per additional concurrent request.
     pub linear: f64,
-    /// Share that each further request adds for each of the others (`b`, coherency).
+    /// The coherency coefficient `b`, which multiplies the square of the number of additional requests.
     pub quadratic: f64,
     /// Time that a new process takes to warm up.
     pub warm_up: Span,
-    /// Factor by which work takes longer at first.
+    /// The slowdown factor at startup. It falls linearly to 1 during `warm_up`.
     pub cold: f64,
 }
 
 impl Pace {
-    /// Factor for a piece of work that begins now, given the number of requests at work and the time that the process has been up.
+    /// The service time multiplier with `at_work` concurrent requests, after an uptime of `up_for`.
     pub fn factor(&self, at_work: u32, up_for: Span) -> f64 {
         let others = f64::from(at_work.saturating_sub(1));
         let crowded = 1.0 + self.linear * others + self.quadratic * others * others;

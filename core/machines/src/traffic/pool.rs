@@ -1,16 +1,4 @@
-//! Slots and the queue before them: the servers of queueing theory and their waiting room.
-//!
-//! ```text
-//! arrive -> [ queue ] -> [ slot | slot | ... ] -> leave
-//!    |         |  who is next: the first, the newest, the most important
-//!    |         +- waited too long: shed
-//!    +- full: rejected, or somebody less important is shed
-//! ```
-//!
-//! With exponential work and arrivals this is M/M/c, and M/M/c/K with a bounded queue (Kleinrock 1975,
-//! "Queueing Systems", volume 1, chapter 3). The order changes no mean, but who pays: last come, first served lets most requests through
-//! quickly and a few wait for ever, which is what one wants where callers give up anyway (Maurer 2015, "Fail at Scale", ACM Queue,
-//! for the adaptive order).
+//! Worker pools and queue disciplines.
 
 use std::collections::VecDeque;
 
@@ -19,7 +7,8 @@ use netsplit_base::time::{Instant, Span};
 use super::codel::{CoDel, CoDelSettings};
 use super::turns::{TURN, Turns};
 
-/// Order in which requests leave the queue.
+/// A queue discipline: the order in which queued requests are served.
+#[doc(alias = "QueueDiscipline")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum Order {
     /// First come, first served.
@@ -27,33 +16,33 @@ pub enum Order {
     Fifo,
     /// Last come, first served.
     Lifo,
-    /// First come, first served, but last come while the queue has not been empty for [`STANDING`].
+    /// Adaptive LIFO: FIFO until the queue has been non-empty for [`STANDING`], then LIFO.
     Adaptive,
-    /// The most important one; among equals the first. Where the queue is full, the least important one makes room.
+    /// Highest priority first, and FIFO within a priority. A full queue sheds its lowest-priority request.
     Priority,
-    /// Each importance in proportion to itself; within one the first. Where the queue is full, whoever has most waiting for its share
-    /// makes room (`McKenney` 1991, "Stochastic Fairness Queueing").
+    /// Weighted fair queueing, with the priority as weight and FIFO within a class. A full queue sheds from the class with the longest
+    /// backlog relative to its weight (`McKenney` 1991, "Stochastic Fairness Queueing").
     Shares,
 }
 
-/// Share of the slots that an importance gets under [`Order::Shares`], beside those of others.
+/// The weight of a priority class under [`Order::Shares`].
 fn weight(importance: usize) -> u64 {
     (importance as u64).clamp(1, 10)
 }
 
-/// Time that a queue may stand before the adaptive order turns round.
+/// How long the queue must stay non-empty before [`Order::Adaptive`] switches to LIFO.
 pub const STANDING: Span = Span::from_millis(100);
 
 /// Size of a pool, and the order of its queue.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct PoolSettings {
-    /// Slots; `None` is without limit.
+    /// Number of workers (the concurrency limit); `None` for no limit.
     pub slots: Option<u32>,
-    /// Places in the queue; `None` is without limit.
+    /// Maximum queue length; `None` for no limit.
     pub queue: Option<u32>,
-    /// Order of the queue.
+    /// The queue discipline.
     pub order: Order,
-    /// Sheds those that have waited too long.
+    /// Enables `CoDel` load shedding.
     pub codel: Option<CoDelSettings>,
 }
 
@@ -64,16 +53,28 @@ struct Waiting<T> {
     since: Instant,
 }
 
-/// Slots and the queue before them. `T` identifies a request.
+/// A worker (thread) pool with a request queue. Each running request holds one slot. `T` identifies a request.
+///
+/// ```text
+/// arrive -> [ queue ] -> [ slot | slot | ... ] -> leave
+///    |         |  next: the oldest, the newest or the highest priority
+///    |         +- waited too long: shed
+///    +- full: rejected, or a lower-priority request is shed
+/// ```
+///
+/// With Poisson arrivals and exponential service times this is an M/M/c queue, or M/M/c/K if bounded (Kleinrock 1975, "Queueing Systems",
+/// volume 1, chapter 3). The discipline changes the distribution of waiting times, not their mean. LIFO serves most requests quickly and
+/// starves a few, which suits callers that time out anyway (Maurer 2015, "Fail at Scale", ACM Queue, for adaptive LIFO).
+#[doc(alias = "ThreadPool")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Pool<T> {
     busy: u32,
-    /// Those that wait, by importance; all together unless that decides who is next.
+    /// One queue per priority, or a single queue if the discipline ignores priorities.
     lanes: Vec<VecDeque<Waiting<T>>>,
     queued: u32,
-    /// Turns of the importances where slots are shared out.
+    /// The scheduler for [`Order::Shares`].
     turns: Turns,
-    /// Time at which the first request began to wait since the queue was empty.
+    /// When the queue last became non-empty.
     stands_since: Instant,
     codel: CoDel,
 }
@@ -85,7 +86,7 @@ pub enum Admission<T> {
     Started,
     /// The request waits in the queue.
     Queued,
-    /// The request waits, and this less important one had to make room.
+    /// The request is queued, and this other request was shed to make room.
     Displaced(T),
     /// The queue is full.
     Rejected,
@@ -96,7 +97,7 @@ pub enum Admission<T> {
 pub enum Next<T> {
     /// The request has a slot.
     Starts(T),
-    /// The request is sent away.
+    /// The request is dropped by load shedding.
     Shed(T),
 }
 
@@ -114,7 +115,7 @@ impl<T> Default for Pool<T> {
 }
 
 impl<T> Pool<T> {
-    /// Admits a request of that importance if a slot or a place in the queue is free.
+    /// Starts, queues or rejects a request. A higher `importance` means a higher priority.
     pub fn arrive(
         &mut self,
         request: T,
@@ -158,7 +159,7 @@ impl<T> Pool<T> {
         self.lanes[lane].push_back(Waiting { request, since });
     }
 
-    /// Takes the newest of those that are less important than this lane.
+    /// Removes the newest request of the lowest priority below `lane`.
     fn displace(&mut self, lane: usize) -> Option<T> {
         let mut lesser = self.lanes.iter_mut().take(lane);
         let waiting = lesser.find_map(VecDeque::pop_back)?;
@@ -166,7 +167,7 @@ impl<T> Pool<T> {
         Some(waiting.request)
     }
 
-    /// Takes the newest of those that wait for the lane with most waiting for its share, if that is longer than this one.
+    /// Removes the newest request of the class with the longest weighted backlog, if that exceeds the backlog of `lane`.
     fn displace_from_longest(&mut self, lane: usize) -> Option<T> {
         let length = |lane: usize| {
             let waiting = self.lanes.get(lane).map_or(0, VecDeque::len) as u64;
@@ -187,7 +188,7 @@ impl<T> Pool<T> {
         self.busy = self.busy.saturating_sub(1);
     }
 
-    /// Gives a free slot to the next request, or sends one away that has waited too long.
+    /// Dequeues a request if a slot is free. The request either starts or is shed by `CoDel`.
     pub fn next(&mut self, now: Instant, settings: &PoolSettings) -> Option<Next<T>> {
         if self.queued == 0 || settings.slots.is_some_and(|slots| self.busy >= slots) {
             return None;
@@ -200,7 +201,7 @@ impl<T> Pool<T> {
         let shed = settings.codel.is_some_and(|codel| self.sheds(now, codel));
         self.queued -= 1;
         if shed {
-            // The least important one, and of those the one that has waited longest.
+            // Shed the oldest request of the lowest priority.
             let next = self.lanes.iter_mut().find_map(VecDeque::pop_front)?;
             return Some(Next::Shed(next.request));
         }
@@ -215,7 +216,7 @@ impl<T> Pool<T> {
         next.map(|next| Next::Starts(next.request))
     }
 
-    /// The lane whose turn it is, of those where somebody waits.
+    /// The non-empty queue to serve next.
     fn next_lane(&mut self, order: Order) -> Option<usize> {
         let lanes = self.lanes.iter().enumerate().rev();
         let mut waiting = lanes.filter(|(_, lane)| !lane.is_empty());
@@ -226,7 +227,7 @@ impl<T> Pool<T> {
         waiting.next().map(|(lane, _)| lane)
     }
 
-    /// True if one is to be sent away, because others have waited too long.
+    /// True if `CoDel` calls for a drop, given the oldest request's delay.
     fn sheds(&mut self, now: Instant, settings: CoDelSettings) -> bool {
         let oldest = self.lanes.iter().filter_map(VecDeque::front);
         let waited = oldest.map(|oldest| now - oldest.since).max();
@@ -235,12 +236,12 @@ impl<T> Pool<T> {
             .drops(now, waited.unwrap_or_default(), last, settings)
     }
 
-    /// Requests that hold a slot.
+    /// Number of running requests.
     pub fn busy(&self) -> u32 {
         self.busy
     }
 
-    /// Requests that wait.
+    /// Number of queued requests.
     pub fn queued(&self) -> u32 {
         self.queued
     }

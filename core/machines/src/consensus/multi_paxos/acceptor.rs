@@ -8,7 +8,7 @@ use super::message::Accept;
 use super::{Effects, Index, MultiPaxos, MultiPaxosMessage, Record};
 
 impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
-    /// Phase 1b. The promise leaves when it is durable.
+    /// Phase 1b. The promise is sent once it is durable.
     pub(super) fn prepare(
         &mut self,
         from: u32,
@@ -35,7 +35,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         out.push(Output::Send { to, message });
     }
 
-    /// Phase 2b. The answer leaves when the entries are durable.
+    /// Phase 2b. The reply is sent once the entries are durable.
     pub(super) fn accept(
         &mut self,
         from: u32,
@@ -70,7 +70,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             self.joined = through;
             self.save(record, out);
         } else if self.unsynced > 0 {
-            // The answer relies on a record of an earlier step: another one makes it wait.
+            // The reply depends on an earlier record that is not durable yet. Persisting another record delays the reply until it is.
             self.save(Record::Promised(ballot), out);
         }
         let message = MultiPaxosMessage::Accepted {

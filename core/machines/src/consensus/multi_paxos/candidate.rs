@@ -9,7 +9,7 @@ use super::super::paxos::{Ballot, highest};
 use super::{Effects, Entry, Index, MultiPaxos, MultiPaxosMessage, Record, Role, Slot};
 
 impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
-    /// Phase 1a. Nobody hears of the ballot before it is durable: a crash would use it twice.
+    /// Phase 1a. The ballot is persisted before it is sent, so that it cannot be reused after a crash.
     pub(super) fn stand(&mut self, out: &mut Effects<C, S::Reply, R>) {
         if self.role == Role::Leader {
             return;
@@ -37,7 +37,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         self.log().get(after as usize..).unwrap_or_default().into()
     }
 
-    /// Somebody has promised a higher ballot: the next one will be above that.
+    /// Handles a rejection. The next ballot of this replica will exceed `promised`.
     pub(super) fn refused(&mut self, promised: Ballot, out: &mut Effects<C, S::Reply, R>) {
         self.heard = self.heard.max(promised);
         if promised > self.promised() && self.role != Role::Follower {
@@ -52,7 +52,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         accepted: Arc<[Slot<C>]>,
         out: &mut Effects<C, S::Reply, R>,
     ) {
-        // Promises to a ballot of a former life come too late: it may have led then.
+        // Ignore promises for a ballot from before a restart: this replica may already have led in that ballot.
         if self.role != Role::Candidate || ballot != self.promised() {
             return;
         }
@@ -63,10 +63,10 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         }
     }
 
-    /// The entries that may have been chosen, after those that are known to be: of each index the value of the highest ballot.
+    /// The entries to propose again: for each index after the chosen prefix, the value accepted in the highest ballot.
     fn take_over(&mut self) -> Arc<[Entry<C>]> {
         let mut promises = std::mem::take(&mut self.promises);
-        // Its own log goes on under its own ballot, whoever was first to promise.
+        // Include the local log even if the quorum was reached without this replica's promise.
         let own = self.accepted_after(self.applied_to);
         promises.insert(self.me, own);
         let length = promises.values().map(|accepted| accepted.len()).max();

@@ -9,7 +9,7 @@ use super::Index;
 /// A value for an entry of the log.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Entry<C> {
-    /// The ballot in which it was proposed first: it keeps that in every later one.
+    /// The ballot in which the entry was first proposed. Proposing it again does not change this field.
     pub proposed: Ballot,
     /// Contents.
     pub payload: Payload<C>,
@@ -21,28 +21,28 @@ pub type Slot<C> = Accepted<Entry<C>>;
 /// State that a replica keeps across crashes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Durable<C> {
-    /// It takes part in no lower ballot.
+    /// The highest promised ballot. The replica rejects lower ballots.
     pub promised: Ballot,
-    /// Slots that it has accepted, by index from 1.
+    /// The accepted slots, starting at log index 1.
     pub log: Vec<Slot<C>>,
-    /// Up to here it knew entries to be chosen, with the last record or later.
+    /// The highest index known to be chosen. After a restart it may lag, because it is persisted only with accepted entries.
     pub chosen: Index,
 }
 
-/// A change of that state, written atomically.
+/// An atomic update to the [`Durable`] state.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Record<C> {
-    /// It takes part in no lower ballot: it has promised that, or begun the ballot itself.
+    /// The replica promised or started this ballot, and rejects lower ones.
     Promised(Ballot),
-    /// It has accepted entries.
+    /// The replica accepted entries.
     Accepted {
         /// The ballot of their leader.
         ballot: Ballot,
-        /// The index before the first of them.
+        /// The index preceding the first entry.
         after: Index,
         /// The entries.
         entries: Arc<[Entry<C>]>,
-        /// Up to here it knows entries to be chosen.
+        /// The highest index known to be chosen.
         chosen: Index,
     },
 }
@@ -83,7 +83,7 @@ impl<C: Clone> Durable<C> {
                     ballot: *ballot,
                     value: entry.clone(),
                 });
-                // What is beyond these stays: it may have been chosen, and others ask for it in phase one.
+                // Keep later slots: they may have been chosen, and candidates need them in phase one.
                 let (from, to) = (*after as usize, *after as usize + entries.len());
                 let replaced = from..to.min(self.log.len());
                 self.log.splice(replaced, slots);

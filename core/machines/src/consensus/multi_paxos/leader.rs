@@ -1,4 +1,4 @@
-//! Leader: phase two for each entry, and reads past the log.
+//! Leader: runs phase two for each entry, and serves reads without logging them.
 
 use std::sync::Arc;
 
@@ -10,14 +10,14 @@ use super::super::{ClientCommand, ClientReply, Payload, StateMachine, quorum};
 use super::message::Accept;
 use super::{Effects, Entry, Index, MultiPaxos, MultiPaxosMessage, Record, Role, Timer};
 
-/// A replica, as its leader knows it.
+/// The leader's view of one replica's progress.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Progress {
-    /// Entries up to here are on their way to it, or there.
+    /// The highest index sent to the replica.
     sent: Index,
-    /// Up to here it has, durably, what the leader has.
+    /// The highest index at which the replica's durable log matches the leader's.
     joined: Index,
-    /// Last round that it has answered.
+    /// The latest round that the replica acknowledged.
     round: u64,
 }
 
@@ -26,7 +26,7 @@ struct Progress {
 pub(super) struct Leading<Q, R> {
     /// Progress of each replica, the leader included.
     progress: Vec<Progress>,
-    /// The last entry that it took over: reads must show that.
+    /// The last index inherited from earlier ballots. Reads wait until it is applied.
     inherited: Index,
     /// Requests that are not answered yet.
     pub(super) waiting: Waiting<Q, R>,
@@ -43,7 +43,7 @@ impl<Q, R> Default for Leading<Q, R> {
 }
 
 impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
-    /// Leads, and proposes again what may have been chosen.
+    /// Becomes leader, and proposes the inherited entries again.
     pub(super) fn lead(&mut self, inherited: Arc<[Entry<C>]>, out: &mut Effects<C, S::Reply, R>) {
         let progress = Progress {
             sent: self.applied_to,
@@ -62,8 +62,8 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         self.set_heartbeat_timer(out);
     }
 
-    /// Accepts entries itself, and sends them to those who lack nothing before them. Its disk works in parallel with the network;
-    /// its own copy counts when it is durable.
+    /// Accepts entries locally and sends them to the replicas that are up to date. The disk write runs in parallel with the sends, and
+    /// counts towards the quorum once it is durable.
     fn propose(
         &mut self,
         after: Index,
@@ -119,8 +119,8 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         }
     }
 
-    /// A replica that has carried out all that the client has seen answers at once, if it may; else the leader does. What a replica has
-    /// carried out is the beginning of one log, so nobody sees an effect without its cause.
+    /// Serves a read locally if follower reads are enabled and index `seen` is applied; otherwise the leader serves it. Every replica
+    /// applies a prefix of the same log, so follower reads are causally consistent.
     pub(super) fn take_read(
         &mut self,
         request: R,
@@ -145,7 +145,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         }
     }
 
-    /// Sends word to all, with the entries that each was not sent yet.
+    /// Sends every replica a heartbeat with its next unsent entries.
     fn broadcast(&mut self, out: &mut Effects<C, S::Reply, R>) {
         for to in self.others() {
             self.send_entries(to, out);
@@ -175,7 +175,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         out.push(Output::Send { to, message });
     }
 
-    /// Counts what a replica has; one that lacks something gets it again, from there on.
+    /// Records an acknowledgement. If the replica reports a gap, resends from the end of its matching prefix.
     pub(super) fn count_accepted(
         &mut self,
         from: u32,
@@ -205,8 +205,8 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         self.answer_reads(out);
     }
 
-    /// The latest round that a commit quorum has answered: it meets every quorum that may have elected somebody else. The leader
-    /// answers itself at once.
+    /// The latest round acknowledged by a commit quorum, counting the leader. That quorum intersects every election quorum, so no newer
+    /// leader existed when the round began.
     fn confirmed_round(&self) -> u64 {
         let own = self.leading.waiting.round();
         let replicas = (0..).zip(&self.leading.progress);
@@ -244,7 +244,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         }
     }
 
-    /// A deposed leader cannot know the fate of its commands; its reads have done nothing.
+    /// Fails pending writes with `Deposed`, since their outcome is unknown, and redirects pending reads.
     pub(super) fn abandon_requests(&mut self, out: &mut Effects<C, S::Reply, R>) {
         let (writes, reads) = std::mem::take(&mut self.leading).waiting.abandon();
         out.extend(writes.map(|request| Output::Reply {

@@ -13,71 +13,72 @@ use super::{Entry, Index, Slot};
 /// Role of a replica in the highest ballot that it knows.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Role {
-    /// It votes.
+    /// Acts as an acceptor for candidates and the leader.
     Follower,
-    /// It asks for promises, to lead.
+    /// Runs phase one to become leader.
     Candidate,
-    /// It takes requests and proposes them.
+    /// Proposes client commands.
     Leader,
 }
 
 /// Timers of a replica.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// No word from a leader, or no quorum of promises, for too long.
+    /// The election timeout: neither a leader's message nor a quorum of promises arrived in time.
     Election,
     /// A leader's next heartbeat is due.
     Heartbeat,
 }
 
-/// Phase 2a: entries of a leader, one after the other; without any, a heartbeat.
+/// Phase 2a: consecutive log entries from the leader, or a heartbeat if there are none.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Accept<C> {
     /// The leader's ballot.
     pub ballot: Ballot,
     /// The index before the first of the entries.
     pub after: Index,
-    /// The entries, shared by all messages with the same.
+    /// The entries to accept.
     pub entries: Arc<[Entry<C>]>,
-    /// Up to here the leader knows entries to be chosen.
+    /// The highest index that the leader knows to be chosen.
     pub chosen: Index,
-    /// Round in which it asks for confirmation that it leads; the answer repeats it.
+    /// The leadership confirmation round, used for linearizable reads. The reply echoes it.
     pub round: u64,
 }
 
 /// Message between replicas; the input carries the sender.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum MultiPaxosMessage<C> {
-    /// Phase 1a, for all entries at once: promise to take part in no lower ballot.
+    /// Phase 1a, for all entries at once: requests a promise to reject lower ballots.
     Prepare {
         /// The candidate's ballot.
         ballot: Ballot,
-        /// Up to here the candidate knows what was chosen.
+        /// The highest index that the candidate knows to be chosen.
         after: Index,
     },
-    /// Phase 1b: promised, durably.
+    /// Phase 1b: the sender has persisted its promise.
     Promise {
         /// The candidate's ballot.
         ballot: Ballot,
-        /// Slots that the sender has accepted after the index of the question.
+        /// The sender's accepted slots after the index given in `Prepare`.
         accepted: Arc<[Slot<C>]>,
     },
     /// Phase 2a.
     Accept(Accept<C>),
-    /// Phase 2b: accepted, durably.
+    /// Phase 2b: reports how much of the leader's log the sender has persisted.
     Accepted {
         /// The leader's ballot.
         ballot: Ballot,
-        /// Up to here the sender has what the leader has.
+        /// The match index: the sender's log equals the leader's up to this index.
+        #[doc(alias = "match_index")]
         joined: Index,
-        /// True if it lacks entries before those of the message that it answers.
+        /// True if the sender rejected the entries because it is missing earlier ones.
         gap: bool,
-        /// Round of that message.
+        /// The round of the `Accept` being acknowledged.
         round: u64,
     },
     /// The sender has promised a higher ballot.
     Refused {
-        /// That ballot.
+        /// The promised ballot.
         promised: Ballot,
     },
 }
@@ -105,14 +106,14 @@ pub enum Input<C, Q, R> {
     Read {
         /// Identifier of the request, repeated in the reply.
         request: R,
-        /// The question.
+        /// The query.
         query: Q,
-        /// The last index that the client has seen carried out, wherever that was.
+        /// The highest applied index that the client has observed on any replica.
         seen: Index,
     },
-    /// More records are durable since the last such input: one for each `Persist`, in their order.
+    /// Reports completed disk writes. Each `Persist` output is one record, and records complete in order.
     Persisted {
-        /// Number of these records.
+        /// Number of records that became durable since the previous report.
         records: u64,
     },
 }
@@ -123,24 +124,23 @@ pub type Effect<C, A, R> = Output<MultiPaxosMessage<C>, Record<C>, Timer, R, Cli
 /// Outputs of a replica, in order.
 pub type Effects<C, A, R> = Vec<Effect<C, A, R>>;
 
-/// Parameters; all replicas of a group should have the same.
+/// Multi-Paxos settings. All replicas of a group should use the same values.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Parameters {
     /// Number of replicas.
     pub replicas: u32,
-    /// Replicas that must promise a ballot before its candidate leads. Together with `commit_quorum` they must be more than there
-    /// are, so that any two such quorums meet.
+    /// Number of promises that a candidate needs. `election_quorum + commit_quorum` must exceed `replicas`, so that the quorums intersect.
     pub election_quorum: u32,
     /// Replicas that must accept an entry, its leader included.
     pub commit_quorum: u32,
-    /// Shortest time without a leader before a replica stands for election.
+    /// Minimum election timeout.
     pub election_min: Span,
-    /// Longest such time.
+    /// Maximum election timeout.
     pub election_max: Span,
     /// Time between two heartbeats of a leader.
     pub heartbeat: Span,
-    /// The most entries in one message, at least 1.
+    /// Maximum number of entries per message, at least 1.
     pub batch: u32,
-    /// Any replica answers reads of clients who have seen no more than it has. Otherwise only the leader does.
+    /// Lets a follower serve a read once it has applied every entry that the client has seen. If false, only the leader serves reads.
     pub follower_reads: bool,
 }

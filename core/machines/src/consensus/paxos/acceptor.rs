@@ -1,4 +1,4 @@
-//! Acceptor: promises and accepts; learner: a process that is behind asks one that is ahead.
+//! The acceptor (phases 1b and 2b) and the learner, which fetches missed values from its peers.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use super::super::StateMachine;
 use super::{Ballot, Effects, LESSON, Number, Paxos, PaxosMessage, Proposal, Record};
 
 impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
-    /// Phase 1b. The promise leaves when it is durable.
+    /// Phase 1b. The promise is sent once it is durable.
     pub(super) fn prepare(
         &mut self,
         from: u32,
@@ -38,7 +38,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         out.push(Output::Send { to: from, message });
     }
 
-    /// Phase 2b. The answer leaves when the value is durable.
+    /// Phase 2b. The reply is sent once the value is durable.
     pub(super) fn accept(
         &mut self,
         from: u32,
@@ -70,7 +70,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         out.push(Output::Send { to: from, message });
     }
 
-    /// Tells a process that is behind what was chosen, from a decree on.
+    /// Sends a lagging process the chosen values, starting at decree `first`.
     pub(super) fn teach(&self, to: u32, first: Number, out: &mut Effects<C, S::Reply, R>) {
         let known = self.chosen.get(first as usize - 1..).unwrap_or_default();
         let values: Arc<[_]> = known.iter().take(LESSON).cloned().collect();
@@ -80,7 +80,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         }
     }
 
-    /// Takes what was chosen, in the order of the decrees, and asks for what is missing before it.
+    /// Applies chosen values in decree order, and requests any that are missing.
     pub(super) fn learn(
         &mut self,
         from: u32,

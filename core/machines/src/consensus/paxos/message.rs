@@ -8,29 +8,30 @@ use netsplit_base::time::Span;
 use super::super::{ClientCommand, ClientReply, Payload};
 use super::decree::{Accepted, Ballot};
 
-/// Number of a decree, from 1: the place of its value in the log.
+/// The log index of a decree (a Paxos instance), starting at 1.
+#[doc(alias = "slot")]
 pub type Number = u64;
 
-/// A value: commands of clients that are carried out together.
+/// A proposed value: a batch of client commands.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Proposal<C> {
-    /// The ballot in which it was proposed first. It has the same identity in every later one.
+    /// The ballot in which the value was first proposed. It identifies the value in later ballots.
     pub ballot: Ballot,
-    /// The commands; a read has no effect, and only its place counts.
+    /// The commands. A read appears as a no-op that fixes its position in the order.
     pub commands: Arc<[Payload<C>]>,
 }
 
 /// Message between processes; the input carries the sender.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum PaxosMessage<C> {
-    /// Phase 1a: promise to take part in no lower ballot.
+    /// Phase 1a: requests a promise to reject lower ballots.
     Prepare {
         /// The decree.
         decree: Number,
         /// The ballot.
         ballot: Ballot,
     },
-    /// Phase 1b: promised, durably.
+    /// Phase 1b: the sender has persisted its promise.
     Promise {
         /// The decree.
         decree: Number,
@@ -48,7 +49,7 @@ pub enum PaxosMessage<C> {
         /// The value.
         value: Proposal<C>,
     },
-    /// Phase 2b: accepted, durably.
+    /// Phase 2b: the sender has accepted and persisted the value.
     Accepted {
         /// The decree.
         decree: Number,
@@ -66,14 +67,14 @@ pub enum PaxosMessage<C> {
     },
     /// Phase 3: these values were chosen.
     Decided {
-        /// The decree of the first.
+        /// The decree of the first value.
         first: Number,
         /// The values, in the order of their decrees.
         values: Arc<[Proposal<C>]>,
     },
-    /// A request for the values that were chosen from this decree on.
+    /// A catch-up request for the values chosen from decree `first` on.
     Ask {
-        /// The first that the sender does not know.
+        /// The first decree whose value the sender has not learned.
         first: Number,
     },
 }
@@ -81,14 +82,14 @@ pub enum PaxosMessage<C> {
 /// A record on the disk of a process.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Record<C> {
-    /// It takes part in no lower ballot of a decree: it has promised that, or begun the ballot itself.
+    /// The process promised or started a ballot, and rejects lower ones for this decree.
     Promised {
         /// The decree.
         decree: Number,
         /// The ballot.
         ballot: Ballot,
     },
-    /// It has accepted a value.
+    /// The process accepted a value.
     Accepted {
         /// The decree.
         decree: Number,
@@ -97,7 +98,7 @@ pub enum Record<C> {
         /// The value.
         value: Proposal<C>,
     },
-    /// It has learned the value that was chosen.
+    /// The process learned the chosen value.
     Chosen {
         /// The decree.
         decree: Number,
@@ -109,7 +110,7 @@ pub enum Record<C> {
 /// The timer of a proposer.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// Its next ballot is due: it has waited long enough, for answers or for others.
+    /// Starts the next ballot, after a quorum timeout or a backoff.
     Ballot,
 }
 
@@ -140,17 +141,17 @@ pub type Effect<C, A, R> = Output<PaxosMessage<C>, Record<C>, Timer, R, ClientRe
 /// Outputs of a process, in order.
 pub type Effects<C, A, R> = Vec<Effect<C, A, R>>;
 
-/// Parameters; all processes of a group should have the same.
+/// Paxos settings. All processes of a group should use the same values.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Parameters {
-    /// Acceptors: the first of the processes.
+    /// Number of acceptors. They are the processes `0..acceptors`.
     pub acceptors: u32,
-    /// All processes. Those that are no acceptors only propose and learn.
+    /// Total number of processes. Those that are not acceptors only propose and learn.
     pub processes: u32,
-    /// The longest time that a proposer waits after another was faster; it draws anew each time.
+    /// Maximum random backoff after another proposer preempts this one.
     pub backoff: Span,
     /// Time that a proposer waits for a quorum before it begins another ballot.
     pub timeout: Span,
-    /// The most commands in one value, at least 1.
+    /// Maximum number of commands per proposal, at least 1.
     pub batch: u32,
 }

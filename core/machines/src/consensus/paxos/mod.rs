@@ -42,26 +42,28 @@ use std::collections::BTreeMap;
 use super::{Sessions, StateMachine, quorum};
 use proposer::Proposer;
 
-/// The most values in one message to a process that is behind.
+/// Maximum number of values per catch-up message.
 const LESSON: usize = 64;
 
-/// A process: acceptor, proposer and learner.
+/// A Paxos process, which acts as proposer, acceptor and learner.
+///
+/// The [module documentation](self) describes the protocol, its guarantees and the driver's duties.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Paxos<C, S: StateMachine<C>, R> {
     me: u32,
     parameters: Parameters,
-    /// Durable: what was chosen, decree by decree.
+    /// Durable: the chosen values, in decree order.
     chosen: Vec<Proposal<C>>,
-    /// Durable: decrees beyond these that it has taken part in.
+    /// Durable: the undecided decrees in which this process has taken part.
     open: BTreeMap<Number, Decree<Proposal<C>>>,
-    /// Volatile: state after all that was chosen.
+    /// Volatile: the state after applying all chosen values.
     applied: Sessions<S, S::Reply>,
-    /// Volatile: what clients wait for here, and how far it is.
+    /// Volatile: pending client requests and the current ballot.
     proposer: Proposer<C, S::Query, R>,
 }
 
 impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
-    /// A process at its start, with the durable records of its former lives.
+    /// Starts a process from its persisted records, which are empty on the first start.
     pub fn recover(me: u32, parameters: Parameters, log: &[Record<C>]) -> Self {
         let mut paxos = Self {
             me,
@@ -100,7 +102,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         }
     }
 
-    /// Takes other parameters from the next ballot on; who is an acceptor stays.
+    /// Replaces the parameters. The number of acceptors must not change.
     pub fn configure(&mut self, parameters: Parameters) {
         self.parameters = parameters;
     }
@@ -147,23 +149,23 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
 
 /// State that observers may read.
 impl<C, S: StateMachine<C>, R> Paxos<C, S, R> {
-    /// The first decree that it knows no value of.
+    /// The first decree whose value this process has not learned.
     pub fn next(&self) -> Number {
         self.chosen.len() as Number + 1
     }
 
-    /// The chosen values that it knows, decree by decree.
+    /// The learned values, in decree order.
     pub fn chosen(&self) -> &[Proposal<C>] {
         &self.chosen
     }
 
-    /// The highest ballot of the next decree that it has taken part in.
+    /// The highest ballot that this process has promised, accepted or started for decree [`Self::next`].
     pub fn ballot(&self) -> Ballot {
         let next = self.open.get(&self.next());
         next.map_or_else(Ballot::default, Decree::ballot)
     }
 
-    /// Requests that wait for their decree.
+    /// Number of pending client requests.
     pub fn waiting(&self) -> u64 {
         self.proposer.waiting()
     }

@@ -1,7 +1,7 @@
-//! Proposer: what clients ask for becomes a value of the next decree, or of a later one if others are faster.
+//! Proposer: proposes pending requests for the next decree, and retries in a later one if another value is chosen.
 //!
-//! Waiting requests are proposed from the front, so a chosen value answers as many requests as it has commands. Reads take a place
-//! in the value and nothing else: when it is chosen, so is all that was answered before they came.
+//! A proposal takes requests from the front of the queue, so a chosen value completes as many requests as it has commands. A read is
+//! proposed as a no-op: once that is chosen, every write acknowledged before the read arrived has been applied.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -17,13 +17,13 @@ use super::{Accepted, Ballot, Effects, Number, Paxos, PaxosMessage, Proposal, Re
 pub(super) struct Proposer<C, Q, R> {
     /// Requests without an answer, the oldest first.
     waiting: VecDeque<(R, ClientCommand<C, Q>)>,
-    /// Its present ballot; `None` while it waits, or has nothing to propose.
+    /// The current ballot; `None` while backing off or idle.
     standing: Option<Ballot>,
-    /// Ballots of the next decree in which it has proposed what waits.
+    /// The ballots of the next decree in which this process proposed its pending requests.
     own: Vec<Ballot>,
-    /// Acceptors that have refused its present ballot.
+    /// Acceptors that rejected the current ballot.
     refusals: BTreeSet<u32>,
-    /// The highest ballot of the next decree that a refusal has told of.
+    /// The highest ballot reported in a rejection for the next decree.
     heard: Ballot,
 }
 
@@ -46,7 +46,7 @@ impl<C, Q, R> Proposer<C, Q, R> {
 }
 
 impl<C: Clone, Q, R> Proposer<C, Q, R> {
-    /// A new value: what waits, up to a limit.
+    /// Builds a proposal from at most `limit` pending requests.
     fn propose(&mut self, ballot: Ballot, limit: u32) -> Proposal<C> {
         self.own.push(ballot);
         let payload = |(_, command): &(R, ClientCommand<C, Q>)| match command {
@@ -104,13 +104,13 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         out.push(wait(patience, patience));
     }
 
-    /// Lets others go first, for a random time.
+    /// Abandons the current ballot and backs off for a random time.
     fn back_off(&mut self, out: &mut Effects<C, S::Reply, R>) {
         self.proposer.standing = None;
         out.push(wait(Span::ZERO, self.parameters.backoff));
     }
 
-    /// As an acceptor it has promised another ballot, so its own is lost.
+    /// Backs off if the local acceptor has promised another proposer's ballot.
     pub(super) fn give_way(
         &mut self,
         decree: Number,
@@ -132,7 +132,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         accepted: Option<Accepted<Proposal<C>>>,
         out: &mut Effects<C, S::Reply, R>,
     ) {
-        // Promises to a ballot of a former life come too late: it may have proposed something then.
+        // Ignore promises for a ballot from before a restart: a value may already have been proposed in it.
         if self.proposer.standing != Some(ballot) {
             return;
         }
@@ -154,7 +154,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         }
     }
 
-    /// A quorum has accepted: the value is chosen, and everybody hears of it.
+    /// Counts an acceptance, and broadcasts the value once it is chosen.
     pub(super) fn count_accept(
         &mut self,
         from: u32,
@@ -180,7 +180,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         }
     }
 
-    /// Too many have promised another ballot for a quorum of this one.
+    /// Counts a rejection, and backs off once a quorum is out of reach.
     pub(super) fn count_refusal(
         &mut self,
         from: u32,
@@ -201,8 +201,8 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         }
     }
 
-    /// Takes the values of the next decrees. Then it is the turn of what still waits: at once if its own value was chosen, after a
-    /// random time if another one was faster.
+    /// Applies and persists the next chosen values. Remaining requests are proposed immediately if this proposer won the last decree, and
+    /// after a random backoff otherwise.
     pub(super) fn take_chosen(
         &mut self,
         values: &[Proposal<C>],
@@ -233,7 +233,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         }
     }
 
-    /// Carries out the commands of a value, and answers those who wait for them here.
+    /// Applies a value's commands, and replies to their clients if this process proposed it.
     pub(super) fn carry_out(&mut self, value: &Proposal<C>, out: &mut Effects<C, S::Reply, R>) {
         let own = self.proposer.own.contains(&value.ballot);
         for payload in value.commands.iter() {

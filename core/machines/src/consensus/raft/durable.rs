@@ -1,12 +1,4 @@
 //! Persistent state on all servers, as in figure 2, and the records that persist it.
-//!
-//! ```text
-//! step      memory changes, Persist(record)            answers that depend on it come after, and wait
-//! Persisted the disk has the record                    a leader counts its own copy, a candidate its vote
-//! crash     records that the disk does not have are gone; what waited for them never leaves
-//! ```
-//!
-//! Records become durable in the order in which they were issued, as in a log file.
 
 use super::super::StateMachine;
 use super::log::{Entry, Index, Log, Term};
@@ -14,7 +6,15 @@ use super::snapshots::Snapshot;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// State that a replica keeps across crashes.
+/// The persistent state of a Raft replica (figure 2 of the paper).
+///
+/// ```text
+/// step       memory changes, Persist(record)   later messages of the step wait for the record
+/// Persisted  the record is on disk             a leader counts its own entries, a candidate its own vote
+/// crash      unsynced records are lost         messages that waited for them are never sent
+/// ```
+///
+/// Records become durable in the order in which they were issued, as in a log file.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Durable<C, S: StateMachine<C>> {
     /// Latest term the replica has seen (`currentTerm`).
@@ -45,7 +45,7 @@ pub struct Record<C, S: StateMachine<C>> {
     pub voted_for: Option<u32>,
     /// New suffix of the log, if it has changed.
     pub suffix: Option<Suffix<C>>,
-    /// New snapshot, if there is one. It is kept after the log has changed.
+    /// The new snapshot, if any. It is applied after `suffix`.
     pub snapshot: Option<Arc<Snapshot<C, S>>>,
 }
 
@@ -84,10 +84,10 @@ impl<C: Clone, S: StateMachine<C>> Durable<C, S> {
         }
     }
 
-    /// Keeps a snapshot in place of the one before and of entries.
+    /// Replaces the snapshot and compacts the log.
     ///
-    /// The entries since the one before stay, for followers that are a little behind. A log that does not lead up to the
-    /// snapshot begins anew after it.
+    /// Entries since the previous snapshot are retained for slightly lagging followers. A log that does not contain the snapshot's last
+    /// entry is discarded.
     pub(super) fn keep(&mut self, snapshot: &Arc<Snapshot<C, S>>) {
         let before = self.snapshot.replace(Arc::clone(snapshot));
         if self.log.position(snapshot.last.index) != Some(snapshot.last) {
@@ -111,7 +111,7 @@ impl<C: Clone, S: StateMachine<C>> Durable<C, S> {
     }
 }
 
-/// Volatile: the difference between disk and memory.
+/// Tracks which in-memory changes are not durable yet.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Disk {
     /// True if the step has changed something that no record holds yet. False between steps.
@@ -134,12 +134,12 @@ impl Disk {
         }
     }
 
-    /// The term or the vote has changed.
+    /// Notes a change of the term or the vote.
     pub(super) fn mark(&mut self) {
         self.dirty = true;
     }
 
-    /// The log has changed after an index: records on disk or on their way differ from there on.
+    /// Notes a log change after index `after`. Earlier records no longer make entries beyond that index durable.
     pub(super) fn mark_log(&mut self, after: Index) {
         self.dirty = true;
         self.changed_after = Some(self.changed_after.map_or(after, |before| before.min(after)));
@@ -148,7 +148,7 @@ impl Disk {
         later.for_each(|index| *index = (*index).min(after));
     }
 
-    /// There is a new snapshot.
+    /// Notes a new snapshot.
     pub(super) fn mark_snapshot(&mut self) {
         self.dirty = true;
         self.new_snapshot = true;
@@ -163,7 +163,7 @@ impl Disk {
         !self.dirty && self.unsynced.is_empty()
     }
 
-    /// The record of the changes of the step.
+    /// Builds the record for this step's changes, and tracks it as unsynced.
     pub(super) fn hand_out<C: Clone, S: StateMachine<C>>(
         &mut self,
         state: &Durable<C, S>,
@@ -174,7 +174,7 @@ impl Disk {
         state.record(self.changed_after.take(), with_snapshot)
     }
 
-    /// This many more records are durable.
+    /// Marks the oldest `records` unsynced records as durable.
     pub(super) fn sync(&mut self, records: u64) {
         let count = self.unsynced.len().min(records as usize);
         if let Some(durable) = self.unsynced.drain(..count).next_back() {

@@ -29,14 +29,14 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
     }
 
-    /// There is word from the leader of this term.
+    /// Records contact with the current leader, and resets the election timer.
     pub(super) fn hear_leader(&mut self, now: Instant, leader: u32, out: &mut Effects<C, S, R>) {
         self.volatile.leader = Some(leader);
         self.volatile.heard_at = Some(now);
         self.set_election_timer(out);
     }
 
-    /// Refuses what a leader of a past term sends. A leader hears from no other leader in its own term.
+    /// Rejects a message from the leader of an earlier term.
     pub(super) fn refuse(&self, from: u32, round: u64, out: &mut Effects<C, S, R>) {
         out.push(self.reply(from, round, Appended::Stale));
     }

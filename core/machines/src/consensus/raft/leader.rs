@@ -18,14 +18,13 @@ pub(super) struct Progress {
     next: Index,
     /// Last index known to be durable there and to agree (`matchIndex`).
     matched: Index,
-    /// True while it is not known where the logs agree: one batch is sent at a time, until one fits. Otherwise entries are
-    /// sent as they come, on the assumption that those before arrive.
+    /// True while the leader searches for the match index, one batch at a time. Otherwise entries are pipelined.
     probing: bool,
-    /// True if it has answered since the last check of the quorum.
+    /// True if the replica has replied since the last quorum check.
     heard: bool,
-    /// Last round it has answered.
+    /// The latest round that the replica acknowledged.
     round: u64,
-    /// Snapshot on its way to it.
+    /// Retransmission state of the snapshot in flight.
     sending: Sending,
 }
 
@@ -34,7 +33,7 @@ pub(super) struct Progress {
 pub(super) struct Leading<Q, R> {
     /// Progress of each replica, by its index; those of the leader itself and of replicas that never were members are unused.
     pub(super) progress: Vec<Progress>,
-    /// Replicas that join: they get the log and have no vote.
+    /// Joining replicas, which receive the log but do not vote.
     pub(super) learners: Members,
     /// Requests that are not answered yet.
     pub(super) waiting: Waiting<Q, R>,
@@ -57,7 +56,7 @@ impl<Q, R> Leading<Q, R> {
         leading
     }
 
-    /// Begins to follow the progress of replicas, of which nothing is known.
+    /// Starts tracking `replicas`, in the probing state.
     pub(super) fn follow(&mut self, replicas: Members, next: Index) {
         let places = replicas.bound().max(self.progress.len());
         self.progress.resize(places, Progress::from(next));
@@ -79,18 +78,17 @@ impl Progress {
         }
     }
 
-    /// True if new entries are sent to it at once: few of those in flight are unanswered.
+    /// True if the replica's pipeline has room for more entries.
     fn takes_more(&self, in_flight: u64) -> bool {
         !self.probing && self.next - 1 - self.matched < in_flight.max(1)
     }
 
-    /// Number of entries up to an index that it is not known to have; `None` before it is known where the logs agree.
+    /// Number of entries by which the replica lags `last`; `None` while probing.
     pub(super) fn lacks(&self, last: Index) -> Option<u64> {
         (!self.probing).then(|| last.saturating_sub(self.matched))
     }
 
-    /// It needs a snapshot up to an index. Returns true if that has to leave now; until it arrives, the replica is asked for
-    /// what comes after it.
+    /// Notes that the replica needs the snapshot ending at `index`, and probes from there. Returns true if the snapshot must be sent now.
     pub(super) fn expects(&mut self, index: Index) -> bool {
         self.next = index + 1;
         self.probing = true;
@@ -175,7 +173,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
     }
 
-    /// True if a snapshot stands for the entry at an index.
+    /// True if the entry at `index` has been compacted into a snapshot.
     fn has_dropped(&self, index: Index) -> bool {
         index <= self.durable.log.start().index
     }
@@ -224,7 +222,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         round: u64,
         out: &mut Effects<C, S, R>,
     ) {
-        // Who was removed hears nothing more, whatever is still on its way from there.
+        // Ignore delayed replies from earlier terms and from removed members.
         if term < self.term() || !self.group().contains(from) {
             return;
         }
@@ -259,7 +257,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         if progress.matched > self.volatile.commit_index {
             self.advance_commit_index(out);
         }
-        // It may have committed that it is no member any more.
+        // The leader may just have committed its own removal.
         if self.volatile.role != Role::Leader {
             return;
         }
@@ -310,7 +308,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
     }
 
-    /// Highest mark that a majority has reached, including this replica's own.
+    /// The highest value of `mark` that a majority has reached, using `own` for this replica.
     pub(super) fn reached_by_majority(
         &self,
         own: u64,

@@ -1,15 +1,4 @@
 //! Lease reads: the leader serves reads locally while no other leader can exist (dissertation, section 6.4.1).
-//!
-//! ```text
-//! leader     round r starts     a majority has replied         lease ends
-//!            |------------------|==== local reads =============|
-//! follower         |---- ignores RequestVote for `election_min` ----|
-//!                  receives round r
-//! ```
-//!
-//! The lease counts from the start of the round, before any follower received it. Every election needs a vote from the majority that
-//! replied, so the lease is safe if it ends before their `election_min` does. Each replica measures on its own clock: the lease must
-//! be at most `election_min` divided by the ratio of the fastest clock's rate to the slowest. Without a lease, reads use `ReadIndex`.
 
 use std::collections::VecDeque;
 
@@ -33,6 +22,17 @@ pub(super) struct Lease {
 impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// Enables lease reads in the modes [`ReadIndex`](super::ReadMode::ReadIndex) and [`Causal`](super::ReadMode::Causal). Call it
     /// after [`Raft::recover`], on every replica of the group.
+    ///
+    /// ```text
+    /// leader     round r starts     a majority has replied         lease ends
+    ///            |------------------|==== local reads =============|
+    /// follower         |---- ignores RequestVote for `election_min` ----|
+    ///                  receives round r
+    /// ```
+    ///
+    /// The lease counts from the start of the round, before any follower received it. Every election needs a vote from the majority that
+    /// replied, so the lease is safe if it ends before their `election_min` does. Each replica measures on its own clock: the lease must
+    /// be at most `election_min` divided by the ratio of the fastest clock's rate to the slowest. Without a lease, reads use `ReadIndex`.
     ///
     /// Reads stay linearizable if no clock runs more than `election_min / duration` times as fast as the leader's clock.
     #[must_use]

@@ -23,9 +23,9 @@ pub struct Position {
 /// Contents of an entry.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Content<C> {
-    /// A client's command, or nothing: the first entry of a leader, whose commitment commits all entries before it (section 8).
+    /// A client command, or the no-op that a new leader appends to commit all earlier entries (section 8).
     Payload(Payload<C>),
-    /// The members that decide from here on: it holds as soon as the entry is in a log, committed or not (section 6).
+    /// A membership change. It takes effect when appended, without waiting for the commit (section 6).
     Configuration(Configuration),
 }
 
@@ -38,7 +38,7 @@ pub struct Entry<C> {
     pub content: Content<C>,
 }
 
-/// A log, or its end: a snapshot may stand for the entries before.
+/// The Raft log. After compaction it holds only a suffix, and a snapshot covers the earlier entries.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Log<C> {
     /// Position of the last entry that was dropped.
@@ -64,7 +64,7 @@ impl<C> Entry<C> {
 }
 
 impl<C> Log<C> {
-    /// An empty log after a position, where the last configuration before it is this one.
+    /// An empty log that starts after `start`, with the configuration in effect there.
     pub(super) fn after(start: Position, configuration: Option<(Index, Configuration)>) -> Self {
         Self {
             start,
@@ -83,7 +83,7 @@ impl<C> Log<C> {
         Position { term, index }
     }
 
-    /// Position of the last entry that a snapshot stands for; the log has those after it.
+    /// Position of the last compacted entry. The log holds the entries after it.
     pub fn start(&self) -> Position {
         self.start
     }
@@ -125,7 +125,7 @@ impl<C> Log<C> {
         Some(Position { term, index })
     }
 
-    /// Drops the entries up to a position that it has: a snapshot stands for them.
+    /// Compacts the log up to and including `start`.
     pub(super) fn drop_until(&mut self, start: Position) {
         let dropped = start.index.saturating_sub(self.start.index) as usize;
         self.entries.drain(..dropped.min(self.entries.len()));
@@ -183,7 +183,7 @@ impl<C: Clone> Log<C> {
     }
 
     /// `AppendEntries`, receiver rules 3 and 4: drops entries that conflict with those after `previous`, appends missing
-    /// ones, and keeps all others, since a late message must not shorten the log. What a snapshot stands for is committed, and
+    /// ones, and keeps all others, since a late message must not shorten the log. Compacted entries are committed, and
     /// so the same everywhere. Returns the index after which the log has changed, if it has.
     pub(super) fn merge(&mut self, previous: Index, entries: &[Entry<C>]) -> Option<Index> {
         let same = |(index, entry): &(Index, &Entry<C>)| {

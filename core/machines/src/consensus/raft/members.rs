@@ -1,20 +1,13 @@
-//! Members of a group, and what their majorities decide, also while the group changes.
-//!
-//! ```text
-//! joint     1 2 3  ->  1 2 3 and 1 2 4  ->  1 2 4     with two lists, a decision needs a majority of each
-//! direct    1 2 3           ->              1 2 4     1 and 3 decide by the old list, 2 and 4 by the new one: two majorities
-//! ```
-//!
-//! Source: Ongaro and Ousterhout 2014, section 6; Ongaro 2014 (dissertation), chapter 4.
+//! Sets of replicas and cluster configurations.
 
 use super::super::quorum::{self, Vote};
 
-/// A set of replicas, by their indices. There is room for the indices from 0 to 63.
+/// A set of replica indices in the range 0 to 63.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Members(u64);
 
 impl Members {
-    /// The replicas from 0 on, so many.
+    /// The replicas `0..count`.
     pub const fn first(count: u32) -> Self {
         Self(if count < u64::BITS {
             (1 << count) - 1
@@ -29,19 +22,21 @@ impl Members {
         Self(self.0 | 1_u64.checked_shl(replica).unwrap_or(0))
     }
 
-    /// The replicas of this set and those of another.
+    /// The union of two sets.
+    #[doc(alias = "union")]
     #[must_use]
     pub const fn and(self, other: Self) -> Self {
         Self(self.0 | other.0)
     }
 
-    /// The replicas of this set that are not in another.
+    /// The set difference: the replicas that are not in `other`.
+    #[doc(alias = "difference")]
     #[must_use]
     pub const fn without(self, other: Self) -> Self {
         Self(self.0 & !other.0)
     }
 
-    /// True if a replica is one of them.
+    /// True if the set contains `replica`.
     pub const fn contains(self, replica: u32) -> bool {
         replica < u64::BITS && self.0 >> replica & 1 == 1
     }
@@ -51,17 +46,17 @@ impl Members {
         self.0.count_ones()
     }
 
-    /// True if there is none.
+    /// True if the set is empty.
     pub const fn is_empty(self) -> bool {
         self.0 == 0
     }
 
-    /// A bit for each index, from the lowest on.
+    /// The set as a bit mask, in which bit `i` stands for replica `i`.
     pub const fn bits(self) -> u64 {
         self.0
     }
 
-    /// The least number above all indices.
+    /// The highest index plus one, or 0 for an empty set.
     pub(super) const fn bound(self) -> usize {
         (u64::BITS - self.0.leading_zeros()) as usize
     }
@@ -80,12 +75,19 @@ impl FromIterator<u32> for Members {
     }
 }
 
-/// Replicas that decide: the members, and during a change also the previous ones.
+/// A cluster configuration: the voting members, plus the outgoing members during joint consensus.
+///
+/// ```text
+/// joint     1 2 3  ->  1 2 3 and 1 2 4  ->  1 2 4     with two lists, a decision needs a majority of each
+/// direct    1 2 3           ->              1 2 4     1 and 3 decide by the old list, 2 and 4 by the new one: two majorities
+/// ```
+///
+/// Source: Ongaro and Ousterhout 2014, section 6; Ongaro 2014 (dissertation), chapter 4.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Configuration {
     /// The members.
     pub members: Members,
-    /// The members before, whose majority is needed as well; empty unless this is a joint configuration.
+    /// The old members, whose majority is also required. Empty unless the configuration is joint.
     pub outgoing: Members,
 }
 
@@ -103,12 +105,12 @@ impl Configuration {
         !self.outgoing.is_empty()
     }
 
-    /// Everybody who has a vote.
+    /// All voting replicas, including the outgoing members.
     pub const fn voters(self) -> Members {
         self.members.and(self.outgoing)
     }
 
-    /// Highest mark that a majority has reached, of each list if there are two.
+    /// The highest value of `mark`, such as a match index, that a majority has reached. A joint configuration needs both majorities.
     pub fn reached(self, mark: impl Fn(u32) -> u64 + Clone) -> u64 {
         let reached = |list: Members| quorum::reached(&list.iter().map(mark.clone()));
         let members = reached(self.members);
@@ -119,7 +121,7 @@ impl Configuration {
         }
     }
 
-    /// Result of a vote, which both lists must have won if there are two.
+    /// Tallies a vote. A joint configuration needs both majorities.
     pub fn vote(self, answer: impl Fn(u32) -> Option<bool> + Clone) -> Vote {
         let vote = |list: Members| quorum::vote(&list.iter().map(answer.clone()));
         match (vote(self.members), vote(self.outgoing)) {
@@ -129,7 +131,8 @@ impl Configuration {
         }
     }
 
-    /// True if these replicas can decide without the others.
+    /// True if `replicas` form a quorum.
+    #[doc(alias = "is_quorum")]
     pub fn is_decided_by(self, replicas: Members) -> bool {
         self.vote(|member| Some(replicas.contains(member))) == Vote::Won
     }

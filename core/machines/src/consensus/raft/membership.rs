@@ -1,34 +1,21 @@
-//! Changes of membership: a leader goes from the members that there are to those that are wanted.
-//!
-//! ```text
-//! wanted: 1 2 4     4 gets the log                4 is a learner: it has no vote, and nobody waits for it
-//!                   4 has nearly all of it        entry "1 2 3 and 1 2 4": holds as soon as it is in a log
-//!                   that is committed by both     entry "1 2 4"
-//!                   that is committed             a leader that is no member steps down
-//! ```
-//!
-//! With [`Transition::OneByOne`] the wanted members are reached by such changes of one replica, without a joint configuration.
-//! A leader that crashes on the way leaves the rest to the next one, which wants the same. Replicas that are removed hear
-//! nothing more, and may disturb the others with elections; pre-vote prevents that (dissertation, section 4.2.3).
-//!
-//! Source: Ongaro and Ousterhout 2014, section 6; Ongaro 2014 (dissertation), chapter 4.
+//! Membership changes: the leader moves the group from its current members to the target members.
 
 use super::super::StateMachine;
 use super::{Configuration, Content, Effects, Members, Raft, Role, Transition};
 
 impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
-    /// The members that decide, as this replica knows them: the latest configuration in its log, committed or not.
+    /// The configuration in effect on this replica: the latest one in its log, committed or not.
     pub fn configuration(&self) -> Configuration {
         let latest = self.durable.log.configuration();
         latest.map_or(self.initial, |(_, configuration)| configuration)
     }
 
-    /// Replicas that get the log of this leader and have no vote yet.
+    /// The non-voting replicas that are catching up with this leader.
     pub fn learners(&self) -> Members {
         self.leading.learners
     }
 
-    /// True if the latest configuration cannot be lost any more, as far as this replica knows.
+    /// True if the latest configuration is known to be committed.
     fn is_settled(&self) -> bool {
         let latest = self.durable.log.configuration();
         latest.is_none_or(|(index, _)| index <= self.volatile.commit_index)
@@ -44,13 +31,26 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self.configuration().voters().contains(self.me) || (!self.is_settled() && was_member())
     }
 
-    /// Other members are wanted from now on, `None` for those that there are. This replica acts on it with its next step towards
-    /// them, at the latest when it has committed an entry; [`Input::Members`](super::Input::Members) makes it act at once.
+    /// Sets the target membership; `None` keeps the current members. A leader starts the change no later than its next commit. Use
+    /// [`Input::Members`](super::Input::Members) to start it immediately.
+    ///
+    /// ```text
+    /// target 1 2 4   4 receives the log          4 is a learner: it does not vote or count towards commits
+    ///                4 has nearly caught up      append "1 2 3 and 1 2 4", which takes effect immediately
+    ///                both majorities commit it   append "1 2 4"
+    ///                that entry is committed     a removed leader steps down
+    /// ```
+    ///
+    /// [`Transition::OneByOne`] adds or removes one replica at a time, without a joint configuration. If the leader crashes, a successor with
+    /// the same target completes the change. Removed replicas receive no more heartbeats and may disrupt the group with elections; pre-vote
+    /// prevents that (dissertation, section 4.2.3).
+    ///
+    /// Source: Ongaro and Ousterhout 2014, section 6; Ongaro 2014 (dissertation), chapter 4.
     pub fn configure(&mut self, members: Option<Members>) {
         self.parameters.members = members;
     }
 
-    /// An administrator wants other members.
+    /// Sets the target membership, and starts the change if this replica leads.
     pub(super) fn want(&mut self, members: Members, out: &mut Effects<C, S, R>) {
         self.parameters.members = Some(members);
         if self.volatile.role == Role::Leader {
@@ -58,12 +58,12 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
     }
 
-    /// Takes the next step towards the wanted members, if it is time for one.
+    /// Takes the next step of a membership change, once the previous step is committed.
     pub(super) fn change_members(&mut self, out: &mut Effects<C, S, R>) {
         let now = self.configuration();
         let wanted = self.parameters.members.unwrap_or(now.members);
         let is_done = now == Configuration::of(wanted) && wanted.contains(self.me);
-        // One change at a time, and none before this leader knows of all that were begun.
+        // Allow one change at a time, and none until this leader has committed an entry of its own term.
         let may_change = !self.parameters.own_entry_first || self.knows_what_is_committed();
         if is_done || !self.is_settled() || !may_change {
             return;
@@ -78,7 +78,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
     }
 
-    /// The members after the next change on the way to the wanted ones. One by one they join before others leave, this leader last.
+    /// The members after the next step towards `wanted`. Single-server changes add before they remove, and remove the leader last.
     fn next_members(&self, members: Members, wanted: Members) -> Members {
         let one = |replicas: Members| Members::from_iter(replicas.iter().next());
         let (joining, leaving) = (wanted.without(members), members.without(wanted));
@@ -92,7 +92,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 
     fn begin_change(&mut self, members: Members, next: Members, out: &mut Effects<C, S, R>) {
-        // A leader that was to leave, and is wanted again, has its own log.
+        // A leader that is added back during its own removal needs no catch-up.
         let joining = next.without(members).without(Members::from_iter([self.me]));
         if self.leading.learners != joining {
             self.admit(joining, out);
@@ -120,14 +120,14 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
     }
 
-    /// True if one message can bring a learner all that it lacks.
+    /// True if the learner lags by at most one batch.
     fn has_caught_up(&self, learner: u32) -> bool {
         let last = self.durable.log.last().index;
         let lacks = self.leading.progress[learner as usize].lacks(last);
         lacks.is_some_and(|entries| entries <= self.parameters.max_batch.max(1).into())
     }
 
-    /// The next configuration holds from its entry on.
+    /// Appends and broadcasts a configuration, which takes effect immediately.
     fn enter(&mut self, configuration: Configuration, out: &mut Effects<C, S, R>) {
         self.append(Content::Configuration(configuration));
         self.broadcast(out);

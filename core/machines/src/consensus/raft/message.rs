@@ -44,7 +44,7 @@ pub struct AppendEntries<C> {
     pub entries: Arc<[Entry<C>]>,
     /// The leader's commit index.
     pub leader_commit: Index,
-    /// Round in which this leader asks for confirmation that it leads; the reply repeats it.
+    /// The leadership confirmation round, used for `ReadIndex` and leases. The reply echoes it.
     pub round: u64,
 }
 
@@ -65,14 +65,14 @@ pub enum Appended {
         /// First index of that term in the follower's log, or the one after its last.
         first: Index,
     },
-    /// The sender's term is over.
+    /// The request's term is older than the receiver's.
     Stale,
 }
 
 /// Message between replicas; the input carries the sender.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum RaftMessage<C, S: StateMachine<C>> {
-    /// Would you vote for me in the term after this one? (dissertation, section 9.6)
+    /// Asks whether the receiver would vote for the sender in the next term (dissertation, section 9.6).
     PreVote {
         /// The sender's term, which it has not raised.
         term: Term,
@@ -85,10 +85,10 @@ pub enum RaftMessage<C, S: StateMachine<C>> {
         term: Term,
         /// Term of the request.
         asked: Term,
-        /// True if it would vote for the sender.
+        /// True if the sender would vote for the candidate.
         granted: bool,
     },
-    /// `RequestVote`: vote for me (section 5.2).
+    /// `RequestVote`: a candidate requests the receiver's vote (section 5.2).
     RequestVote {
         /// The candidate's term.
         term: Term,
@@ -113,8 +113,8 @@ pub enum RaftMessage<C, S: StateMachine<C>> {
         /// Round of the message that is answered.
         round: u64,
     },
-    /// `InstallSnapshot`: a state in place of entries that the leader's log no longer has (section 7), in one piece. The reply
-    /// is that to `AppendEntries`: the logs agree up to the snapshot.
+    /// `InstallSnapshot`: a whole snapshot, for a follower that needs compacted entries (section 7). The follower acknowledges it with an
+    /// `AppendEntriesReply`.
     InstallSnapshot {
         /// The leader's term.
         term: Term,
@@ -159,21 +159,20 @@ pub enum Input<C, S: StateMachine<C>, R> {
         /// The request.
         command: ClientCommand<C, S::Query>,
     },
-    /// A client reads, and any replica may answer if the parameters say so.
+    /// A client read. [`ReadMode`](super::ReadMode) determines which replicas may serve it.
     Read {
         /// Identifier of the request, repeated in the reply.
         request: R,
         /// The query.
         query: S::Query,
-        /// The last index that the client has seen, if it says; else 0.
+        /// The highest index that the client has observed, or 0 if unknown.
         seen: Index,
     },
-    /// An administrator wants these members from now on, at least one. The leader changes the configuration, now or once
-    /// it is elected.
+    /// Sets the target membership, which must not be empty. The replica starts the change now if it leads, or else once it is elected.
     Members(Members),
-    /// More records are durable since the last such input: one for each `Persist`, in their order.
+    /// Reports completed disk writes. Each `Persist` output is one record, and records complete in order.
     Persisted {
-        /// Number of these records.
+        /// Number of records that became durable since the previous report.
         records: u64,
     },
 }

@@ -4,37 +4,47 @@ use netsplit_base::time::Span;
 
 use super::members::Members;
 
-/// Way in which reads are answered.
+/// Which replica serves a read, and with what consistency.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum ReadMode {
-    /// By the leader at once, from its own state: stale if another leader has been elected meanwhile.
+    /// The leader reads its local state. The result may be stale if a newer leader exists.
     LeaderLocal,
-    /// By the leader, after a majority has confirmed, since the read arrived, that it still leads: linearizable, at the cost of a round trip
-    /// (dissertation, section 6.4).
+    /// The leader first confirms its leadership with a majority. Reads are linearizable and cost a round trip (dissertation, section 6.4).
+    ///
+    /// ```text
+    ///             leader                            followers
+    /// read ---->  queue it for round r + 1
+    ///             AppendEntries(round r + 1) ---->  still in this term
+    ///             <---- AppendEntriesReply(round r + 1)
+    /// reply <---  a majority has replied, and an entry of this term is committed
+    /// ```
+    ///
+    /// The round starts after the read arrives, so a majority's replies prove that no newer leader existed at its arrival. The committed
+    /// entry of this term ensures that the leader's commit index is current. Reads that arrive during a round share the next one, and a
+    /// leader that holds a [lease](super::Raft::with_lease) skips the round.
     #[default]
     ReadIndex,
-    /// By any replica at once, from its own state.
+    /// Any replica reads its local state, which may be stale.
     Any,
-    /// By any replica at once, if it has carried out all that the client has seen; else by the leader, as with `ReadIndex`. So nobody sees
-    /// an effect without its cause (Hunt et al. 2010, "`ZooKeeper`", section 4.4).
+    /// Any replica reads its local state if it has applied every entry that the client has seen; otherwise the read uses `ReadIndex`. Reads
+    /// are causally consistent (Hunt et al. 2010, "`ZooKeeper`", section 4.4).
     Causal,
 }
 
-/// Way from one configuration to the next.
+/// The membership change protocol.
+#[doc(alias = "reconfiguration")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum Transition {
-    /// Through a joint configuration, in which a decision needs majorities of both (section 6).
+    /// Joint consensus: during the change, decisions need majorities of both the old and the new members (section 6).
     #[default]
     Joint,
-    /// One replica joins or leaves at a time: any majority before such a step shares a replica with any majority after it
-    /// (dissertation, section 4.1).
+    /// Single-server changes: one replica joins or leaves at a time, so consecutive majorities intersect (dissertation, section 4.1).
     OneByOne,
-    /// At once. Replicas that know of the change and replicas that do not may form two majorities without a replica in common:
-    /// no promise holds.
+    /// Switches in one step. This is unsafe: the old and new members can form disjoint majorities (split brain).
     Direct,
 }
 
-/// Parameters of a replica; all replicas of a group should have the same.
+/// Raft settings. All replicas of a group should use the same values.
 #[expect(
     clippy::struct_excessive_bools,
     reason = "independent choices, each asked by its name"
@@ -48,34 +58,32 @@ pub struct Parameters {
     pub election_max: Span,
     /// Time between two heartbeats of a leader, well below `election_min`. Default: 50 ms.
     pub heartbeat: Span,
-    /// Ask a majority for its votes before raising the term, so that a replica that returns from a partition deposes nobody
-    /// (dissertation, section 9.6). Default: no.
+    /// Polls a majority before raising the term, so that a replica returning from a partition does not depose the leader (dissertation,
+    /// section 9.6). Default: no.
     pub pre_vote: bool,
     /// A leader that has not heard from a majority for `election_max` steps down (dissertation, section 6.2).
     /// Default: no.
     pub check_quorum: bool,
     /// Maximum number of entries in one `AppendEntries`, at least 1. Default: 64.
     pub max_batch: u32,
-    /// Number of unanswered entries of a follower at which new ones wait for an answer and are then sent together, at least 1
-    /// (pipelining and batching: dissertation, section 10.2.2). With 1, each message carries the entries that arrived during
-    /// the round trip before it. Default: 256.
+    /// The pipelining window: unacknowledged entries per follower, at least 1. Further entries wait for a reply and are then sent as a
+    /// batch (dissertation, section 10.2.2). With 1, each message carries the entries that arrived during the previous round trip. Default:
+    /// 256.
     pub in_flight: u32,
-    /// Way in which reads are answered. Default: `ReadIndex`.
+    /// How reads are served. Default: `ReadIndex`.
     pub read_mode: ReadMode,
-    /// Members that the group shall have; `None` for those that it has. See [`Input::Members`](super::Input::Members).
-    /// Default: `None`.
+    /// The target membership; `None` keeps the current members. See [`Input::Members`](super::Input::Members). Default: `None`.
     pub members: Option<Members>,
-    /// Way from one configuration to the next. Default: `Joint`.
+    /// The membership change protocol. Default: `Joint`.
     pub transition: Transition,
-    /// A leader changes the members only once it has committed an entry of its term. Without that, `OneByOne` is not safe: two
-    /// leaders may each change the members that they found, and commit by majorities that share nobody (Ongaro 2015, "Bug in
-    /// single-server membership changes", raft-dev). Default: yes.
+    /// Delays membership changes until the leader has committed an entry of its own term. Without this rule `OneByOne` is unsafe: two
+    /// leaders can make different changes and commit with disjoint majorities (Ongaro 2015, "Bug in single-server membership changes",
+    /// raft-dev). Default: yes.
     pub own_entry_first: bool,
-    /// Replicas that join are learners at first: they have no vote before they have nearly the whole log (dissertation,
-    /// section 4.2.1). Default: yes.
+    /// Adds new replicas as non-voting learners until they have nearly caught up (dissertation, section 4.2.1). Default: yes.
     pub learners: bool,
-    /// Number of entries after which a replica takes a snapshot and drops entries before it (section 7); more if the state has
-    /// more items than that, so that snapshots cost no more than the log does. Default: `None`, the log is kept whole.
+    /// Minimum number of applied entries between snapshots (section 7). The interval grows to the state machine's size if that is larger,
+    /// so that snapshots cost no more than the log. Default: `None`, which disables compaction.
     pub snapshot_after: Option<u32>,
 }
 

@@ -1,20 +1,4 @@
-//! Requests of clients: commands through the log, reads past it (section 8; dissertation, sections 6.2 to 6.4).
-//!
-//! ```text
-//! ReadIndex   leader                         followers
-//! read ---->  remember it for round r + 1
-//!             AppendEntries(round r + 1) ---->  still in this term
-//!             <---- AppendEntriesReply(round r + 1)
-//! answer <--  a majority has answered, and an entry of this term is committed
-//! ```
-//!
-//! No newer leader existed when a majority answered a round that began after the read arrived, so this log lacks nothing
-//! that the read must show; the entry of this term guarantees that all of it is committed here. The reply is made from
-//! the newest state, which is never older than the commit index at arrival. Reads that arrive during a round share the
-//! next one. A leader that holds a [lease](Raft::with_lease) skips the round.
-//!
-//! Other replicas answer reads from their own state, where that is allowed. A client that says which index it has seen gets its answer from one
-//! that has carried out as much.
+//! Client requests: commands go through the log, and reads bypass it (section 8; dissertation, sections 6.2 to 6.4).
 
 use netsplit_base::machine::Output;
 
@@ -60,7 +44,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
     }
 
-    /// Answers a read if this replica may; else it is for the leader.
+    /// Serves a read locally if the read mode allows it; otherwise the leader must serve it.
     pub(super) fn take_read(
         &mut self,
         request: R,
@@ -81,7 +65,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
     }
 
-    /// A replica that does not lead names the leader, if it knows it.
+    /// Replies `NotLeader`, with the leader as a hint if it is known.
     pub(super) fn redirect(&self, request: R, out: &mut Effects<C, S, R>) {
         let answer = ClientReply::NotLeader {
             hint: self.volatile.leader,
@@ -133,7 +117,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         Output::Reply { request, answer }
     }
 
-    /// A deposed leader cannot know the fate of its commands; its reads have done nothing.
+    /// Fails pending writes with `Deposed`, since their outcome is unknown, and redirects pending reads.
     pub(super) fn abandon_requests(&mut self, out: &mut Effects<C, S, R>) {
         let (writes, reads) = std::mem::take(&mut self.leading).waiting.abandon();
         out.extend(writes.map(|request| Output::Reply {

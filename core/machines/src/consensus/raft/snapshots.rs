@@ -1,17 +1,4 @@
-//! Snapshots: a state in place of the entries that led to it (section 7; dissertation, chapter 5).
-//!
-//! ```text
-//! log        1 2 3 4 5 6 7 8 9     snapshot after 4, then after 8: entries 5 to 8 stay for those that are a little behind
-//!                    ^ 4     ^ 8
-//! leader                           follower
-//!   |--AppendEntries after 9--------->|    it lacks all after 2
-//!   |<-----------Conflict, from 3-----|
-//!   |--InstallSnapshot up to 8------->|    3 and 4 are gone: the state after 8 in place of 3 to 8
-//!   |<-----------Matched 8------------|    once durable
-//!   |--AppendEntries after 8--------->|
-//! ```
-//!
-//! Each replica takes its own. The state includes the sessions of clients, so no retry is applied twice.
+//! Log compaction and snapshot transfer.
 
 use netsplit_base::machine::Output;
 use netsplit_base::time::Instant;
@@ -20,31 +7,44 @@ use super::super::{Sessions, StateMachine};
 use super::{Appended, Configuration, Effects, Index, Position, Raft, RaftMessage, Term};
 use std::sync::Arc;
 
-/// A leader sends a snapshot again when a follower has refused so many messages since, and twice as many each time after that.
+/// Number of rejections after which the leader resends a snapshot. The number doubles with each resend.
 const PATIENCE: u32 = 8;
 
-/// State of a group after a committed entry.
+/// A snapshot of the replicated state, which replaces a committed prefix of the log (section 7; dissertation, chapter 5).
+///
+/// ```text
+/// log        1 2 3 4 5 6 7 8 9     snapshot after 4, then after 8: entries 5 to 8 stay for lagging followers
+///                    ^ 4     ^ 8
+/// leader                           follower
+///   |--AppendEntries after 9--------->|    its log ends at 2
+///   |<-----------Conflict, from 3-----|
+///   |--InstallSnapshot up to 8------->|    3 and 4 are compacted, so the snapshot replaces 3 to 8
+///   |<-----------Matched 8------------|    once durable
+///   |--AppendEntries after 8--------->|
+/// ```
+///
+/// Each replica takes its snapshots independently. They include the client sessions, so retries are still deduplicated.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Snapshot<C, S: StateMachine<C>> {
-    /// Position of that entry.
+    /// Position of the last entry included in the snapshot.
     pub last: Position,
-    /// The latest configuration up to there, with its index; `None` if there was none in the log.
+    /// The latest configuration entry included in the snapshot, with its index, if any.
     pub configuration: Option<(Index, Configuration)>,
     /// The state machine, and the sessions of its clients.
     pub state: Sessions<S, S::Reply>,
 }
 
-/// A snapshot on its way to a follower, which refuses entries until it arrives.
+/// Retransmission state of a snapshot. The follower rejects entries until the snapshot arrives.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Sending {
-    /// Refusals until it is sent again.
+    /// Rejections remaining until the next resend.
     patience: u32,
-    /// Refusals that the last attempt was given; 0 if there was none.
+    /// The current resend interval, in rejections; 0 before the first send.
     given: u32,
 }
 
 impl Sending {
-    /// True if the snapshot has to leave now, for the first time or again.
+    /// Counts a rejection. Returns true if the snapshot must be sent or resent now.
     pub(super) fn is_due(&mut self) -> bool {
         self.patience = self.patience.saturating_sub(1);
         let is_due = self.patience == 0;
@@ -122,7 +122,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self.send_durably(from, message, out);
     }
 
-    /// Takes a state in place of what it lacks. Entries after it stay if the log leads up to it.
+    /// Installs a snapshot. Later entries are retained if the log contains the snapshot's last entry.
     fn install(&mut self, snapshot: &Arc<Snapshot<C, S>>) {
         if self.durable.log.position(snapshot.last.index) != Some(snapshot.last) {
             self.disk.mark_log(self.volatile.commit_index);
@@ -132,7 +132,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self.start_from(snapshot);
     }
 
-    /// The state is that of a snapshot.
+    /// Resets the state machine and the commit index to a snapshot.
     pub(super) fn start_from(&mut self, snapshot: &Snapshot<C, S>) {
         self.applied = snapshot.state.clone();
         self.volatile.commit_index = snapshot.last.index;

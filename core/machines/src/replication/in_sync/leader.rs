@@ -1,4 +1,4 @@
-//! Leader: appends, sends its log to the others, and keeps account of who is in sync.
+//! Leader: appends entries, replicates them, and maintains the ISR.
 
 use std::collections::VecDeque;
 
@@ -7,21 +7,21 @@ use netsplit_base::time::{Instant, Span};
 use super::replica::{Replica, Role};
 use super::{Acknowledge, Election, Message, Output, Position, Reply, Timer};
 
-/// The most entries of one message.
+/// Maximum number of entries per message.
 const BATCH: u64 = 256;
 
 /// State of a replica that leads.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Leader<T> {
-    /// The last entry that it had when it began to lead.
+    /// The last log index when this replica became leader.
     start: u64,
-    /// By number of the replica; its own is not used.
+    /// Progress by replica index. The leader's own slot is unused.
     followers: Vec<Progress>,
-    /// The set that it has asked the controller for, until that one has answered.
+    /// The ISR proposed to the controller, until the controller responds.
     wanted: Option<u32>,
-    /// The last index that every replica in sync has.
+    /// The high watermark: the last index stored by the whole ISR.
     committed: u64,
-    /// Those who wait until an index has enough copies, in order.
+    /// Requests awaiting acknowledgement, in index order.
     waiting: VecDeque<(u64, T)>,
 }
 
@@ -32,16 +32,16 @@ struct Progress {
     sent: u64,
     /// The last index that it has on disk; `None` until it has answered.
     stored: Option<u64>,
-    /// True if it has acknowledged something new since the last repetition.
+    /// True if the follower has advanced since the last retransmission timer.
     moved: bool,
-    /// The last moment at which it had all that there was then, as far as is known.
+    /// The last time at which the follower is known to have been caught up.
     complete: Instant,
-    /// Where the log ended at a moment since then: who has that much had all of it then.
+    /// A later time and the log end at that time. Reaching that index advances `complete` to that time.
     mark: Option<(Instant, u64)>,
 }
 
 impl<T> Leader<T> {
-    /// Answers everybody who waits: nobody knows what will become of their entries.
+    /// Fails all pending requests with `Deposed`, since their outcome is unknown.
     pub(super) fn depose<R>(self, out: &mut Vec<Output<T, R>>) {
         let replies = self.waiting.into_iter().map(|(_, request)| {
             let answer = Reply::Deposed;
@@ -52,7 +52,7 @@ impl<T> Leader<T> {
 }
 
 impl<T: Clone, R: Copy> Replica<T, R> {
-    /// Begins to lead: the followers are asked how far their logs are the same.
+    /// Becomes leader, and probes each follower for its match index.
     pub(super) fn lead(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
         let start = self.log.last().index;
         let progress = Progress {
@@ -83,14 +83,14 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         (0..self.settings.replicas).filter(move |one| *one != me)
     }
 
-    /// True if fewer replicas are in sync than an entry is to have copies.
+    /// True if `Acknowledge::All` is set and the ISR is smaller than its minimum.
     pub(super) fn lacks_copies(&self) -> bool {
         let minimum = self.settings.minimum;
         self.settings.acknowledge == Acknowledge::All
             && self.election.in_sync.count_ones() < minimum
     }
 
-    /// Somebody waits for the last entry to have enough copies.
+    /// Queues a request until the last entry is sufficiently replicated.
     pub(super) fn wait(&mut self, request: Option<T>, out: &mut Vec<Output<T, R>>) {
         let last = self.log.last().index;
         let Some(request) = request else {
@@ -104,13 +104,13 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         }
     }
 
-    /// Somebody waits for all that there is to have enough copies, which it may have already.
+    /// Acknowledges `request` once the current log is sufficiently replicated, which may be immediately.
     pub(super) fn confirm_to(&mut self, request: T, out: &mut Vec<Output<T, R>>) {
         self.wait(Some(request), out);
         self.confirm(out);
     }
 
-    /// The disk has more of the log, which may be sent now.
+    /// Replicates the entries that have just become durable.
     pub(super) fn has_written(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
         for to in self.others() {
             self.feed(now, to, out);
@@ -118,7 +118,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         self.confirm(out);
     }
 
-    /// Sends a follower what it has not been sent: one batch at a time, as if it asked for each.
+    /// Sends a follower its next batch. Only one batch is in flight, as with Kafka's fetch requests.
     fn feed(&mut self, now: Instant, to: u32, out: &mut Vec<Output<T, R>>) {
         let durable = self.log.durable();
         let Role::Leader(led) = &self.role else {
@@ -131,7 +131,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         }
     }
 
-    /// Sends a follower what comes after what it was sent, up to an index: nothing, if only to hear of it.
+    /// Sends a follower its unsent entries up to `last`. An empty message serves as a heartbeat.
     fn send(&mut self, now: Instant, to: u32, last: u64, out: &mut Vec<Output<T, R>>) {
         let durable = self.log.durable();
         let Role::Leader(led) = &mut self.role else {
@@ -150,7 +150,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         out.push(Output::Send { to, message });
     }
 
-    /// Sends again what was not acknowledged, and something to everybody. Asks the controller again for what it has not answered.
+    /// Retransmits unacknowledged entries or sends heartbeats, and repeats a pending ISR change.
     pub(super) fn repeat(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
         for to in self.others() {
             let Role::Leader(led) = &mut self.role else {
@@ -176,7 +176,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         out.push(Output::timer(Timer::Repeat, self.settings.heartbeat));
     }
 
-    /// A follower has everything up to an index on disk.
+    /// Records that a follower has persisted the log up to `index`.
     pub(super) fn stored(
         &mut self,
         now: Instant,
@@ -203,7 +203,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         self.feed(now, from, out);
     }
 
-    /// The log of a follower is another one: it goes on from the last entry that both can have.
+    /// Handles a log mismatch by rewinding to the last entry that may match.
     pub(super) fn differs(
         &mut self,
         now: Instant,
@@ -220,7 +220,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         }
     }
 
-    /// A follower that has been behind for too long is out of sync.
+    /// Proposes removing followers from the ISR that have lagged for longer than `lag`.
     pub(super) fn check(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
         let Role::Leader(led) = &self.role else {
             return;
@@ -237,7 +237,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         out.push(Output::timer(Timer::Check, self.half_of_lag()));
     }
 
-    /// Asks the controller for another set of replicas that are in sync.
+    /// Proposes a new ISR to the controller.
     fn alter(&mut self, wanted: u32, out: &mut Vec<Output<T, R>>) {
         if let Role::Leader(led) = &mut self.role {
             led.wanted = Some(wanted);
@@ -250,7 +250,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         out.push(Output::Send { to, message });
     }
 
-    /// The controller has another set from now on.
+    /// Handles an ISR change that the controller has applied.
     pub(super) fn altered(&mut self, out: &mut Vec<Output<T, R>>) {
         if let Role::Leader(led) = &mut self.role {
             led.wanted = None;
@@ -258,7 +258,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         self.confirm(out);
     }
 
-    /// Commits what every replica in sync has, those too that are only about to be in sync or out of it, and confirms what has enough copies.
+    /// Advances the high watermark and acknowledges pending requests. During an ISR change, both the old and the proposed members count.
     fn confirm(&mut self, out: &mut Vec<Output<T, R>>) {
         let (durable, lacks) = (self.log.durable(), self.lacks_copies());
         let others = self.others();
@@ -282,7 +282,8 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         }
     }
 
-    /// The last index that nobody in sync can lose, if it leads and knows of all that was there before.
+    /// The high watermark, once this leader has established it. `None` on a follower.
+    #[doc(alias = "high_watermark")]
     pub fn committed(&self) -> Option<u64> {
         match &self.role {
             Role::Leader(led) => Some(led.committed).filter(|committed| *committed >= led.start),
@@ -290,7 +291,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         }
     }
 
-    /// The last index that those who appended it were told of, if it leads.
+    /// The last index that meets the [`Acknowledge`] level. `None` on a follower.
     pub fn confirmed(&self) -> Option<u64> {
         match (&self.role, self.settings.acknowledge) {
             (Role::Follower(_), _) => None,

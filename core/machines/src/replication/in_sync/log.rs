@@ -1,4 +1,4 @@
-//! The log of a replica: entries with the terms of the leaders that made them, and what of it is on disk.
+//! A replica's log, and how much of it is durable.
 
 use std::collections::VecDeque;
 
@@ -9,11 +9,11 @@ use super::Record;
 pub struct Entry<R> {
     /// The term of the leader that made it.
     pub term: u64,
-    /// Its content.
+    /// The payload.
     pub what: R,
 }
 
-/// Place of an entry, which says what all entries up to it are.
+/// The term and index of an entry. Two logs that contain the same position are identical up to it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Position {
     /// The term of the entry; 0 where there is none.
@@ -30,12 +30,12 @@ pub(super) struct Log<R> {
     durable: u64,
     /// Volatile: records since the process started.
     records: u64,
-    /// Volatile: for each record that is not on disk yet, how many there are up to it and where the log ends then.
+    /// Volatile: the sequence number of each unsynced record, and the last log index that it makes durable.
     writing: VecDeque<(u64, u64)>,
 }
 
 impl<R: Copy> Log<R> {
-    /// The log that the records of a disk come to.
+    /// Rebuilds the log from persisted records.
     pub(super) fn recover(records: &[Record<R>]) -> Self {
         let mut entries = Vec::new();
         for record in records {
@@ -94,7 +94,7 @@ impl<R: Copy> Log<R> {
         self.at(self.entries.len() as u64)
     }
 
-    /// The entry at an index that the log has, or the place before the first.
+    /// The position at `index`, or the zero position if there is no such entry.
     pub(super) fn at(&self, index: u64) -> Position {
         let entry = self.entries.get((index as usize).wrapping_sub(1));
         entry.map_or_else(Position::default, |entry| Position {
@@ -103,7 +103,7 @@ impl<R: Copy> Log<R> {
         })
     }
 
-    /// The entries after an index, up to and with another one.
+    /// The entries with an index in `after + 1..=last`.
     pub(super) fn between(&self, after: u64, last: u64) -> &[Entry<R>] {
         let last = last.min(self.entries.len() as u64);
         let found = self.entries.get(after as usize..last as usize);

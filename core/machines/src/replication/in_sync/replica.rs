@@ -1,4 +1,4 @@
-//! Replica: follows the leader, until it leads itself.
+//! A replica's input handling and its follower role.
 
 use netsplit_base::time::Instant;
 
@@ -6,13 +6,13 @@ use super::leader::Leader;
 use super::log::{Entry, Log, Position};
 use super::{Election, InSyncSettings, Input, Message, Output, Record, Reply, Timer};
 
-/// State of a replica.
+/// A replica of the log, in the leader or follower role.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Replica<T, R> {
     pub(super) settings: InSyncSettings,
     pub(super) me: u32,
     pub(super) log: Log<R>,
-    /// The latest decision that it has heard of.
+    /// The latest known leader and ISR.
     pub(super) election: Election,
     pub(super) role: Role<T>,
 }
@@ -20,7 +20,7 @@ pub struct Replica<T, R> {
 /// Role of a replica.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) enum Role<T> {
-    /// It follows. Its log is known to be that of the leader up to this index.
+    /// A follower, with the last index known to match the leader's log.
     Follower(u64),
     Leader(Leader<T>),
 }
@@ -98,7 +98,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         }
     }
 
-    /// The controller has decided something, or says it again.
+    /// Handles the leader and ISR announced in a controller ping.
     fn hear(&mut self, now: Instant, election: Election, out: &mut Vec<Output<T, R>>) {
         if election.term > self.election.term {
             self.follow(election, out);
@@ -115,7 +115,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         }
     }
 
-    /// Follows in a new term. If it led until now, those who wait learn that the outcome is unknown.
+    /// Becomes a follower in a new term. A former leader fails its pending requests with `Deposed`.
     fn follow(&mut self, election: Election, out: &mut Vec<Output<T, R>>) {
         if let Role::Leader(led) = std::mem::replace(&mut self.role, Role::Follower(0)) {
             led.depose(out);
@@ -124,7 +124,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         self.election = election;
     }
 
-    /// Takes what a leader sends, if the log is the same up to there.
+    /// Appends the leader's entries if the logs match at `after`.
     fn take_entries(
         &mut self,
         from: u32,
@@ -142,7 +142,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
             self.follow(election, out);
         }
         if term == self.election.term {
-            // Whatever came from earlier leaders beyond this point, the new one did not have when it began.
+            // Entries of earlier terms beyond `start` are not in the new leader's log.
             if self.log.at(start + 1).term < term {
                 out.extend(self.log.truncate(start).map(Output::Persist));
             }
@@ -169,7 +169,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         };
         *matched = (*matched).max(before + entries.len() as u64);
         let matched = *matched;
-        // What is on its way to the disk is acknowledged when it is there.
+        // Unsynced entries are acknowledged once they are durable.
         if self.log.durable() >= matched {
             self.acknowledge(matched, out);
         }
@@ -186,7 +186,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         });
     }
 
-    /// The answer to a request that this replica cannot grant; `waits`: somebody waits until there are enough copies.
+    /// The reason to reject a request, if any. The minimum ISR size applies only if a client `waits` for an acknowledgement.
     fn refusal(&self, waits: bool) -> Option<Reply> {
         match self.role {
             Role::Follower(_) => Some(Reply::NotLeader {
@@ -207,12 +207,12 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         out.push(Output::Persist(record));
     }
 
-    /// True if it leads.
+    /// True if this replica is the leader.
     pub fn leads(&self) -> bool {
         matches!(self.role, Role::Leader(_))
     }
 
-    /// The latest decision that it has heard of.
+    /// The latest leader and ISR known to this replica.
     pub fn election(&self) -> Election {
         self.election
     }
@@ -222,7 +222,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         self.log.last().index
     }
 
-    /// Entries after an index, up to and with another one.
+    /// The entries with an index in `after + 1..=last`.
     pub fn entries(&self, after: u64, last: u64) -> &[Entry<R>] {
         self.log.between(after, last)
     }

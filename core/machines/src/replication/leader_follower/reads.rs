@@ -1,14 +1,14 @@
-//! Reads of followers: each answers what it may, and refers the rest to the leader.
+//! Follower reads: served locally if the consistency level allows it, and otherwise redirected to the leader.
 //!
 //! ```text
 //! session     | read, seen 7                  behind, at 5: it waits for 7, or for `wait` at most
 //!             | read, seen 7                  at 9: it answers
 //! bounded     | Inquiry at 20 ms  ----------> leader
-//!             | <---- Latest 20 ms, 12 ------              once 12 is carried out here, nothing from before 20 ms is missing
+//!             | <---- Latest 20 ms, 12 ------              once 12 is applied here, nothing from before 20 ms is missing
 //! ```
 //!
-//! A follower measures how far it is behind by its own clock alone: whatever the leader had confirmed when it answered an inquiry had
-//! been confirmed by then, and what was confirmed before the inquiry was sent is a part of that.
+//! A follower bounds its staleness with its own clock alone: the leader's response covers every write acknowledged before the inquiry was
+//! sent.
 
 use std::collections::VecDeque;
 
@@ -18,16 +18,16 @@ use super::follower::{Replica, Role};
 use super::{Answer, Message, Output, Position, Reads, Reply, Request, Timer};
 use crate::replication::waiting::Waiting;
 
-/// Knowledge of a follower about itself and the leader, for the sake of reads.
+/// A follower's state for serving reads.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Follows<T> {
     /// Reads that wait for an index, each with its key.
     waiting: Waiting<u64, (T, u32)>,
-    /// Answers of the leader that the log has not reached yet: when it was asked, and how far it was.
+    /// Leader positions not yet applied here, each with the time of its inquiry.
     ahead: VecDeque<(Instant, u64)>,
-    /// Nothing is missing that was confirmed before then.
+    /// Every write acknowledged before this time has been applied here.
     complete: Option<Instant>,
-    /// The last index that the present leader has called confirmed.
+    /// The commit index announced by the current leader.
     confirmed: u64,
 }
 
@@ -43,14 +43,14 @@ impl<T> Default for Follows<T> {
 }
 
 impl<T> Follows<T> {
-    /// There is another leader, who may have another log.
+    /// Discards the positions of the previous leader, whose log may differ from the new leader's.
     pub(super) fn forget_leader(&mut self) {
         self.ahead.clear();
         self.complete = None;
         self.confirmed = 0;
     }
 
-    /// True if nothing is missing that was confirmed so long ago.
+    /// True if staleness is at most `bound`.
     fn is_within(&self, now: Instant, bound: Span) -> bool {
         self.complete
             .is_some_and(|complete| now <= complete + bound)
@@ -86,12 +86,12 @@ impl<T: Clone> Replica<T> {
         out.push(Output::Reply { request, answer });
     }
 
-    /// The value of a key, as far as the log is carried out.
+    /// The value of a key as of the last applied entry.
     pub(super) fn value_of(&self, key: u32) -> Answer {
         self.answer_of(self.log.version(key))
     }
 
-    /// The value that a key will have when all of the log is carried out.
+    /// The value of a key including unapplied entries.
     pub(super) fn value_to_be(&self, key: u32) -> Answer {
         match self.log.newest(key) {
             (_, 0) => self.value_of(key),
@@ -109,7 +109,7 @@ impl<T: Clone> Replica<T> {
         Answer { reply, seen }
     }
 
-    /// The leader knows more.
+    /// A redirect to the leader.
     pub(super) fn refer(&self) -> Answer {
         Answer::new(Reply::NotLeader { hint: self.leader })
     }
@@ -127,12 +127,12 @@ impl<T: Clone> Replica<T> {
         }
     }
 
-    /// The last index that it has carried out of the leader's log. What it may have beyond that is of an earlier leader.
+    /// The last applied index that is known to match the current leader's log.
     fn reached(&self) -> u64 {
         self.log.applied().min(self.matched)
     }
 
-    /// The last index that it may carry out.
+    /// The last index that may be applied.
     fn showable(&self) -> u64 {
         if self.settings.shows_only_confirmed() {
             self.matched.min(self.follows.confirmed)
@@ -141,7 +141,7 @@ impl<T: Clone> Replica<T> {
         }
     }
 
-    /// True if it has carried out more than reads may show, as after a restart or under a new leader.
+    /// True if it has applied more than reads may show, as after a restart or under a new leader.
     fn is_ahead(&self) -> bool {
         self.settings.shows_only_confirmed() && self.log.applied() > self.showable()
     }
@@ -151,7 +151,7 @@ impl<T: Clone> Replica<T> {
         self.log.apply(ready.min(self.apply_limit));
     }
 
-    /// The leader has told what is confirmed.
+    /// Handles the leader's commit announcement.
     pub(super) fn learn_confirmed(&mut self, last: Position, out: &mut Vec<Output<T>>) {
         self.compare(last);
         self.follows.confirmed = self.follows.confirmed.max(last.index);
@@ -159,14 +159,14 @@ impl<T: Clone> Replica<T> {
         self.catch_up(out);
     }
 
-    /// Where an entry is the same as the leader's, so is all before it.
+    /// Advances the match index if the log contains the leader's `entry`.
     fn compare(&mut self, entry: Position) {
         if self.log.at(entry.index) == entry {
             self.matched = self.matched.max(entry.index);
         }
     }
 
-    /// More of the log is carried out: that answers reads, and tells how far it is behind.
+    /// Updates the staleness bound and serves waiting reads, after entries were applied.
     pub(super) fn catch_up(&mut self, out: &mut Vec<Output<T>>) {
         let reached = self.reached();
         while let Some((asked, index)) = self.follows.ahead.front()
@@ -183,7 +183,7 @@ impl<T: Clone> Replica<T> {
         }
     }
 
-    /// Reads that have waited long enough go to the leader.
+    /// Redirects timed-out reads to the leader.
     pub(super) fn refer_late(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         let (late, next) = self.follows.waiting.take_late(now);
         out.extend(late.into_iter().map(|(request, _)| {
@@ -193,14 +193,14 @@ impl<T: Clone> Replica<T> {
         out.extend(next.map(|span| Output::timer(Timer::Refer, span)));
     }
 
-    /// It leads now: nobody knows more.
+    /// Serves all waiting reads after a promotion to leader.
     pub(super) fn answer_waiting(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         for (seen, (request, key)) in self.follows.waiting.take_all() {
             self.lead_request(now, request, Request::Read { key, seen }, out);
         }
     }
 
-    /// Asks the leader how far it is, if reads depend on that.
+    /// Requests the leader's position, if reads have a staleness bound.
     pub(super) fn inquire(&self, now: Instant, out: &mut Vec<Output<T>>) {
         if self.settings.reads == Reads::Bounded
             && let Some(to) = self.leader
@@ -210,7 +210,7 @@ impl<T: Clone> Replica<T> {
         }
     }
 
-    /// Tells a follower how far it is.
+    /// Responds to a follower's inquiry with the leader's position.
     pub(super) fn tell(&mut self, now: Instant, from: u32, at: Instant, out: &mut Vec<Output<T>>) {
         if let Role::Leader(led) = &mut self.role {
             led.lets_read(from, now + self.settings.bound);
@@ -220,7 +220,7 @@ impl<T: Clone> Replica<T> {
         }
     }
 
-    /// The leader has told how far it was when it was asked.
+    /// Handles the leader's response to the inquiry sent at `at`.
     pub(super) fn learn_latest(&mut self, at: Instant, last: Position, out: &mut Vec<Output<T>>) {
         self.compare(last);
         self.follows.ahead.push_back((at, last.index));

@@ -1,11 +1,4 @@
 //! Consistent hashing: every caller sends a key to the same process, so that each process caches only its own keys.
-//!
-//! Jump hash needs no table and spreads keys evenly. Adding an nth process moves one key in n, and only to that process. The keys of
-//! an avoided process are hashed again, which spreads them over the others and moves no other key.
-//! Source: Lamping and Veach 2014, "A fast, minimal memory, consistent hash algorithm".
-//!
-//! With bounded loads, a key is also hashed again while its process has too many outstanding requests, so a hot key always overflows
-//! to the same processes. Source: Mirrokni, Thorup and Zadimoghaddam 2018, "Consistent hashing with bounded loads", section 1.
 
 use netsplit_base::luck::mixed;
 
@@ -16,6 +9,13 @@ const HASHES_PER_PROCESS: u64 = 32;
 
 impl LoadBalancer {
     /// Picks the process of a key by consistent hashing and counts a request to it.
+    ///
+    /// Jump hash needs no table and spreads keys evenly. Adding an nth process moves one key in n, and only to that process. The keys of
+    /// an avoided process are hashed again, which spreads them over the others and moves no other key.
+    /// Source: Lamping and Veach 2014, "A fast, minimal memory, consistent hash algorithm".
+    ///
+    /// With bounded loads, a key is also hashed again while its process has too many outstanding requests, so a hot key always overflows
+    /// to the same processes. Source: Mirrokni, Thorup and Zadimoghaddam 2018, "Consistent hashing with bounded loads", section 1.
     pub fn spread_by_key(&mut self, key: u32, avoid: &[u32]) -> u32 {
         self.hash_below(key, u64::MAX, self.avoidable(avoid))
     }

@@ -1,7 +1,4 @@
 //! Smooth weighted round robin, as in NGINX: each process gets requests in proportion to its weight, without bursts.
-//!
-//! Each choice adds every process's weight to its current weight, picks the largest, and subtracts the total weight from it.
-//! Weights 5, 1 and 1 give `a a b a c a a`.
 
 use netsplit_base::luck::Draw;
 
@@ -10,6 +7,9 @@ use super::LoadBalancer;
 impl LoadBalancer {
     /// Picks a process by smooth weighted round robin and counts a request to it. `weights` has one entry per process; a missing
     /// entry is 1. The weight of an avoided process is divided among the others in proportion to theirs.
+    ///
+    /// Each choice adds every process's weight to its current weight, picks the largest, and subtracts the total weight from it.
+    /// Weights 5, 1 and 1 give `a a b a c a a`.
     pub fn spread_by_weight(&mut self, weights: &[u32], draw: Draw, avoid: &[u32]) -> u32 {
         if self.draws_start {
             self.draw_start(draw, avoid);

@@ -135,7 +135,7 @@ pub struct Key {
 #[doc(alias = "Request")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Order<C> {
-    /// Asks the participant to prepare a command and vote.
+    /// Asks the participant to prepare a command, and to vote on it.
     Prepare {
         /// The branch.
         key: Key,

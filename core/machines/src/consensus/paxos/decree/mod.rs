@@ -1,28 +1,18 @@
-//! Single-decree Paxos: a replica's state while one value is chosen, and the rules of the paper.
-//!
-//! ```text
-//! stand        pick a ballot above every known ballot; request promises
-//! prepare      above the promised ballot: promise, and report the last accepted value
-//! promised     by a quorum: propose the accepted value with the highest ballot, or a new value if there is none
-//! accept       not below the promised ballot: accept
-//! accepted     by a quorum: the value is chosen, in this and every later ballot
-//! ```
-//!
-//! Phase one intersects every quorum that may have chosen a value, so no later ballot proposes a different one.
+//! Single-decree Paxos.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Number of a ballot. Proposers have numbers of their own, so no two ballots are equal.
+/// A ballot (proposal number). It includes the proposer's index, so two proposers never use the same ballot.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Ballot {
-    /// Counts up; 0 is before every ballot.
+    /// The round number. Real ballots start at 1.
     pub round: u64,
-    /// Its proposer, which decides among equal rounds.
+    /// The proposer's index, which breaks ties between equal rounds.
     pub proposer: u32,
 }
 
 impl Ballot {
-    /// A greater ballot of a proposer.
+    /// The ballot of `proposer` in the next round.
     #[must_use]
     pub const fn next(self, proposer: u32) -> Self {
         Self {
@@ -41,16 +31,28 @@ pub struct Accepted<V> {
     pub value: V,
 }
 
-/// A decree as one replica knows it, as acceptor and as proposer.
+/// One instance of single-decree Paxos: a replica's acceptor and proposer state for choosing one value.
+///
+/// ```text
+/// stand        pick a ballot above every known ballot; request promises
+/// prepare      above the promised ballot: promise, and report the last accepted value
+/// promised     by a quorum: propose the accepted value with the highest ballot, or a new value if there is none
+/// accept       not below the promised ballot: accept
+/// accepted     by a quorum: the value is chosen, in this and every later ballot
+/// ```
+///
+/// Phase one intersects every quorum that may have chosen a value, so no later ballot proposes a different one.
+#[doc(alias = "instance")]
+#[doc(alias = "synod")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Decree<V> {
-    /// Durable: the highest ballot that it has promised, accepted or begun.
+    /// Durable: the highest ballot promised, accepted or started.
     ballot: Ballot,
-    /// Durable: what it accepted last.
+    /// Durable: the last accepted value.
     accepted: Option<Accepted<V>>,
-    /// Acceptors that have promised its own ballot, each with the value that it had accepted.
+    /// The promises for this replica's ballot, each with the acceptor's last accepted value.
     promises: BTreeMap<u32, Option<Accepted<V>>>,
-    /// The value of its own ballot, once a quorum has promised.
+    /// The value proposed in this replica's ballot, once a quorum has promised.
     proposal: Option<V>,
     /// Acceptors that have accepted that proposal.
     accepts: BTreeSet<u32>,
@@ -63,7 +65,7 @@ impl<V> Default for Decree<V> {
 }
 
 impl<V> Decree<V> {
-    /// The decree as a disk has it.
+    /// Restores an instance from its persisted ballot and accepted value.
     pub const fn restored(ballot: Ballot, accepted: Option<Accepted<V>>) -> Self {
         Self {
             ballot,
@@ -74,20 +76,21 @@ impl<V> Decree<V> {
         }
     }
 
-    /// The highest ballot that it has promised, accepted or begun.
+    /// The highest ballot that this replica has promised, accepted or started.
     pub const fn ballot(&self) -> Ballot {
         self.ballot
     }
 
-    /// The value that it accepted last.
+    /// The last accepted value.
     pub const fn accepted(&self) -> Option<&Accepted<V>> {
         self.accepted.as_ref()
     }
 }
 
 impl<V: Clone> Decree<V> {
-    /// Begins a ballot of its own, greater than all that it knows and than another that it has heard of. It must be durable
-    /// before anybody hears of it, or a crash would use it twice.
+    /// Phase 1a: starts a ballot above both the current ballot and `heard`. Persist the ballot before sending it, or it could be reused
+    /// after a crash.
+    #[doc(alias = "campaign")]
     pub fn stand(&mut self, me: u32, heard: Ballot) -> Ballot {
         self.ballot = self.ballot.max(heard).next(me);
         self.promises.clear();
@@ -96,10 +99,10 @@ impl<V: Clone> Decree<V> {
         self.ballot
     }
 
-    /// Phase 1b: promises to take part in no lower ballot. The promise must be durable before it leaves.
+    /// Phase 1b: promises to reject lower ballots, and returns the last accepted value. Persist the promise before sending it.
     ///
     /// # Errors
-    /// The ballot that it has promised, if the other is not greater.
+    /// Returns the promised ballot if `ballot` does not exceed it.
     pub fn prepare(&mut self, ballot: Ballot) -> Result<Option<Accepted<V>>, Ballot> {
         if ballot <= self.ballot {
             return Err(self.ballot);
@@ -108,8 +111,8 @@ impl<V: Clone> Decree<V> {
         Ok(self.accepted.clone())
     }
 
-    /// Counts a promise. When it completes a quorum, returns the value to be accepted: what was accepted in the highest
-    /// ballot, or a new one if nothing was.
+    /// Counts a promise. If it completes the quorum, returns the value to propose: the one accepted in the highest ballot, or `new()` if no
+    /// acceptor reported one.
     pub fn count_promise(
         &mut self,
         from: u32,
@@ -131,10 +134,10 @@ impl<V: Clone> Decree<V> {
         Some(value)
     }
 
-    /// Phase 2b: accepts a value, unless it has promised a higher ballot. It must be durable before the answer leaves.
+    /// Phase 2b: accepts a value. Persist the value before replying.
     ///
     /// # Errors
-    /// The ballot that it has promised.
+    /// Returns the promised ballot if it exceeds `ballot`.
     pub fn accept(&mut self, ballot: Ballot, value: V) -> Result<(), Ballot> {
         if ballot < self.ballot {
             return Err(self.ballot);
@@ -144,7 +147,7 @@ impl<V: Clone> Decree<V> {
         Ok(())
     }
 
-    /// Counts a replica that has accepted the value of its own ballot. When it completes a quorum, the value is chosen.
+    /// Counts an acceptance of this replica's proposal. If it completes the quorum, returns the chosen value.
     pub fn count_accept(&mut self, from: u32, ballot: Ballot, quorum: u32) -> Option<V> {
         let counts = ballot == self.ballot && self.accepts.insert(from);
         let chosen = counts && self.accepts.len() as u32 == quorum;
