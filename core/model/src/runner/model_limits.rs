@@ -176,7 +176,7 @@ impl<'a> Call<'a> {
             match fault.effect {
                 Some(Effect::Loss { .. }) => is_lossy = is_lossy || hits(),
                 Some(Effect::Cut | Effect::HostDown) if plan.settings[0].routes[index].has_pool => {
-                    is_silenced = is_silenced || hits()
+                    is_silenced = is_silenced || hits();
                 }
                 _ => {}
             }
