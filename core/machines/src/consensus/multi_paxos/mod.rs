@@ -50,29 +50,31 @@ use std::sync::Arc;
 /// Index of an entry, from 1.
 pub type Index = u64;
 
-/// A replica: commands `C`, state machine `S`, request identifiers `R`.
+/// A Multi-Paxos replica with commands `C`, state machine `S` and request identifiers `R`.
+///
+/// The [module documentation](self) describes the protocol, its guarantees and the driver's duties.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct MultiPaxos<C, S: StateMachine<C>, R> {
     me: u32,
     parameters: Parameters,
     durable: Durable<C>,
-    /// Volatile, as all that follows: records on their way to the disk.
+    /// Number of records that are not durable yet. This field and the following ones are volatile.
     unsynced: u64,
     role: Role,
-    /// Up to here entries were carried out: they are known to be chosen.
+    /// The last applied index. All entries up to it are chosen.
     applied_to: Index,
     /// `None` unless [`MultiPaxos::limit_apply`] was called.
     apply_limit: Option<ApplyLimit>,
-    /// Up to here its log is that of the leader.
+    /// The highest index at which the local log matches the leader's.
     joined: Index,
     /// Leader of the highest ballot, once known.
     leader: Option<u32>,
-    /// The highest ballot that it has heard of.
+    /// The highest ballot seen in any message.
     heard: Ballot,
     /// Promises to a candidate, with what each replica has accepted.
     promises: BTreeMap<u32, Arc<[Slot<C>]>>,
     applied: Sessions<S, S::Reply>,
-    /// A leader's notes on the other replicas and on its clients. Empty on others.
+    /// Replication progress and pending requests. Empty unless this replica leads.
     leading: Leading<S::Query, R>,
     /// `None` until it restarts in place.
     checkpoint: Option<Box<restart::Checkpoint<C, S>>>,
@@ -86,7 +88,7 @@ struct ApplyLimit {
 }
 
 impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
-    /// A replica at its start, with the durable records of its former lives.
+    /// Starts a replica from its persisted records, which are empty on the first start.
     pub fn recover(
         me: u32,
         parameters: Parameters,
@@ -155,7 +157,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         }
     }
 
-    /// A higher ballot than its own has begun: it follows the leader of that.
+    /// Becomes a follower in a higher ballot.
     fn follow(&mut self, ballot: Ballot, out: &mut Effects<C, S::Reply, R>) {
         if self.role == Role::Leader {
             out.push(Output::CancelTimer(Timer::Heartbeat));
@@ -188,7 +190,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         self.choose_up_to(until, out);
     }
 
-    /// Carries out entries that were chosen, in order.
+    /// Applies the chosen entries up to `index`, in order.
     fn choose_up_to(&mut self, index: Index, out: &mut Effects<C, S::Reply, R>) {
         while let Some(slot) = self.durable.log.get(self.applied_to as usize) {
             if self.applied_to >= index {
@@ -233,7 +235,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         });
     }
 
-    /// Names the leader, if it is known.
+    /// Replies `NotLeader`, with the leader as a hint if it is known.
     fn redirect(&self, request: R, out: &mut Effects<C, S::Reply, R>) {
         let answer = ClientReply::NotLeader { hint: self.leader };
         out.push(Output::Reply { request, answer });
@@ -252,22 +254,22 @@ impl<C, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         self.role
     }
 
-    /// The highest ballot that it has promised or begun.
+    /// The highest ballot that this replica has promised or started.
     pub fn promised(&self) -> Ballot {
         self.durable.promised
     }
 
-    /// Slots that it has accepted, by index from 1.
+    /// The accepted slots, starting at log index 1.
     pub fn log(&self) -> &[Slot<C>] {
         &self.durable.log
     }
 
-    /// The last index that it knows to be chosen, and has carried out.
+    /// The last index that is both chosen and applied.
     pub fn chosen(&self) -> Index {
         self.applied_to
     }
 
-    /// The last index that it knows to be chosen. [`Self::limit_apply`] can keep it from applying that entry.
+    /// The last index known to be chosen. It exceeds [`Self::chosen`] while [`Self::limit_apply`] holds entries back.
     pub fn known_chosen(&self) -> Index {
         let known = self.apply_limit.map_or(0, |own| own.chosen);
         known.max(self.applied_to)

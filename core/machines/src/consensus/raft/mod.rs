@@ -88,7 +88,9 @@ struct Volatile {
     votes: Vec<Option<bool>>,
 }
 
-/// A replica of a Raft group: commands `C`, state machine `S`, request identifiers `R`.
+/// A Raft replica with commands `C`, state machine `S` and request identifiers `R`.
+///
+/// The [module documentation](self) describes the protocol, its guarantees and the driver's duties.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Raft<C, S: StateMachine<C>, R> {
     me: u32,
@@ -109,8 +111,8 @@ pub struct Raft<C, S: StateMachine<C>, R> {
 }
 
 impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
-    /// Replica `me` of a group that began with these members, with its durable state: `Durable::default()` the first time, and
-    /// all durable records after a crash. A replica that is no member waits until it becomes one.
+    /// Starts replica `me` of a group whose first members were `initial`. Pass `Durable::default()` on the first start, and
+    /// [`Durable::restored`] after a crash. A non-member stays passive until it is added.
     pub fn recover(
         me: u32,
         initial: Members,
@@ -359,12 +361,12 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         });
     }
 
-    /// Everybody who has a vote, and who joins if this is the leader.
+    /// All voters, plus the learners if this replica leads.
     fn group(&self) -> Members {
         self.configuration().voters().and(self.leading.learners)
     }
 
-    /// The others of them.
+    /// The group without this replica.
     fn others(&self) -> impl Iterator<Item = u32> + Clone + use<C, S, R> {
         let me = Members::default().with(self.me);
         self.group().without(me).iter()
@@ -388,7 +390,7 @@ impl<C, S: StateMachine<C>, R> Raft<C, S, R> {
         self.durable.term
     }
 
-    /// Candidate it voted for in that term.
+    /// The candidate that this replica voted for in the current term.
     pub fn voted_for(&self) -> Option<u32> {
         self.durable.voted_for
     }

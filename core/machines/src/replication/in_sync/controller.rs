@@ -1,15 +1,15 @@
-//! Controller: asks all replicas whether they are there, keeps who is in sync, and lets one of these lead when the leader is silent.
+//! The controller: failure detection and leader election.
 
 use netsplit_base::time::{Instant, Span};
 
 use super::{Election, InSyncSettings, Message, Output, Record, Timer};
 use crate::detection::{FixedTimeout, Silence};
 
-/// State of the controller.
+/// The controller of a replicated log. It pings the replicas, stores the ISR, and elects a new leader when the current one times out.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Controller {
     settings: InSyncSettings,
-    /// Durable: what holds.
+    /// Durable: the current leader and ISR.
     election: Election,
     /// The failure detector of each replica.
     detectors: Vec<FixedTimeout>,
@@ -40,14 +40,14 @@ impl Controller {
         }
     }
 
-    /// The election that holds.
+    /// The current leader and ISR.
     pub fn election(&self) -> Election {
         self.election
     }
 
     /// Tells every replica what holds, after it has replaced a silent leader and removed silent followers from the ISR.
     pub(super) fn ask<T, R>(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
-        // Who has just started has heard of nobody yet, and gives everybody time to answer.
+        // After a start, give every replica a full timeout to respond.
         let detector = FixedTimeout::new(self.settings.timeout, now);
         self.detectors
             .resize(self.settings.replicas as usize, detector);
@@ -84,7 +84,7 @@ impl Controller {
         out.push(Output::Persist(Record::Decided(self.election)));
     }
 
-    /// The first of those that are in sync and answer leads. If none does, the log waits for one, or for none of them.
+    /// Elects the first live replica in the ISR. If there is none, an unclean election takes any live replica.
     fn replace_leader<T, R>(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
         let in_sync = self.election.in_sync & !(1 << self.election.leader);
         let mut present = (0..self.settings.replicas).filter(|one| self.is_present(now, *one));
@@ -97,7 +97,7 @@ impl Controller {
         }
     }
 
-    /// A new term begins. Nobody hears of it before the disk has it, or a crash could begin the same term twice.
+    /// Starts a new term. It is persisted before it is announced, so that it cannot be reused after a crash.
     fn decide<T, R>(&mut self, leader: u32, in_sync: u32, out: &mut Vec<Output<T, R>>) {
         self.election = Election {
             term: self.election.term + 1,

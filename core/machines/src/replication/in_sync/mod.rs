@@ -38,14 +38,15 @@ use netsplit_base::machine;
 use netsplit_base::time::{Instant, Span};
 pub use replica::Replica;
 
-/// Copies that an entry must have before it is confirmed.
+/// The replication that an entry needs before it is acknowledged, like Kafka's `acks`.
+#[doc(alias = "acks")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Acknowledge {
-    /// None: it is confirmed as it comes.
+    /// Acknowledge on receipt (`acks=0`).
     None,
-    /// One, on the disk of the leader.
+    /// Acknowledge once the entry is on the leader's disk (`acks=1`).
     Leader,
-    /// One on the disk of every replica that is in sync, if these are enough.
+    /// Acknowledge once the entry is on the disk of every in-sync replica (`acks=all`).
     All,
 }
 
@@ -54,34 +55,36 @@ pub enum Acknowledge {
 pub struct InSyncSettings {
     /// Replicas, the leader included.
     pub replicas: u32,
-    /// Copies of an entry before it is confirmed.
+    /// When an entry is acknowledged.
     pub acknowledge: Acknowledge,
-    /// Replicas that must be in sync for an entry to be taken, if all of them are to have it.
+    /// Minimum ISR size for accepting entries under [`Acknowledge::All`].
+    #[doc(alias = "min.insync.replicas")]
     pub minimum: u32,
-    /// Any replica may lead if nobody in sync can.
+    /// Allows unclean leader election: an out-of-sync replica may lead if no in-sync replica is up.
     pub unclean: bool,
-    /// Time that a replica may be behind before it is out of sync. It is checked every half of it.
+    /// How long a follower may lag before it is removed from the ISR. Checked every `lag / 2`.
     pub lag: Span,
-    /// Time between two questions of the controller, and between two messages of a leader that has nothing to send.
+    /// Interval between controller pings, and between an idle leader's heartbeats.
     pub heartbeat: Span,
     /// Time that a replica may be silent before it leaves the ISR and, if it leads, is replaced.
     pub timeout: Span,
 }
 
-/// A decision of the controller.
+/// The leader and the in-sync replica set (ISR), as decided by the controller.
+#[doc(alias = "LeaderAndIsr")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Election {
-    /// The term, from 1.
+    /// The term (leader epoch), starting at 1.
     pub term: u64,
-    /// Number of the decisions in this term before it.
+    /// Number of ISR changes in this term.
     pub version: u32,
     /// The replica that leads.
     pub leader: u32,
-    /// Replicas that are in sync, a bit each.
+    /// The ISR, as a bit mask of replica indices.
     pub in_sync: u32,
 }
 
-/// Record on the disk of a process. `R` is what the log is for.
+/// A persisted record. `R` is the payload of a log entry.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Record<R> {
     /// An entry at the end of the log.
@@ -95,31 +98,31 @@ pub enum Record<R> {
 /// Message between processes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message<R> {
-    /// From the controller: this holds, and are you there?
+    /// The controller's liveness probe, which also announces the leader and ISR.
     Ping(Election),
-    /// To the controller: I am.
+    /// A replica's response to `Ping`.
     Pong,
-    /// From the leader to the controller: these are in sync.
+    /// The leader's request to the controller to change the ISR.
     Alter(Election),
-    /// From a leader: what follows an entry of its log.
+    /// Log entries from the leader, or a heartbeat if there are none.
     Entries {
-        /// Its term.
+        /// The leader's term.
         term: u64,
-        /// The last entry that it had when it began to lead; all later ones are of its term.
+        /// The leader's last index when it was elected. All later entries belong to its term.
         start: u64,
-        /// The entry before.
+        /// The position preceding `entries`.
         after: Position,
         /// The entries that follow.
         entries: Vec<Entry<R>>,
     },
-    /// To a leader: the log is the same as yours and on disk up to here.
+    /// A follower's acknowledgement: its log matches the leader's and is durable up to `index`.
     Stored {
         /// The term.
         term: u64,
         /// The last index.
         index: u64,
     },
-    /// To a leader: the log is another one before what you sent, or your term is over.
+    /// A follower's rejection: its log does not match at `after`, or the leader's term is stale.
     Differs {
         /// The term.
         term: u64,
@@ -131,27 +134,27 @@ pub enum Message<R> {
 /// Timer of a process.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// The controller asks again.
+    /// The controller's next ping is due.
     Ask,
-    /// A leader sends again what was not acknowledged.
+    /// The leader retransmits unacknowledged entries.
     Repeat,
-    /// A leader looks who is behind.
+    /// The leader checks for lagging followers.
     Check,
 }
 
 /// Input of a process. `T` identifies a request.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Input<T, R> {
-    /// Something is to be appended.
+    /// Appends an entry.
     Append {
-        /// The request that waits for it, if one does.
+        /// The request to acknowledge, if any.
         request: Option<T>,
-        /// Its content.
+        /// The payload.
         what: R,
     },
-    /// Somebody has had something appended before, and wants to know when all that there is has enough copies.
+    /// Requests an acknowledgement of the current log without appending, for example for a duplicate of an earlier append.
     Confirm {
-        /// The request that waits.
+        /// The request to acknowledge.
         request: T,
     },
     /// A message arrives.
@@ -170,36 +173,40 @@ pub enum Input<T, R> {
     },
 }
 
-/// Answer to who wants something appended.
+/// The response to an append.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Reply {
-    /// It is in the log, with as many copies as were asked for.
+    /// The entry was appended and meets the [`Acknowledge`] level.
     Kept,
-    /// Too few replicas are in sync. It may be in the log if they became fewer on the way.
+    /// The ISR is below its minimum size. The entry may still be in the log if the ISR shrank after the append.
+    #[doc(alias = "NotEnoughReplicas")]
     TooFew,
     /// Another replica leads; nothing was done.
     NotLeader {
         /// The leader, as far as is known.
         hint: Option<u32>,
     },
-    /// The leader was replaced on the way: it may be in the log or not.
+    /// The leader was replaced while the request was pending, so the outcome is unknown.
     Deposed,
 }
 
 /// Output of a process.
 pub type Output<T, R> = machine::Output<Message<R>, Record<R>, Timer, T, Reply>;
 
-/// Process of a log: a replica, or the controller, whose number follows on theirs.
+/// A process of a Kafka-style replicated log. Indices `0..replicas` are replicas, and the next index is the controller.
+///
+/// The [module documentation](self) describes the protocol.
+#[doc(alias = "ISR")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum InSync<T, R> {
     /// Keeps the log.
     Replica(Box<Replica<T, R>>),
-    /// Decides who leads.
+    /// Elects the leader and stores the ISR.
     Controller(Controller),
 }
 
 impl<T: Clone, R: Copy> InSync<T, R> {
-    /// State of process `me` at its start, from the records of its disk.
+    /// Starts process `me` from its persisted records.
     pub fn recover(
         settings: InSyncSettings,
         me: u32,

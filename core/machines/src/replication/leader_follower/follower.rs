@@ -1,4 +1,4 @@
-//! Replica: follows the leader, until it is appointed itself.
+//! A replica's input handling and its follower role.
 
 use std::ops::Range;
 
@@ -11,7 +11,7 @@ use super::{
     Entry, Input, LeaderFollowerSettings, Message, Output, Position, Record, Request, Timer,
 };
 
-/// State of a replica.
+/// A replica of a leader-follower store, in either role.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Replica<T> {
     pub(super) settings: LeaderFollowerSettings,
@@ -24,13 +24,13 @@ pub struct Replica<T> {
     /// The leader of that term, as far as it knows.
     pub(super) leader: Option<u32>,
     pub(super) role: Role<T>,
-    /// Replicas that the monitor hears of, a bit each.
+    /// Bit mask of the replicas that the monitor can reach.
     pub(super) present: u32,
     /// End of its lease, if leaders are fenced.
     lease: Instant,
-    /// The last index up to which its log is known to be that of the leader.
+    /// The last index known to match the leader's log.
     pub(super) matched: u64,
-    /// Volatile: what it knows as a follower, for the sake of reads.
+    /// Volatile: state for follower reads.
     pub(super) follows: Follows<T>,
     /// The last index that it may apply as a follower.
     pub(super) apply_limit: u64,
@@ -42,13 +42,13 @@ pub struct Replica<T> {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) enum Role<T> {
     Follower,
-    /// It will lead as soon as its disk has that record.
+    /// Promoted: becomes leader once the record with this sequence number is durable.
     Appointed(u64),
     Leader(Leader<T>),
 }
 
 impl<T: Clone> Replica<T> {
-    /// A replica that led before a crash does not lead after it: what it had sent may be more than its disk has.
+    /// Always restarts as a follower, because a former leader may have sent entries that never reached its own disk.
     pub(super) fn recover(settings: LeaderFollowerSettings, me: u32, log: &[Record]) -> Self {
         let mut recovered = Log::default();
         recovered.recover(log);
@@ -129,7 +129,7 @@ impl<T: Clone> Replica<T> {
                     self.set_present(present);
                     self.lease = heard.unwrap_or(now) + self.settings.timeout;
                     self.hear_of_leader(term, leader, out);
-                    // Whom it waited for may be gone.
+                    // A follower that held up acknowledgements may have become unreachable.
                     self.confirm(out);
                 }
                 self.answer_monitor(now, from, out);
@@ -199,7 +199,7 @@ impl<T: Clone> Replica<T> {
         self.leader = leader.filter(|leader| *leader != self.me);
     }
 
-    /// Takes what a leader sends, if the log is the same up to there.
+    /// Appends the leader's entries if the logs match at `after`.
     fn take_entries(
         &mut self,
         from: u32,
@@ -213,7 +213,7 @@ impl<T: Clone> Replica<T> {
         }
         if term == self.term {
             self.leader = Some(from);
-            // Whatever came from earlier leaders beyond this point, the new one did not have when it began.
+            // Entries of earlier terms beyond `start` are not in the new leader's log.
             if self.log.at(start + 1).term < term {
                 self.drop_after(start, out);
             }
@@ -240,7 +240,7 @@ impl<T: Clone> Replica<T> {
             out.push(Output::Persist(self.log.append(*entry)));
         }
         self.matched = self.matched.max(before + entries.len() as u64);
-        // What is on its way to the disk is acknowledged when it is there.
+        // Unsynced entries are acknowledged once they are durable.
         if self.log.durable() >= self.matched {
             self.acknowledge(out);
         }
@@ -259,7 +259,7 @@ impl<T: Clone> Replica<T> {
         }
     }
 
-    /// Carries out what the disk has of the leader's log, and tells the leader.
+    /// Applies the durable entries and acknowledges them to the leader.
     fn acknowledge(&mut self, out: &mut Vec<Output<T>>) {
         let mut index = self.log.durable().min(self.matched);
         self.carry_out();
@@ -297,12 +297,12 @@ impl<T: Clone> Replica<T> {
         }
     }
 
-    /// True if it leads.
+    /// True if this replica is the leader.
     pub fn leads(&self) -> bool {
         matches!(self.role, Role::Leader(_))
     }
 
-    /// The latest term that it has heard of.
+    /// The latest term known to this replica.
     pub fn term(&self) -> u64 {
         self.term
     }
@@ -312,17 +312,17 @@ impl<T: Clone> Replica<T> {
         self.log.entries()
     }
 
-    /// The last index that it has carried out.
+    /// The last applied index.
     pub fn applied(&self) -> u64 {
         self.log.applied()
     }
 
-    /// Keys that have a value.
+    /// Number of keys that have a value.
     pub fn keys(&self) -> u64 {
         self.log.keys()
     }
 
-    /// Value of a key, as far as the log is carried out.
+    /// The value of a key as of the last applied entry.
     pub fn value(&self, key: u32) -> Option<u32> {
         self.log.value(key)
     }

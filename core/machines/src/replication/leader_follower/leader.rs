@@ -1,4 +1,4 @@
-//! Leader: takes writes, sends its log to the followers, and confirms what enough of them have on disk.
+//! Leader: accepts writes, ships its log, and acknowledges writes once enough followers have persisted them.
 
 use std::collections::VecDeque;
 
@@ -8,22 +8,22 @@ use super::follower::{Replica, Role};
 
 use super::{Acknowledge, Answer, Entry, Message, Output, Position, Reads, Reply, Request, Timer};
 
-/// The most entries of one message.
+/// Maximum number of entries per message.
 const BATCH: usize = 64;
 
-/// Entries that may be on their way to a follower before it has acknowledged any.
+/// Maximum number of unacknowledged entries per follower.
 const WINDOW: u64 = 1024;
 
 /// State of a replica that leads.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Leader<T> {
-    /// The last entry that it had when it was appointed.
+    /// The last log index when this replica was promoted.
     start: u64,
     /// The last index that may be sent.
     released: u64,
-    /// The later ones, each with the time from which it may be sent.
+    /// Entries delayed by `lag`, as release time and index.
     held: VecDeque<(Instant, u64)>,
-    /// By number of the replica; its own is not used.
+    /// Progress by replica index. The leader's own slot is unused.
     followers: Vec<Progress>,
     /// The last index that enough replicas have.
     confirmed: u64,
@@ -31,14 +31,14 @@ pub(super) struct Leader<T> {
     waiting: VecDeque<(u64, T, Answer)>,
 }
 
-/// How far a follower is.
+/// Replication progress of a follower.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct Progress {
     /// The last index that was sent to it.
     sent: u64,
     /// The last index that it has on disk; `None` until it has answered.
     stored: Option<u64>,
-    /// True if it has acknowledged something since the last repetition.
+    /// True if the follower has advanced since the last retransmission timer.
     moved: bool,
     /// True once all entries that it missed have been sent. Under steady load it catches up only if writes then wait for it.
     is_streaming: bool,
@@ -47,7 +47,7 @@ struct Progress {
 }
 
 impl<T> Leader<T> {
-    /// Answers everybody who waits: nobody knows what will become of their writes.
+    /// Fails all pending requests with `Deposed`, since their outcome is unknown.
     pub(super) fn depose(self, out: &mut Vec<Output<T>>) {
         let replies = self.waiting.into_iter().map(|(_, request, _)| {
             let answer = Answer::new(Reply::Deposed);
@@ -56,12 +56,12 @@ impl<T> Leader<T> {
         out.extend(replies);
     }
 
-    /// The last index that reads may show: all that was ever confirmed is up to there.
+    /// The last index visible to reads, including entries inherited from earlier leaders.
     pub(super) fn shown(&self) -> u64 {
         self.confirmed.max(self.start)
     }
 
-    /// A follower may answer reads until then.
+    /// Extends a follower's permission to serve reads to `until`.
     pub(super) fn lets_read(&mut self, follower: u32, until: Instant) {
         let own = &mut self.followers[follower as usize].reads_until;
         *own = Some(until).max(*own);
@@ -89,11 +89,11 @@ impl<T> Leader<T> {
 }
 
 impl<T: Clone> Replica<T> {
-    /// Begins to lead: the followers are asked how far their logs are the same.
+    /// Becomes leader, and probes each follower for its match index.
     pub(super) fn lead(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         let start = self.log.last().index;
         if self.settings.shows_only_confirmed() {
-            // News of the last confirmations may not have come. Reads wait until all of it is confirmed anew.
+            // The old leader may have confirmed more than it announced. Reads wait until the whole log is confirmed again.
             self.log.apply(start);
         }
         let progress = |replica| Progress {
@@ -116,7 +116,7 @@ impl<T: Clone> Replica<T> {
         self.confirm(out);
     }
 
-    /// The last entry is confirmed.
+    /// The reply that acknowledges the last entry.
     fn written(&self) -> Answer {
         let carries = matches!(self.settings.reads, Reads::OwnWrites | Reads::Causal);
         let seen = if carries { self.log.last().index } else { 0 };
@@ -137,7 +137,7 @@ impl<T: Clone> Replica<T> {
         out: &mut Vec<Output<T>>,
     ) {
         let (key, expected, value) = match what {
-            // The disk of a follower may have been faster: the client has seen there what is still on its way to the own one.
+            // The client may have read an entry on a faster follower before the leader's own disk has it.
             Request::Read { key, seen } if self.is_on_its_way(seen) => {
                 let answer = self.value_to_be(key);
                 return self.wait(request, answer, out);
@@ -158,7 +158,7 @@ impl<T: Clone> Replica<T> {
         }
         let term = self.term;
         let entry = Entry { term, key, value };
-        // On its way to the followers while the own disk writes: a leader that crashes in between does not lead again.
+        // Replicate in parallel with the disk write. This is safe because a crashed leader restarts as a follower.
         let record = self.log.append(entry);
         self.hold(now, out);
         out.push(Output::Persist(record));
@@ -170,7 +170,7 @@ impl<T: Clone> Replica<T> {
         self.log.applied() < index && index <= self.log.last().index
     }
 
-    /// Holds the last entry back for as long as entries wait, or sends it at once.
+    /// Delays replication of the last entry by `lag`.
     fn hold(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         let (lag, last) = (self.settings.lag, self.log.last().index);
         let Role::Leader(led) = &mut self.role else {
@@ -184,7 +184,7 @@ impl<T: Clone> Replica<T> {
         }
     }
 
-    /// Sends what has waited long enough.
+    /// Sends the entries whose delay has elapsed.
     pub(super) fn release(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         let Role::Leader(led) = &mut self.role else {
             return;
@@ -214,7 +214,7 @@ impl<T: Clone> Replica<T> {
         }
     }
 
-    /// Answers when all that is in the log now is confirmed.
+    /// Replies once every entry currently in the log is confirmed.
     fn wait(&mut self, request: T, answer: Answer, out: &mut Vec<Output<T>>) {
         let last = self.log.last().index;
         if let Role::Leader(led) = &mut self.role {
@@ -245,7 +245,7 @@ impl<T: Clone> Replica<T> {
         out.push(Output::Send { to, message });
     }
 
-    /// Repeats what was sent and not acknowledged. A follower that has not answered at all is asked how far its log is the same.
+    /// Retransmits unacknowledged entries, and probes followers whose match index is unknown.
     pub(super) fn repeat(&mut self, out: &mut Vec<Output<T>>) {
         for to in self.others() {
             let Role::Leader(led) = &mut self.role else {
@@ -278,7 +278,7 @@ impl<T: Clone> Replica<T> {
         }
     }
 
-    /// Followers that have not asked for a whole bound answer no reads any more, and hold up no writes.
+    /// Expires the read permission of followers that sent no inquiry within `bound`, so that they no longer block writes.
     pub(super) fn forget_readers(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         if let Role::Leader(led) = &mut self.role
             && self.settings.versions.is_some()
@@ -290,7 +290,7 @@ impl<T: Clone> Replica<T> {
         }
     }
 
-    /// Asks a follower whether its log is the same up to what was sent last.
+    /// Probes whether a follower's log matches at the last index sent.
     fn probe(&self, to: u32, out: &mut Vec<Output<T>>) {
         if let Role::Leader(led) = &self.role {
             let message = Message::Entries {
@@ -303,7 +303,7 @@ impl<T: Clone> Replica<T> {
         }
     }
 
-    /// A follower has everything up to an index on disk.
+    /// Records that a follower has persisted the log up to `index`.
     pub(super) fn stored(&mut self, from: u32, index: u64, out: &mut Vec<Output<T>>) {
         let Role::Leader(led) = &mut self.role else {
             return;
@@ -319,7 +319,7 @@ impl<T: Clone> Replica<T> {
         self.feed(from, out);
     }
 
-    /// The log of a follower is another one: it goes on from the last entry that both can have.
+    /// Handles a log mismatch by rewinding to the last entry that may match.
     pub(super) fn differs(&mut self, from: u32, last: Position, out: &mut Vec<Output<T>>) {
         let common = last.index.min(self.log.up_to_term(last.term));
         if let Role::Leader(led) = &mut self.role {

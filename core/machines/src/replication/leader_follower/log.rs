@@ -1,4 +1,4 @@
-//! The log of a replica: entries with the terms of the leaders that made them, what of it is on disk, and what is carried out.
+//! A replica's log, and how much of it is durable and applied.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -15,7 +15,7 @@ pub struct Entry {
     pub value: u32,
 }
 
-/// Place of an entry, which says what all entries up to it are.
+/// The term and index of an entry. Two logs that contain the same position are identical up to it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Position {
     /// The term of the entry; 0 where there is none.
@@ -32,13 +32,13 @@ pub(super) struct Log {
     durable: u64,
     /// Volatile: records since the process started.
     records: u64,
-    /// Volatile: for each record that is not on disk yet, how many there are up to it and where the log ends then.
+    /// Volatile: the sequence number of each unsynced record, and the last log index that it makes durable.
     writing: VecDeque<(u64, u64)>,
     /// Volatile: values of the keys, from the entries up to `applied`, each with the index of its entry.
     table: BTreeMap<u32, (u32, u64)>,
-    /// Volatile: the last index that is carried out.
+    /// Volatile: the last applied index.
     applied: u64,
-    /// Volatile: the last entry of each key among those that are not carried out.
+    /// Volatile: the index of each key's last unapplied entry.
     ahead: BTreeMap<u32, u64>,
     /// Volatile: for each applied entry, the index of the entry that it overwrote; 0 if none.
     undo: Vec<u64>,
@@ -143,7 +143,7 @@ impl Log {
         }
     }
 
-    /// Carries out the entries up to an index.
+    /// Applies the entries up to index `to`.
     pub(super) fn apply(&mut self, to: u64) {
         let to = to.min(self.last().index);
         while self.applied < to {
@@ -157,18 +157,18 @@ impl Log {
         }
     }
 
-    /// Value of a key, as far as it is carried out.
+    /// The value of a key as of the last applied entry.
     pub(super) fn value(&self, key: u32) -> Option<u32> {
         self.version(key).0
     }
 
-    /// The same, and the index of the entry that wrote it; 0 if none did.
+    /// The applied value of a key, and the index that wrote it, or 0.
     pub(super) fn version(&self, key: u32) -> (Option<u32>, u64) {
         let found = self.table.get(&key);
         found.map_or((None, 0), |(value, index)| (Some(*value), *index))
     }
 
-    /// Value that a key will have when all is carried out, and the index up to which that takes.
+    /// The value of a key including unapplied entries, and the index of the unapplied entry that wrote it, or 0.
     pub(super) fn newest(&self, key: u32) -> (Option<u32>, u64) {
         match self.ahead.get(&key) {
             Some(index) => (Some(self.entries[*index as usize - 1].value), *index),
@@ -181,7 +181,7 @@ impl Log {
         self.at(self.entries.len() as u64)
     }
 
-    /// The entry at an index that the log has, or the place before the first.
+    /// The position at `index`, or the zero position if there is no such entry.
     pub(super) fn at(&self, index: u64) -> Position {
         let entry = self.entries.get((index as usize).wrapping_sub(1));
         entry.map_or_else(Position::default, |entry| Position {
@@ -190,7 +190,7 @@ impl Log {
         })
     }
 
-    /// The entries after an index, up to so many.
+    /// Up to `most` entries after `index`.
     pub(super) fn after(&self, index: u64, most: usize) -> &[Entry] {
         let rest = &self.entries[index as usize..];
         &rest[..rest.len().min(most)]

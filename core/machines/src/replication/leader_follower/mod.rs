@@ -53,25 +53,25 @@ use netsplit_base::time::{Instant, Span};
 pub enum Acknowledge {
     /// The leader.
     Async,
-    /// The leader and one follower, if the monitor hears of any.
+    /// The leader and one follower, if the monitor can reach any.
     SemiSync,
-    /// The leader and all followers that the monitor hears of.
+    /// The leader and every follower that the monitor can reach.
     Sync,
 }
 
-/// Reads that followers answer, too. All others are for the leader.
+/// The consistency of follower reads. A follower redirects the reads that it cannot serve to the leader.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Reads {
-    /// None.
+    /// Only the leader serves reads.
     Leader,
-    /// All, with what they have.
+    /// Eventual consistency: followers serve every read from local state.
     Any,
-    /// Those whose client has written nothing that they lack.
+    /// Read-your-writes: a follower serves a read once it has applied the client's writes.
     OwnWrites,
-    /// Those whose client has neither written nor read anything that they lack. So it sees no effect before its cause: what a
-    /// writer had seen comes earlier in the log. Unless writes are confirmed by the leader alone, they show only confirmed ones.
+    /// Causal consistency: a follower serves a read once it has applied everything that the client wrote or read. Unless replication is
+    /// asynchronous, only acknowledged writes are visible.
     Causal,
-    /// All, as long as they know that they are no further behind than a bound.
+    /// Bounded staleness: a follower serves reads while its lag is known to be within [`LeaderFollowerSettings::bound`].
     Bounded,
 }
 
@@ -84,19 +84,19 @@ pub struct LeaderFollowerSettings {
     pub acknowledge: Acknowledge,
     /// Time that an entry waits at the leader before it is sent to the followers. Default: none.
     pub lag: Span,
-    /// Reads that followers answer. Default: none.
+    /// The consistency of follower reads. Default: only the leader serves reads.
     pub reads: Reads,
-    /// Time that a follower waits for what a client has seen, before it refers to the leader. Default: none.
+    /// How long a follower waits to catch up with a client's session before it redirects the read. Default: zero.
     pub wait: Span,
-    /// Time that followers may be behind, with [`Reads::Bounded`]. Default: 500 ms.
+    /// Maximum staleness under [`Reads::Bounded`]. Default: 500 ms.
     pub bound: Span,
-    /// Confirmed writes that such followers may lack. Default: any number.
+    /// Maximum number of acknowledged writes that a follower serving bounded reads may be missing. Default: unlimited.
     pub versions: Option<u32>,
-    /// Time between two questions of the monitor, and after which a leader repeats what was not acknowledged. Default: 200 ms.
+    /// Interval between monitor pings, and between the leader's retransmissions. Default: 200 ms.
     pub heartbeat: Span,
     /// Time that the leader may be silent before another is appointed. Default: 2 s.
     pub timeout: Span,
-    /// A leader stops by itself when the monitor has not answered it for as long. Default: no.
+    /// Makes a leader step down when it has had no contact with the monitor for `timeout`. Default: no.
     pub fencing: bool,
 }
 
@@ -128,7 +128,7 @@ impl LeaderFollowerSettings {
 /// Record on the disk of a process.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Record {
-    /// A replica leads from now on, in that term; of the monitor: it was appointed.
+    /// A replica was promoted to leader. Both the monitor and that replica persist this record.
     Appointed {
         /// The term.
         term: u64,
@@ -153,12 +153,12 @@ pub enum Message {
         term: u64,
         /// The leader of that term.
         leader: u32,
-        /// A bit for each replica that the monitor hears of.
+        /// Bit mask of the replicas that the monitor can reach.
         present: u32,
-        /// The time in the last answer that came from the receiver.
+        /// Echoes the time in the receiver's last `Pong`. A leader's lease starts at this time.
         heard: Option<Instant>,
     },
-    /// To the monitor.
+    /// A replica's response to `Ping`.
     Pong {
         /// The term that the replica knows.
         term: u64,
@@ -169,50 +169,50 @@ pub enum Message {
         /// Its local time.
         at: Instant,
     },
-    /// From a leader: what follows an entry of its log.
+    /// Log entries from the leader, or a probe if there are none.
     Entries {
-        /// Its term.
+        /// The leader's term.
         term: u64,
-        /// The last entry that it had when it was appointed; all later ones are of its term.
+        /// The leader's last index when it was promoted. All later entries belong to its term.
         start: u64,
-        /// The entry before.
+        /// The position preceding `entries`.
         after: Position,
         /// The entries that follow.
         entries: Vec<Entry>,
     },
-    /// To a leader: the log is the same as yours and on disk up to here.
+    /// A follower's acknowledgement: its log matches the leader's and is durable up to `index`.
     Stored {
         /// The term.
         term: u64,
         /// The last index.
         index: u64,
     },
-    /// To a leader: the log is another one before what you sent, and ends here.
+    /// A follower's rejection: its log does not match at `after`, or the leader's term is stale.
     Differs {
         /// The term.
         term: u64,
         /// The last entry.
         last: Position,
     },
-    /// To a leader: how far are you?
+    /// A follower's request for the leader's log position, used to bound staleness.
     Inquiry {
-        /// Local time of who asks.
+        /// The follower's local time.
         at: Instant,
     },
-    /// The answer: all that is confirmed is up to here.
+    /// The leader's response to `Inquiry`.
     Latest {
         /// The term.
         term: u64,
-        /// The time in the question.
+        /// Echoes the time in the `Inquiry`.
         at: Instant,
-        /// The last such entry.
+        /// A position at or after every acknowledged write in the leader's log.
         last: Position,
     },
-    /// From a leader: enough replicas have the log up to here, so causal reads may show it.
+    /// Announces the leader's commit position, up to which entries are visible to causal reads.
     Confirmed {
         /// The term.
         term: u64,
-        /// The last such entry.
+        /// The last acknowledged entry.
         last: Position,
     },
 }
@@ -224,7 +224,7 @@ pub enum Request {
     Read {
         /// The key.
         key: u32,
-        /// The last index that the client has seen, as far as it says; 0 if it does not.
+        /// The session token: the highest index that the client has observed, or 0.
         seen: u64,
     },
     /// Writes a key.
@@ -248,13 +248,13 @@ pub enum Request {
 /// Timer of a process.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// The monitor asks again.
+    /// The monitor's next ping is due.
     Ask,
-    /// A leader repeats what was not acknowledged.
+    /// The leader retransmits unacknowledged entries.
     Repeat,
-    /// An entry of a leader has waited long enough, and is sent.
+    /// The replication delay (`lag`) of an entry has elapsed.
     Release,
-    /// A read of a follower has waited long enough, and is for the leader.
+    /// A follower read has timed out and is redirected to the leader.
     Refer,
 }
 
@@ -263,7 +263,7 @@ pub enum Timer {
 pub enum Input<T> {
     /// A request arrives.
     Request {
-        /// Identifies it.
+        /// The request identifier.
         request: T,
         /// The operation.
         what: Request,
@@ -291,28 +291,28 @@ pub enum Reply {
     Value(Option<u32>),
     /// The write is confirmed.
     Written,
-    /// The key has another value than the expected one, and nothing was written.
+    /// The compare-and-set failed, because the key's value differs from the expected one.
     Other,
     /// Another replica leads; nothing was done.
     NotLeader {
         /// The leader, as far as is known.
         hint: Option<u32>,
     },
-    /// The leader was replaced on the way: a write may be there or not.
+    /// The leader was replaced while the request was pending, so the outcome of a write is unknown.
     Deposed,
 }
 
-/// A reply, and what the client is to bring along with later reads.
+/// A reply with a session token for the client's later reads.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Answer {
     /// The reply.
     pub reply: Reply,
-    /// The index that later reads must not fall behind; 0 if it does not matter.
+    /// The session token: the index that a replica must have applied to serve later reads, or 0.
     pub seen: u64,
 }
 
 impl Answer {
-    /// A reply that promises nothing for later.
+    /// A reply without a session token.
     fn new(reply: Reply) -> Self {
         Self { reply, seen: 0 }
     }
@@ -321,7 +321,10 @@ impl Answer {
 /// Output of a process.
 pub type Output<T> = machine::Output<Message, Record, Timer, T, Answer>;
 
-/// Process of a store: a replica, or the monitor, whose number follows on theirs.
+/// A process of a leader-follower store. Indices `0..replicas` are replicas, and the next index is the failover monitor.
+///
+/// The [module documentation](self) describes the protocol.
+#[doc(alias = "primary-backup")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum LeaderFollower<T> {
     /// Keeps the data.
@@ -331,7 +334,7 @@ pub enum LeaderFollower<T> {
 }
 
 impl<T: Clone> LeaderFollower<T> {
-    /// State of process `me` at its start, from the records of its disk.
+    /// Starts process `me` from its persisted records.
     pub fn recover(
         settings: LeaderFollowerSettings,
         me: u32,

@@ -10,13 +10,13 @@ use netsplit_base::time::{Instant, Span};
 use super::{Acknowledge, Entry, LeaderFollowerSettings, Message, Output, Position, Record, Timer};
 use crate::detection::{FixedTimeout, Silence};
 
-/// State of the monitor.
+/// The failover monitor. It pings the replicas, and promotes the most up-to-date one when the leader times out or steps down.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Monitor {
     settings: LeaderFollowerSettings,
     /// Durable: the present term.
     term: u64,
-    /// Durable: who was appointed for it.
+    /// Durable: the leader of that term.
     leader: u32,
     /// Durable: the in-sync replicas, a bit each; 0 unless replication is synchronous.
     in_sync: u32,
@@ -42,7 +42,7 @@ struct Heard {
 }
 
 impl Heard {
-    /// Nothing was heard of it before that moment.
+    /// The state before a replica's first response. Its timeout starts at `at`.
     fn at(at: Instant, timeout: Span) -> Self {
         Self {
             detector: FixedTimeout::new(timeout, at),
@@ -79,9 +79,9 @@ impl Monitor {
         }
     }
 
-    /// Asks every replica, after it has replaced a leader that does not lead.
+    /// Replaces a failed leader, then pings every replica.
     pub(super) fn ask<T>(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
-        // Who has just started has heard of nobody yet, and gives everybody time to answer.
+        // After a start, give every replica a full timeout to respond.
         let unheard = || Heard::at(now, self.settings.timeout);
         self.replicas
             .resize_with(self.settings.replicas as usize, unheard);
@@ -226,7 +226,7 @@ impl Monitor {
             .max_by_key(|one| (self.replicas[*one as usize].last, Reverse(*one)))
     }
 
-    /// A new term begins. Nobody hears of it before the disk has it, or a crash could begin the same term twice.
+    /// Starts a new term. It is persisted before it is announced, so that it cannot be reused after a crash.
     fn appoint<T>(&mut self, leader: u32, out: &mut Vec<Output<T>>) {
         self.term += 1;
         self.leader = leader;

@@ -1,12 +1,12 @@
-//! Serializable snapshots: who has read what others overwrote, among transactions that ran at once.
+//! Serializable snapshot isolation (SSI): tracks read-write dependencies between concurrent transactions.
 //!
 //! ```text
 //! T1 reads a, T2 writes a     T1 -rw-> T2     T1 did not see T2, so it comes before
-//! T2 reads b, T3 writes b     T2 -rw-> T3     a pivot: if T3 committed first, this may be part of a circle
+//! T2 reads b, T3 writes b     T2 -rw-> T3     a pivot: if T3 committed first, this may be part of a cycle
 //! ```
 //!
-//! Snapshots leave only circles with two such dependencies in a row, the last of which leads to the first that committed. So
-//! the last of T1 and T2 to commit is aborted. Nobody waits for anybody; some are aborted for nothing.
+//! Under snapshot isolation, every dependency cycle has two consecutive rw edges, and the second leads to the transaction that committed
+//! first. Whichever of T1 and T2 commits last is therefore aborted. The check never blocks, but has false positives.
 //!
 //! Source: Cahill, Röhm and Fekete 2008, "Serializable isolation for snapshot databases", section 3.
 
@@ -19,13 +19,13 @@ pub(super) const PENDING: u32 = u32::MAX;
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(super) struct Certifier(BTreeMap<u32, Vec<Trace>>);
 
-/// Trace of a committed transaction at an item.
+/// A committed or prepared transaction's access to an item.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Trace {
-    /// The last transaction that had begun when it committed: those up to that one ran at once with it.
+    /// The last transaction that began before this one committed. Open transactions up to that number are concurrent with it.
     until: u32,
     wrote: bool,
-    /// It had read something that another one had overwritten by then.
+    /// True if the transaction has an outgoing rw dependency: a concurrent transaction overwrote an item that it read.
     missed: bool,
     /// The transaction, while it is prepared or its commit is not yet durable.
     prepared: Option<u32>,
@@ -41,8 +41,8 @@ pub(super) struct Candidate<'a> {
 }
 
 impl Certifier {
-    /// Notes what a transaction did, and returns true; or false if it may close a circle. `begun` is the last transaction that has
-    /// begun, `oldest` the first that is still open.
+    /// Records the transaction's accesses and returns true, unless it may close a cycle. `begun` is the newest transaction, and `oldest`
+    /// the oldest open one.
     pub(super) fn passes(&mut self, candidate: Candidate<'_>, begun: u32, oldest: u32) -> bool {
         let Candidate {
             transaction,

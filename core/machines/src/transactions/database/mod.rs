@@ -33,40 +33,40 @@ use super::locks::{Locks, Mode, Taken};
 use certifier::{Candidate, Certifier, PENDING};
 use versions::Versions;
 
-/// How far transactions are kept from noticing each other.
+/// A transaction isolation level.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Isolation {
-    /// A read sees what was committed last.
+    /// Each read sees the latest committed value.
     ReadCommitted,
-    /// All reads see the moment at which the transaction began; of two that write the same, the first updater wins.
+    /// Snapshot isolation: reads see the state at the start of the transaction, and the first updater wins a write conflict.
     Snapshot,
-    /// As if one transaction ran after the other, by two-phase locking.
+    /// Serializable, by two-phase locking (2PL).
     Serializable,
-    /// As if one transaction ran after the other, by snapshots that are watched.
+    /// Serializable snapshot isolation (SSI): snapshot isolation that also aborts transactions that may close a dependency cycle.
     SerializableSnapshot,
 }
 
-/// Why a transaction does not go on.
+/// Why a statement did not complete.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Stop {
-    /// It waits for a lock, and repeats its statement when it has it.
+    /// The transaction is blocked on a lock. Repeat the statement when [`Database::next_woken`] returns the transaction.
     Waits,
-    /// It is over, and nothing of it is left.
+    /// The transaction cannot continue. Roll it back with [`Database::abort`].
     Aborted(Abort),
 }
 
 /// Why a transaction was aborted.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Abort {
-    /// Its requirement does not hold.
+    /// A [`Statement::Require`] condition was false.
     Declined,
-    /// A number does not fit.
+    /// An expression overflowed 64 bits.
     Overflow,
-    /// Somebody else has written the same since it began, or what it has read.
+    /// A serialization failure: a concurrent transaction wrote an item that this one wrote or read.
     Conflict,
-    /// It would have waited for somebody who waits for it.
+    /// The transaction was the victim of a deadlock.
     Deadlock,
-    /// It came under a lock that somebody else has got since.
+    /// The transaction's fencing token is stale, because the lock has a newer holder.
     Outdated,
 }
 
@@ -75,13 +75,13 @@ pub enum Abort {
 pub struct Commit {
     /// Number of the commit; 0 if it wrote nothing.
     pub number: u32,
-    /// Items that it read, and the commits that had written what it read.
+    /// The read set: each item, with the number of the commit that wrote the version read.
     pub reads: Vec<(u32, u32)>,
-    /// Items that it wrote, with their values.
+    /// The write set: each item, with its new value.
     pub writes: Vec<(u32, i64)>,
 }
 
-/// A transaction that is under way.
+/// An open transaction.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 struct Open {
     /// The last commit before it began.
@@ -100,12 +100,13 @@ impl Open {
     }
 }
 
-/// The database.
+/// A multi-version database with item locks. The [module documentation](self) compares its isolation levels.
+#[doc(alias = "MVCC")]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Database {
     isolation: Isolation,
     versions: Versions,
-    /// Commits that wrote something.
+    /// Number of commits with writes.
     commits: u32,
     /// The last commit that other transactions can see.
     visible: u32,
@@ -116,12 +117,12 @@ pub struct Database {
     open: BTreeMap<u32, Open>,
     /// The last transaction that has begun.
     begun: u32,
-    /// Transactions that have a lock now that they waited for.
+    /// Blocked transactions that have been granted their lock.
     woken: VecDeque<u32>,
 }
 
 impl Database {
-    /// The database after the commits of a log, each with what it wrote. `start` has the values of a row at the start.
+    /// Rebuilds the database from a log of committed write sets. `start` holds the initial column values of every row.
     pub fn recover<'a>(
         isolation: Isolation,
         start: Vec<i64>,
@@ -220,7 +221,7 @@ impl Database {
         self.locks.is_deadlocked(transaction)
     }
 
-    /// Writes an item that was prepared.
+    /// Buffers a write to an item that was locked with [`Self::prepare`].
     pub fn write(&mut self, transaction: u32, item: u32, value: i64) {
         let open = self.open.entry(transaction).or_default();
         open.writes.insert(item, value);
@@ -234,10 +235,10 @@ impl Database {
         }
     }
 
-    /// Ends a transaction: all that it wrote is there at once.
+    /// Commits a transaction: makes its writes visible atomically, and releases its locks.
     ///
     /// # Errors
-    /// If it is aborted instead.
+    /// Returns [`Abort::Conflict`] on a serialization failure, and rolls the transaction back.
     pub fn commit(&mut self, transaction: u32) -> Result<Commit, Abort> {
         let commit = self.begin_commit(transaction)?;
         while !self.committing.is_empty() {
@@ -324,7 +325,7 @@ impl Database {
         }
     }
 
-    /// Ends a transaction of which nothing is to be left.
+    /// Rolls a transaction back, and releases its locks.
     pub fn abort(&mut self, transaction: u32) {
         let open = self.open.remove(&transaction);
         if let Some(open) = open.filter(|open| open.is_prepared) {
@@ -333,12 +334,12 @@ impl Database {
         self.woken.extend(self.locks.release(transaction));
     }
 
-    /// The next transaction that has a lock now that it waited for.
+    /// Takes the next blocked transaction that has been granted its lock.
     pub fn next_woken(&mut self) -> Option<u32> {
         self.woken.pop_front()
     }
 
-    /// Transactions that wait for locks.
+    /// Number of transactions blocked on locks.
     pub fn waiting(&self) -> usize {
         self.locks.waiting()
     }

@@ -1,16 +1,16 @@
-//! Prepared transactions: the database's side of two-phase commit, like `PREPARE TRANSACTION` in PostgreSQL.
-//!
-//! A prepared transaction has passed every check, so [`Database::commit`] cannot fail. Until the decision it keeps its locks, and its
-//! writes stay invisible.
+//! Prepared transactions: the database's side of two-phase commit.
 
 use super::certifier::Candidate;
 use super::{Abort, Commit, Database, Isolation, Mode, Open};
 
 impl Database {
-    /// Prepares a transaction whose statements are done. Returns its reads and writes, for the log.
+    /// Prepares a transaction for two-phase commit, like PostgreSQL's `PREPARE TRANSACTION`. Returns its read and write sets for the log.
+    ///
+    /// A prepared transaction has passed every check, so [`Database::commit`] cannot fail. Until the decision it keeps its locks, and its
+    /// writes stay invisible.
     ///
     /// # Errors
-    /// If it is aborted instead.
+    /// Returns [`Abort::Conflict`] on a serialization failure, and rolls the transaction back.
     pub fn vote(&mut self, transaction: u32) -> Result<Commit, Abort> {
         let open = self.open.remove(&transaction).unwrap_or_default();
         if !self.may_commit(transaction, &open, self.begun) {
