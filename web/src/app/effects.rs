@@ -160,8 +160,8 @@ pub(crate) fn use_root(state: &Handle, drawn: bool) {
         let _ = browser::root().set_attribute("data-picture", &run.to_string());
     });
     use_effect_with(state.theme, |theme| theme.show());
-    use_effect_with(state.outline.clone(), |outline| {
-        browser::document().set_title(&format!("{} - Netsplit", outline.title));
+    use_effect_with(state.outline.title.clone(), |title| {
+        browser::document().set_title(&format!("{title} - Netsplit"));
     });
 }
 
