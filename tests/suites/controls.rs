@@ -224,3 +224,19 @@ fn a_choice_shows_the_option_that_was_chosen() {
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
+
+#[test]
+fn none_does_not_fall_back_to_a_default() {
+    let document = Link::open("lab=caching&ttl=none", "").document;
+    let shown = controls(&document, &document);
+    assert!(
+        shown
+            .iter()
+            .any(|own| own.name == "ttl" && own.text == "none")
+    );
+    let written = netsplit_core::params::Field::write(&*document.scenario().unwrap());
+    assert_eq!(
+        written["nodes"]["cache"].get("ttl"),
+        Some(&serde_json::Value::Null)
+    );
+}

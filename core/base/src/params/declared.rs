@@ -108,8 +108,11 @@ pub fn write(declared: &[Declaration], held: &[&dyn Held]) -> Value {
     let mut map = Map::new();
     for (field, held) in declared.iter().zip(held) {
         let value = held.written();
-        // An optional field is left out if it is null; a required field may hold a null of its own.
-        if !value.is_null() || !field.optional {
+        // A null is left out only where its absence reads as null too.
+        if !value.is_null()
+            || !field.optional
+            || field.default.is_some_and(|default| !default().is_null())
+        {
             map.insert(field.name().to_owned(), value);
         }
     }

@@ -326,7 +326,26 @@ pub(super) fn write(
     {
         document.set(missing, group.clone())?;
     }
-    document.set(path, value)
+    let is_none = value.is_null();
+    document.set(path, value)?;
+    if is_none {
+        keep_none(document, path)
+    } else {
+        Ok(())
+    }
+}
+
+/// Writes an explicit `null` for a removed optional parameter that would otherwise return to its default, such as a cache's `ttl`.
+fn keep_none(document: &mut Document, path: &str) -> Result<(), Issue> {
+    let param = document.scenario().ok().and_then(|own| find(&own, path));
+    if let Some(param) = param.filter(|param| param.optional && !param.default.is_null())
+        && let Some((parent, _)) = path.rsplit_once('.')
+        && let Some(Value::Object(mut fields)) = document.get(parent).cloned()
+    {
+        fields.insert(param.name.to_owned(), Value::Null);
+        document.set(parent, fields.into())?;
+    }
+    Ok(())
 }
 
 #[cfg(test)]
