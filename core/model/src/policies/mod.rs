@@ -16,8 +16,8 @@ use netsplit_engine::observer::Observer;
 use netsplit_engine::plan::RouteSettings;
 
 use crate::scenario::Call;
-pub(crate) use connections::{options::PoolOptions, share_behind_dns};
 pub(crate) use bulkhead::InstanceLimits;
+pub(crate) use connections::{options::PoolOptions, share_behind_dns};
 pub(crate) use limiter::UserLimit;
 
 /// Observers of gates.

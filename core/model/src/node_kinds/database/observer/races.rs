@@ -86,8 +86,8 @@ fn anomaly(first: &Ended, second: &Ended) -> Option<RaceKind> {
     }
     missed(second, first).next()?;
     let overwritten = missed(second, first).filter(|item| written(second, *item).is_some());
-    // Any of them shows the anomaly. Taking the last column shows the same one for every race.
-    if let Some(item) = overwritten.max() {
+    // Any of them shows the anomaly. Taking the first column shows the same one for every race.
+    if let Some(item) = overwritten.min() {
         return Some(RaceKind::LostUpdate(item));
     }
     let mut writes = first.writes.iter();
