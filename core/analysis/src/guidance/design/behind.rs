@@ -45,7 +45,7 @@ impl Design<'_> {
         if self.has_leader() {
             // The pools of all replicas fit the limit, even at the autoscaler's maximum.
             store["connections"] = json!({ "most": 300 });
-            patient["connections"] = json!({ "size": 20, "wait": "500ms" });
+            patient["connections"] = json!({ "size": 20, "wait": "500ms", "per_instance": true });
         }
         let Some(by) = self.part("partitioning").cloned() else {
             self.add(db.clone(), store, &label("Database", &cell.suffix));
