@@ -542,10 +542,14 @@ export type Scenario = {
     } | null;
     /** Bulkhead: limits concurrent requests to the callee, so that a slow callee cannot occupy all of the caller's threads. Off if omitted. */
     bulkhead?: {
+      /** Maximum number of concurrent requests to each instance of the callee, in instance order, like `maxconn` in HAProxy and `max_conns` in nginx. The last entry also applies to all further instances, and 0 means unlimited. Load balancing skips an instance that is at its limit. `permits` still limits the total. */
+      instance_permits?: number[];
       /** Maximum number of concurrent requests that the bulkhead lets through to the callee. Range: 1 to 100000. Default: `10`. */
       permits?: number;
       /** Maximum number of requests that can wait for a free slot in the bulkhead. With a queue size of 0, a full bulkhead rejects requests immediately. Range: 0 to 1000000. Default: `0`. */
       queue?: number;
+      /** Queues a request at the instance that load balancing picks, even if other instances are below their `instance_permits`, as HAProxy does with hashing. Each instance then has a queue of size `queue`. Default: `false`. */
+      sticky?: boolean;
       /** Maximum time that a request waits for a free slot in the bulkhead. Range: 10us to 3600s. Default: `"1s"`. */
       wait?: string;
     } | null;
@@ -591,6 +595,10 @@ export type Scenario = {
     } | null;
     /** Alias of `connections`. */
     connection_pool?: {
+      /** Connect timeout: the time limit of each round trip that opens a connection. Defaults to the call's `timeout`. Range: 10us to 3600s. */
+      connect_timeout?: string | null;
+      /** Holds a connection from a request's first call until its handler ends, as an open transaction or an ORM session does. A slow call to another service then exhausts the connection pool. Default: `false`. */
+      hold?: boolean;
       /** Idle timeout: how long a connection may stay unused before it is closed, unless the pool is already at its minimum size. Range: 1ms to 86400s. Default: `"600s"`. */
       idle?: string;
       /** Number of connections that a replica opens at startup. A replica passes its startup probe only after its initial connections are open. Range: 0 to 10000. Default: `0`. */
@@ -605,7 +613,7 @@ export type Scenario = {
       min?: number;
       /** How long the pool waits before it reconnects after the server refuses a connection. Range: 1ms to 3600s. Default: `"1s"`. */
       pause?: string;
-      /** Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per connection. Calls to a replicated store, a consumer group or any other node with a leader always use one pool per instance. Calls that use consistent hashing, or that set `reconnect`, `backups` or `eject.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance. Default: `false`. */
+      /** Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per connection. Calls to a replicated store, a consumer group or any other node with a leader use one pool per instance, unless they find the leader through `dns`. Calls that use consistent hashing, or that set `reconnect`, `backups` or `eject.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance. Default: `false`. */
       per_instance?: boolean;
       /** Keeps connections open for later requests (keep-alive). Without connection reuse, each connection is closed after one request. Default: `true`. */
       reuse?: boolean;
@@ -620,6 +628,10 @@ export type Scenario = {
     } | null;
     /** Connection pool: each request must acquire one of a limited number of connections to the callee. Without a connection pool, connections are unlimited and take no time to open. */
     connections?: {
+      /** Connect timeout: the time limit of each round trip that opens a connection. Defaults to the call's `timeout`. Range: 10us to 3600s. */
+      connect_timeout?: string | null;
+      /** Holds a connection from a request's first call until its handler ends, as an open transaction or an ORM session does. A slow call to another service then exhausts the connection pool. Default: `false`. */
+      hold?: boolean;
       /** Idle timeout: how long a connection may stay unused before it is closed, unless the pool is already at its minimum size. Range: 1ms to 86400s. Default: `"600s"`. */
       idle?: string;
       /** Number of connections that a replica opens at startup. A replica passes its startup probe only after its initial connections are open. Range: 0 to 10000. Default: `0`. */
@@ -634,7 +646,7 @@ export type Scenario = {
       min?: number;
       /** How long the pool waits before it reconnects after the server refuses a connection. Range: 1ms to 3600s. Default: `"1s"`. */
       pause?: string;
-      /** Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per connection. Calls to a replicated store, a consumer group or any other node with a leader always use one pool per instance. Calls that use consistent hashing, or that set `reconnect`, `backups` or `eject.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance. Default: `false`. */
+      /** Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per connection. Calls to a replicated store, a consumer group or any other node with a leader use one pool per instance, unless they find the leader through `dns`. Calls that use consistent hashing, or that set `reconnect`, `backups` or `eject.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance. Default: `false`. */
       per_instance?: boolean;
       /** Keeps connections open for later requests (keep-alive). Without connection reuse, each connection is closed after one request. Default: `true`. */
       reuse?: boolean;
@@ -689,6 +701,8 @@ export type Scenario = {
       on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout" | "not-leader" | "breaker-open" | "bulkhead-full" | "no-connection" | "too-many-requests" | "bad-request" | "not-found" | "bad-gateway" | "service-unavailable" | "gateway-timeout")[];
       /** Panic threshold: if less than this percentage of the instances is healthy, the caller sends requests to ejected instances too. With a panic threshold of 0%, calls fail immediately once every instance is ejected. Without a panic threshold, outlier detection never ejects the last healthy instance. Range: 0% to 100%. */
       panic?: string | null;
+      /** Counts an error response towards ejection only if the retry policy allows a retry of that response, as in nginx. Timeouts and refused connections count even without a retry. Default: `false`. */
+      retried_only?: boolean;
       /** Failure window: a success resets an instance's failure count only if this much time has passed since the instance's last failure. With a failure window of 0, every success resets the count, so only consecutive failures cause an ejection. Range: 0s to 3600s. Default: `"0s"`. */
       window?: string;
     } | null;
@@ -739,6 +753,8 @@ export type Scenario = {
       burst?: number;
       /** Token bucket: admits requests at a steady rate and allows a burst after an idle period. */
       by: "token-bucket";
+      /** Applies the rate limit to each user separately, like a limit per client address in nginx. In an open-loop workload without `users`, every request comes from a new user and is never limited. Default: `false`. */
+      per_user?: boolean;
       /** Rate at which the token bucket refills, in requests per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
       rate?: string;
       /** Maximum time that a request waits for a token from the rate limiter. The rate limiter immediately rejects a request that would have to wait longer than `wait`. Range: 0s to 3600s. Default: `"0s"`. */
@@ -829,6 +845,8 @@ export type Scenario = {
       on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout" | "not-leader" | "breaker-open" | "bulkhead-full" | "no-connection" | "too-many-requests" | "bad-request" | "not-found" | "bad-gateway" | "service-unavailable" | "gateway-timeout")[];
       /** Panic threshold: if less than this percentage of the instances is healthy, the caller sends requests to ejected instances too. With a panic threshold of 0%, calls fail immediately once every instance is ejected. Without a panic threshold, outlier detection never ejects the last healthy instance. Range: 0% to 100%. */
       panic?: string | null;
+      /** Counts an error response towards ejection only if the retry policy allows a retry of that response, as in nginx. Timeouts and refused connections count even without a retry. Default: `false`. */
+      retried_only?: boolean;
       /** Failure window: a success resets an instance's failure count only if this much time has passed since the instance's last failure. With a failure window of 0, every success resets the count, so only consecutive failures cause an ejection. Range: 0s to 3600s. Default: `"0s"`. */
       window?: string;
     } | null;
@@ -840,6 +858,8 @@ export type Scenario = {
       burst?: number;
       /** Token bucket: admits requests at a steady rate and allows a burst after an idle period. */
       by: "token-bucket";
+      /** Applies the rate limit to each user separately, like a limit per client address in nginx. In an open-loop workload without `users`, every request comes from a new user and is never limited. Default: `false`. */
+      per_user?: boolean;
       /** Rate at which the token bucket refills, in requests per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
       rate?: string;
       /** Maximum time that a request waits for a token from the rate limiter. The rate limiter immediately rejects a request that would have to wait longer than `wait`. Range: 0s to 3600s. Default: `"0s"`. */
@@ -936,6 +956,8 @@ export type Scenario = {
       attempts?: number;
       /** Backoff strategy: how the delay between retries grows. Default: `"none"`. */
       backoff?: "none" | "exponential";
+      /** The failure types after which a retry waits for the backoff delay. Other failures are retried immediately. If omitted, the backoff applies to every retry. */
+      backoff_on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout" | "not-leader" | "breaker-open" | "bulkhead-full" | "no-connection" | "too-many-requests" | "bad-request" | "not-found" | "bad-gateway" | "service-unavailable" | "gateway-timeout")[] | null;
       /** Delay before the first retry. Range: 100us to 3600s. Default: `"100ms"`. */
       base?: string;
       /** Retry budget: limits retries to a percentage of recent calls. Unlimited if omitted. */
@@ -961,6 +983,8 @@ export type Scenario = {
       max_attempts?: number;
       /** The failure types that trigger a retry. By default, the caller retries all transient failures. */
       on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout" | "not-leader" | "breaker-open" | "bulkhead-full" | "no-connection" | "too-many-requests" | "bad-request" | "not-found" | "bad-gateway" | "service-unavailable" | "gateway-timeout")[];
+      /** Redispatch interval, as in HAProxy: only every nth retry follows `host`, and is sent without backoff. The other retries go to the instance that just failed, unless that instance is marked down. If omitted, every retry follows `host`. Range: 2 to 100. */
+      redispatch?: number | null;
       /** Honours the Retry-After header: before retrying, the caller waits at least the time that the rate limiter specified. Default: `true`. */
       retry_after?: boolean;
       /** Retry throttling, as in gRPC: failures drain a token bucket, and retries are allowed only while the bucket is more than half full. Off if omitted. */
@@ -1530,6 +1554,8 @@ export type Scenario = {
           window?: string | null;
         };
       } | null;
+      /** Target consumer lag per replica, in events (`lagThreshold` in KEDA). If `lag` is set, the autoscaler scales on the service's total consumer lag instead of its utilisation. Range: 1 to 1000000000. */
+      lag?: number | null;
       /** Maximum number of replicas that the autoscaler may run. Range: 1 to 1000. Default: `10`. */
       max?: number;
       /** Alias of `max`. Default: `10`. */
@@ -1578,6 +1604,8 @@ export type Scenario = {
       /** Kubernetes CPU request per replica, in cores (0.2 equals 200m). The autoscaler measures CPU utilisation as a percentage of the CPU request. The CPU request does not affect how fast a replica runs. The CPU request defaults to the CPU limit, or to the number of cores if there is no limit. Range: 0.001 to 1024. */
       request?: number | null;
     } | null;
+    /** Endpoint propagation delay: how long callers keep sending requests to a replica after it starts to terminate or stops being ready. A rollout drops requests unless the preStop delay (`shutdown.delay`) is longer. Range: 0s to 3600s. Default: `"500ms"`. */
+    endpoint_delay?: string;
     /** The service's request handlers, each a named list of steps. A request runs the first handler that exists, in this order: the handler for its request type, the handler for its operation (`read` or `write`), the handler `any`. An event runs the handler named after its topic; if no such handler exists, the event runs the handler for write requests. A call that sets `endpoint` runs the handler with that name. */
     handlers?: Record<string, ({
       /** Processing time, as a constant or a distribution. It occupies a thread. */
@@ -1764,6 +1792,8 @@ export type Scenario = {
       /** Interval between the heartbeats that each replica sends. Range: 1ms to 3600s. Default: `"3s"`. */
       every?: string;
     } | null;
+    /** Whether a replica whose process has exited is removed from load balancing even without a readiness probe, as a pod is removed from its Kubernetes Service. Default: `false`. */
+    remove_exited?: boolean;
     /** Number of service replicas at the start of the run. Autoscaling or a `set` fault can change the number of replicas during the run. Range: 1 to 1000. Default: `1`. */
     replicas?: number;
     /** The deployment strategy that the service follows when a `rollout` fault deploys a new version. Without a deployment strategy, a rollout stops each replica and restarts it with the new version. */
@@ -1790,9 +1820,9 @@ export type Scenario = {
     } | null;
     /** Graceful shutdown: a replica finishes its in-flight requests before a scale-down or a rollout removes it. Without graceful shutdown, a removed replica is killed immediately. */
     shutdown?: {
-      /** How long a terminating replica keeps accepting requests after it is removed from load balancing (the Kubernetes preStop delay). Range: 0s to 3600s. Default: `"0s"`. */
+      /** How long a terminating replica keeps accepting requests (the Kubernetes preStop delay). Requests fail unless this delay is longer than the service's `endpoint_delay`. Range: 0s to 3600s. Default: `"0s"`. */
       delay?: string;
-      /** Termination grace period: the total time that a replica has to shut down, including the preStop `delay`. A replica that still has requests in flight at the end of the grace period is killed. Range: 0s to 3600s. Default: `"30s"`. */
+      /** Termination grace period: the total time that a replica has to shut down, including the preStop `delay`. A replica that still has requests in flight at the end of the grace period is killed. A longer preStop delay is cut short, and the replica then has 2 s to finish its requests. Range: 0s to 3600s. Default: `"30s"`. */
       grace?: string;
     } | null;
     /** The boot time and startup probe of replicas that start during the run. Without `startup` settings, a new replica is ready to serve requests immediately. */
@@ -1801,7 +1831,7 @@ export type Scenario = {
       back_off?: string;
       /** Initial restart backoff (`CrashLoopBackOff` in Kubernetes): the delay before a failing replica's second restart; the first restart is immediate. The restart delay doubles with each further restart. Range: 0s to 3600s. Default: `"10s"`. */
       backoff?: string;
-      /** Initial delay: the time between a replica finishing its boot and its first startup probe. Range: 0s to 3600s. Default: `"0s"`. */
+      /** Initial delay: the time from the start of a replica to its first startup probe. Range: 0s to 3600s. Default: `"0s"`. */
       delay?: string;
       /** Failure threshold: the number of failed startup probes after which a replica is restarted. Range: 1 to 10000. Default: `3`. */
       failures?: number;
@@ -1811,7 +1841,9 @@ export type Scenario = {
       max_backoff?: string;
       /** Interval between startup probes. Range: 1ms to 3600s. Default: `"10s"`. */
       period?: string;
-      /** Boot time of a replica. A replica opens its pooled connections only after it has booted. Default: `"2s"`. */
+      /** Whether the replica has a startup probe. Without a startup probe, the liveness and readiness probes run during the boot and fail, and a replica without a readiness probe receives requests while it boots. Default: `true`. */
+      probe?: boolean;
+      /** Boot time of a replica. A replica opens its pooled connections only after it has booted. A boot that takes longer than `delay` + `period` × `failures` ends in a crash loop. Default: `"2s"`. */
       takes?: string;
     } | null;
     /** Contention: a replica's processing time per request grows with the number of concurrent requests. Off if omitted. */
@@ -1998,6 +2030,10 @@ export type Scenario = {
       heartbeat?: string;
       /** Replication lag: how long the leader holds a log entry before sending it to the followers. If the leader fails, any log entries that it has not yet sent to a follower are lost in the failover. Range: 0s to 3600s. Default: `"0s"`. */
       lag?: string;
+      /** Whether callers also send reads to the leader when followers may serve them. Turn it off to read from replicas only, as through a reader endpoint. Default: `true`. */
+      leader_reads?: boolean;
+      /** The minimum number of replicas, including the leader, that store a write before `sync` or `semi-sync` replication acknowledges it. With 2, commits block while no standby is reachable, as with PostgreSQL's `synchronous_standby_names`. Range: 1 to 9. Default: `1`. */
+      min_in_sync_replicas?: number;
       /** Leader-follower replication: one leader accepts all writes and replicates its log to the followers. */
       mode: "leader-follower";
       /** Which replicas may serve reads. If the read mode does not allow a follower to serve a read, the follower redirects the read to the leader. Default: `"leader"`. */
@@ -2315,7 +2351,7 @@ export type Scenario = {
       minimum?: number;
       /** Replication factor: the number of broker replicas, including the leader. A separate controller process elects the leader replica. Range: 2 to 7. Default: `3`. */
       replicas?: number;
-      /** Failover timeout: the controller replaces a leader that has not responded for this long. Range: 2ms to 3600s. Default: `"6s"`. */
+      /** Failover timeout (`broker.session.timeout.ms`): the controller replaces a leader that has not responded for this long, and removes such a follower from the in-sync replicas (ISR). Range: 2ms to 3600s. Default: `"6s"`. */
       timeout?: string;
       /** Unclean leader election: an out-of-sync replica may become leader if no in-sync replica is available. An unclean election loses the events that the new leader had not yet received. Default: `false`. */
       unclean?: boolean;
@@ -3019,6 +3055,10 @@ export type Scenario = {
       heartbeat?: string;
       /** Replication lag: how long the leader holds a log entry before sending it to the followers. If the leader fails, any log entries that it has not yet sent to a follower are lost in the failover. Range: 0s to 3600s. Default: `"0s"`. */
       lag?: string;
+      /** Whether callers also send reads to the leader when followers may serve them. Turn it off to read from replicas only, as through a reader endpoint. Default: `true`. */
+      leader_reads?: boolean;
+      /** The minimum number of replicas, including the leader, that store a write before `sync` or `semi-sync` replication acknowledges it. With 2, commits block while no standby is reachable, as with PostgreSQL's `synchronous_standby_names`. Range: 1 to 9. Default: `1`. */
+      min_in_sync_replicas?: number;
       /** Leader-follower replication: one leader accepts all writes and replicates its log to the followers. */
       mode: "leader-follower";
       /** Which replicas may serve reads. If the read mode does not allow a follower to serve a read, the follower redirects the read to the leader. Default: `"leader"`. */

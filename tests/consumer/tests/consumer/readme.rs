@@ -114,8 +114,10 @@ fn every_block_has_a_tested_language() {
         for (language, text) in &page.blocks {
             let language = language.as_str();
             let is_quoted = path != "README.md" && QUOTED.contains(&language);
+            // `tests/e2e/generators/recipes.mjs` follows the numbered steps of this page, whose blocks are indented.
+            let is_recipe = path == "docs/embedding.md" && text.ends_with("\n   ");
             assert!(
-                is_quoted || TESTED.contains(&language),
+                is_quoted || is_recipe || TESTED.contains(&language),
                 "{path}: no test runs this block: {text}"
             );
             assert!(
