@@ -145,7 +145,7 @@ impl<T: Clone> Replica<T> {
             Message::Differs { term, last } if term == self.term => self.differs(from, last, out),
             Message::Differs { term, .. } if term > self.term => self.follow(term, None, out),
             Message::Inquiry { at } if from == self.settings.replicas => {
-                self.report_in_sync(at, out)
+                self.report_in_sync(at, out);
             }
             Message::Inquiry { at } => self.tell(now, from, at, out),
             Message::Latest { term, at, last } if term == self.term => {
