@@ -85,9 +85,7 @@ fn anomaly(first: &Ended, second: &Ended) -> Option<RaceKind> {
         return None;
     }
     missed(second, first).next()?;
-    let overwritten = missed(second, first).filter(|item| written(second, *item).is_some());
-    // Any of them shows the anomaly. Taking the first column shows the same one for every race.
-    if let Some(item) = overwritten.min() {
+    if let Some(item) = missed(second, first).find(|item| written(second, *item).is_some()) {
         return Some(RaceKind::LostUpdate(item));
     }
     let mut writes = first.writes.iter();
