@@ -15,9 +15,6 @@ impl Scenario {
 
     /// The declarations of all extension keys, grouped by the path of their owner.
     fn extension_params(&self) -> Vec<(String, Vec<(String, Param)>)> {
-        if EXTENSIONS.iter().all(|own| own.is_percentages()) {
-            return Vec::new();
-        }
         let all = owners::all(&self.released_fields()).into_iter();
         all.filter(|(own, _)| !own.is_percentages())
             .map(|(extension, owner)| {
@@ -51,9 +48,12 @@ impl Field for Scenario {
 
     fn write(&self) -> Value {
         let mut written = self.released_fields();
+        let has_values = !storage::is_empty(self);
         for (extension, owner) in owners::all(&written) {
             for (key, default) in extension.defaults() {
-                let value = match storage::get(self, &owners::join(&owner.join("."), &key)) {
+                let stored =
+                    has_values.then(|| storage::get(self, &owners::join(&owner.join("."), key)));
+                let value = match stored.flatten() {
                     Some((entry, value)) => {
                         written["provenance"]
                             .as_object_mut()
@@ -61,12 +61,13 @@ impl Field for Scenario {
                         value
                     }
                     None if default.is_null() => continue,
-                    None => default,
+                    None => default.clone(),
                 };
-                owners::get_mut(&mut written, &owner).map(|object| object.insert(key, value));
+                owners::get_mut(&mut written, &owner)
+                    .map(|object| object.insert(key.clone(), value));
             }
         }
-        if !storage::is_empty(self) {
+        if has_values {
             written["v"] = VERSION.into();
         }
         written
@@ -95,6 +96,15 @@ impl Field for Scenario {
 
     fn find(&self, path: &[&str]) -> Option<Param> {
         declared::find(Self::DECLARED, &self.held(), path).or_else(|| {
+            // Listing writes the whole scenario, so other paths return early.
+            let is_key = |key: &&str| {
+                EXTENSIONS
+                    .iter()
+                    .any(|own| own.defaults().contains_key(*key))
+            };
+            if !path.iter().any(is_key) {
+                return None;
+            }
             let mut all = self
                 .extension_params()
                 .into_iter()
@@ -151,18 +161,19 @@ fn take_extensions(
 ) -> Option<Vec<(String, Value)>> {
     let (mut settings, mut is_valid) = (Vec::new(), true);
     for (extension, owner) in owners::all(scenario) {
-        let mut defaults = extension.defaults();
+        let mut defaults: Vec<_> = extension.defaults().iter().collect();
         let object = owner.iter().fold(&**scenario, |value, key| &value[key]);
         if extension.is_percentages() {
-            defaults.retain(|key, _| object[key].as_str().is_some_and(|text| text.ends_with('%')));
+            defaults
+                .retain(|(key, _)| object[key].as_str().is_some_and(|text| text.ends_with('%')));
         }
-        if defaults.keys().all(|key| object.get(key).is_none()) {
+        if defaults.iter().all(|(key, _)| object.get(key).is_none()) {
             continue;
         }
         let object = owners::get_mut(scenario.to_mut(), &owner)?;
         let given: Map<_, _> = defaults
-            .keys()
-            .filter_map(|key| object.remove_entry(key))
+            .iter()
+            .filter_map(|(key, _)| object.remove_entry(*key))
             .collect();
         let Some(values) = extension.read(&given.into(), &descend(root, &owner), issues) else {
             is_valid = false;

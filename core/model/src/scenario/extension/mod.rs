@@ -9,7 +9,9 @@ mod storage;
 #[cfg(test)]
 mod tests;
 
+use std::any::TypeId;
 use std::marker::PhantomData;
+use std::sync::OnceLock;
 
 use netsplit_base::params::{self, Field, Held, Issues, Path};
 use netsplit_engine::plan::{RouteSettings, Settings, Shape};
@@ -67,7 +69,17 @@ pub(crate) trait Extension: Field + PartialEq + 'static {
 trait Registered {
     fn owner(&self) -> &'static [&'static str];
     fn is_percentages(&self) -> bool;
-    fn defaults(&self) -> Map<String, Value>;
+    fn id(&self) -> TypeId;
+    fn list_defaults(&self) -> Map<String, Value>;
+    /// The keys with their defaults. They are listed once, since every read and write of a scenario needs them for each owner.
+    fn defaults(&self) -> &'static Map<String, Value> {
+        static ALL: [OnceLock<Map<String, Value>>; EXTENSIONS.len()] =
+            [const { OnceLock::new() }; EXTENSIONS.len()];
+        let Some(index) = EXTENSIONS.iter().position(|own| own.id() == self.id()) else {
+            unreachable!("every extension is registered");
+        };
+        ALL[index].get_or_init(|| self.list_defaults())
+    }
     fn schema(&self) -> Value;
     /// Validates the keys of one owner, and returns them in canonical form.
     fn read(&self, keys: &Value, path: &Path, issues: &mut Issues) -> Option<Value>;
@@ -90,7 +102,11 @@ impl<T: Extension> Registered for PhantomData<T> {
         T::PERCENTAGES
     }
 
-    fn defaults(&self) -> Map<String, Value> {
+    fn id(&self) -> TypeId {
+        TypeId::of::<T>()
+    }
+
+    fn list_defaults(&self) -> Map<String, Value> {
         let mut all = Vec::new();
         defaults::<T>().list("", &mut all);
         let own = all.into_iter().filter(|(path, param)| path == param.name);
@@ -127,10 +143,12 @@ impl<T: Extension> Registered for PhantomData<T> {
 impl Scenario {
     /// The values of an extension in the owner at a path, such as `calls.app->db.connections`.
     pub(crate) fn extension<T: Extension>(&self, owner: &str) -> T {
-        let keys = PhantomData::<T>.defaults().into_iter();
-        let stored = keys.filter_map(|(key, _)| {
-            let (_, value) = storage::get(self, &owners::join(owner, &key))?;
-            Some((key, value))
+        if storage::is_empty(self) {
+            return defaults();
+        }
+        let stored = PhantomData::<T>.defaults().keys().filter_map(|key| {
+            let (_, value) = storage::get(self, &owners::join(owner, key))?;
+            Some((key.clone(), value))
         });
         // Only a program that edits the stored entries can make them invalid, and `check` refuses those.
         params::read(&stored.collect()).unwrap_or_else(|_| defaults())

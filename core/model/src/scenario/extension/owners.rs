@@ -18,17 +18,20 @@ pub(super) fn all(scenario: &Value) -> Vec<(&'static dyn Registered, Vec<String>
     let mut all = Vec::new();
     for extension in EXTENSIONS {
         visit(scenario, extension.owner(), &mut Vec::new(), &mut |path| {
-            all.push((*extension, path.to_vec()));
+            all.push((
+                *extension,
+                path.iter().copied().map(str::to_owned).collect(),
+            ));
         });
     }
     all
 }
 
-fn visit(
-    value: &Value,
+fn visit<'a>(
+    value: &'a Value,
     pattern: &[&str],
-    path: &mut Vec<String>,
-    found: &mut dyn FnMut(&[String]),
+    path: &mut Vec<&'a str>,
+    found: &mut dyn FnMut(&[&str]),
 ) {
     let Value::Object(entries) = value else {
         return;
@@ -46,7 +49,7 @@ fn visit(
         .iter()
         .filter(|(key, _)| *first == "*" || key == first)
     {
-        path.push(key.clone());
+        path.push(key);
         visit(entry, rest, path, found);
         path.pop();
     }

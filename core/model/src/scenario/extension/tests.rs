@@ -116,8 +116,8 @@ fn every_extension_has_an_owner_and_keys_of_its_own() {
         let mut owners = 0;
         scenario::pattern::each_schema(&mut schema, extension.owner(), &mut |owner| {
             owners += 1;
-            for (key, _) in extension.defaults() {
-                let released = std::mem::replace(&mut owner["properties"][&key], json!({}));
+            for key in extension.defaults().keys() {
+                let released = std::mem::replace(&mut owner["properties"][key], json!({}));
                 if extension.is_percentages() {
                     assert_eq!(released["anyOf"][0]["type"], "integer", "{key}");
                 } else {
