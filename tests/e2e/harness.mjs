@@ -38,6 +38,9 @@ const FLAGS = [
   "--no-first-run",
   "--disable-quic",
   "--process-per-site",
+  // V8 writes a module to the code cache once for every page that has loaded it, and blocks pages and workers meanwhile.
+  // In a warm profile, that takes 10 s after 70 pages. No module reaches these thresholds.
+  "--js-flags=--wasm-caching-threshold=2000000000 --wasm-caching-hard-threshold=2000000000",
   "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
 ];
 
