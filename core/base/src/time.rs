@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::ops::{Add, AddAssign, Mul, Sub};
 use std::str::FromStr;
+use std::time::Duration;
 
 use crate::params::shorten;
 
@@ -14,12 +15,33 @@ use crate::params::shorten;
 pub const SECOND: u64 = 1_000_000_000;
 
 /// A moment of simulated time, in nanoseconds since the start of the run.
+///
+/// Outside the simulator, choose an origin on a monotonic clock and convert the time elapsed since then.
+///
+/// ```
+/// use netsplit_base::time::Instant;
+///
+/// let origin = std::time::Instant::now();
+/// let now = || Instant::from(origin.elapsed());
+/// assert!(now() <= now());
+/// ```
 #[derive(
     Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug, Serialize, Deserialize,
 )]
 pub struct Instant(pub u64);
 
 /// A duration of simulated time, in nanoseconds.
+///
+/// It converts to and from [`Duration`], and saturates at 584 years.
+///
+/// ```
+/// use netsplit_base::time::Span;
+/// use std::time::Duration;
+///
+/// assert_eq!(Span::from(Duration::from_millis(250)), Span::from_millis(250));
+/// assert_eq!(Duration::from(Span::from_nanos(7)), Duration::from_nanos(7));
+/// assert_eq!(Span::from(Duration::MAX), Span(u64::MAX));
+/// ```
 #[doc(alias = "Duration")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug)]
 pub struct Span(pub u64);
@@ -85,6 +107,25 @@ impl Span {
     #[must_use]
     pub fn scaled(self, factor: f64) -> Self {
         Self(nearest(self.0 as f64 * factor))
+    }
+}
+
+impl From<Duration> for Span {
+    fn from(duration: Duration) -> Self {
+        Self(u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX))
+    }
+}
+
+impl From<Span> for Duration {
+    fn from(span: Span) -> Self {
+        Self::from_nanos(span.0)
+    }
+}
+
+impl From<Duration> for Instant {
+    /// The instant that is `elapsed` after [`Instant::ZERO`]. Saturates at [`Instant::NEVER`].
+    fn from(elapsed: Duration) -> Self {
+        Self::ZERO + Span::from(elapsed)
     }
 }
 

@@ -6,6 +6,7 @@ use super::Stamp;
 ///
 /// Raft, Paxos and Multi-Paxos share this type and [`ClientReply`], so a store can swap one protocol for another.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ClientCommand<C, Q> {
     /// Append a command to the log and apply it.
     Execute {
@@ -20,6 +21,7 @@ pub enum ClientCommand<C, Q> {
 
 /// Contents of an entry of the log.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Payload<C> {
     /// No command.
     Noop,
@@ -34,6 +36,7 @@ pub enum Payload<C> {
 
 /// Reply to a client; `A` is the reply of the state machine.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ClientReply<A> {
     /// The command was committed and applied, or the query was answered.
     Done(A),

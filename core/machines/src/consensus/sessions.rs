@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 /// A command's deduplication ID: its client session and sequence number. Every retry carries the same stamp.
 #[doc(alias = "RequestId")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Stamp {
     /// Session of the client, unique among clients.
     pub session: u64,
@@ -18,6 +19,7 @@ pub struct Stamp {
 
 /// Session of one client.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Session<A> {
     /// Lowest sequence number whose reply may still be requested.
     unanswered: u64,
@@ -57,6 +59,11 @@ impl<A> Session<A> {
 /// Source: Ongaro 2014 (dissertation), section 6.3.
 #[doc(alias = "deduplication")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(
+    feature = "serde",
+    derive(serde::Serialize, serde::Deserialize),
+    serde(bound(deserialize = "S: serde::Deserialize<'de>, A: serde::Deserialize<'de> + Clone"))
+)]
 pub struct Sessions<S, A> {
     machine: S,
     sessions: SharedMap<Session<A>>,

@@ -9,6 +9,7 @@ use super::{
 
 /// A heartbeat message, which shows that its sender is alive.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Heartbeat;
 
 /// A failure detector in which every member sends heartbeats to all others and monitors theirs.

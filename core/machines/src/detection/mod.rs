@@ -43,6 +43,7 @@ use netsplit_base::time::{Instant, Span};
 /// A member's status, as seen by another member's failure detector.
 #[doc(alias = "MemberStatus")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Opinion {
     /// The member is considered alive.
     #[default]

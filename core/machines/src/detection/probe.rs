@@ -74,6 +74,7 @@ impl Probe {
 
 /// Messages between members.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ProbeMessage {
     /// A probe, with its round number.
     Ping(u32),

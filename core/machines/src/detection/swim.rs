@@ -24,6 +24,7 @@ pub struct SwimSettings {
 /// A membership update, piggybacked on SWIM messages.
 #[doc(alias = "MembershipUpdate")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Fact {
     /// The member.
     pub of: u32,
@@ -38,6 +39,7 @@ type News = Vec<Fact>;
 
 /// Messages between members.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum SwimMessage {
     /// A probe, with a sequence number that the `Ack` echoes.
     Ping(u32, News),

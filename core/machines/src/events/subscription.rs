@@ -1,27 +1,4 @@
-//! A subscription delivers a topic's events to one subscriber, from a partitioned log or a queue.
-//!
-//! ```text
-//!                                             acknowledged -> done
-//! published -> [lane] -> delivered --+
-//!                            ^        |      not acknowledged -> pause --+-> dead letter, after the delivery limit
-//!                            +--------|----------------------------------+
-//! ```
-//!
-//! A log has one lane for each partition. Events with the same key share a lane, which delivers one at a time, so a failing event blocks
-//! those behind it. A queue has a single lane that delivers concurrently, so other events overtake a failing one. In both, an event that
-//! awaits redelivery still counts as in flight, which limits the deliveries to a subscriber that is down.
-//!
-//! The consumer of a log fetches the waiting events of a lane as one batch, and processes them in order before it fetches again.
-//!
-//! In a consumer group ([`super::Group`]), a lane is closed while it has no owner. If its owner polls, the lane delivers the events that
-//! were present at the time of the poll.
-//!
-//! An event is committed when it is acknowledged (at-least-once) or when it is delivered (at-most-once).
-//!
-//! An event older than the retention period is dropped, whether or not it was delivered.
-//!
-//! Sources: Kreps, Narkhede and Rao 2011, "Kafka: a distributed messaging system for log processing", sections 3.2 and 3.3; Amazon
-//! SQS Developer Guide, "Visibility timeout" and "Dead-letter queues".
+//! Event delivery to one subscriber.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -124,7 +101,30 @@ pub enum Output {
     Expired(u32),
 }
 
-/// The events of a topic on their way to one subscriber.
+/// A subscription delivers a topic's events to one subscriber, from a partitioned log or a queue.
+///
+/// ```text
+///                                             acknowledged -> done
+/// published -> [lane] -> delivered --+
+///                            ^        |      not acknowledged -> pause --+-> dead letter, after the delivery limit
+///                            +--------|----------------------------------+
+/// ```
+///
+/// A log has one lane for each partition. Events with the same key share a lane, which delivers one at a time, so a failing event blocks
+/// those behind it. A queue has a single lane that delivers concurrently, so other events overtake a failing one. In both, an event that
+/// awaits redelivery still counts as in flight, which limits the deliveries to a subscriber that is down.
+///
+/// The consumer of a log fetches the waiting events of a lane as one batch, and processes them in order before it fetches again.
+///
+/// In a consumer group ([`super::Group`]), a lane is closed while it has no owner. If its owner polls, the lane delivers the events that
+/// were present at the time of the poll.
+///
+/// An event is committed when it is acknowledged (at-least-once) or when it is delivered (at-most-once).
+///
+/// An event older than the retention period is dropped, whether or not it was delivered.
+///
+/// Sources: Kreps, Narkhede and Rao 2011, "Kafka: a distributed messaging system for log processing", sections 3.2 and 3.3; Amazon
+/// SQS Developer Guide, "Visibility timeout" and "Dead-letter queues".
 #[derive(Clone, Debug)]
 pub struct Subscription {
     settings: SubscriptionSettings,

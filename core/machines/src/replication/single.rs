@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 /// A write in the log.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Record {
     /// The key.
     pub key: u32,
@@ -62,6 +63,7 @@ pub enum Output<T> {
 
 /// Answer to a request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum SingleReply {
     /// Value that was read; `None` if the key has no value.
     Value(Option<u32>),

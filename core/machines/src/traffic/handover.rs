@@ -7,6 +7,7 @@ use super::Move;
 /// A message between the coordinator and another router.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct HandoverMessage {
     /// The number of the handover. Numbers increase, even across crashes.
     pub number: u32,
@@ -26,6 +27,7 @@ impl HandoverMessage {
 /// A step of a handover.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum HandoverStep {
     /// From the coordinator: hold new requests for the key.
     Freeze,

@@ -22,6 +22,7 @@ use super::locks::{Locks, Mode, Taken};
 
 /// A two-key (cross-shard) transaction. A retry with the same request number and keys writes only once.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Pair {
     /// Number of the client's request.
     pub request: u32,
@@ -42,6 +43,7 @@ pub enum Work {
 
 /// Record of the log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Record {
     /// The transaction committed. Carries the old values that its writes replace.
     Committed(Pair, [u32; 2]),

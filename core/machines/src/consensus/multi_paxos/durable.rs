@@ -8,6 +8,7 @@ use super::Index;
 
 /// A value for an entry of the log.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Entry<C> {
     /// The ballot in which the entry was first proposed. Proposing it again does not change this field.
     pub proposed: Ballot,
@@ -20,6 +21,7 @@ pub type Slot<C> = Accepted<Entry<C>>;
 
 /// State that a replica keeps across crashes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Durable<C> {
     /// The highest promised ballot. The replica rejects lower ballots.
     pub promised: Ballot,
@@ -31,6 +33,7 @@ pub struct Durable<C> {
 
 /// An atomic update to the [`Durable`] state.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Record<C> {
     /// The replica promised or started this ballot, and rejects lower ones.
     Promised(Ballot),

@@ -32,6 +32,7 @@ pub enum Timer {
 
 /// Phase 2a: consecutive log entries from the leader, or a heartbeat if there are none.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Accept<C> {
     /// The leader's ballot.
     pub ballot: Ballot,
@@ -47,6 +48,7 @@ pub struct Accept<C> {
 
 /// Message between replicas; the input carries the sender.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum MultiPaxosMessage<C> {
     /// Phase 1a, for all entries at once: requests a promise to reject lower ballots.
     Prepare {

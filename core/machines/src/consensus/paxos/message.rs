@@ -14,6 +14,7 @@ pub type Number = u64;
 
 /// A proposed value: a batch of client commands.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Proposal<C> {
     /// The ballot in which the value was first proposed. It identifies the value in later ballots.
     pub ballot: Ballot,
@@ -23,6 +24,7 @@ pub struct Proposal<C> {
 
 /// Message between processes; the input carries the sender.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum PaxosMessage<C> {
     /// Phase 1a: requests a promise to reject lower ballots.
     Prepare {
@@ -81,6 +83,7 @@ pub enum PaxosMessage<C> {
 
 /// A record on the disk of a process.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Record<C> {
     /// The process promised or started a ballot, and rejects lower ones for this decree.
     Promised {

@@ -16,6 +16,14 @@ use std::sync::Arc;
 ///
 /// Records become durable in the order in which they were issued, as in a log file.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(
+    feature = "serde",
+    derive(serde::Serialize, serde::Deserialize),
+    serde(bound(
+        serialize = "C: serde::Serialize, Snapshot<C, S>: serde::Serialize",
+        deserialize = "C: serde::Deserialize<'de>, Snapshot<C, S>: serde::Deserialize<'de>"
+    ))
+)]
 pub struct Durable<C, S: StateMachine<C>> {
     /// Latest term the replica has seen (`currentTerm`).
     pub term: Term,
@@ -29,6 +37,7 @@ pub struct Durable<C, S: StateMachine<C>> {
 
 /// New contents of a log from an index on.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Suffix<C> {
     /// Last index that does not change.
     pub after: Index,
@@ -38,6 +47,14 @@ pub struct Suffix<C> {
 
 /// A change of the persistent state, written atomically.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(
+    feature = "serde",
+    derive(serde::Serialize, serde::Deserialize),
+    serde(bound(
+        serialize = "C: serde::Serialize, Snapshot<C, S>: serde::Serialize",
+        deserialize = "C: serde::Deserialize<'de>, Snapshot<C, S>: serde::Deserialize<'de>"
+    ))
+)]
 pub struct Record<C, S: StateMachine<C>> {
     /// New term.
     pub term: Term,

@@ -13,6 +13,7 @@ pub type Index = u64;
 /// Position of an entry. The order is that of section 5.4.1, which decides which of two logs is more up-to-date: by the
 /// term of the last entry, then by length.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Position {
     /// Term of the entry.
     pub term: Term,
@@ -22,6 +23,7 @@ pub struct Position {
 
 /// Contents of an entry.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Content<C> {
     /// A client command, or the no-op that a new leader appends to commit all earlier entries (section 8).
     Payload(Payload<C>),
@@ -31,6 +33,7 @@ pub enum Content<C> {
 
 /// An entry of the log.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Entry<C> {
     /// Term of the leader that created it.
     pub term: Term,
@@ -40,6 +43,7 @@ pub struct Entry<C> {
 
 /// The Raft log. After compaction it holds only a suffix, and a snapshot covers the earlier entries.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Log<C> {
     /// Position of the last entry that was dropped.
     start: Position,

@@ -4,6 +4,7 @@ use super::super::quorum::{self, Vote};
 
 /// A set of replica indices in the range 0 to 63.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Members(u64);
 
 impl Members {
@@ -84,6 +85,7 @@ impl FromIterator<u32> for Members {
 ///
 /// Source: Ongaro and Ousterhout 2014, section 6; Ongaro 2014 (dissertation), chapter 4.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Configuration {
     /// The members.
     pub members: Members,

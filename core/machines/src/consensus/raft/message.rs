@@ -35,6 +35,7 @@ pub enum Timer {
 
 /// `AppendEntries`: a leader's log from some index on; without entries, a heartbeat (section 5.3).
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct AppendEntries<C> {
     /// The leader's term.
     pub term: Term,
@@ -50,6 +51,7 @@ pub struct AppendEntries<C> {
 
 /// Result of an `AppendEntries`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Appended {
     /// The logs agree up to `index`, durably.
     Matched {
@@ -71,6 +73,14 @@ pub enum Appended {
 
 /// Message between replicas; the input carries the sender.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(
+    feature = "serde",
+    derive(serde::Serialize, serde::Deserialize),
+    serde(bound(
+        serialize = "C: serde::Serialize, Snapshot<C, S>: serde::Serialize",
+        deserialize = "C: serde::Deserialize<'de>, Snapshot<C, S>: serde::Deserialize<'de>"
+    ))
+)]
 pub enum RaftMessage<C, S: StateMachine<C>> {
     /// Asks whether the receiver would vote for the sender in the next term (dissertation, section 9.6).
     PreVote {

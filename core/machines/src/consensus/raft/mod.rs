@@ -91,6 +91,34 @@ struct Volatile {
 /// A Raft replica with commands `C`, state machine `S` and request identifiers `R`.
 ///
 /// The [module documentation](self) describes the protocol, its guarantees and the driver's duties.
+///
+/// # Example
+///
+/// A group of one elects itself and commits a write. `examples/raft` runs three processes over TCP.
+///
+/// ```
+/// use netsplit_machines::consensus::ClientCommand;
+/// use netsplit_machines::consensus::key_value::{Command, KeyValue};
+/// use netsplit_machines::consensus::raft::{Durable, Input, Members, Parameters, Raft, Role, Timer};
+/// use netsplit_machines::{machine::Output, time::Instant};
+///
+/// let (mut out, mut disk) = (Vec::new(), Vec::new());
+/// let mut raft: Raft<Command, KeyValue, ()> =
+///     Raft::recover(0, Members::first(1), Parameters::default(), Durable::default(), &mut out);
+///
+/// let command = ClientCommand::Execute { stamp: None, command: Command::Write { key: 1, value: 5 } };
+/// for input in [Input::Timer(Timer::Election), Input::Request { request: (), command }] {
+///     raft.step(Instant::ZERO, input, &mut out);
+///     while !out.is_empty() {
+///         if let Output::Persist(record) = out.remove(0) {
+///             disk.push(record);
+///             raft.step(Instant::ZERO, Input::Persisted { records: 1 }, &mut out);
+///         }
+///     }
+/// }
+/// assert_eq!((raft.role(), raft.state().get(1)), (Role::Leader, Some(5)));
+/// assert_eq!(&Durable::restored(&disk).log, raft.log());
+/// ```
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Raft<C, S: StateMachine<C>, R> {
     me: u32,

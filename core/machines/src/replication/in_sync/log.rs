@@ -6,6 +6,7 @@ use super::Record;
 
 /// An entry of the log.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Entry<R> {
     /// The term of the leader that made it.
     pub term: u64,
@@ -15,6 +16,7 @@ pub struct Entry<R> {
 
 /// The term and index of an entry. Two logs that contain the same position are identical up to it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Position {
     /// The term of the entry; 0 where there is none.
     pub term: u64,

@@ -73,6 +73,7 @@ pub struct InSyncSettings {
 /// The leader and the in-sync replica set (ISR), as decided by the controller.
 #[doc(alias = "LeaderAndIsr")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Election {
     /// The term (leader epoch), starting at 1.
     pub term: u64,
@@ -86,6 +87,7 @@ pub struct Election {
 
 /// A persisted record. `R` is the payload of a log entry.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Record<R> {
     /// An entry at the end of the log.
     Appended(Entry<R>),
@@ -97,6 +99,7 @@ pub enum Record<R> {
 
 /// Message between processes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Message<R> {
     /// The controller's liveness probe, which also announces the leader and ISR.
     Ping(Election),
@@ -175,6 +178,7 @@ pub enum Input<T, R> {
 
 /// The response to an append.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Reply {
     /// The entry was appended and meets the [`Acknowledge`] level.
     Kept,

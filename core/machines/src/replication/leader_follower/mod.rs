@@ -127,6 +127,7 @@ impl LeaderFollowerSettings {
 
 /// Record on the disk of a process.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Record {
     /// A replica was promoted to leader. Both the monitor and that replica persist this record.
     Appointed {
@@ -143,6 +144,7 @@ pub enum Record {
 
 /// Message between processes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Message {
     /// From the monitor: who leads, and how are you?
     ///
@@ -219,6 +221,7 @@ pub enum Message {
 
 /// Request of a client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Request {
     /// Reads a key.
     Read {
@@ -286,6 +289,7 @@ pub enum Input<T> {
 
 /// Answer to a client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Reply {
     /// Value of the key, if it has one.
     Value(Option<u32>),
@@ -304,6 +308,7 @@ pub enum Reply {
 
 /// A reply with a session token for the client's later reads.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Answer {
     /// The reply.
     pub reply: Reply,

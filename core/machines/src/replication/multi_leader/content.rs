@@ -32,6 +32,7 @@ pub enum Data {
 
 /// A change of a counter or a set.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Update {
     /// Adds one.
     Increment,

@@ -117,6 +117,7 @@ impl Default for MultiLeaderSettings {
 
 /// A write; also its record on a disk.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Write {
     /// The unique ID of the write.
     pub dot: Dot,
@@ -138,6 +139,7 @@ pub struct Write {
 
 /// Message between replicas.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Message {
     /// Replicated writes, in sequence order for each origin replica.
     Writes(Arc<[Write]>),
@@ -197,6 +199,7 @@ pub enum Input<T> {
 
 /// Answer to a client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Reply {
     /// Newest value of the key here, if it has one.
     Value {

@@ -5,6 +5,7 @@ const MOST: usize = 9;
 
 /// The unique ID of a write: its origin replica and sequence number.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Dot {
     /// The replica that accepted the write.
     pub replica: u32,
@@ -22,6 +23,7 @@ pub struct Dot {
 #[doc(alias = "VersionVector")]
 #[doc(alias = "VectorClock")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Vector([u32; MOST]);
 
 impl Vector {

@@ -6,6 +6,7 @@ use super::{Round, Sums, Version, Versioned};
 
 /// Record that a process persists.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Record {
     /// A replica stored a version of a key. Recovery keeps the newest version.
     Copy {
@@ -34,6 +35,7 @@ pub enum Record {
 
 /// Message between processes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum QuorumMessage {
     /// Requests a replica's version of a key.
     Read {
@@ -142,6 +144,7 @@ pub enum Input<T> {
 
 /// Answer to a client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum QuorumReply {
     /// Newest copy that was found, if any.
     Value(Option<Versioned>),

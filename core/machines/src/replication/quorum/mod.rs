@@ -140,6 +140,7 @@ impl Default for QuorumSettings {
 
 /// Identifier of an operation, unique at its coordinator across restarts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Round {
     /// Number of earlier starts of the coordinator.
     pub incarnation: u32,
@@ -158,6 +159,7 @@ impl Round {
 /// Version of a write: the one with the later timestamp is newer; ties are broken by coordinator and round, so that every
 /// replica decides alike.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Version {
     /// Nanoseconds by the clock of the coordinator, or one more than the newest timestamp that it found.
     pub timestamp: u64,
@@ -169,6 +171,7 @@ pub struct Version {
 
 /// A value and its version.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Versioned {
     /// Version, which decides the order.
     pub version: Version,
@@ -180,6 +183,31 @@ pub struct Versioned {
 /// coordinate. Every process can coordinate.
 ///
 /// The [module documentation](self) describes the protocol.
+///
+/// # Example
+///
+/// A write succeeds while one of three replicas is down. `examples/quorum.rs` adds sockets, timers and read repair.
+///
+/// ```
+/// use netsplit_machines::replication::quorum::{Input, Output, Quorum, QuorumReply, QuorumSettings};
+/// use netsplit_machines::time::Instant;
+///
+/// let mut replicas = [0, 1].map(|me| Quorum::recover(QuorumSettings::default(), me, 0, &[]));
+/// let mut network = vec![(0, Input::Write { request: (), key: 1, value: 5, seen: 0 })];
+/// let mut reply = None;
+/// while let Some((me, input)) = network.pop() {
+///     let mut out = Vec::new();
+///     replicas[me as usize].step(Instant::ZERO, input, &mut out);
+///     for output in out {
+///         match output {
+///             Output::Send { to, message } if to != 2 => network.push((to, Input::Received { from: me, message })),
+///             Output::Reply { answer, .. } => reply = Some(answer),
+///             _ => {} // A real driver also persists records and runs timers.
+///         }
+///     }
+/// }
+/// assert!(matches!(reply, Some(QuorumReply::Written(_))));
+/// ```
 #[doc(alias = "leaderless")]
 #[doc(alias = "Dynamo")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

@@ -61,7 +61,8 @@ impl Counts {
 }
 
 /// Permission for one call. Pass it to [`CircuitBreaker::success`], [`CircuitBreaker::failure`] or [`CircuitBreaker::release`] when the
-/// call ends; a dropped permit still occupies a half-open breaker's probe slot.
+/// call ends. A dropped permit occupies a half-open breaker's probe slot until the [probe timeout](CircuitBreaker::with_probe_timeout), if
+/// one is set.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Permit {
     generation: u64,
@@ -107,6 +108,27 @@ pub struct Transition {
 /// Sources: Nygard 2018, "Release It!", 2nd edition, section 5.2. The three libraries whose recorded behaviour
 /// this type reproduces: sony/gobreaker (generations, interval), failsafe-go (k of n, trial), resilience4j
 /// (rates, slow calls, minimum call count, time-based sliding window).
+///
+/// # Example
+///
+/// ```
+/// use netsplit_machines::resilience::{BreakerSettings, CircuitBreaker, State};
+/// use netsplit_machines::time::{Instant, Span};
+///
+/// let (settings, start) = (BreakerSettings::default(), Instant::ZERO);
+/// let mut breaker = CircuitBreaker::new(settings, start).with_probe_timeout(Span::from_secs(10.0));
+/// for _ in 0..5 {
+///     let permit = breaker.allow(start)?;
+///     breaker.failure(start, permit);
+/// }
+/// assert!(breaker.allow(start).is_err());
+///
+/// let later = start + settings.open_for;
+/// let probe = breaker.allow(later)?;
+/// breaker.success(later, probe);
+/// assert_eq!(breaker.state(later), State::Closed);
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct CircuitBreaker {
     settings: BreakerSettings,
@@ -123,6 +145,9 @@ pub struct CircuitBreaker {
     rejected: u64,
     /// Trials that have failed since it was closed.
     failed_trials: u32,
+    probe_timeout: Option<Span>,
+    /// When the latest permit was issued.
+    last_admitted: Instant,
     transitions: Vec<Transition>,
 }
 
@@ -139,8 +164,22 @@ impl CircuitBreaker {
             ended: 0,
             rejected: 0,
             failed_trials: 0,
+            probe_timeout: None,
+            last_admitted: now,
             transitions: Vec::new(),
         }
+    }
+
+    /// Reopens a half-open breaker if a probe is still in flight `timeout` after the latest probe started. This counts as a failed trial,
+    /// and late results are ignored.
+    ///
+    /// Set it if a [`Permit`] can be lost, for example in a cancelled future or a panic: by default the breaker waits for every probe
+    /// indefinitely. Choose a value above the call's own timeout.
+    #[doc(alias = "maxWaitDurationInHalfOpenState")]
+    #[must_use]
+    pub fn with_probe_timeout(mut self, timeout: Span) -> Self {
+        self.probe_timeout = Some(timeout);
+        self
     }
 
     /// Asks for a permit to make a call.
@@ -156,6 +195,7 @@ impl CircuitBreaker {
             return Err(Rejected { state: self.state });
         }
         self.counts.requests += 1;
+        self.last_admitted = now;
         Ok(Permit {
             generation: self.generation,
             began: now,
@@ -234,7 +274,7 @@ impl CircuitBreaker {
         self.rejected
     }
 
-    /// Changes of state since the last call of this method, oldest first.
+    /// Changes of state since the last call of this method, oldest first. They accumulate until they are taken.
     pub fn take_transitions(&mut self) -> Vec<Transition> {
         std::mem::take(&mut self.transitions)
     }
@@ -261,7 +301,19 @@ impl CircuitBreaker {
                     self.enter(State::HalfOpen, now);
                 }
             }
-            State::HalfOpen => {}
+            State::HalfOpen => self.expire_probes(now),
+        }
+    }
+
+    #[cold]
+    fn expire_probes(&mut self, now: Instant) {
+        if let Some(timeout) = self.probe_timeout
+            && self.counts.under_way() > 0
+            && now >= self.last_admitted + timeout
+        {
+            self.enter(State::Open, self.last_admitted + timeout);
+            // The open period may have ended too.
+            self.advance(now);
         }
     }
 

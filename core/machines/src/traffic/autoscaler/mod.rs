@@ -1,13 +1,4 @@
-//! The Kubernetes Horizontal Pod Autoscaler (HPA), for one utilisation or external metric.
-//!
-//! ```text
-//! pods -> recommendation: ceil(ready pods x utilisation / target) -> stabilisation -> rate limit -> [min, max]
-//! ```
-//!
-//! Pods without a usable sample are counted against the direction of the change, so that they can only dampen it.
-//!
-//! Sources: Kubernetes documentation, "Horizontal Pod Autoscaling" (algorithm details, configurable scaling behavior); the controller
-//! in `pkg/controller/podautoscaler`.
+//! Horizontal autoscaling.
 
 #[cfg(test)]
 mod tests;
@@ -159,7 +150,16 @@ pub struct ScalingDecision {
     pub utilisation: Option<u32>,
 }
 
-/// Decides the number of replicas from their utilisation.
+/// The Kubernetes Horizontal Pod Autoscaler (HPA), for one utilisation or external metric.
+///
+/// ```text
+/// pods -> recommendation: ceil(ready pods x utilisation / target) -> stabilisation -> rate limit -> [min, max]
+/// ```
+///
+/// Pods without a usable sample are counted against the direction of the change, so that they can only dampen it.
+///
+/// Sources: Kubernetes documentation, "Horizontal Pod Autoscaling" (algorithm details, configurable scaling behavior); the controller
+/// in `pkg/controller/podautoscaler`.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Autoscaler {
     settings: AutoscalerSettings,

@@ -1,16 +1,4 @@
-//! A deployment controller: it keeps a number of replicas, and replaces them by a new version.
-//!
-//! ```text
-//! stable -> release -> replace replicas by the strategy -> complete: the new version is stable
-//!                         | the analysis measures too many errors
-//!                         +-> replace them by the stable version again
-//! ```
-//!
-//! The controller is level-triggered: [`Deployment::reconcile`] compares a census of the replicas with the goal and returns the
-//! difference. Terminating replicas do not count towards the surge; only `Recreate` waits until they have exited.
-//!
-//! Sources: Kubernetes documentation, "Deployments" (`maxSurge`, `maxUnavailable`, `Recreate`); Argo Rollouts documentation, "Canary",
-//! `BlueGreen` and "Analysis".
+//! Deployments and rollout strategies.
 
 #[cfg(test)]
 mod tests;
@@ -191,7 +179,19 @@ struct Progress {
     failures: u32,
 }
 
-/// The desired number and version of the replicas of a service. The initial version is 0.
+/// A deployment controller: it keeps a number of replicas, and replaces them by a new version. The initial version is 0.
+///
+/// ```text
+/// stable -> release -> replace replicas by the strategy -> complete: the new version is stable
+///                         | the analysis measures too many errors
+///                         +-> replace them by the stable version again
+/// ```
+///
+/// The controller is level-triggered: [`Deployment::reconcile`] compares a census of the replicas with the goal and returns the
+/// difference. Terminating replicas do not count towards the surge; only `Recreate` waits until they have exited.
+///
+/// Sources: Kubernetes documentation, "Deployments" (`maxSurge`, `maxUnavailable`, `Recreate`); Argo Rollouts documentation, "Canary",
+/// `BlueGreen` and "Analysis".
 #[derive(Clone, PartialEq, Debug)]
 pub struct Deployment {
     desired: u32,

@@ -41,6 +41,7 @@ pub use crate::deprecated::saga::*;
 
 /// The idempotency key of a saga command, by which participants detect duplicates.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Key {
     /// The saga ID. The client chooses it, and reuses it when retrying.
     pub saga: u64,
@@ -50,6 +51,7 @@ pub struct Key {
 
 /// A step: a participant, an action and its compensation. `C` is a command of the participants.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Step<C> {
     /// The participant that executes the step.
     pub participant: u32,
@@ -65,6 +67,7 @@ pub struct Step<C> {
 /// A saga command, sent from the orchestrator to a participant.
 #[doc(alias = "Command")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Order<C> {
     /// Executes an action, at most once per key.
     Act {
@@ -85,6 +88,7 @@ pub enum Order<C> {
 /// A participant's reply to a saga command.
 #[doc(alias = "Reply")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Report {
     /// The action succeeded.
     Acted(Key),
@@ -114,6 +118,7 @@ impl Report {
 
 /// Outcome of a saga.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum SagaOutcome {
     /// Every step was done.
     Completed,
@@ -123,6 +128,7 @@ pub enum SagaOutcome {
 
 /// Answer to the client of a saga.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum SagaReply {
     /// The saga completed or was fully compensated.
     Ended(SagaOutcome),

@@ -35,6 +35,7 @@ impl Default for SagaSettings {
 
 /// A record in the saga log. Repeating a saga's latest record has no effect.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Record<C> {
     /// The saga started. This is logged before its first command is sent.
     Begun {
@@ -155,6 +156,28 @@ struct Saga<C, T> {
 ///
 /// A saga whose compensation runs out of attempts is abandoned. It stays in its phase until a client retries it, a late reply arrives, or
 /// the orchestrator restarts.
+///
+/// # Example
+///
+/// A rejected payment cancels the reservation before it. `examples/saga.rs` resumes a saga after a crash.
+///
+/// ```
+/// use netsplit_machines::transactions::saga::{Input, Key, Orchestrator, Order, Output, Report, SagaSettings, Step};
+///
+/// let steps = [
+///     Step { participant: 0, action: "reserve", compensation: "cancel", joined: false },
+///     Step { participant: 1, action: "charge", compensation: "refund", joined: false },
+/// ];
+/// let key = |step| Key { saga: 7, step };
+/// let mut out = Vec::new();
+/// let mut orchestrator = Orchestrator::recover(SagaSettings::default(), &[], &mut out);
+/// orchestrator.step(Input::Begin { request: (), saga: 7, steps: steps.into() }, &mut out);
+/// orchestrator.step(Input::Received(Report::Acted(key(0))), &mut out);
+/// orchestrator.step(Input::Received(Report::Refused(key(1))), &mut out);
+///
+/// let message = Order::Compensate { key: key(0), command: "cancel" };
+/// assert!(out.contains(&Output::Send { to: 0, message }));
+/// ```
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Orchestrator<C, T> {
     settings: SagaSettings,

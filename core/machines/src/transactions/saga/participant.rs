@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 /// Command on an account.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Command {
     /// Take money from the account.
     Debit {
@@ -69,6 +70,7 @@ pub fn transfer(from: (u32, u32), to: (u32, u32), amount: u32) -> Arc<[Step<Comm
 
 /// The outcome that a participant has recorded for a step.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Effect {
     /// The action was done.
     Acted,
@@ -80,6 +82,7 @@ pub enum Effect {
 
 /// Record that a participant persists.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Entry {
     /// The command's idempotency key.
     pub key: Key,

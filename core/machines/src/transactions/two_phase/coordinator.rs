@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 /// Record of the coordinator's log.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum CoordinatorRecord<C> {
     /// A transaction is committed.
     Committed {

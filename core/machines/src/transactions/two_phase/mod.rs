@@ -111,6 +111,7 @@ pub enum Phases {
 
 /// The information that a participant needs to run the termination protocol with its peers.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Peers {
     /// Number of branches in the transaction.
     pub parts: u32,
@@ -121,6 +122,7 @@ pub struct Peers {
 /// The ID of a transaction branch: one participant's part of a transaction.
 #[doc(alias = "BranchId")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Key {
     /// The transaction ID. The client chooses it, and reuses it when retrying.
     pub transaction: u64,
@@ -134,6 +136,7 @@ pub struct Key {
 /// A request from the coordinator to a participant. `C` is the participant's command type.
 #[doc(alias = "Request")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Order<C> {
     /// Asks the participant to prepare a command, and to vote on it.
     Prepare {
@@ -157,6 +160,7 @@ pub enum Order<C> {
 /// A participant's vote, acknowledgement or inquiry to the coordinator.
 #[doc(alias = "Vote")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Answer {
     /// A yes vote: the branch is durably prepared.
     Yes(Key),
@@ -198,6 +202,7 @@ impl Answer {
 
 /// Decision on a transaction.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Decision {
     /// Every branch commits.
     Committed,

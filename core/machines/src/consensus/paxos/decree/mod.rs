@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// A ballot (proposal number). It includes the proposer's index, so two proposers never use the same ballot.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Ballot {
     /// The round number. Real ballots start at 1.
     pub round: u64,
@@ -24,6 +25,7 @@ impl Ballot {
 
 /// A value, and the ballot in which it was accepted.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Accepted<V> {
     /// The ballot.
     pub ballot: Ballot,

@@ -13,6 +13,7 @@ use termination::{Claim, Stance};
 
 /// A transaction branch: one participant's part of a transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Branch {
     /// Its key.
     pub key: Key,
@@ -34,6 +35,7 @@ impl Branch {
 /// The state of a transaction branch.
 #[doc(alias = "BranchState")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Turn {
     /// The participant voted yes, and is in doubt until it learns the decision.
     Prepared,
@@ -47,6 +49,7 @@ pub enum Turn {
 
 /// Record that a participant persists.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct BranchRecord {
     /// The branch.
     pub branch: Branch,
@@ -74,6 +77,7 @@ pub enum ParticipantInput {
 
 /// Message of a participant.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ParticipantMessage {
     /// To a coordinator.
     Answer(Answer),

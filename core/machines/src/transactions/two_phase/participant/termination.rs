@@ -11,6 +11,7 @@ use crate::transactions::two_phase::{Answer, Decision, Key, Patience};
 
 /// Message between two participants of a transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct PeerMessage {
     /// The receiver's branch.
     pub key: Key,
@@ -37,6 +38,7 @@ pub struct PeerMessage {
 /// wins.
 #[doc(alias = "termination")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum PeerWord {
     /// A backup coordinator's request to adopt its state before it decides.
     Follow {
