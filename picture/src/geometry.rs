@@ -11,16 +11,16 @@ pub struct Point {
     pub y: f64,
 }
 
-/// A rectangle with its sides along the axes.
+/// An axis-aligned rectangle.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Rect {
     /// Left side.
     pub x: f64,
     /// Top side.
     pub y: f64,
-    /// Extent to the right.
+    /// Width.
     pub width: f64,
-    /// Extent downwards.
+    /// Height.
     pub height: f64,
 }
 
@@ -41,7 +41,7 @@ impl Point {
         libm::hypot(other.x - self.x, other.y - self.y)
     }
 
-    /// The point that lies at this share of the way to another.
+    /// Interpolates linearly: a `share` of 0 gives this point, and 1 gives `other`.
     #[must_use]
     pub fn towards(self, other: Self, share: f64) -> Self {
         self.shifted((other.x - self.x) * share, (other.y - self.y) * share)
@@ -49,7 +49,7 @@ impl Point {
 }
 
 impl Rect {
-    /// The rectangle with this corner and these extents.
+    /// A rectangle from its top left corner and its size.
     pub const fn new(x: f64, y: f64, width: f64, height: f64) -> Self {
         Self {
             x,
@@ -59,7 +59,7 @@ impl Rect {
         }
     }
 
-    /// The rectangle of these extents around a point.
+    /// A rectangle from its centre and its size.
     pub fn around(center: Point, width: f64, height: f64) -> Self {
         Self::new(
             center.x - width / 2.0,
@@ -110,7 +110,7 @@ impl Rect {
         )
     }
 
-    /// The smallest rectangle that holds both.
+    /// The bounding box of both rectangles.
     #[must_use]
     pub fn united(self, other: Self) -> Self {
         let (x, y) = (self.x.min(other.x), self.y.min(other.y));
@@ -119,7 +119,7 @@ impl Rect {
         Self::new(x, y, right - x, bottom - y)
     }
 
-    /// True if the insides share a point.
+    /// True if the interiors intersect.
     pub fn overlaps(&self, other: &Self) -> bool {
         steps::count(1);
         self.x < other.right()

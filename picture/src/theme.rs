@@ -15,7 +15,7 @@ pub enum Theme {
 }
 
 impl Theme {
-    /// Beginning of its rule in the style sheet.
+    /// The theme's CSS selector.
     fn selector(self) -> &'static str {
         match self {
             Self::Light => ":root {",

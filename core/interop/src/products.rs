@@ -6,17 +6,17 @@ use netsplit_model::scenario::{Document, Scenario, canonical_path, change, read_
 use serde_json::{Map, Value};
 
 declare! {
-    /// A policy of a product.
+    /// A product's default for one call policy.
     pub struct Policy {
         /// The product.
         product: String;
         /// Its version.
         version: String;
-        /// The part of a call that it is for: `retry`, `retry.budget`, `timeout`.
+        /// The policy's path within a call, such as `retry`, `retry.budget` or `timeout`.
         part: String;
-        /// The policy, as a call has it.
+        /// The policy as scenario JSON.
         value: Value;
-        /// Its name there, or the condition under which it holds.
+        /// The product's name for the policy, or the condition under which it applies.
         about: String;
         /// Differences from the product.
         not_modelled: Vec<String>;
@@ -129,7 +129,7 @@ impl NodeDefault {
 }
 
 impl Policy {
-    /// The policy as it is set, with all that it leaves to defaults.
+    /// The policy as the text of a setting, with omitted fields filled in from their defaults.
     pub fn text(&self) -> String {
         let groups = self.part.rsplit('.');
         let call = groups.fold(self.value.clone(), |value, name| {

@@ -1,4 +1,4 @@
-//! Charts as numbers: a table to read, and CSV to work with.
+//! Chart data as a formatted table or as CSV.
 
 use netsplit_analysis::views::csv_cell as cell;
 use netsplit_base::summary::Chart;

@@ -1,4 +1,4 @@
-//! Layouts for a column of text on a phone, which may be narrower than the smallest sheet.
+//! Layouts for a text column on a phone, which may be narrower than the minimum canvas.
 
 use netsplit_base::topology::Topology;
 

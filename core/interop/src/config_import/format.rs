@@ -19,14 +19,14 @@ pub enum ImportFormat {
 }
 
 impl ImportFormat {
-    /// Every format, with the name that people type.
+    /// Every format, with its command-line name.
     pub fn all() -> Vec<(&'static str, Self)> {
         let exported = Format::ALL.map(|(word, format)| (word, format.into()));
         let read_only = [("nginx", Self::Nginx), ("haproxy", Self::Haproxy)];
         exported.into_iter().chain(read_only).collect()
     }
 
-    /// The name as the product writes it.
+    /// The product's display name.
     pub fn name(self) -> &'static str {
         match self {
             Self::Exported(format) => format.name(),
