@@ -294,8 +294,7 @@ impl Session {
         self.ahead = None;
     }
 
-    /// Answers a request about a run, unless that run is no longer kept. Not inlined, so that the page loads it later.
-    #[inline(never)]
+    /// Answers a request about a run, unless that run is no longer kept.
     fn look(&mut self, run: u32, answer: impl FnOnce(&mut Past) -> Response) {
         if let Some(past) = self.past.get(run) {
             self.ready.push_back(answer(past).into());

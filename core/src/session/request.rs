@@ -157,8 +157,7 @@ pub enum Reading {
 }
 
 impl Reading {
-    /// The answer. Not inlined, so that it is no part of the page's own program.
-    #[inline(never)]
+    /// Computes the response to this request.
     pub fn answer(&self, documents: &Documents) -> Response {
         match self {
             Self::Amend {

@@ -87,8 +87,7 @@ macro_rules! declare {
                 vec![$( &self.$field ),*]
             }
 
-            /// Reads the declared fields of an opened object. Not inlined, so that the page loads it only when it needs it.
-            #[inline(never)]
+            /// Reads the declared fields of an opened object.
             pub(crate) fn read_fields(
                 object: &mut $crate::params::Object<'_>,
                 issues: &mut $crate::params::Issues,

@@ -197,7 +197,6 @@ fn by_key(history: &History) -> Vec<Vec<&Operation>> {
 }
 
 /// Builds the finding for a violation.
-#[inline(never)]
 fn violated(history: &History, options: &Options, operations: &[&Operation], set: &Set) -> Finding {
     let shown: Vec<&Operation> = set
         .operations

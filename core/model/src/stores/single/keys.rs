@@ -85,8 +85,6 @@ impl<K: Ord + Copy> Keys<K> {
     }
 
     /// The process is gone; its disk has this log.
-    // Not inlined, so that the page loads it later.
-    #[inline(never)]
     pub(super) fn crash(&mut self, log: &[K]) {
         let log: BTreeSet<_> = log.iter().collect();
         self.confirmed.retain(|record| log.contains(record));
