@@ -35,10 +35,10 @@ use fields::{Found, Notes};
 pub use format::ImportFormat;
 pub use merge::Merge;
 
-/// Policies of a configuration.
+/// The call policies imported from a configuration.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Import {
-    /// Policies by the names that the configuration has for them, as `calls` of a scenario has them.
+    /// The policies, keyed by their names in the configuration. Each value has the format of an entry in a scenario's `calls`.
     pub policies: BTreeMap<String, Value>,
     /// Settings that were not imported, each with its path and the reason, then the product defaults that were applied.
     pub notes: Vec<String>,
@@ -64,7 +64,7 @@ pub struct ImportOptions {
 /// Reads the configuration of a product.
 ///
 /// # Errors
-/// A sentence, if the text cannot be read or has no policies.
+/// If the text cannot be read or has no policies.
 pub fn import(text: &str, format: Format) -> Result<Import, String> {
     let options = ImportOptions {
         format: Some(format.into()),
@@ -176,7 +176,7 @@ fn start(text: &str) -> String {
     format!("the text starting with \"{line}\"")
 }
 
-/// The policies without the values that a call cannot have, which are reported.
+/// Removes and reports the values that fail validation as call policies.
 fn fitted(name: &str, mut value: Value, notes: &Notes) -> Value {
     let consequence = match name {
         "" => "left out".to_owned(),
@@ -196,7 +196,7 @@ fn fitted(name: &str, mut value: Value, notes: &Notes) -> Value {
     }
 }
 
-/// Removes the value at a path, or the innermost part on the way there that is.
+/// Removes the value at a path, or else its deepest existing ancestor. Returns true if anything was removed.
 fn remove(value: &mut Value, path: &str) -> bool {
     let (first, rest) = path.split_once('.').unwrap_or((path, ""));
     let Value::Object(map) = value else {
@@ -208,11 +208,12 @@ fn remove(value: &mut Value, path: &str) -> bool {
 }
 
 impl Import {
-    /// The policies for a call of a scenario, as settings for [`netsplit_model::scenario::change`]: those that were exported from it, those of
-    /// its callee, or the only ones. Each setting replaces a whole policy, such as `retry`; [`Self::merge`] merges instead.
+    /// The settings for [`netsplit_model::scenario::change`] that apply this import to a call. It uses the policies named after the call,
+    /// else those named after its callee, else the only ones. Each setting replaces a whole policy, such as `retry`; [`Self::merge`] merges
+    /// instead.
     ///
     /// # Errors
-    /// A sentence, if there are several and none is for this call.
+    /// If there are several policies and none matches this call.
     pub fn settings(&self, call: &str) -> Result<Vec<(String, String)>, String> {
         let policies = names::for_call(&self.policies, call).map_err(|refusal| {
             let names = refusal.choice.iter().flat_map(|choice| &choice.values);
