@@ -188,7 +188,7 @@ struct Progress {
 /// ```
 ///
 /// The controller is level-triggered: [`Deployment::reconcile`] compares a census of the replicas with the goal and returns the
-/// difference. Terminating replicas do not count towards the surge; only `Recreate` waits until they have exited.
+/// difference. By default, terminating replicas do not count towards the surge; only `Recreate` waits until they have exited.
 ///
 /// Sources: Kubernetes documentation, "Deployments" (`maxSurge`, `maxUnavailable`, `Recreate`); Argo Rollouts documentation, "Canary",
 /// `BlueGreen` and "Analysis".
