@@ -199,7 +199,7 @@ fn snake_case(name: &str) -> String {
 }
 
 impl crate::packet::Request {
-    /// The verb and value of the calls that it causes.
+    /// The verb and value of the downstream calls that this request causes.
     #[deprecated(note = "use `forwarded`")]
     pub fn passed_on(&self) -> (crate::vocabulary::Verb, u32) {
         let (verb, payload) = self.forwarded();

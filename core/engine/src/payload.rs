@@ -180,7 +180,7 @@ impl Payload {
         }
     }
 
-    /// The session token, if it is one.
+    /// The session token in the payload, or [`Token::Nothing`].
     #[inline]
     pub fn session(self) -> Token {
         match self {
@@ -241,7 +241,7 @@ impl Request {
         }
     }
 
-    /// The event that it publishes or delivers. The number is 0 until a broker assigns one.
+    /// The event that the request publishes or delivers. Its number is 0 until a broker assigns one.
     pub fn event_id(&self) -> EventId {
         EventId(if self.tag.0 == Tag::Event {
             self.value
@@ -258,7 +258,7 @@ impl Request {
         }
     }
 
-    /// The verb and payload of the calls that it causes: an event causes writes.
+    /// The verb and payload of the downstream calls that this request causes. An event causes writes.
     #[inline]
     pub fn forwarded(&self) -> (Verb, Payload) {
         match self.verb {
@@ -270,7 +270,7 @@ impl Request {
 
 /// The command in the 2PC prepare message to a database: run this transaction, then hold its locks until the decision arrives.
 ///
-/// All letters from a coordinator to a database have the type `two_phase::Order<PreparedTransaction>`.
+/// All messages from a coordinator to a database have the type `two_phase::Order<PreparedTransaction>`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[doc(hidden)]
 pub struct PreparedTransaction {

@@ -1,13 +1,4 @@
 //! The work that a replica does for other replicas. Each job occupies one of the process's threads for a service time.
-//!
-//! ```text
-//! quorum request --------------------------------> thread pool --> the machine receives it
-//! replicated write --> backlog --> a few at a time --> thread pool --> the machine receives it
-//! stored log entry --> backlog --> a few at a time --> thread pool --> the machine may apply it, in log order
-//! ```
-//!
-//! The backlog stays outside the thread pool's queue. A follower that is minutes behind therefore still serves (stale) reads, and the
-//! queue limit never loses a replicated write.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Range;
@@ -20,6 +11,15 @@ use crate::vocabulary::RequestKind;
 const EXTRA_JOBS: usize = 3;
 
 /// A kind of work that a replica does for another replica.
+///
+/// ```text
+/// quorum request --------------------------------> thread pool --> the machine receives it
+/// replicated write --> backlog --> a few at a time --> thread pool --> the machine receives it
+/// stored log entry --> backlog --> a few at a time --> thread pool --> the machine may apply it, in log order
+/// ```
+///
+/// The backlog stays outside the thread pool's queue. A follower that is minutes behind therefore still serves (stale) reads, and the
+/// queue limit never loses a replicated write.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Job {
@@ -32,7 +32,7 @@ pub enum Job {
 }
 
 impl Job {
-    /// The type under which the node's handlers have the job's program.
+    /// The request type under which the node's handlers store the job's program.
     pub const fn kind(self) -> RequestKind {
         match self {
             Self::Read => RequestKind::REPLICA_READ,

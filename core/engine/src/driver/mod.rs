@@ -52,51 +52,57 @@ use crate::protocols::saga::StepCall;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, Verb};
 
 new_key_type! {
-    /// A request inside a process.
+    /// The id of a task: a request inside a process.
     pub struct TaskId;
 }
 
-/// One setting of a timer. A driver tells by the two numbers which timer it is, and whether it was set anew since.
+/// Identifies a timer and its generation, so that a driver can ignore the expiry of a timer that it has since reset.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct TimerKey {
     /// Number of the timer.
     pub timer: u32,
-    /// Number of the setting.
+    /// The generation, which changes each time the timer is set.
     pub setting: u32,
 }
 
-/// Something that a handler asks of its own process.
+/// A cache operation that a handler runs on its own process's driver.
+#[doc(alias = "CacheOperation")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Deed {
-    /// The value of the key, if it is there.
+    /// Gets the key's value, if it is cached.
+    #[doc(alias = "get")]
     Recall,
-    /// To keep a value of the key.
+    /// Stores a value for the key.
+    #[doc(alias = "put")]
     Keep,
-    /// To drop the value of the key.
+    /// Invalidates the key.
+    #[doc(alias = "invalidate")]
     Drop,
 }
 
-/// The extent of a request that a process passes on.
+/// The fan-out of a routed request: the shards that it is forwarded to.
+#[doc(alias = "FanOut")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Reach {
-    /// The node that has its key.
+    /// The shard that owns the key.
     One,
-    /// The nodes that have its key and a second one, in a transaction.
+    /// The shards that own the key and a second key, in a cross-shard transaction.
     Two,
-    /// Every node.
+    /// Every shard (scatter-gather).
     All,
 }
 
-/// A call that a driver makes itself, to another node.
+/// An outbound call from a driver to another node.
+#[doc(alias = "OutboundCall")]
 #[derive(Clone, Copy, Debug)]
 pub struct Errand {
-    /// The number by which [`Driver::called`] tells the end of it.
+    /// A correlation id, which is passed to [`Driver::called`] when the call ends.
     pub number: u32,
     /// The route.
     pub route: u16,
-    /// The request that waits for it, if one does: the call shares its luck and its deadline.
+    /// The task that waits for the call, if any. The call inherits its random key and its deadline.
     pub task: Option<TaskId>,
-    /// The client's request whose value is written, where neither a task nor `value` tells: for a compare-and-set.
+    /// For a compare-and-set without a task: the client request whose value is written.
     pub writer: Option<u32>,
     /// The operation.
     pub verb: Verb,
@@ -106,9 +112,12 @@ pub struct Errand {
     pub value: u32,
 }
 
-/// A machine that a process runs beside its slots.
+/// The stateful part of a process, such as a store or an orchestrator.
+///
+/// The simulation passes it requests, messages, timers and crashes, and it acts through a [`Runtime`]. See the [module
+/// documentation](self).
 pub trait Driver {
-    /// The process is up, for the first time or again: the driver starts from what its disk has. `life` counts the crashes so far.
+    /// Restores the driver from its disk when the process starts or restarts. `life` is the number of crashes so far.
     fn recover(&mut self, life: u32, run: &mut dyn Runtime);
 
     /// The process serves requests again after a restart: right after [`Driver::recover`], or once its startup probe has passed.
@@ -120,23 +129,23 @@ pub trait Driver {
     /// A graceful shutdown has drained the process; [`Driver::crash`] follows at once.
     fn exit(&mut self, _: &mut dyn Runtime) {}
 
-    /// The work of a request is done: the driver acts on it, and replies now or later.
+    /// Handles a request after its service time. The driver may reply now or later.
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime);
 
-    /// A handler asks for something in the middle of a request, and goes on with the reply.
+    /// Runs a cache operation for a handler, which resumes when the driver replies.
     fn consult(&mut self, task: TaskId, _: Deed, _: &Request, run: &mut dyn Runtime) {
         run.reply(task, Outcome::Error, 0);
     }
 
-    /// As [`Driver::act`], for a request that the process passes on to other nodes.
+    /// As [`Driver::act`], for a request that the process forwards to other nodes.
     fn pass_on(&mut self, task: TaskId, _: Reach, request: &Request, run: &mut dyn Runtime) {
         self.act(task, request, run);
     }
 
-    /// A call has ended that [`Runtime::call`] began.
+    /// Handles the result of a call made with [`Runtime::call`].
     fn called(&mut self, _number: u32, _: Outcome, _value: u32, _: &mut dyn Runtime) {}
 
-    /// A program that [`Runtime::start`] began has ended, with the value that its last answer brought; 0 if none.
+    /// Handles the result of a program run with [`Runtime::start`]. The value is that of its last response, or 0.
     fn finished(
         &mut self,
         _program: u16,
@@ -150,28 +159,28 @@ pub trait Driver {
     /// A job that [`Runtime::start_job`] queued has ended. `done` is false if load shedding dropped it from the queue.
     fn job_ended(&mut self, _number: u32, _done: bool, _: &mut dyn Runtime) {}
 
-    /// All that it keeps in memory to be faster is dropped.
+    /// Drops all cached data.
     fn flush(&mut self) {}
 
-    /// A letter arrives from a process, to be opened: `from` is its number among those of its node.
+    /// Handles a protocol message. `from` is the sender's index within its node.
     fn receive(&mut self, from: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime);
 
-    /// A timer has run out, and the process is there. It may have been set anew or cancelled since, or by an earlier life.
+    /// Handles an expired timer. The timer may be stale: reset, cancelled, or set before a crash.
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime);
 
-    /// The sync of the disk has ended that [`Runtime::sync`] began.
+    /// Handles the completion of the disk sync that [`Runtime::sync`] started.
     fn synced(&mut self, run: &mut dyn Runtime);
 
-    /// The process is gone: only what is durable is left.
+    /// Discards all volatile state, because the process has crashed.
     fn crash(&mut self, run: &mut dyn Runtime);
 
     /// The disk is replaced by an empty one.
     fn lose_disk(&mut self);
 
-    /// Records on its disk.
+    /// Number of records on the process's disk.
     fn records(&self) -> u64;
 
-    /// The term that it leads, if it leads: a process that is alone leads itself.
+    /// The term in which this process is the leader, or `None`. An unreplicated process counts as a leader.
     fn leads(&self) -> Option<u64> {
         None
     }
@@ -182,18 +191,19 @@ pub trait Driver {
         (false, false)
     }
 
-    /// The process of a callee that a call is for, by its number, where that is not for the balance of the call to choose.
+    /// The index of the callee instance that a call must go to; `None` leaves the choice to load balancing.
     fn callee(&self, _route: u16, _key: u32, _value: u32) -> Option<u32> {
         None
     }
 
-    /// Takes other settings in the middle of a run: those of its own node.
+    /// Applies new settings of the driver's node during a run.
     fn configure(&mut self, _: &dyn MachineSettings) {}
 
-    /// Other settings hold from now on, and it may act on them.
+    /// Lets the driver react once new settings are in effect.
     fn configured(&mut self, _: &mut dyn Runtime) {}
 
-    /// Arrival times of the work that it has under way beside the slots.
+    /// Arrival times of the driver's in-flight work that holds no thread.
+    #[doc(alias = "in_flight")]
     fn under_way(&self) -> Vec<Instant> {
         Vec::new()
     }
@@ -216,37 +226,37 @@ pub trait Driver {
         None
     }
 
-    /// True while it restores its state after a restart.
+    /// True while the driver restores its state after a restart.
     fn is_recovering(&self) -> bool {
         false
     }
 }
 
-/// The environment of a driver.
+/// The services that the simulation offers a [`Driver`]: messages, timers, disk syncs, random draws and recording.
 pub trait Runtime {
     /// The clock of the process's host.
     fn local_now(&self) -> Instant;
 
-    /// Letters on their way: where messages are posted and opened.
+    /// The storage for the payloads of in-flight protocol messages.
     fn letters(&mut self) -> &mut Letters;
 
-    /// Sends a letter to another process of the same node, by its number.
+    /// Sends a protocol message to the process with index `to` in the same node.
     fn send(&mut self, to: u32, ordinal: u32, kind: MessageKind, letter: Letter);
 
-    /// Sends a letter that belongs to a conversation on a route between two nodes. A letter to a replicated store goes to all its
-    /// replicas, and the answer leaves from the replica that sends it.
+    /// Sends a message of a [`Conversation`] to another node. A message to a replicated store goes to all its replicas, and a reply leaves
+    /// from the replica that sends it.
     fn converse(&mut self, conversation: u64, way: Way, kind: MessageKind, letter: Letter);
 
-    /// Notes kept outside of all processes on a conversation, if it was begun.
+    /// The state of a conversation; `None` if it has not started.
     fn conversation(&mut self, conversation: u64) -> Option<&mut Conversation>;
 
-    /// Begins a conversation on behalf of a request, unless it was begun before.
+    /// Starts a conversation for a request. Does nothing if it has already started.
     fn begin_conversation(&mut self, conversation: u64, fortune: Fortune, traced: bool);
 
-    /// Begins a conversation on behalf of nobody, unless it was begun before: its luck is that of the process.
+    /// Starts a conversation that belongs to no request, with the process's own random key. Does nothing if it has already started.
     fn begin_own_conversation(&mut self, conversation: u64);
 
-    /// Answers a request.
+    /// Sends the response to a request.
     fn reply(&mut self, task: TaskId, outcome: Outcome, value: u32);
 
     /// Answers a discovery lookup. The response carries a handle to the list.
@@ -254,19 +264,19 @@ pub trait Runtime {
         self.reply(task, Outcome::Error, 0);
     }
 
-    /// Notes for the answer to a request which position in a log later reads of its session must include.
+    /// Attaches a log position to a task's response. Later reads of the same session must include that position.
     fn note_seen(&mut self, task: TaskId, position: u32);
 
-    /// Notes for the answer to a request which version of the key it shows: later requests of the same user say so.
+    /// Attaches the key's version to a task's response. Later requests of the same user carry that version.
     fn note_version(&mut self, task: TaskId, version: u64);
 
-    /// The newest version of the key that this node has shown to the user of a request; 0 if none.
+    /// The newest version of the key that this node has returned to the task's user; 0 if none.
     fn version_seen(&self, task: TaskId) -> u64;
 
-    /// The sequence numbers that events carry: packets have no room for them.
+    /// The sequence numbers of events, which are stored here because packets have no room for them.
     fn sequences(&mut self) -> &mut Sequences;
 
-    /// Frees the slot of a request that waits for others; it goes on without one.
+    /// Releases the thread of a waiting task. The task continues without a thread.
     fn park(&mut self, task: TaskId);
 
     /// Calls another node, with the policies of that call. [`Driver::called`] follows, unless the process crashes before.
@@ -313,7 +323,7 @@ pub trait Runtime {
     #[doc(hidden)]
     fn note_timeline(&mut self, _timeline: u32) {}
 
-    /// Runs one of the node's background programs for a request that nobody has sent; [`Driver::finished`] tells the end of it.
+    /// Runs one of the node's background programs for an internal request. [`Driver::finished`] receives the result.
     ///
     /// The value of a write is decoded by its callee, as for [`Runtime::call`]. The program is not part of the user's session.
     fn start(&mut self, program: u16, request: &Request);
@@ -334,59 +344,59 @@ pub trait Runtime {
         false
     }
 
-    /// Starts a timer: it runs out after a time drawn from a range of the local clock's time.
+    /// Starts a timer whose duration is drawn between `min` and `max`, on the local clock.
     fn set_timer(&mut self, key: TimerKey, min: Span, max: Span);
 
-    /// Starts a timer that runs out after exactly so long.
+    /// Starts a timer that expires after exactly `span` of simulation time, regardless of clock drift.
     fn wake_after(&mut self, span: Span, key: TimerKey);
 
-    /// Begins a sync of the disk: [`Driver::synced`] follows unless the process crashes before.
+    /// Starts a disk sync. [`Driver::synced`] follows, unless the process crashes first.
     fn sync(&mut self);
 
-    /// Notes what verdicts and views need exactly.
+    /// Records an observation for verdicts and views. Observations are exact, unlike the sampled trace.
     fn observe(&mut self, what: Observed);
 
-    /// Notes parts of the state, for the inspector.
+    /// Reports state values for the inspector.
     fn report(&mut self, parts: &[(ReportName, u64)]);
 
     /// Counts an attempt on a route that the driver makes itself. `original`: neither a retry nor caused by one.
     fn attempt(&mut self, route: u16, original: bool);
 
-    /// Counts the end of such an attempt.
+    /// Records the outcome of an attempt counted with [`Runtime::attempt`].
     fn attempt_ended(&mut self, route: u16, outcome: Outcome);
 
-    /// Counts a piece of work that begins beside the slots.
+    /// Counts the arrival of work that holds no thread.
     fn entered(&mut self);
 
-    /// Counts the end of such a piece of work, which arrived then.
+    /// Counts the completion of work that [`Runtime::entered`] counted at time `arrived`.
     fn left(&mut self, arrived: Instant);
 
-    /// Notes the load after pieces of work began or ended.
+    /// Records the process's load. Call it after [`Runtime::entered`] or [`Runtime::left`].
     fn note_load(&mut self);
 
-    /// The present moment, by which [`Runtime::left`] measures.
+    /// The simulation time, without clock skew. [`Runtime::left`] measures with it.
     fn now(&self) -> Instant;
 
-    /// Duration of a piece of work here and now.
+    /// Draws a service time, including the process's current slowdown.
     fn work(&self, key: DrawKey, sampler: &Sampler) -> Span;
 
-    /// Notes that the driver works on a request for so long from now, so that explanations do not take that time for a wait.
+    /// Records that the driver works on a request for `duration`, so that a latency breakdown does not count it as waiting.
     fn note_work(&mut self, _task: TaskId, _request: u32, _duration: Span) {}
 
     /// Notes for the request figure that a write is not executed, because its idempotency key is known.
     #[doc(hidden)]
     fn note_deduplicated(&mut self, _task: TaskId) {}
 
-    /// True if a fault makes the process fail at what has this key.
+    /// True if an injected error fails the operation with this draw key.
     fn errs(&self, key: DrawKey) -> bool;
 
-    /// A draw of the process's own luck.
+    /// A random draw for this process.
     fn draw(&self, purpose: Purpose, key: DrawKey) -> Draw;
 
-    /// The same for what never changes and is asked for again: other luck from some moment on leaves it as it was.
+    /// Like [`Runtime::draw`], but unaffected by reseeding. Use it for values that are recomputed and must never change.
     fn lasting_draw(&self, purpose: Purpose, key: DrawKey) -> Draw;
 
-    /// A lasting draw that is the same for all processes of the node: that of its first process.
+    /// A [`Runtime::lasting_draw`] that is the same for all processes of the node.
     fn shared_draw(&self, purpose: Purpose, key: DrawKey) -> Draw {
         self.lasting_draw(purpose, key)
     }
@@ -397,71 +407,73 @@ pub trait Runtime {
         self.shared_draw(purpose, key)
     }
 
-    /// The route that a packet came by.
+    /// The route on which a packet arrived.
     fn route_of(&self, packet: &Packet) -> u16;
 }
 
-/// Begins a sync of a driver's disk if there is something to sync and none runs.
+/// Starts a disk sync if there are unsynced records and no sync is in progress.
 pub fn begin_sync<R, W>(disk: &mut Disk<R, W>, run: &mut dyn Runtime) {
     if disk.begin_sync() {
         run.sync();
     }
 }
 
-/// The way of a letter between two nodes.
+/// The address of a message between two nodes: its route, direction and calling process.
+#[doc(alias = "Address")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Way {
     /// Index of the route.
     pub route: u16,
-    /// True if it goes back, from the callee to the caller.
+    /// True for a reply, from the callee to the caller.
     pub back: bool,
-    /// Number of the caller's process that it comes from, or goes back to.
+    /// Index of the calling process within its node.
     pub caller: u32,
 }
 
-/// Condition under which one process leads the others of its node.
+/// The condition that a process must meet to count as its node's leader.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Leadership {
-    /// It exchanges messages with a majority, itself included.
+    /// The leader must reach a majority of the replicas, itself included.
     ByMajority,
-    /// It exchanges messages with so many, itself included.
+    /// The leader must reach this many replicas, itself included.
     ByQuorum(u32),
-    /// It was appointed.
+    /// The leader is appointed and needs no quorum.
     Appointed,
 }
 
-/// Promise of a store to those who read it, where not all of its processes know all that is confirmed.
+/// The read consistency level of a store whose replicas may lag behind acknowledged writes.
+#[doc(alias = "ConsistencyLevel")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum ReadPromise {
-    /// None beyond what its replication brings.
+    /// No guarantee beyond that of the replication mode.
     #[default]
     Unsaid,
-    /// Users see their own writes.
+    /// Read-your-writes: users see their own writes.
     OwnWrites,
-    /// Users see their own writes, and never less than before.
+    /// Read-your-writes and monotonic reads.
     Session,
-    /// The same, and no effect without its cause: writes carry the versions that they depend on.
+    /// Causal consistency through dependency tracking: writes carry the versions that they depend on.
     Dependencies,
-    /// The same, by positions in one log.
+    /// Causal consistency through positions in a single log.
     Causal,
-    /// Nobody misses a write that was confirmed so long ago, nor more than so many versions of a key.
+    /// Bounded staleness: reads lag by at most this time and, if given, this many versions of a key.
     Within(Span, Option<u32>),
 }
 
-/// The live values of what a process runs beside its slots.
+/// The settings of a node's [`Driver`], which also create it. They may be replaced during a run.
 pub trait MachineSettings: Any + Debug + Send + Sync {
-    /// The driver of the process of that number among so many.
+    /// Creates the driver of process `number` in a node with `processes` processes.
     fn driver(&self, number: u32, processes: u32) -> Box<dyn Driver>;
 
-    /// About how many events one request causes after its work, within the node and between its processes.
+    /// An estimate of the simulation events that one request causes inside the node, after its service time.
     fn expected_events(&self) -> f64;
 
-    /// True if it may have the same done more than once.
+    /// True if the driver may cause an operation to execute more than once.
     fn repeats(&self) -> bool {
         false
     }
 
-    /// True if it executes the attempts of one call only once, but takes another call for a new write, as Raft's client sessions do.
+    /// True if the node deduplicates the retries of one call but treats a new call as a new write, as Raft's client sessions do.
     fn deduplicates_attempts(&self) -> bool {
         false
     }
@@ -471,17 +483,17 @@ pub trait MachineSettings: Any + Debug + Send + Sync {
         true
     }
 
-    /// Conditions under which one of the processes leads the others, if one does.
+    /// The condition for leading the node; `None` if the node has no leader.
     fn leadership(&self) -> Option<Leadership> {
         None
     }
 
-    /// Its promise to those who read it.
+    /// The node's read consistency level.
     fn read_promise(&self) -> ReadPromise {
         ReadPromise::Unsaid
     }
 
-    /// Its word for the time of a leader, which has a number: a term, or a ballot.
+    /// The protocol's name for a leadership epoch: `term` or `ballot`.
     fn term(&self) -> &'static str {
         "term"
     }
@@ -502,12 +514,12 @@ pub trait MachineSettings: Any + Debug + Send + Sync {
         Vec::new()
     }
 
-    /// True if it rejects transactions with an outdated fencing token.
+    /// True if the node rejects transactions with an outdated fencing token.
     #[doc(hidden)]
     fn fences(&self) -> bool {
         false
     }
 
-    /// The same as any value, to be asked for its type.
+    /// The settings as [`Any`], for downcasting.
     fn as_any(&self) -> &dyn Any;
 }

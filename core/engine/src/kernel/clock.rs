@@ -2,7 +2,7 @@
 
 use netsplit_base::time::Instant;
 
-/// A clock that runs at its own rate from its last adjustment on.
+/// A host's clock, with an offset and a drift rate relative to simulation time.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Clock {
     adjusted: Instant,
@@ -21,7 +21,7 @@ impl Default for Clock {
 }
 
 impl Clock {
-    /// Local time at a true moment.
+    /// The local time at simulation time `now`.
     pub fn shows(&self, now: Instant) -> Instant {
         let passed = now - self.adjusted;
         self.shown

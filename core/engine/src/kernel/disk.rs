@@ -1,11 +1,11 @@
-//! A disk: records are appended at once and durable after a sync.
-//!
-//! One sync runs at a time and covers all records that were appended before it began, so writes that wait together share
-//! its cost (group commit). A crash keeps the synced records and drops the rest.
+//! A simulated disk.
 
 use std::collections::VecDeque;
 
-/// A log of records `R` and the waiters `W` for their durability.
+/// A simulated disk: an append-only log of records `R`, and the waiters `W` that wait for them to become durable.
+///
+/// One sync runs at a time and covers all records appended before it started, so concurrent writes share its cost (group commit). A crash
+/// keeps the synced records and drops the rest.
 #[derive(Clone, Debug)]
 pub struct Disk<R, W> {
     log: Vec<R>,
@@ -45,7 +45,7 @@ impl<R, W> Disk<R, W> {
         None
     }
 
-    /// Begins a sync if there is something to sync and none runs. The caller ends it.
+    /// Starts a sync if there are unsynced records and none is in progress. If it returns true, call [`Self::end_sync`] later.
     pub fn begin_sync(&mut self) -> bool {
         let begins = self.syncing.is_none() && self.durable < self.log.len();
         if begins {
@@ -54,7 +54,7 @@ impl<R, W> Disk<R, W> {
         begins
     }
 
-    /// Ends the running sync. Returns the number of durable records of this life of the process.
+    /// Completes the sync in progress. Returns the number of records synced since the last crash.
     pub fn end_sync(&mut self) -> u64 {
         let end = self.syncing.take().unwrap_or(self.durable);
         self.synced += end - self.durable;
@@ -75,7 +75,7 @@ impl<R, W> Disk<R, W> {
         }
     }
 
-    /// The process is gone: only durable records are left.
+    /// Drops the unsynced records and all waiters.
     pub fn crash(&mut self) {
         self.log.truncate(self.durable);
         self.synced = 0;
@@ -83,7 +83,7 @@ impl<R, W> Disk<R, W> {
         self.waiting.clear();
     }
 
-    /// Drops durable records that nobody needs any more, as if in the background.
+    /// Drops the durable records that `is_needed` rejects. Compaction takes no simulated time.
     pub fn compact(&mut self, is_needed: impl Fn(&R) -> bool) {
         let (before, durable) = (self.log.len(), self.durable);
         let mut place = 0;

@@ -1,10 +1,4 @@
-//! Values over time. Each covers a window of fixed length that ends at its moment, so that nothing shows before it happened,
-//! and the diagram, the tiles and the charts agree on every moment.
-//!
-//! ```text
-//! bins      |  0  |  1  |  2  |  3  |  4  |  5  |
-//! moments   0     1     2     3     4     5     6        value 5 is of the bins 0 to 4, value 6 of the bins 1 to 5
-//! ```
+//! Time series over a trailing window.
 
 use std::ops::Range;
 
@@ -12,10 +6,19 @@ use netsplit_base::time::{Instant, SECOND, Span};
 
 use crate::recording::Recording;
 
-/// The most bins of a window.
+/// The maximum number of bins in a window.
 const MOST: u64 = 5;
 
-/// The moments at which values over time are given: the ends of bins, and the end of the run.
+/// The time axis of a run's charts. Its sample points are the bin boundaries and the end of the run.
+///
+/// Each value covers a fixed window that ends at its sample point (a *moment*). Nothing shows before it has happened, and the diagram,
+/// tiles and charts agree.
+///
+/// ```text
+/// bins      |  0  |  1  |  2  |  3  |  4  |  5  |
+/// moments   0     1     2     3     4     5     6        value 5 is of the bins 0 to 4, value 6 of the bins 1 to 5
+/// ```
+#[doc(alias = "TimeAxis")]
 #[derive(Clone, Copy, Debug)]
 pub struct Course {
     bin: Span,
@@ -27,7 +30,7 @@ pub struct Course {
 }
 
 impl Course {
-    /// The course of a recording.
+    /// The time axis of a recording.
     pub fn of(recording: &Recording) -> Self {
         let bin = Span(recording.bin.0.max(1));
         Self {
@@ -48,12 +51,12 @@ impl Course {
         self.bins
     }
 
-    /// Places of the moments, from the start of the run to its end.
+    /// The indices of all sample points, from the start of the run to its end.
     pub fn moments(&self) -> Range<usize> {
         0..self.bins() + 1
     }
 
-    /// The last of the moments up to `at`.
+    /// The last sample point at or before `at`.
     pub fn before(&self, at: Instant) -> usize {
         if at >= self.end {
             self.bins()
@@ -62,24 +65,24 @@ impl Course {
         }
     }
 
-    /// The bin of something that happened at `at`; at the end of a bin the next one begins.
+    /// The bin that contains `at`. A boundary belongs to the later bin.
     #[inline]
     pub fn bin_of(&self, at: Instant) -> usize {
         ((at.0 / self.bin.0) as usize).min(self.bins() - 1)
     }
 
-    /// The bins before a moment, as many as a window has, or as there are.
+    /// The bins in the window that ends at a sample point. Early windows have fewer bins.
     pub fn bins_before(&self, moment: usize) -> Range<usize> {
         moment.saturating_sub(self.wide)..moment
     }
 
-    /// Time before a moment that its window covers, in nanoseconds; 0 at the start of the run.
+    /// The length of the window that ends at a sample point, in nanoseconds; 0 at the start of the run.
     pub fn time_before(&self, moment: usize) -> f64 {
         let (from, until) = self.range_before(moment);
         until.0.saturating_sub(from.0) as f64
     }
 
-    /// The time range that the window of a moment covers.
+    /// The time range of the window that ends at a sample point.
     #[doc(hidden)]
     pub fn range_before(&self, moment: usize) -> (Instant, Instant) {
         let until = (moment as u64 * self.bin.0).min(self.end.0);
@@ -87,12 +90,12 @@ impl Course {
         (Instant(from), Instant(until))
     }
 
-    /// Sum of a number over the window of a moment.
+    /// The sum of `of_bin` over the window that ends at a sample point.
     pub fn sum(&self, moment: usize, of_bin: impl Fn(usize) -> u64) -> f64 {
         self.bins_before(moment).map(of_bin).sum::<u64>() as f64
     }
 
-    /// Rate per second at each moment.
+    /// Converts counts per bin to a rate per second at each sample point.
     pub fn rates(&self, counts: &[u64]) -> Vec<f64> {
         let rate = |moment| {
             let seconds = self.time_before(moment) / 1e9;
@@ -104,7 +107,7 @@ impl Course {
         self.moments().map(rate).collect()
     }
 
-    /// Share of a whole at each moment.
+    /// The ratio of `parts` to `wholes` in the window of each sample point.
     pub fn shares(&self, parts: &[u64], wholes: &[u64]) -> Vec<f64> {
         let share = |moment| {
             ratio(
@@ -115,7 +118,7 @@ impl Course {
         self.moments().map(share).collect()
     }
 
-    /// Counts by bin of moments at which something happened.
+    /// Counts the event times that fall into each bin.
     pub fn count(&self, happened: impl Iterator<Item = Instant>) -> Vec<u64> {
         let mut counts = vec![0; self.bins()];
         for at in happened {
@@ -125,7 +128,7 @@ impl Course {
     }
 }
 
-/// The level at each moment, from the level at the start and the changes in each bin.
+/// A gauge's value at each sample point, given its initial value and its change in each bin.
 pub fn levels(start: i64, changes: &[i64]) -> Vec<f64> {
     let sums = changes.iter().scan(start, |sum, change| {
         *sum += change;
@@ -134,7 +137,7 @@ pub fn levels(start: i64, changes: &[i64]) -> Vec<f64> {
     std::iter::once(start as f64).chain(sums).collect()
 }
 
-/// A ratio; not a number where there was nothing to measure.
+/// `part / whole`, or NaN if `whole` is not positive.
 pub fn ratio(part: f64, whole: f64) -> f64 {
     if whole > 0.0 { part / whole } else { f64::NAN }
 }

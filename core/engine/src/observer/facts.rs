@@ -14,11 +14,12 @@ use super::course::{Course, levels};
 use crate::plan::Plan;
 use crate::recording::{ClientRequest, Observation, Recording, StoreCall};
 
-/// A run to be measured.
+/// The evaluation context of a run: its plan, its recording and a cache of [`Derived`] data that all observers share.
+#[doc(alias = "EvaluationContext")]
 pub struct Facts<'a> {
     /// The plan.
     pub plan: &'a Plan,
-    /// Its recording.
+    /// The recording of the run.
     pub recording: &'a Recording,
     /// Requests that arrived from here on might have ended later than the run.
     known_until: Instant,
@@ -27,7 +28,7 @@ pub struct Facts<'a> {
 
 /// Data that is computed from a run once, however many metrics need it.
 pub trait Derived: 'static {
-    /// Computes it.
+    /// Computes the data from a run.
     fn of(facts: &Facts<'_>) -> Self;
 }
 
@@ -38,7 +39,7 @@ impl fmt::Debug for Facts<'_> {
 }
 
 impl<'a> Facts<'a> {
-    /// The facts of a run.
+    /// Creates the evaluation context of a run.
     pub fn new(plan: &'a Plan, recording: &'a Recording) -> Self {
         Self {
             plan,
@@ -67,8 +68,8 @@ impl<'a> Facts<'a> {
         Rc::clone(found).downcast().ok()
     }
 
-    /// The window in which requests are measured. It ends with the run at the latest; if the run was cut short, it ends
-    /// before the arrival of requests whose end could not be seen.
+    /// The measured window. It ends with the run at the latest. In a truncated run, it excludes the last arrivals, whose outcomes could
+    /// not be observed.
     pub fn window(&self) -> (Instant, Instant) {
         let (from, to) = self.plan.window;
         let to = to.min(self.recording.end).min(self.known_until);
@@ -87,7 +88,7 @@ impl<'a> Facts<'a> {
         (seconds > 0.0).then(|| count as f64 / seconds)
     }
 
-    /// The requests that arrived in the measured window, in that order.
+    /// The requests that arrived in the measured window, in arrival order.
     pub fn measured(&self) -> &'a [ClientRequest] {
         let operations = &self.recording.operations;
         let before = |moment| operations.partition_point(|operation| operation.arrived < moment);
@@ -104,8 +105,8 @@ impl<'a> Facts<'a> {
             .map(move |place| &recording.observations[places.observations[index][place] as usize])
     }
 
-    /// A line for each node with the sum of a number of its processes at each moment; each observation comes with that of its process from
-    /// then on. What is so when the run begins was so before.
+    /// One chart line per node: a gauge summed over its processes. `noted` pairs each observation with the new value of its process. Values
+    /// observed at time zero count as initial values.
     pub fn levels(&self, noted: impl Iterator<Item = (&'a Observation, i64)>) -> Vec<Line> {
         let (shape, course) = (&self.plan.shape, Course::of(self.recording));
         let mut known = vec![0; shape.processes.len()];
@@ -137,8 +138,8 @@ impl<'a> Facts<'a> {
     }
 }
 
-/// In a run that was cut short, the last moment at which a request could arrive and still be seen to end, had it taken as
-/// long as the slowest one that was. Other runs have no such bound: their cool-down gives requests the time to end.
+/// For a truncated run, its end minus the highest observed latency: later arrivals may not have had time to complete. Complete runs need no
+/// such bound, because they have a cool-down.
 fn known_until(recording: &Recording) -> Instant {
     if recording.truncated.is_none() {
         return Instant::NEVER;
@@ -151,7 +152,7 @@ fn known_until(recording: &Recording) -> Instant {
     Instant(recording.end.0.saturating_sub(longest.0))
 }
 
-/// Share of a whole, from 0 to 1; `None` if the whole is 0.
+/// The ratio `part / whole`; `None` if `whole` is 0.
 pub fn share(part: u64, whole: u64) -> Option<f64> {
     (whole > 0).then(|| part as f64 / whole as f64)
 }

@@ -10,9 +10,10 @@ use super::Facts;
 pub const IN_TRANSIT: Span = Span::from_millis(1_000);
 
 /// Result of a check.
+#[doc(alias = "CheckResult")]
 #[derive(Clone, PartialEq, Debug)]
 pub struct Judgement {
-    /// The result.
+    /// Whether the check passed, failed or was inconclusive.
     pub holds: Holds,
     /// One sentence on what was checked and found.
     pub says: String,

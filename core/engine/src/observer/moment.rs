@@ -1,4 +1,4 @@
-//! A moment of a run: how each process is, as the trace tells, folded up to there.
+//! The state of a run at one instant, rebuilt from the trace.
 
 use std::fmt;
 
@@ -10,22 +10,23 @@ use crate::plan::Plan;
 use crate::recording::{Entry, Recording, What};
 use crate::vocabulary::{BreakerState, MessageKind, ReportName, Status};
 
-/// A moment of a run.
+/// A snapshot of a run at one instant.
+#[doc(alias = "Snapshot")]
 #[derive(Clone, Copy, Debug)]
 pub struct Moment<'a> {
     /// The plan.
     pub plan: &'a Plan,
-    /// Its recording.
+    /// The recording of the run.
     pub recording: &'a Recording,
-    /// The moment; what happened at that moment is part of it.
+    /// The instant. Events at exactly this time are included.
     pub at: Instant,
     /// State of processes and routes at the moment.
     pub state: &'a State,
-    /// Conditions that the active faults make.
+    /// The effects of the active faults.
     pub conditions: &'a Conditions,
 }
 
-/// A table of what the processes of a node hold, prepared for every moment of a recording.
+/// A table of the data in a node's processes, which can be read at any instant of a recording.
 pub trait NodeTable: fmt::Debug + Send + Sync {
     /// The table at a moment.
     fn at(&self, moment: &Moment<'_>) -> StateTable;
@@ -37,7 +38,7 @@ impl Moment<'_> {
         self.state.processes[process as usize].status
     }
 
-    /// The last value that a process reported of a part of its state.
+    /// The last value that a process reported under `name`.
     pub fn report(&self, process: u32, name: ReportName) -> Option<u64> {
         self.state.processes[process as usize].reports[name as usize]
     }
@@ -58,47 +59,47 @@ impl Moment<'_> {
     }
 }
 
-/// State of everything after some entry of the trace.
+/// The state of all processes, messages and faults after a prefix of the trace.
 #[derive(Clone, Debug)]
 pub struct State {
     /// Entries applied so far.
     pub applied: usize,
-    /// By index of the process.
+    /// The state of each process, by index.
     pub processes: Vec<ProcessState>,
-    /// Messages under way.
+    /// Messages in flight.
     pub flights: Vec<FlightState>,
-    /// By place of the caller, see [`crate::plan::Shape::load_balancers`].
+    /// Breaker states by caller and route, see [`crate::plan::Shape::load_balancers`].
     breakers: Vec<BreakerState>,
-    /// By index of the fault.
+    /// Whether each fault is active, by index.
     pub active: Vec<bool>,
 }
 
 /// State of a process.
 #[derive(Clone, Debug, Default)]
 pub struct ProcessState {
-    /// Its condition, in a word.
+    /// Whether the process is up, paused or down.
     pub status: Status,
-    /// Requests that hold a slot.
+    /// Number of requests that hold a thread.
     pub busy: u32,
-    /// Requests that wait for one.
+    /// Number of requests queued for a thread.
     pub queued: u32,
     reports: [Option<u64>; ReportName::COUNT],
 }
 
-/// A message under way.
+/// A message in flight.
 #[derive(Clone, Copy, Debug)]
 pub struct FlightState {
-    /// Its link.
+    /// The link that carries the message.
     pub link: u32,
-    /// The request that it is about.
+    /// The client request that the message belongs to.
     pub request: u32,
     /// Attempt of the call.
     pub attempt: u16,
-    /// Its kind.
+    /// The kind of message.
     pub kind: MessageKind,
-    /// Moment of sending.
+    /// The send time.
     pub sent: Instant,
-    /// Moment of arrival, as far as it was known at the sending.
+    /// The arrival time, as expected when the message was sent.
     pub arrives: Instant,
 }
 
@@ -118,7 +119,7 @@ impl State {
         }
     }
 
-    /// Applies an entry, for a look at the moment `at` or a later one: a message that has landed by then is nowhere to be seen.
+    /// Applies a trace entry, for a snapshot at `at` or later. Messages that have arrived by then are skipped.
     pub fn apply(&mut self, plan: &Plan, entry: &Entry, at: Instant) {
         self.applied += 1;
         match entry.what {

@@ -32,7 +32,7 @@ const PER_DECADE: f64 = 20.0;
 /// Lower limit of latencies in the histogram, in seconds: bins of equal ratio never reach zero.
 const SHORTEST: f64 = 1e-9;
 
-/// Counts of latencies in bins of equal ratio.
+/// A latency histogram with logarithmic bins.
 pub fn histogram(latencies: &[Span]) -> Histogram {
     let (Some(first), Some(last)) = (latencies.iter().min(), latencies.iter().max()) else {
         return Histogram::default();

@@ -1,41 +1,4 @@
 //! Handlers as small programs: steps compiled to flat instructions with jumps.
-//!
-//! ```text
-//! work 5ms                    0  work 5ms
-//! try [ call a, call b ]      1  call a          fails -> 4
-//! else [ call c ]             2  call b          fails -> 4
-//!                             3  jump 5
-//!                             4  call c
-//!                             5  (the end: answer)
-//!
-//! cached c, load [ call d ]   0  read c          fails -> 2
-//!                             1  jump 4
-//!                             2  call d
-//!                             3  put into c      fails -> 4
-//!                             4  (the end: answer)
-//!
-//! locked l, do [ call d ]     0  lock l
-//!                             1  call d          fails -> 4
-//!                             2  unlock l
-//!                             3  jump 6
-//!                             4  unlock l
-//!                             5  fail as 1 did
-//!                             6  (the end: answer)
-//!
-//! branch [ a ] or [ b ]       0  branch 1 or 3
-//!                             1  a
-//!                             2  end of the arm -> 5
-//!                             3  b
-//!                             4  end of the arm -> 5
-//!
-//! parallel [ a ], [ b ]       0  fork subtasks at 1 and 3, then -> 5
-//!                             1  a
-//!                             2  end of the subtask
-//!                             3  b
-//!                             4  end of the subtask
-//! ```
-//!
-//! An instruction's index keys its random draws, so appending steps does not change the draws of earlier ones.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -49,30 +12,30 @@ use crate::vocabulary::{Outcome, RequestKind, Verb};
 /// One instruction of a handler.
 #[derive(Clone, Debug)]
 pub enum Op {
-    /// Works for a time.
+    /// Keeps the thread busy for a sampled service time.
     Work(Sampler),
-    /// Calls on these routes at once, and waits for all.
+    /// Calls these routes in parallel and waits for all responses.
     Calls(Vec<u16>),
-    /// Calls on these routes at once, and waits for none.
+    /// Calls these routes without waiting for the responses.
     Async(Vec<u16>),
     /// Reads on this route.
     Read(u16),
-    /// Writes on this route what was read, unless it has changed.
+    /// Writes the key on this route if it still has the value that was read.
     CompareAndSet(u16),
-    /// Has a transaction carried out on this route.
+    /// Runs a named transaction on a database.
     Transaction {
         /// The route.
         route: u16,
-        /// Place of the transaction among those of the database.
+        /// Index of the transaction in the database's list.
         number: u32,
-        /// A read if any replica may run it; otherwise a write.
+        /// A read if any replica may run the transaction; otherwise a write.
         verb: Verb,
     },
-    /// Waits on this route for the lock of the key.
+    /// Acquires the key's lock from the lock service on this route.
     Lock(u16),
-    /// Gives it back, and waits for nobody.
+    /// Releases the key's lock without waiting for a response.
     Unlock(u16),
-    /// Fails as the last instruction did that has failed.
+    /// Fails with the outcome of the last failed instruction.
     Raise,
     /// Puts a value into the cache on this route.
     Put {
@@ -80,7 +43,7 @@ pub enum Op {
         route: u16,
         /// The value.
         what: Put,
-        /// False if nobody waits for it.
+        /// True if the handler waits for the cache's response.
         waits: bool,
     },
     /// Publishes an event on this route.
@@ -89,36 +52,37 @@ pub enum Op {
         route: u16,
         /// The topic.
         topic: RequestKind,
-        /// False if nobody waits until the broker has it.
+        /// True if the handler waits for the broker's acknowledgement.
         waits: bool,
     },
-    /// Publishes an event with the acknowledgement of the one that is handled.
+    /// Publishes an event together with the acknowledgement of the event being handled.
     Enclose(RequestKind),
-    /// Hands the request on, as it is, on this route.
+    /// Forwards the request unchanged on this route.
+    #[doc(alias = "forward")]
     HandOn(u16),
-    /// Calls on these routes at once, and waits until enough have succeeded.
+    /// Calls these routes in parallel and waits until enough have succeeded (scatter-gather).
     Gather {
         /// The routes.
         routes: Vec<u16>,
-        /// Number of answers that are enough.
+        /// The number of successful responses required.
         need: u16,
-        /// Time for which it waits for all of them.
+        /// How long to wait for all responses before settling for `need`.
         within: Option<Span>,
     },
-    /// Fails by chance.
+    /// Fails at random.
     Fail(Failures),
-    /// Hands the request to what the process runs, which replies.
+    /// Passes the request to the process's driver, which replies.
     Act,
-    /// Hands the request to what the process runs, which passes it on and replies.
+    /// Passes the request to the process's driver, which forwards it and replies.
     Pass {
-        /// The routes that it may take.
+        /// The candidate routes.
         routes: Vec<u16>,
-        /// Those of them that it takes.
+        /// How many of the routes the request is forwarded on.
         reach: Reach,
     },
-    /// Asks what the process runs for something in the middle of a request.
+    /// Runs a cache operation on the process's driver, then continues.
     Consult(Deed),
-    /// Goes on at another instruction.
+    /// Jumps to another instruction.
     Jump(u16),
     /// Calls a named endpoint on this route.
     Endpoint {
@@ -163,16 +127,16 @@ pub struct Fork {
     pub next: u16,
 }
 
-/// Failures that a handler brings about by chance.
+/// The random failures of a `fail` step.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Failures {
-    /// Those that every attempt meets, since the request is to blame: each with the share of it and all before it.
+    /// Permanent failures, which recur on every attempt of a request, each with its cumulative probability.
     pub lasting: Vec<(Outcome, f64)>,
-    /// Those that the next attempt may not meet.
+    /// Transient failures, which are drawn again for each attempt.
     pub passing: Vec<(Outcome, f64)>,
 }
 
-/// HTTP statuses of failures, and how they end a request.
+/// The HTTP statuses that a `fail` step accepts, each with its outcome.
 pub const STATUSES: [(&str, Outcome); 10] = [
     ("400", Outcome::BadRequest),
     ("401", Outcome::Unauthorized),
@@ -186,7 +150,7 @@ pub const STATUSES: [(&str, Outcome); 10] = [
     ("504", Outcome::GatewayTimeout),
 ];
 
-/// True if every attempt of a request meets that failure, since the request is to blame.
+/// True if the failure is permanent: the request itself causes it, so every retry fails too.
 pub fn lasts(outcome: Outcome) -> bool {
     let failure = outcome.failure();
     outcome != Outcome::Error && failure.is_some_and(|failure| !failure.is_transient())
@@ -195,11 +159,11 @@ pub fn lasts(outcome: Outcome) -> bool {
 /// A value that is put into a cache.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Put {
-    /// The value that the steps before have found.
+    /// The value that the preceding steps loaded.
     Found,
     /// The value that the request writes.
     Written,
-    /// None: the cache drops what it has.
+    /// No value: the key is invalidated.
     Nothing,
 }
 
@@ -245,11 +209,48 @@ impl Op {
     }
 }
 
-/// The instructions of a handler. Beyond the last one the request is answered.
+/// A handler compiled to flat instructions with jumps. The response is sent after the last instruction.
+///
+/// ```text
+/// work 5ms                    0  work 5ms
+/// try [ call a, call b ]      1  call a          fails -> 4
+/// else [ call c ]             2  call b          fails -> 4
+///                             3  jump 5
+///                             4  call c
+///                             5  (the end: answer)
+///
+/// cached c, load [ call d ]   0  read c          fails -> 2
+///                             1  jump 4
+///                             2  call d
+///                             3  put into c      fails -> 4
+///                             4  (the end: answer)
+///
+/// locked l, do [ call d ]     0  lock l
+///                             1  call d          fails -> 4
+///                             2  unlock l
+///                             3  jump 6
+///                             4  unlock l
+///                             5  fail as 1 did
+///                             6  (the end: answer)
+///
+/// branch [ a ] or [ b ]       0  branch 1 or 3
+///                             1  a
+///                             2  end of the arm -> 5
+///                             3  b
+///                             4  end of the arm -> 5
+///
+/// parallel [ a ], [ b ]       0  fork subtasks at 1 and 3, then -> 5
+///                             1  a
+///                             2  end of the subtask
+///                             3  b
+///                             4  end of the subtask
+/// ```
+///
+/// An instruction's index keys its random draws, so appending steps does not change the draws of earlier ones.
 #[derive(Clone, Debug, Default)]
 pub struct Program {
     ops: Vec<Op>,
-    /// For each instruction the place to go on at if it fails; without, the handler fails.
+    /// Each instruction's jump target on failure; with `None`, the handler fails.
     handlers: Vec<Option<u16>>,
     /// The `try` blocks whose alternative gives a degraded response.
     tried: Vec<Range<u16>>,
@@ -257,7 +258,7 @@ pub struct Program {
     usage: Vec<Usage>,
 }
 
-/// How a request uses an instruction, given the branches and forks around it.
+/// How often a request executes an instruction, given the branches and forks around it.
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[doc(hidden)]
 pub struct Usage {
@@ -279,17 +280,17 @@ impl Default for Usage {
     }
 }
 
-/// The alternative to an instruction that has failed.
+/// The fallback path of a failed instruction.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Alternative {
-    /// The instruction where it begins.
+    /// The first instruction of the fallback path.
     pub next: u16,
-    /// True if the answer is not the whole one then.
+    /// True if the fallback gives a degraded response.
     pub is_partial: bool,
 }
 
 impl Program {
-    /// A program of these instructions, none of which is guarded.
+    /// Creates a program without fallback paths.
     pub fn of(ops: Vec<Op>) -> Self {
         let handlers = vec![None; ops.len()];
         Self {
@@ -300,20 +301,20 @@ impl Program {
         }
     }
 
-    /// The same, but the instruction at one place goes on at another if it fails.
+    /// Makes the instruction at index `place` jump to `alternative` if it fails.
     #[must_use]
     pub fn with_alternative(mut self, place: u16, alternative: u16) -> Self {
         self.handlers[place as usize] = Some(alternative);
         self
     }
 
-    /// The instruction at that place, if there is one.
+    /// The instruction at index `place`, if any.
     #[inline]
     pub fn op(&self, place: u16) -> Option<&Op> {
         self.ops.get(place as usize)
     }
 
-    /// The alternative if the instruction at that place fails.
+    /// The fallback path of the instruction at index `place`, if it has one.
     pub fn on_failure(&self, place: u16) -> Option<Alternative> {
         let next = self.handlers.get(place as usize).copied().flatten()?;
         let mut tried = self.tried.iter();
@@ -332,7 +333,7 @@ impl Program {
         Some(alternative)
     }
 
-    /// True if it calls nobody: what the request asks for is done here.
+    /// True if the program calls no other node.
     pub fn is_leaf(&self) -> bool {
         self.ops.iter().all(|op| op.routes().is_empty())
     }
@@ -342,8 +343,8 @@ impl Program {
         &self.ops
     }
 
-    /// A compiled program. `handlers` has, for each instruction, the place to go on at if it fails; `tried` are the `try` blocks
-    /// whose alternative gives a degraded response.
+    /// Creates a compiled program. `handlers` has each instruction's jump target on failure; `tried` lists the `try` blocks whose fallback
+    /// gives a degraded response.
     #[doc(hidden)]
     pub fn compiled(ops: Vec<Op>, handlers: Vec<Option<u16>>, tried: Vec<Range<u16>>) -> Self {
         Self {
@@ -361,7 +362,7 @@ impl Program {
         Self { usage, ..self }
     }
 
-    /// The usage of the instruction at that place.
+    /// How often a request executes the instruction at index `place`.
     #[doc(hidden)]
     pub fn usage(&self, place: usize) -> Usage {
         self.usage.get(place).copied().unwrap_or_default()
@@ -379,9 +380,9 @@ impl Program {
 #[derive(Clone, Debug, Default)]
 pub struct Handlers {
     verbs: [Program; Verb::COUNT],
-    /// Programs that its machine starts by itself, by the numbers that it knows.
+    /// The programs that the node's driver starts itself, by index.
     pub background: Vec<Program>,
-    /// For types of requests that the node treats on their own, by number of the type.
+    /// The programs of the request types that have their own handler.
     types: BTreeMap<RequestKind, Program>,
     /// By number of the endpoint: its programs for reads and for writes.
     endpoints: BTreeMap<u16, [Program; 2]>,
@@ -391,7 +392,7 @@ pub struct Handlers {
 }
 
 impl Handlers {
-    /// The program that `of` gives for each verb.
+    /// Creates handlers by calling `of` for each verb.
     pub fn each(of: impl FnMut(Verb) -> Program) -> Self {
         Self {
             verbs: Verb::ALL.map(of),
@@ -403,13 +404,13 @@ impl Handlers {
         }
     }
 
-    /// The same, with programs for types of requests.
+    /// Sets the programs of specific request types.
     #[must_use]
     pub fn with_types(self, types: BTreeMap<RequestKind, Program>) -> Self {
         Self { types, ..self }
     }
 
-    /// The same, with programs for reads and writes at named endpoints. Requests of a `rejected` type do not reach them.
+    /// Sets the read and write programs of named endpoints. Requests of a `rejected` type do not reach them.
     #[must_use]
     pub fn with_endpoints(
         self,
@@ -459,19 +460,19 @@ impl Handlers {
         all.map(move |programs| &programs[usize::from(verb.mutates())])
     }
 
-    /// The same, with one program for every verb.
+    /// Uses one program for every verb.
     #[must_use]
     pub fn with_all_verbs(self, program: &Program) -> Self {
         let verbs = Verb::ALL.map(|_| program.clone());
         Self { verbs, ..self }
     }
 
-    /// Adds what is done for a type of requests.
+    /// Adds the program of a request type.
     pub fn add_type(&mut self, kind: RequestKind, program: Program) {
         self.types.insert(kind, program);
     }
 
-    /// The program for a type of requests, if the type has its own.
+    /// The program of a request type, if the type has its own.
     pub fn of_type(&self, kind: RequestKind) -> Option<&Program> {
         self.types.get(&kind)
     }

@@ -7,14 +7,14 @@ use netsplit_base::topology::Topology;
 
 use crate::vocabulary::RequestKind;
 
-/// The fixed part of a plan.
+/// The part of a plan that never changes during a run: nodes, processes, routes and links.
 #[derive(Clone, Debug)]
 pub struct Shape {
-    /// The part that pictures need.
+    /// The topology that diagrams show.
     pub topology: Topology,
-    /// Traits of each node, for others.
+    /// The capabilities of each node.
     pub traits: Vec<Traits>,
-    /// The luck of each node.
+    /// The hashed name of each node, which keys its random draws.
     pub entities: Vec<Entity>,
     /// Processes, in the order of the topology.
     pub processes: Vec<ProcessPlan>,
@@ -24,82 +24,83 @@ pub struct Shape {
     pub link_profiles: Vec<u16>,
     /// Every combination of route and distance that a link has.
     pub distances: Vec<(u16, Distance)>,
-    /// For each node the routes on which it calls.
+    /// The outgoing routes of each node.
     pub routes_of: Vec<Vec<u16>>,
-    /// For each client node its route; the other nodes have none.
+    /// The route of each client node; `None` for other nodes.
     pub client_routes: Vec<Option<u16>>,
-    /// For each store whose processes talk to each other the route between them; the other nodes have none.
+    /// The route between each node's own replicas; `None` if they exchange no messages.
     pub peer_routes: Vec<Option<u16>>,
-    /// Names of the topics of events. They are numbered after the types of requests.
+    /// The names of the event topics. Their numbers follow those of the request types.
     pub topics: Vec<String>,
     /// The handler names that calls give as their `endpoint`, sorted.
     pub endpoints: Vec<String>,
-    /// Number of types of requests.
+    /// Number of request types.
     pub request_types: u8,
     /// Failover monitors that span the zones of their replicas, in ascending order. Each stands for a quorum with a member in
     /// every such zone, as Redis Sentinel, etcd and Kafka's controllers are deployed, so it is lost only with a majority of them.
     pub multi_zone_monitors: Vec<u32>,
 }
 
-/// Traits of a node, which others ask for instead of its kind.
+/// The capabilities of a node. Other code checks these instead of the node's kind.
+#[doc(alias = "Capabilities")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(
     clippy::struct_excessive_bools,
     reason = "independent flags, each asked by its name"
 )]
 pub struct Traits {
-    /// Requests come from it: a client.
+    /// The node is a client: it generates requests.
     pub sends: bool,
-    /// It keeps keys and values, and is judged by what it answers: a store.
+    /// The node is a key-value store, whose responses are checked for consistency.
     pub is_store: bool,
-    /// Its answers may be older than the values in the stores: a cache.
+    /// The node is a cache, so its responses may be stale.
     pub is_cache: bool,
-    /// It says whether it has a key, and takes what others have found: a cache beside a store.
+    /// The node is a cache-aside cache: it reports misses, and its callers fill it.
     pub is_aside: bool,
-    /// Each process of its only caller contains one of its processes: an in-process cache.
+    /// The node is an in-process cache, with one instance inside each process of its only caller.
     pub is_in_process: bool,
-    /// It keeps what is written: a fallback for a write would confirm what nobody has kept.
+    /// The node persists writes, so a fallback would acknowledge a write that was never stored.
     pub keeps_writes: bool,
-    /// It is no store, but answers a read with the value of the last write: a table.
+    /// The node is not a store, but a read returns the last written value, as in a table.
     pub returns_values: bool,
-    /// It grants locks.
+    /// The node is a lock service.
     pub grants_locks: bool,
-    /// It lists the processes of those that register there.
+    /// The node is a service registry.
     pub is_registry: bool,
-    /// It shares out events among the processes that register there, and chooses who gets each.
+    /// The node has consumer groups, and picks the member that receives each event.
     pub has_groups: bool,
-    /// One of its processes leads the others: a fault may hit whoever does.
+    /// The node has a leader, which a fault can target.
     pub is_led: bool,
-    /// It knows the repetition of a write from a new write.
+    /// The node deduplicates retried writes.
     pub remembers_requests: bool,
-    /// It forwards each request to one callee and executes nothing itself, as a load balancer does.
+    /// The node forwards each request to one callee and executes nothing itself, as a load balancer does.
     pub forwards: bool,
-    /// It routes each request to the shard that owns its key.
+    /// The node routes each request to the shard that owns its key.
     pub is_router: bool,
-    /// Any of its processes answers reads, whoever leads.
+    /// True if any replica can serve reads, not only the leader.
     pub spreads_reads: bool,
-    /// Some calls to it are transactions on their key and a second one.
+    /// Some calls to the node are transactions on two keys.
     pub pairs_keys: bool,
-    /// Why it cannot carry out a compare-and-set, if it cannot.
+    /// The reason why compare-and-set is unsupported; `None` if it is supported.
     pub cannot_compare: Option<&'static str>,
-    /// Why nobody may call it, if nobody may.
+    /// The reason why the node cannot be called; `None` if it can.
     pub refuses_calls: Option<&'static str>,
-    /// It has handlers for events.
+    /// The node has event handlers.
     pub takes_events: bool,
-    /// It makes its calls by itself, when nobody waits for them: they may lead in a circle.
+    /// The node makes its calls asynchronously, so they may form a cycle.
     pub calls_later: bool,
-    /// It asks others by a protocol of its own, with its own timeouts: such messages follow no policies of calls.
+    /// The node uses its own protocol and timeouts, to which call policies do not apply.
     pub has_protocol: bool,
 }
 
-/// A process.
+/// One process (instance) of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ProcessPlan {
     /// Index of its node.
     pub node: u16,
-    /// Its number among the node's processes, from 0.
+    /// Index of the process within its node, from 0.
     pub replica: u32,
-    /// Its luck, by name.
+    /// The hashed name of the process, which keys its random draws.
     pub entity: Entity,
 }
 
@@ -110,13 +111,13 @@ pub struct RoutePlan {
     pub from: u16,
     /// Index of the called node.
     pub to: u16,
-    /// Its luck, by name.
+    /// The hashed name of the route, which keys its random draws.
     pub entity: Entity,
     /// Index of its first link.
     pub first_link: u32,
     /// Number of processes of the called node.
     pub callees: u32,
-    /// Those of them that take calls, counted from 0: the first, and the one after the last.
+    /// The half-open index range of the callee's processes that accept calls.
     pub endpoints: (u32, u32),
     /// Index of the load balancer of its first caller; each calling process has one.
     pub first_load_balancer: u32,
@@ -134,7 +135,7 @@ pub enum Distance {
 }
 
 impl RoutePlan {
-    /// The link of a request from one process to another; the answer takes the next one.
+    /// The link for requests from `caller` to `callee`. Responses use the next link index.
     #[inline]
     pub fn link(&self, caller: u32, callee: u32) -> u32 {
         self.first_link + (caller * self.callees + callee) * 2
@@ -148,12 +149,12 @@ impl Shape {
         self.peer_routes[from as usize] == Some(route)
     }
 
-    /// True if requests come from a node.
+    /// True if the node is a client.
     pub fn is_client(&self, node: u16) -> bool {
         self.traits[node as usize].sends
     }
 
-    /// Processes of a node.
+    /// The number of processes of a node.
     pub fn replicas(&self, node: u16) -> u32 {
         self.topology.nodes[node as usize].replicas
     }
@@ -167,8 +168,8 @@ impl Shape {
         self.routes.iter().flat_map(each)
     }
 
-    /// How far each process that takes the calls of a route is from a caller: in its zone, in its region, or elsewhere. Of an in-process
-    /// cache, only the caller's own instance is near.
+    /// The distance from a caller to each instance of a route's callee: same zone, same region or remote. For an in-process cache, only the
+    /// caller's own instance is near.
     pub fn distances(&self, route: u16, caller: u32) -> Vec<u8> {
         let plan = &self.routes[route as usize];
         let distance = |callee| {
@@ -210,14 +211,14 @@ impl Shape {
         RequestKind(self.request_types + 1 + place.count() as u8)
     }
 
-    /// The name of the topic of that number.
+    /// Looks up a topic's name by its number.
     pub fn topic_name(&self, topic: RequestKind) -> &str {
         let place = topic.0.checked_sub(self.request_types + 1);
         let name = place.and_then(|place| self.topics.get(place as usize));
         name.map_or("", String::as_str)
     }
 
-    /// The index of the node of that name.
+    /// Looks up a node's index by its name.
     pub fn node(&self, name: &str) -> Option<u16> {
         let mut nodes = self.topology.nodes.iter();
         nodes
@@ -225,7 +226,7 @@ impl Shape {
             .map(|node| node as u16)
     }
 
-    /// The route from a node to the node of that name.
+    /// The route from node `from` to the node named `callee`.
     pub fn route(&self, from: u16, callee: &str) -> Option<u16> {
         let to = self.node(callee)?;
         self.routes

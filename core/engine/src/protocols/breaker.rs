@@ -46,7 +46,7 @@ struct BreakerGate {
 #[derive(Clone, Copy)]
 struct Passed {
     permit: Permit,
-    /// Its number among the attempts that asked a breaker.
+    /// Index of its record in the recording's breaker calls.
     number: u32,
 }
 

@@ -1,16 +1,16 @@
-//! Notes on a replica, taken as things happen: its role, and every change of its log.
+//! Records a replica's role changes and log changes as observations.
 
 use crate::driver::Runtime;
 use crate::vocabulary::{Observed, ReplicaRole};
 
-/// An entry of a replicated log, as far as it tells entries apart.
+/// The fields that identify an entry of a replicated log.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct LogEntry {
-    /// The term of the leader that made it.
+    /// The term of the leader that created the entry.
     pub term: u32,
-    /// The key that it writes.
+    /// The key that the entry writes.
     pub key: u32,
-    /// The value that it writes; 0 if it writes none.
+    /// The value that the entry writes; 0 if none.
     pub value: u32,
 }
 
@@ -26,7 +26,7 @@ impl LogEntry {
         }
     }
 
-    /// Its write, in a few words.
+    /// Describes the entry's write: `key 3 = 7`.
     pub fn says(&self) -> String {
         match self.value {
             0 => "no write".to_owned(),
@@ -42,32 +42,32 @@ pub(super) struct Noted {
     role: Option<(ReplicaRole, u32)>,
     /// The last index of its log.
     length: u32,
-    /// The last index that it has carried out.
+    /// The last applied index.
     applied: u32,
 }
 
 impl Noted {
-    /// How it stands.
+    /// Observes the role and term if they have changed.
     pub(super) fn role(&mut self, role: ReplicaRole, term: u32, run: &mut dyn Runtime) {
         if self.role.replace((role, term)) != Some((role, term)) {
             run.observe(Observed::Became { role, term });
         }
     }
 
-    /// Its log ends at an index, whatever came after it.
+    /// Truncates the observed log after an index.
     pub(super) fn ends(&mut self, after: u32, run: &mut dyn Runtime) {
         if std::mem::replace(&mut self.length, after) > after {
             run.observe(Observed::Truncated { after });
         }
     }
 
-    /// An entry at the end of its log.
+    /// Observes an appended entry.
     pub(super) fn appended(&mut self, entry: LogEntry, run: &mut dyn Runtime) {
         self.length += 1;
         run.observe(entry.appended(self.length));
     }
 
-    /// It has a state that stands for all entries up to an index, also for those that it lacks.
+    /// Observes a snapshot installation if the snapshot extends past the log.
     pub(super) fn has_state(&mut self, index: u32, term: u32, run: &mut dyn Runtime) {
         if self.length < index {
             self.length = index;
@@ -75,14 +75,14 @@ impl Noted {
         }
     }
 
-    /// It has carried out its log up to an index.
+    /// Observes the applied index if it has changed.
     pub(super) fn applied(&mut self, index: u32, run: &mut dyn Runtime) {
         if std::mem::replace(&mut self.applied, index) != index {
             run.observe(Observed::Applied { index });
         }
     }
 
-    /// It crashed: what is on disk is the same as before up to an index, and goes on with these entries.
+    /// Observes a crash: the durable log is unchanged up to `same`, and continues with `rest`.
     pub(super) fn crashed(
         &mut self,
         same: u32,
@@ -102,7 +102,7 @@ impl Noted {
     }
 }
 
-/// Up to which index two logs are the same.
+/// The length of the common prefix of two logs.
 pub(super) fn shared<E: PartialEq>(
     one: impl Iterator<Item = E>,
     other: impl Iterator<Item = E>,

@@ -8,9 +8,9 @@ use super::recorder::{Recorder, time_in};
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct CpuSeries {
-    /// Bin by bin.
+    /// The usage in each time bin.
     pub bins: Vec<CpuUsage>,
-    /// In the measured window.
+    /// The usage in the measured window.
     pub window: CpuUsage,
 }
 

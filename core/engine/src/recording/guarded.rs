@@ -1,52 +1,55 @@
-//! What is observed of breakers: their states, and exactly each call that asked one.
+//! Records of every call that a circuit breaker admitted or rejected.
 
 use netsplit_base::time::Instant;
 
 use crate::vocabulary::Feedback;
 
-/// A call asks a breaker whether it may be made.
+/// A circuit breaker's admission decision on one call.
+#[doc(alias = "BreakerAdmission")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Asked {
     /// The calling process.
     pub process: u32,
     /// Index of the route.
     pub route: u16,
-    /// The client's request that it is for.
+    /// The client request that caused the call.
     pub request: u32,
-    /// When.
+    /// The time of the decision.
     pub at: Instant,
-    /// The same by the caller's clock.
+    /// The time of the decision on the caller's clock.
     pub local: Instant,
-    /// True if it may.
+    /// True if the call was admitted.
     pub passed: bool,
 }
 
-/// A call that asked a breaker, and how it ended.
+/// A call through a circuit breaker: the admission decision and the result.
+#[doc(alias = "BreakerCall")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Guarded {
-    /// How it asked, and the answer.
+    /// The admission decision.
     pub asked: Asked,
-    /// Its turn among all that happens to breakers: moments may be equal, turns are not.
+    /// The sequence number among all circuit breaker events, which orders events at the same instant.
     pub turn: u32,
-    /// How it ended, if it passed and has.
+    /// The result; `None` if the call was rejected or has not ended.
     pub told: Option<Told>,
 }
 
-/// The end of a call, as a breaker saw it.
+/// The result of a call, as reported to its circuit breaker.
+#[doc(alias = "BreakerResult")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Told {
-    /// When.
+    /// The time at which the call ended.
     pub at: Instant,
-    /// The same by the caller's clock.
+    /// The end time on the caller's clock.
     pub local: Instant,
-    /// Its turn among all that happens to breakers.
+    /// The sequence number among all circuit breaker events, which orders events at the same instant.
     pub turn: u32,
-    /// Its evidence about the callee.
+    /// Whether the breaker counts the call as a success, a failure or neither.
     pub shows: Feedback,
 }
 
 impl Guarded {
-    /// The part of it that was known before a moment.
+    /// The record as it was before `moment`, without a later result.
     pub(super) fn as_known_before(self, moment: Instant) -> Self {
         Self {
             told: self.told.filter(|told| told.at < moment),

@@ -44,40 +44,40 @@ use crate::vocabulary::{RequestKind, Verb};
 #[doc(hidden)]
 pub use crate::vocabulary::Outcome;
 
-/// The observed facts of a run.
+/// The output of a run, from which every metric, verdict and view is computed.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Recording {
     /// When the run ended.
     pub end: Instant,
-    /// Why it ended before its time, if it did.
+    /// The limit that truncated the run, if any.
     pub truncated: Option<Budget>,
     /// Number of simulated events.
     pub events: u64,
-    /// Width of a bin of the series.
+    /// The width of a time series bin.
     pub bin: Span,
     /// Every request of every client, in the order of arrival. Its index is its number.
     pub operations: Vec<ClientRequest>,
-    /// Requests for each one that was kept; 0 if all were. Not part of the digest.
+    /// The sampling factor: one request in this many was kept; 0 if all were. Not part of the digest.
     pub sampled: u32,
-    /// The type of each of them, where the scenario has types.
+    /// The type of each request in `operations`, if the scenario declares request types.
     pub kinds: Vec<RequestKind>,
     /// Every call to a store, in the order in which they began.
     pub store_calls: Vec<StoreCall>,
-    /// Actions of machines, in the order in which they happened.
+    /// The observations of all drivers, in time order.
     pub observations: Vec<Observation>,
-    /// Targets that were known only when their faults began, in that order.
+    /// The dynamic fault targets, in the order in which they were resolved.
     pub resolved_targets: Vec<ResolvedTarget>,
-    /// Every call that asked a breaker, in the order in which they did.
+    /// Every call that a circuit breaker admitted or rejected, in order.
     pub guarded: Vec<Guarded>,
-    /// Requests that were in flight at the end, counted where they are.
+    /// Number of requests in flight at the end, counted from the simulation's state.
     pub in_flight: u64,
-    /// By index of the process.
+    /// The load series of each process, by index.
     pub processes: Vec<ProcessSeries>,
-    /// By index of the node.
+    /// The totals of each node, by index.
     pub nodes: Vec<NodeTotals>,
-    /// Nodes in the measured window, by index. Not part of the digest.
+    /// The totals of each node in the measured window, by index. Not part of the digest.
     pub windows: Vec<NodeWindow>,
-    /// By index of the route.
+    /// The attempt series of each route, by index.
     pub routes: Vec<RouteSeries>,
     /// CPU usage by index of the node, for nodes with `cpu` settings. Not part of the digest.
     pub cpus: BTreeMap<u16, CpuSeries>,
@@ -89,50 +89,50 @@ pub struct Recording {
     pub unfinished: Unfinished,
 }
 
-/// How much of a run is kept.
+/// The level of detail of a recording.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum Level {
-    /// All of it: every moment can be looked at.
+    /// Everything, so the run can be replayed.
     #[default]
     Full,
-    /// All but the trace: metrics and verdicts are the same, moments cannot be looked at.
+    /// Everything but the trace. Metrics and verdicts are the same, but the run cannot be replayed.
     Totals,
-    /// One client's request of so many, and sums: memory does not grow with the others. Metrics are estimated from those that are kept;
-    /// verdicts, which need all, are not given.
+    /// One in this many client requests, plus totals, to save memory. Metrics are estimated from the sample. Verdicts need every request,
+    /// so there are none.
     Sample(u32),
 }
 
-/// A budget that ends a run when it is used up.
+/// A resource limit that truncates a run when it is reached.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Budget {
-    /// Events.
+    /// The limit on simulation events.
     Events,
-    /// Memory of the recording and of what is in flight.
+    /// The memory limit for the recording and the work in flight.
     Memory,
-    /// The time of whoever waits for it.
+    /// A wall-clock limit, imposed by the program that runs the simulation.
     Time,
 }
 
 /// A request of a client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ClientRequest {
-    /// When it was meant to be sent: latency is measured from here.
+    /// The intended send time, from which latency is measured.
     pub arrived: Instant,
-    /// When it ended; [`Instant::NEVER`] if it did not.
+    /// The completion time; [`Instant::NEVER`] if still in flight at the end of the run.
     pub completed: Instant,
     /// Index of the client among the nodes.
     pub client: u16,
-    /// Which of the client's users sent it.
+    /// Index of the sending user within the client.
     pub user: u32,
     /// The operation.
     pub kind: Verb,
     /// The key.
     pub key: u32,
-    /// The value that it writes, or that it has read; 0 if none. Every write has a value of its own.
+    /// The value written or read; 0 if none. Every write has a unique value.
     pub value: u32,
-    /// How it ended.
+    /// The outcome; `None` if still in flight at the end of the run.
     pub outcome: Option<Outcome>,
-    /// How often it ended: more than once is a violation.
+    /// The number of times that the request completed. More than one is an accounting violation.
     pub endings: u8,
 }
 
@@ -143,49 +143,49 @@ pub struct StoreCall {
     pub store: u16,
     /// Attempts that were made.
     pub attempts: u16,
-    /// The client's request that it was for.
+    /// The client request that caused the call.
     pub request: u32,
     /// The operation.
     pub kind: Verb,
     /// The key.
     pub key: u32,
-    /// The value that it writes, or that it has read; 0 if none.
+    /// The value written or read; 0 if none.
     pub value: u32,
-    /// The value that the key must have for it to write; 0 is none.
+    /// The value that a compare-and-set expects; 0 if none.
     pub expected: u32,
     /// When the first attempt was made.
     pub invoked: Instant,
-    /// When it ended; [`Instant::NEVER`] if it did not.
+    /// The completion time; [`Instant::NEVER`] if still in flight at the end of the run.
     pub completed: Instant,
-    /// How it ended.
+    /// The outcome; `None` if still in flight at the end of the run.
     pub outcome: Option<Outcome>,
 }
 
 impl ClientRequest {
-    /// How long it took, if it ended.
+    /// The request's latency; `None` if it did not complete.
     pub fn latency(&self) -> Option<Span> {
         (self.completed != Instant::NEVER).then(|| self.completed - self.arrived)
     }
 
-    /// How long it took, or had taken when the run ended.
+    /// The request's latency, or its age at `end` if it was still in flight.
     pub fn latency_until(&self, end: Instant) -> Span {
         self.completed.min(end) - self.arrived
     }
 
-    /// True if it ended with an answer to go on with, if only a fallback's, or a no for a good reason.
+    /// True if the request succeeded, got a fallback response, or was declined by a business rule.
     pub fn is_success(&self) -> bool {
         let is_answer = |outcome: Outcome| outcome.is_success() || outcome == Outcome::Declined;
         self.outcome.is_some_and(is_answer)
     }
 
-    /// True if it ended with all that was asked for, and no fallback on the way.
+    /// True if the request succeeded without any fallback.
     pub fn is_full(&self) -> bool {
         self.outcome == Some(Outcome::Success)
     }
 }
 
 impl Recording {
-    /// True if a fault of the plan changes anything, given what it hit if that was settled only when it began.
+    /// True if a fault had an effect in this run, taking its resolved dynamic target into account.
     pub fn does_something(&self, plan: &Plan, fault: u32) -> bool {
         let mut resolved = self.resolved_targets.iter();
         let resolved = resolved.find(|resolved| resolved.fault == fault);
@@ -193,17 +193,17 @@ impl Recording {
             && resolved.is_none_or(ResolvedTarget::hits_something)
     }
 
-    /// Requests that each of those that are kept stands for.
+    /// The number of requests that each recorded request represents; 1 without sampling.
     pub fn times(&self) -> u64 {
         u64::from(self.sampled.max(1))
     }
 
-    /// A digest of all of it: equal wherever the same scenario and seed ran.
+    /// The digest of the whole recording. The same scenario and seed give the same digest on every platform.
     pub fn digest(&self) -> Digest {
         self.digest_before(Instant::NEVER)
     }
 
-    /// A digest of what was known before a moment: no intervention at or after it may change that.
+    /// The digest of the recording before `moment`. An intervention at or after that time must not change it.
     pub fn digest_before(&self, moment: Instant) -> Digest {
         let mut digest = Digest::default();
         digest.add_all(self.entries.iter().take_while(|entry| entry.at < moment));
@@ -249,12 +249,12 @@ impl Recording {
 }
 
 impl StoreCall {
-    /// True if it surely wrote nothing, because the first attempt already found another value than the expected one.
+    /// True if a compare-and-set definitely wrote nothing: its only attempt found an unexpected value.
     pub fn is_conflict(&self) -> bool {
         self.outcome == Some(Outcome::Conflict) && self.attempts == 1
     }
 
-    /// True if it surely did nothing: it was refused at its only attempt, or found another value than the expected one.
+    /// True if the call definitely had no effect: its only attempt was rejected or found an unexpected value.
     pub fn is_untouched(&self) -> bool {
         let refused = [
             Outcome::Rejected,

@@ -1,9 +1,9 @@
-//! Requests that are not kept: each is remembered until it and all before it have ended.
+//! Requests outside the sample. Each is tracked until it and all earlier ones have ended.
 //!
 //! ```text
 //! number      0   1   2   3   4   5   6        of three requests one is kept
-//! kept        0           1           2        by its place among those that are kept
-//! passing         0   1       2   3            by its place among the others
+//! kept        0           1           2        by its index among those that are kept
+//! passing         0   1       2   3            by its index among the others
 //! ```
 
 use std::collections::VecDeque;
@@ -11,27 +11,27 @@ use std::collections::VecDeque;
 use super::ClientRequest;
 use crate::vocabulary::RequestKind;
 
-/// Requests that are not kept, if only a sample is.
+/// The recent requests that are outside the sample.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Passing {
-    /// Number of those that are gone.
+    /// Number of requests already dropped from the front.
     gone: u32,
     requests: VecDeque<ClientRequest>,
-    /// The type of every request, kept or not, where there are types: an attempt may come late, and is still what it is.
+    /// The type of every request, sampled or not, because a late attempt still needs it. Empty without request types.
     kinds: Vec<RequestKind>,
 }
 
-/// Where a request is.
+/// The location of a request's record.
 #[derive(Clone, Copy)]
 pub(super) enum Place {
-    /// Among those that are kept.
+    /// An index among the sampled requests.
     Kept(usize),
-    /// Among those that are not.
+    /// An index among the other requests.
     Passing(u32),
 }
 
 impl Place {
-    /// The place of a request if one of so many is kept; 0 is all.
+    /// Locates a request when one in `sampled` is kept; 0 keeps all.
     #[inline]
     pub(super) fn of(request: u32, sampled: u32) -> Self {
         match sampled {
@@ -52,18 +52,18 @@ impl Passing {
         self.requests.push_back(request);
     }
 
-    /// Number of those that are remembered.
+    /// Number of tracked requests.
     pub(super) fn count(&self) -> usize {
         self.requests.len()
     }
 
-    /// The request at a place, unless it is gone.
+    /// The request at an index, unless it has been dropped.
     pub(super) fn get(&self, place: u32) -> Option<&ClientRequest> {
         let place = place.checked_sub(self.gone)?;
         self.requests.get(place as usize)
     }
 
-    /// The same, to be changed.
+    /// Like [`Self::get`], but mutable.
     pub(super) fn get_mut(&mut self, place: u32) -> Option<&mut ClientRequest> {
         let place = place.checked_sub(self.gone)?;
         self.requests.get_mut(place as usize)

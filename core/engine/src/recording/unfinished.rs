@@ -35,7 +35,7 @@ pub struct RetriedWrite {
     pub request: u32,
     /// The request's distinct writes to the store.
     pub intended: u32,
-    /// The most executions that their attempts can have caused.
+    /// The maximum number of executions that their attempts can have caused.
     pub submitted: u32,
 }
 

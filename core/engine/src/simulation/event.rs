@@ -6,7 +6,7 @@ use crate::packet::{CallId, Packet};
 use crate::plan::Change;
 use crate::vocabulary::{CrashCause, Outcome};
 
-/// Something that will happen. Small and plain, because the queue moves it about.
+/// A scheduled simulation event. It is kept small, because it is copied in and out of the queue.
 ///
 /// The tag takes four bytes, so that a packet follows it without padding and no field shares a word with it.
 #[derive(Clone, Copy, Debug)]
@@ -19,7 +19,7 @@ pub enum Event {
         /// Number of the request, from 0.
         ordinal: u32,
     },
-    /// A user of a closed loop has thought enough.
+    /// The think time of a closed-loop user ends.
     Thought {
         /// The client.
         client: u16,
@@ -32,16 +32,16 @@ pub enum Event {
     Resend(Packet),
     /// A packet arrives.
     Deliver(Packet),
-    /// A task has waited long enough for all answers: from now on fewer will do.
+    /// A scatter-gather step stops waiting for all responses, and accepts the required minimum.
     WaitedForAll {
         /// The task.
         task: TaskId,
-        /// The instruction that it was at.
+        /// Index of the scatter-gather instruction.
         place: u16,
     },
-    /// A piece of work is done.
+    /// A task finishes a work step.
     Worked(TaskId),
-    /// An attempt has taken as long as it may.
+    /// An attempt times out.
     TimedOut {
         /// The call.
         call: CallId,
@@ -55,24 +55,24 @@ pub enum Event {
         /// The outcome of the attempt.
         outcome: Outcome,
     },
-    /// A call that waited at a gate may go on.
+    /// A gate admits a queued call.
     Admitted {
         /// The call.
         call: CallId,
     },
-    /// An attempt has waited at a gate as long as it may.
+    /// An attempt times out in a gate's queue.
     WaitedEnough {
         /// The call.
         call: CallId,
-        /// The attempts before it.
+        /// Number of earlier attempts.
         attempt: u16,
     },
-    /// A caller has waited long enough before the next attempt.
+    /// The backoff before a retry ends.
     Retry {
         /// The call.
         call: CallId,
     },
-    /// An attempt has taken so long that a second one is due.
+    /// The hedge delay of an attempt ends.
     Hedge {
         /// The call.
         call: CallId,
@@ -83,26 +83,26 @@ pub enum Event {
     Synced {
         /// The process.
         process: u32,
-        /// The life of the process that began the sync.
+        /// The incarnation of the process that started the sync.
         life: u32,
     },
-    /// A timer of a process has run out.
+    /// A driver's timer expires.
     Timer {
         /// The process.
         process: u32,
-        /// The timer, and the number of its setting.
+        /// The timer and its generation.
         key: TimerKey,
     },
-    /// A timer has run out by a clock that may change its rate.
+    /// A timer expires on a clock whose rate may change.
     Local {
         /// The process.
         process: u32,
         /// The number of the timer.
         number: u32,
-        /// Changes of the clock's rate when this was scheduled.
+        /// The number of clock rate changes at scheduling time. A later change makes the event stale.
         version: u32,
     },
-    /// A gate of a caller looks after what it holds.
+    /// A gate's timer expires.
     WakeGate {
         /// The process.
         process: u32,
@@ -110,38 +110,38 @@ pub enum Event {
         route: u16,
         /// The gate.
         gate: u8,
-        /// The number that the gate has given it.
+        /// The gate's own id for the timer.
         number: u32,
     },
-    /// A new process has its program.
+    /// A process finishes booting.
     Booted {
         /// The process.
         process: u32,
-        /// Number of its starts and stops by then.
+        /// The process's count of starts and stops at scheduling time, to detect a stale event.
         starts: u32,
     },
-    /// A new process is asked whether it is ready.
+    /// A startup probe is due.
     Probe {
         /// The process.
         process: u32,
-        /// Number of its starts and stops by then.
+        /// The process's count of starts and stops at scheduling time, to detect a stale event.
         starts: u32,
     },
     /// A process that was stopped is started again.
     Restart {
         /// The process.
         process: u32,
-        /// Number of its starts and stops by then.
+        /// The process's count of starts and stops at scheduling time, to detect a stale event.
         starts: u32,
     },
     /// Never scheduled: rollouts use [`Event::Deployment`].
     RollOn {
-        /// The fault that it is.
+        /// Index of the rollout fault.
         fault: u32,
     },
     /// A fault begins or ends, or an intervention changes settings.
     Change(Change),
-    /// A process fails at random, or is back.
+    /// A random outage of a process starts or ends.
     Outage(Outage),
     /// The CPU of a process may have finished some work, run out of quota or begun a period.
     WakeCpu {
@@ -158,7 +158,7 @@ pub enum Event {
     Crash {
         /// The process.
         process: u32,
-        /// Number of its starts and stops by then.
+        /// The process's count of starts and stops at scheduling time, to detect a stale event.
         starts: u32,
         /// The cause.
         cause: CrashCause,
@@ -241,13 +241,13 @@ pub(crate) enum ProbeKind {
 /// The stages of a check.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ProbeStage {
-    /// It starts.
+    /// The check starts.
     Due,
-    /// Its request reaches the process.
+    /// The probe's request reaches the process.
     Arrived,
-    /// It succeeded.
+    /// The check succeeded.
     Passed,
-    /// It failed or timed out.
+    /// The check failed or timed out.
     Failed,
 }
 
@@ -285,7 +285,7 @@ pub enum ReplicaTimer {
     Unlist,
 }
 
-/// A process goes down or up, by a fault that makes it fail at random.
+/// The start or end of a random outage of one process.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Outage {
     /// The fault.

@@ -29,7 +29,7 @@ pub struct Simulation {
     pub(super) shape: Arc<Shape>,
     pub(super) settings: Arc<Settings>,
     pub(super) luck: Luck,
-    /// The luck with which the run began.
+    /// The run's original random number generator, which reseeding does not replace.
     pub(super) first_luck: Luck,
     /// `None` once the run has been reseeded.
     pub(super) seed: Option<Seed>,

@@ -1,4 +1,4 @@
-//! Words of decrees: how replicas come to one value for each place in their log.
+//! Paxos observations. A *decree* is one Paxos instance, which chooses the value of one log entry.
 
 /// A ballot: its round, and the number of its proposer among the processes of its node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
@@ -8,7 +8,7 @@ impl BallotId {
     /// Bits of the proposer: a store has 18 processes at most.
     const BITS: u32 = 5;
 
-    /// The ballot of a round of a proposer.
+    /// Creates a proposer's ballot for a round.
     pub const fn new(round: u32, proposer: u32) -> Self {
         Self(round << Self::BITS | proposer & ((1 << Self::BITS) - 1))
     }
@@ -24,16 +24,16 @@ impl BallotId {
     }
 }
 
-/// A value of a decree.
+/// A value proposed in a Paxos instance.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct DecreeValue {
-    /// The ballot in which it was proposed first: no other value was.
+    /// The ballot in which the value was first proposed, which identifies it.
     pub proposed: BallotId,
-    /// The first value that it writes to a key; 0 if it writes none.
+    /// The first value that the proposal writes to a key; 0 if it has no write.
     pub writes: u32,
 }
 
-/// How a process takes part in a decree. All of it is durable when it is observed.
+/// A process's step in a Paxos instance (a decree). Each step is durable when it is observed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum DecreeChange {
     /// A proposer begins a ballot.

@@ -6,26 +6,26 @@
 pub enum DeploymentChange {
     /// The replica is created.
     Created {
-        /// Its version; the initial one is 0.
+        /// The replica's version; the initial one is 0.
         version: u32,
     },
     /// The replica starts to shut down.
     Terminating,
     /// The replica is removed.
     Removed {
-        /// Requests that were still in it.
+        /// Number of in-flight requests that were aborted.
         aborted: u32,
     },
     /// The desired number of replicas changes.
     Scaled {
-        /// The number before.
+        /// The previous replica count.
         from: u32,
-        /// The number from now on.
+        /// The new replica count.
         to: u32,
     },
     /// The autoscaler has measured the ready replicas.
     Measured {
-        /// Their utilisation in percent.
+        /// The utilisation of the ready replicas, in percent.
         percent: u32,
     },
     /// A rollout starts.
@@ -37,7 +37,7 @@ pub enum DeploymentChange {
     Checked {
         /// Requests since the last check.
         requests: u32,
-        /// Those of them that failed.
+        /// Failed requests since the last check.
         failures: u32,
         /// False if the rollback starts.
         passed: bool,
@@ -49,7 +49,7 @@ pub enum DeploymentChange {
     },
     /// The replica stops, to restart with the same identity and disk.
     Replaced {
-        /// Requests that were still in it.
+        /// Number of in-flight requests that were aborted.
         aborted: u32,
     },
     /// A replica cannot be created yet, because terminating replicas hold all instance names.
@@ -57,7 +57,7 @@ pub enum DeploymentChange {
 }
 
 impl DeploymentChange {
-    /// The step in a few words, if it marks a moment.
+    /// A short description, if the event is notable.
     pub(super) fn says(self) -> Option<String> {
         Some(match self {
             Self::Created { version } => format!("is created with version {}", version + 1),

@@ -1,108 +1,109 @@
-//! How transactions get further, as verdicts need to know it.
+//! Observations of locks, transactions and sagas.
 
 use netsplit_base::time::Span;
 use netsplit_machines::transactions::database::Abort;
 use netsplit_machines::transactions::saga::{Effect, Phase};
 use netsplit_machines::transactions::two_phase::{Decision, Turn};
 
-/// A change of a lock.
+/// A change in the ownership of a leased lock.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum LeaseChange {
-    /// Somebody got it.
+    /// The lock was granted.
     Granted {
-        /// Time that it had waited.
+        /// How long the new owner waited.
         waited: Span,
     },
-    /// Its owner gave it back.
+    /// The owner released the lock.
     Returned,
-    /// Its owner did not.
+    /// The lease expired before the owner released the lock.
     Expired,
 }
 
 /// A step of a transaction of a database.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum TransactionChange {
-    /// It read an item of another transaction.
+    /// The transaction read an item that it had not written itself.
     Read {
-        /// The item: its column in its row.
+        /// The item: one column of one row.
         item: u32,
-        /// The commit that had written it; 0 is the start.
+        /// The commit that wrote the value; 0 for the initial value.
         commit: u32,
     },
-    /// It wrote an item.
+    /// The transaction wrote an item.
     Wrote {
         /// The item.
         item: u32,
         /// The value.
         value: i64,
     },
-    /// It has committed.
+    /// The transaction committed.
     Committed {
         /// Number of the commit; 0 if it wrote nothing.
         commit: u32,
     },
-    /// It was aborted, and nothing is left of it.
+    /// The transaction was aborted and rolled back.
     Aborted(Abort),
     /// The row that it writes was last written by this commit. Observed only where a failover can undo commits.
     Follows {
-        /// The commit; 0 is the start.
+        /// The number of the commit; 0 for the initial state.
         commit: u32,
     },
-    /// It had committed, but the new primary does not have it.
+    /// The transaction committed, but was lost in a failover.
     Lost {
         /// Number of the commit; 0 for a plain write.
         commit: u32,
     },
 }
 
-/// How a transaction gets further that all parts promise first.
+/// A step of a two-phase or three-phase commit.
+#[doc(alias = "2PC")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum CommitmentChange {
-    /// Its coordinator asks for promises.
+    /// The coordinator started the prepare phase.
     Begun {
-        /// The life of the coordinator.
+        /// The incarnation of the coordinator that started the transaction.
         life: u16,
     },
-    /// Its coordinator has decided; a commit is durable.
+    /// The coordinator decided. A commit decision is durable at this point.
     Decided(Decision),
-    /// Everybody has carried it out, after so many messages.
+    /// All participants have applied the decision.
     Ended {
-        /// The messages between its coordinator and all participants.
+        /// Number of messages between the coordinator and the participants.
         messages: u32,
     },
-    /// The disk of a participant has what became of a part.
+    /// A participant durably logged a new state of its transaction branch.
     Part {
-        /// The life of the coordinator that began it.
+        /// The incarnation of the coordinator that started the transaction.
         life: u16,
-        /// The part.
+        /// Index of the branch, from 0.
         part: u16,
-        /// Its new state.
+        /// The branch's new state.
         turn: Turn,
     },
-    /// A part goes to the shard that has its account.
+    /// A branch was routed to the shard that owns its account.
     Routed {
-        /// The part, from 0.
+        /// Index of the branch, from 0.
         part: u16,
         /// The route to the shard.
         route: u16,
     },
-    /// The store of a participant has not returned a record of a part. The records that are left of it are observed again.
+    /// A participant's store lost a record of a branch. The branch's remaining records are observed again.
     Lost {
-        /// The life of the coordinator that began it.
+        /// The incarnation of the coordinator that started the transaction.
         life: u16,
-        /// The part.
+        /// Index of the branch, from 0.
         part: u16,
     },
 }
 
-/// How a saga gets further. All of it is durable when it is observed.
+/// A step in the progress of a saga. Each step is durable when it is observed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum SagaChange {
-    /// The log of its orchestrator says that it is so far.
+    /// The orchestrator logged a new phase.
     Phase(Phase),
-    /// Its orchestrator gave it up in the middle of its compensations.
+    /// The orchestrator abandoned the saga before its compensations finished.
     GivenUp,
-    /// The disk of a participant has what became of an order.
+    /// A participant logged the result of a command.
     Step {
         /// The step.
         step: u32,

@@ -1,7 +1,4 @@
 //! Saga steps that are ordinary calls, to a service or to a transaction of a database.
-//!
-//! An action is one call, whose policies decide on timeouts and retries. If the call fails, the action may have taken effect, so it is
-//! compensated unless the callee has rejected it. A compensation is called again until it succeeds or the saga is abandoned.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,6 +11,9 @@ use crate::payload::Payload;
 use crate::vocabulary::{Outcome, Verb, written_by};
 
 /// A step that calls other nodes.
+///
+/// An action is one call, whose policies decide on timeouts and retries. If the call fails, the action may have taken effect, so it is
+/// compensated unless the callee has rejected it. A compensation is called again until it succeeds or the saga is abandoned.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct CallStep {
     /// The call that performs the step.
@@ -106,7 +106,7 @@ pub(super) struct PendingCalls {
     latest: BTreeMap<Key, u32>,
     /// Sagas whose timer has expired while a call was within its own timeout.
     pub(super) overdue: BTreeSet<u64>,
-    /// Calls so far, in all lives of the process.
+    /// Number of calls so far, across restarts.
     count: u32,
 }
 

@@ -31,7 +31,7 @@ impl Sender {
         (!run.errs(draw_key(packet))).then_some(Self { route, process })
     }
 
-    /// The address by which a state machine knows it.
+    /// Encodes the sender as an address for a state machine.
     pub fn address(self) -> u32 {
         self.process << u16::BITS | u32::from(self.route)
     }
@@ -44,7 +44,7 @@ impl Sender {
         }
     }
 
-    /// Sends it a message about a transaction.
+    /// Sends a reply about a transaction to this sender.
     pub fn reply<M: Clone + 'static>(
         self,
         transaction: u64,

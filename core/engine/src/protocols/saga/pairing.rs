@@ -20,7 +20,7 @@ pub struct Procedure {
     pub(crate) index: u32,
 }
 
-/// How often a compensating transaction is due.
+/// How many times a compensating transaction must run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Scope {
@@ -38,7 +38,7 @@ pub enum Scope {
 pub struct Undo {
     /// The transactions that it undoes; empty if the action has none.
     pub actions: Vec<Procedure>,
-    /// How often it is due.
+    /// How many times a compensating transaction must run.
     pub scope: Scope,
 }
 

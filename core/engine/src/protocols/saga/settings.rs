@@ -1,4 +1,4 @@
-//! The live values of both sides of a saga.
+//! The resolved settings of saga orchestrators and participants.
 
 use std::any::Any;
 
@@ -13,51 +13,53 @@ use super::stored::StoredLog;
 use crate::driver::{Driver, MachineSettings};
 use crate::plan::Plan;
 
-/// The live values of an orchestrator.
+/// The resolved settings of a saga orchestrator.
 #[derive(Clone, Debug)]
 pub struct OrchestratorSettings {
-    /// Index of its node: the upper half of the numbers of its sagas.
+    /// Index of the orchestrator's node, which forms the upper 32 bits of its saga ids.
     pub node: u16,
-    /// How patient it is.
+    /// The timeouts and retry limits of commands.
+    #[doc(alias = "timeouts")]
     pub patience: saga::SagaSettings,
-    /// Time from the beginning of a saga until it turns back, if there is a limit.
+    /// The saga timeout: the time from its start until it begins to compensate.
     pub limit: Option<Span>,
-    /// True if all steps are ordered at once.
+    /// True if all steps run in parallel.
     pub at_once: bool,
     /// Steps of a saga.
     pub steps: Vec<OrderPlan>,
-    /// Amount that each step takes or gives.
+    /// The amount that each step debits or credits.
     pub amount: u32,
     /// The calls of each step; `None` for a command to a participant.
     pub calls: Vec<Option<CallStep>>,
-    /// Processes that share its log.
+    /// Number of processes that replicate the orchestrator's log.
     pub replicas: u32,
 }
 
 /// One step of a saga.
+#[doc(alias = "StepPlan")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct OrderPlan {
-    /// The route to the participant. Both sides name each other by it.
+    /// The route to the participant, by which both sides identify each other.
     pub route: u16,
-    /// Its effect on the account.
+    /// The step's effect on the account.
     pub moves: Moves,
-    /// Accounts of the participant.
+    /// Number of accounts at the participant.
     pub accounts: u32,
 }
 
 /// Effect of a step on the account of its participant.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Moves {
-    /// The amount is taken from it.
+    /// Debits the amount.
     Debit,
-    /// It gets the amount.
+    /// Credits the amount.
     Credit,
-    /// Nothing.
+    /// Moves no money.
     Nothing,
 }
 
 impl Moves {
-    /// The word for such a step.
+    /// The step's keyword: `debit`, `credit` or `action`.
     pub fn word(self) -> &'static str {
         match self {
             Self::Debit => "debit",
@@ -79,16 +81,16 @@ impl OrderPlan {
     }
 }
 
-/// The live values of a participant.
+/// The resolved settings of a saga participant.
 #[derive(Clone, Debug)]
 pub struct ParticipantSettings {
     /// Number of accounts.
     pub accounts: u32,
-    /// Balance of each at the start.
+    /// The opening balance of each account.
     pub balance: u32,
-    /// Share of the sagas that it refuses.
+    /// The fraction of sagas that the participant rejects.
     pub refuse: f64,
-    /// Work of an order.
+    /// The service time of a command.
     pub work: Sampler,
 }
 
@@ -98,8 +100,7 @@ impl OrchestratorSettings {
         self.calls.get(step as usize).copied().flatten()
     }
 
-    /// Longest time that all attempts of one action take: a saga that is silent for longer gets no further by
-    /// waiting.
+    /// The maximum time that all attempts of one action can take. A saga without progress for longer is stuck.
     pub fn patience_with_an_action(&self) -> Span {
         let saga::SagaSettings {
             timeout,
@@ -162,7 +163,7 @@ impl MachineSettings for ParticipantSettings {
         Box::new(ParticipantDriver::new(self.clone(), None))
     }
 
-    /// None: it takes orders, which their orchestrator counts.
+    /// Zero, because the orchestrator's estimate includes its commands.
     fn expected_events(&self) -> f64 {
         0.0
     }
@@ -200,19 +201,19 @@ impl MachineSettings for StoredParticipant {
 }
 
 impl Plan {
-    /// The values of the orchestrator that a process is, at the start of the run.
+    /// The initial settings of a process, if it is a saga orchestrator.
     pub fn orchestrator(&self, process: u32) -> Option<&OrchestratorSettings> {
         let node = self.shape.processes[process as usize].node;
         self.settings[0].nodes[node as usize].machine_as()
     }
 
-    /// The process that an order goes to.
+    /// The process that receives a step's command.
     pub fn participant(&self, order: OrderPlan) -> u32 {
         let node = self.shape.routes[order.route as usize].to;
         self.shape.topology.nodes[node as usize].first
     }
 
-    /// True if any node carries out sagas.
+    /// True if any node orchestrates sagas.
     pub fn has_sagas(&self) -> bool {
         self.nodes_with::<OrchestratorSettings>().next().is_some()
     }

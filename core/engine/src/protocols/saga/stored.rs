@@ -1,13 +1,13 @@
-//! The log of a participant in an ordinary store, of any mode of replication.
+//! A participant's log kept in a remote store, with any replication mode.
 //!
 //! ```text
-//! records --> write key 7 --> confirmed --> promise, or acknowledgement        in the place of a sync
-//! restart --> read every key --> replay what the store has returned             no orders meanwhile
+//! records --> write key 7 --> acknowledged --> vote or reply        replaces a disk sync
+//! restart --> read every key --> replay the returned segments       no commands meanwhile
 //! ```
 //!
-//! Records that wait together are a segment, which is the value of a key of its own. No key gets two values, so a write may be repeated, or
-//! arrive late. A value has no room for records: they stay in the participant's [`Disk`], and count only if the store returns their key. A
-//! segment that was not confirmed before a crash is never read, since nobody was told of it.
+//! Records that are written together form a segment, with its own key. Each key gets only one value, so a write may be retried or arrive
+//! late. The records themselves stay in the participant's [`Disk`], and count only if the store returns their key. A segment that was not
+//! acknowledged before a crash is never read, since no reply depended on it.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -19,7 +19,7 @@ use crate::kernel::Disk;
 use crate::payload::Payload;
 use crate::vocabulary::{Outcome, Verb, written_by};
 
-/// The timer after which a call that has failed is made again.
+/// The number of the timer that retries a failed call.
 pub const AGAIN: u32 = 2;
 
 /// Numbers of calls to the store are above this one, and the participant's other calls below.
@@ -33,15 +33,15 @@ const READS: usize = 16;
 #[non_exhaustive]
 pub struct StoredLog {
     route: u16,
-    /// Those that were confirmed, in the order of their keys.
+    /// The acknowledged segments, in key order.
     segments: Vec<Segment>,
     /// The records of the segment that is being written.
     writing: Range<usize>,
-    /// Places of the segments that are still to be asked for.
+    /// Indices of the segments that have not been requested yet.
     unread: Range<usize>,
-    /// Calls that are under way or wait to be made again, by number.
+    /// Calls that are in flight or wait to be made again, by number.
     calls: BTreeMap<u32, Errand>,
-    /// Calls so far, of all lives.
+    /// Number of calls so far, across restarts.
     made: u32,
 }
 
@@ -52,13 +52,13 @@ struct Segment {
     is_lost: bool,
 }
 
-/// The work that an answer of the store has completed.
+/// The operation that a response from the store has completed.
 #[derive(PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Completed {
     /// The segment is durable.
     Write,
-    /// The store has answered for all segments.
+    /// All segments have been read.
     Reading,
 }
 
@@ -107,7 +107,7 @@ impl StoredLog {
         run.call_with(&errand, Payload::Value(value), 0);
     }
 
-    /// A call has ended. One that has failed is made again after a pause: a participant cannot do without its log.
+    /// Handles the result of a call to the store. A failed call is always retried after `pause`, since the participant needs its log.
     pub fn called(
         &mut self,
         number: u32,
@@ -135,14 +135,14 @@ impl StoredLog {
         self.calls.is_empty().then_some(Completed::Reading)
     }
 
-    /// The pause after a call is over.
+    /// Retries a failed call after its pause.
     pub fn call_again(&mut self, number: u32, run: &mut dyn Runtime) {
         if let Some(failed) = self.calls.remove(&number) {
             self.call(failed.verb, failed.key, failed.value, run);
         }
     }
 
-    /// Splits the confirmed records into those that the store has returned and those that it has lost for good.
+    /// Splits the acknowledged records into those that the store returned and those that it lost.
     pub fn returned<R: Copy>(&mut self, all: &[R]) -> (Vec<R>, Vec<R>) {
         let (mut kept, mut lost) = (Vec::new(), Vec::new());
         for segment in &self.segments {
@@ -157,7 +157,7 @@ impl StoredLog {
         (kept, lost)
     }
 
-    /// The process is gone, and its calls with it.
+    /// Forgets the calls in flight, after a crash.
     pub fn crash(&mut self) {
         self.calls.clear();
     }
