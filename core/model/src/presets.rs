@@ -17,31 +17,33 @@ use serde::{Deserialize, Serialize};
 
 use crate::scenario::Document;
 
-/// A scenario that comes with the project.
+/// A built-in scenario: a lab or a challenge.
+#[doc(alias = "Lab")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Preset {
     /// Name in links, which never changes.
     pub id: &'static str,
-    /// Family.
+    /// The gallery category, such as `traffic`.
     pub family: &'static str,
     /// The scenario as JSON.
     pub text: &'static str,
 }
 
-/// A lab as a gallery lists it: enough to show it and to find it, without its scenario.
+/// A gallery entry: the text needed to list and search a lab, without its scenario.
+#[doc(alias = "GalleryEntry")]
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Listed {
     /// Name in links.
     pub id: String,
-    /// Family.
+    /// The gallery category, such as `traffic`.
     pub family: String,
     /// Title.
     pub title: String,
-    /// Claim of its story.
+    /// The claim that the lab demonstrates.
     pub claim: String,
     /// Labels of its controls.
     pub controls: Vec<String>,
-    /// Names of what it measures.
+    /// The names of the lab's metrics.
     pub metrics: Vec<String>,
 }
 
@@ -146,7 +148,7 @@ const PRESETS: &[Preset] = presets![
 #[cfg(not(feature = "presets"))]
 const PRESETS: &[Preset] = presets!["welcome" / "start",];
 
-/// Every preset that is here.
+/// Every lab that is compiled in.
 pub fn all() -> &'static [Preset] {
     PRESETS
 }
@@ -191,7 +193,7 @@ impl Preset {
         Document::parse(self.text).expect("a test reads every preset")
     }
 
-    /// Its title.
+    /// The scenario's title, or its id if it has none.
     pub fn title(&self) -> String {
         self.document()
             .get("title")

@@ -156,7 +156,7 @@ impl Figures {
 }
 
 impl FigureName {
-    /// True for its id and for the name of its family.
+    /// True if `id` is this figure's id or the name of its family.
     pub fn matches(&self, id: &str) -> bool {
         self.id == id || self.id.split(':').next() == Some(id)
     }

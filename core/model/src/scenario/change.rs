@@ -1,4 +1,4 @@
-//! Several settings at once.
+//! Applies several settings at once.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::{Document, apply};
 
-/// The document with the settings of a claim or of a try.
+/// Returns a copy of the document with the settings of a claim or a suggested experiment applied.
 ///
 /// # Errors
 /// Everything that is wrong with the scenario, or each setting that is refused.
@@ -28,8 +28,8 @@ pub(super) fn typed(value: &Value) -> String {
         .map_or_else(|| value.to_string(), str::to_owned)
 }
 
-/// Applies settings, each a name and a value as typed, in this order. One that only another makes possible may
-/// stand before it: the bound of a control may be another control.
+/// Applies pairs of a name and a value text, in order. A rejected setting is tried again after the others, because one control may bound
+/// another.
 ///
 /// # Errors
 /// Everything that is wrong with the scenario, or each setting that is refused.

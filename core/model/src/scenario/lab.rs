@@ -203,7 +203,7 @@ declare! {
     }
 }
 
-/// Something of the page that a try opens or points at.
+/// The page element that a suggested experiment ([`Try`]) opens or highlights.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Shown {
     /// The tile of a metric.
@@ -246,7 +246,7 @@ choices! {
 }
 
 impl Tab {
-    /// Every tab, in its place.
+    /// Every tab, in display order.
     pub const ALL: [Self; 5] = [
         Self::Charts,
         Self::Latencies,
@@ -255,7 +255,7 @@ impl Tab {
         Self::Log,
     ];
 
-    /// The tab of that word.
+    /// Looks up a tab by name.
     pub fn named(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|tab| tab.word() == word)
     }
@@ -274,7 +274,7 @@ impl<'de> Deserialize<'de> for Tab {
     }
 }
 
-/// Things to try, in their order. A plain text is one that only says.
+/// A lab's suggested experiments, in order. A plain string is a suggestion that changes no settings.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Tries(pub Vec<Try>);
 

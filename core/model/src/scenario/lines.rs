@@ -1,11 +1,10 @@
-//! Lines of a text where the parts of a document stand.
+//! Maps document paths to positions in the source text.
 
 use netsplit_base::params::{Issues, item_name};
 use serde::de::IgnoredAny;
 use serde_json::{Deserializer, Value};
 
-/// The line of JSON text where the part at a path stands, counted from 1. Where the path leads further than the text, it is the line of the
-/// last part that is there.
+/// The line of the value at `path` in a JSON text, from 1. If the path does not exist, the line of its deepest existing ancestor.
 pub fn line_of(text: &str, path: &str) -> usize {
     position_of(text, path).0
 }

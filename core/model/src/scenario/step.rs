@@ -17,32 +17,31 @@ use flow::{has_correlation, has_lists};
 /// One step of a handler.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Step {
-    /// Work that keeps the slot busy for a time.
+    /// Work that keeps the thread busy for a sampled time.
     Work(Distribution),
     /// A call to another node; the handler fails if the call does.
     Call(String),
     /// Calls to several nodes at once; all must succeed.
     Parallel(Vec<String>),
-    /// Calls to several nodes at once that nobody waits for, whatever becomes of them.
+    /// Fire-and-forget calls to several nodes; their results are ignored.
     Async(Vec<String>),
-    /// A read of the request's key at a store, whatever the request does.
+    /// Reads the request's key from a store, even if the request is a write.
     Read(String),
-    /// A write of that key to the store that was read just before, if it still has the value that was read; else the
-    /// handler ends with a conflict.
+    /// Writes the key to the store that was just read, if its value is unchanged. Otherwise the handler fails with a conflict.
     CompareAndSet(String),
-    /// Steps, and what is done instead of the rest of them where one fails.
+    /// Steps with a fallback that runs if one of them fails.
     Try(TryElse),
-    /// Steps that are spared where a cache has what a read asks for.
+    /// Steps that a read skips on a cache hit.
     Cached(Cached),
     /// Many calls to one node at once, not all of which must succeed.
     FanOut(FanOut),
-    /// A transaction that a database carries out.
+    /// Runs a named transaction on a database.
     Transaction(Transaction),
     /// Steps that are done while a lock is held.
     Locked(Locked),
-    /// Failures by chance, by their HTTP status: each ends the handler.
+    /// Fails the handler at random, with a probability for each HTTP status.
     Fail(BTreeMap<String, Share>),
-    /// An event for the subscribers to its topic.
+    /// Publishes an event to a topic.
     Publish(Publish),
     /// A call to a named endpoint of a service.
     Endpoint(EndpointCall),
@@ -169,7 +168,7 @@ declare! {
     }
 }
 
-/// Steps within a step.
+/// A list of nested steps.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Steps(pub Vec<Step>);
 
@@ -199,7 +198,7 @@ impl Field for Steps {
 }
 
 impl Step {
-    /// The nodes that this step calls, and the steps within it.
+    /// The nodes that this step and its nested steps call.
     pub fn callees(&self) -> Vec<&str> {
         let nested = self.within().flat_map(Self::callees);
         let own = self.own_callees().iter().map(String::as_str);
@@ -277,7 +276,7 @@ impl Step {
         }
     }
 
-    /// The steps within it.
+    /// The steps nested directly in this one.
     pub fn within(&self) -> impl Iterator<Item = &Self> {
         self.bodies().into_iter().flat_map(|(_, steps)| steps)
     }
@@ -289,7 +288,7 @@ impl Step {
         all
     }
 
-    /// The events that this step publishes, and the steps within it.
+    /// The events that this step and its nested steps publish.
     pub fn events(&self) -> Vec<&Publish> {
         match self {
             Self::Publish(own) => vec![own],
@@ -297,7 +296,7 @@ impl Step {
         }
     }
 
-    /// How deep steps are nested in it: 1 if it holds none.
+    /// The nesting depth: 1 for a step without nested steps.
     pub fn depth(&self) -> usize {
         1 + self.within().map(Self::depth).max().unwrap_or_default()
     }

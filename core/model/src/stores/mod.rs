@@ -58,12 +58,12 @@ pub(crate) fn counted(count: u32, singular: &str, plural: &str) -> String {
     format!("{} {noun}", Unit::Count.print(f64::from(count)))
 }
 
-/// More than half of so many replicas.
+/// The size of a majority quorum.
 fn majority(replicas: u32) -> u32 {
     replicas / 2 + 1
 }
 
-/// The weakness of an even number of replicas where a majority decides, if it is one; another replica mends it.
+/// The weakness of a majority quorum with an even replica count. The fix adds a replica.
 fn even_replicas(replicas: u32) -> Option<Weakness> {
     let fix = [("replication.replicas", json!(replicas + 1))];
     even_majority(replicas).map(|why| Weakness::new(Promise::Spare, why, &fix))

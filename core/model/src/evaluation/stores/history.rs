@@ -158,7 +158,7 @@ pub(super) fn value(value: u32) -> Value {
     }
 }
 
-/// The outcome, as far as the caller knows it.
+/// Converts the outcome that the caller saw to the checker's completion type.
 #[doc(hidden)]
 pub fn completion(call: &StoreCall) -> Completion {
     match (call.outcome, call.kind) {

@@ -1,4 +1,4 @@
-//! Is what callers saw of each store linearizable? Each call to a store is an operation, from its first attempt to its end.
+//! Checks each store's history for linearizability. Each call is one operation, from its first attempt to its end.
 
 use netsplit_base::summary::Holds;
 use netsplit_checker::history::Completion;
@@ -13,7 +13,7 @@ use super::history::{self, completion};
 pub(super) struct Judged(pub(super) Judgement, Option<usize>);
 
 impl Derived for Judged {
-    /// The worst result counts, and of equal ones the first. A store that nobody read shows nothing.
+    /// Takes the first of the worst results. Stores that were never read are skipped.
     fn of(facts: &Facts<'_>) -> Self {
         let traits = facts.plan.shape.traits.iter().enumerate();
         let stores = traits.filter(|(_, traits)| traits.is_store);

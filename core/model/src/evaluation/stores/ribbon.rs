@@ -1,4 +1,4 @@
-//! Ribbon of guarantees: until when each promise to users held.
+//! A timeline that shows when each consistency guarantee was first violated.
 //!
 //! ```text
 //! Linearizable                |======|----------   broken at 5.2 s
@@ -6,7 +6,7 @@
 //! Nobody reads backwards      |=================
 //! ```
 //!
-//! A promise on a whole run is broken for good: what came before its first violation was in order, and what comes after cannot mend it.
+//! A guarantee covers the whole run, so it stays failed after its first violation.
 
 use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
 use netsplit_base::summary::Holds;
@@ -14,7 +14,7 @@ use netsplit_engine::observer::{Facts, Judgement, TimelineDefinition, VerdictDef
 
 use super::{VERDICTS, has_guarantees};
 
-/// Shown where a scenario asks for such promises, or a store makes some.
+/// The timeline of guarantees, shown if an objective or a store names any.
 pub(super) const RIBBON: TimelineDefinition = TimelineDefinition {
     applies: has_guarantees,
     find: |facts| {

@@ -56,9 +56,9 @@ pub struct Consensus {
 pub struct Caption {
     /// What is happening, in a few words.
     pub headline: String,
-    /// Why, in one or two sentences.
+    /// The explanation, in one or two sentences.
     pub reason: String,
-    /// Whether that is good.
+    /// The severity, which selects the colour.
     pub tone: Tone,
 }
 
@@ -66,7 +66,7 @@ pub struct Caption {
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Member {
-    /// Its name as the target of a fault.
+    /// The name by which a fault can target it.
     #[serde(default)]
     pub id: String,
     /// Its label: `Database 1`.
@@ -81,7 +81,7 @@ pub struct Member {
     pub is_proposer: bool,
     /// The fraction of its election timeout that is left. A timer that is reset before it fires counts down from the longest timeout.
     pub timer: Option<f64>,
-    /// Its part in the timeline: `voted for Database 2`.
+    /// The member's action in the election: `voted for Database 2`.
     pub vote: String,
     /// Entries from [`Consensus::first_index`] on: the term, and whether the entry is committed, pending or in conflict.
     pub log: Vec<(u32, Tone)>,
@@ -113,7 +113,7 @@ pub struct Message {
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Timeline {
-    /// What it shows, and its duration.
+    /// The timeline's subject and duration.
     pub title: String,
     /// The events so far.
     pub events: Vec<Event>,
@@ -131,7 +131,7 @@ pub struct Event {
     pub cause: Option<(u32, f64)>,
     /// What happened.
     pub label: String,
-    /// Whether that is good.
+    /// The severity, which selects the colour.
     pub tone: Tone,
 }
 

@@ -30,7 +30,7 @@ pub(super) const FAMILY: Family = Family {
     prepare: |plan, recording, subject| Box::new(source::Index::new(plan, recording, subject)),
 };
 
-/// The most dependencies that are shown.
+/// The maximum number of dependencies shown.
 pub const DEPENDENCIES: usize = 4;
 
 /// The state of the queue figure.
@@ -56,7 +56,7 @@ pub struct Queue {
     pub capacity: Option<u32>,
     /// The current rate of attempts and retries, in words.
     pub traffic: String,
-    /// The current failure ratio of attempts, in words. It is busy if every client request succeeded nevertheless.
+    /// The current failure ratio of attempts, as text. Its tone is busy, not bad, if every client request still succeeded.
     pub failures: Option<(String, Tone)>,
     /// The name of a [`Message::Retry`] on this call, such as `retry` or `hedge`; empty if the call makes one attempt.
     pub retry_label: String,
@@ -72,7 +72,7 @@ pub struct Queue {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Stage {
-    /// Its name as the target of a fault.
+    /// The name by which a fault can target it.
     #[serde(default)]
     pub id: String,
     /// Its label.
@@ -89,7 +89,7 @@ pub struct Stage {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Replica {
-    /// Its name as the target of a fault.
+    /// The name by which a fault can target it.
     #[serde(default)]
     pub id: String,
     /// Its label.
@@ -100,13 +100,13 @@ pub struct Replica {
     pub tone: Tone,
     /// Requests in service.
     pub busy: u32,
-    /// Of these, the requests that wait for each dependency.
+    /// The requests in service that are blocked on each dependency.
     pub blocked: [u32; DEPENDENCIES],
-    /// Of the others, the requests whose caller has timed out.
+    /// The requests in service that are not blocked, but whose caller has timed out.
     pub wasted: u32,
     /// Requests in the queue.
     pub queued: u32,
-    /// Of these, the requests whose caller has timed out.
+    /// The queued requests whose caller has timed out.
     pub expired: u32,
     /// Age in seconds and expiry of evenly spaced requests in the queue, oldest first; empty if the trace does not tell.
     pub ages: Vec<(f64, bool)>,
@@ -157,7 +157,7 @@ pub enum GateState {
     Permits(u32, u32, u32),
     /// The hottest keys of a cache, each with the fraction of its TTL that is left, and its state in words.
     Entries(Vec<(u32, f64, String)>),
-    /// The recording does not contain its level.
+    /// The recording does not contain the gate's state.
     Unknown,
 }
 

@@ -61,7 +61,7 @@ pub struct Replicas {
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Replica {
-    /// Its name as the target of a fault.
+    /// The name by which a fault can target it.
     #[serde(default)]
     pub id: String,
     /// Its label.

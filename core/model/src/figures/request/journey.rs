@@ -1,4 +1,4 @@
-//! The calls of one request and the tasks that they became, put together from its steps.
+//! Rebuilds the call tree of one request from its recorded steps.
 //!
 //! ```text
 //! call:   wait | attempt, in vain | wait | attempt      |
@@ -17,7 +17,8 @@ use netsplit_engine::vocabulary::{Outcome, Status};
 
 use super::Spent;
 
-/// A request. Its first call is the whole of it.
+/// The call tree of one request. The first call is the root.
+#[doc(alias = "CallTree")]
 #[derive(Clone, Debug, Default)]
 pub struct Journey {
     pub calls: Vec<Call>,
@@ -35,16 +36,16 @@ pub struct Call {
     /// The process of that task.
     caller: Option<u32>,
     pub from: Instant,
-    /// [`Instant::NEVER`] if it did not end.
+    /// The end time; [`Instant::NEVER`] if the call did not end.
     pub to: Instant,
     pub attempts: Vec<Attempt>,
-    /// Times between attempts, in their order.
+    /// The waits between attempts, in order.
     pub waits: Vec<Wait>,
-    /// The wait that it is in.
+    /// The start and category of the current wait.
     waits_now: Option<(Instant, Spent)>,
 }
 
-/// Time during which no attempt of a call was under way.
+/// A period in which a call had no attempt in flight.
 #[derive(Clone, Copy, Debug)]
 pub struct Wait {
     pub from: Instant,
@@ -59,23 +60,23 @@ pub struct Attempt {
     /// The process that it went to; none if a gate refused it.
     pub to: Option<u32>,
     pub sent: Instant,
-    /// [`Instant::NEVER`] if it did not end.
+    /// The end time; [`Instant::NEVER`] if the attempt did not end.
     pub over: Instant,
     pub outcome: Option<Outcome>,
-    /// The task that it became.
+    /// Index of the task that served the attempt.
     pub task: Option<usize>,
 }
 
-/// An attempt inside a process.
+/// The callee's handling of an attempt.
 #[derive(Clone, Debug)]
 pub struct Task {
     pub process: u32,
     /// The process that waits for it, unless that is a client.
     pub(super) caller: Option<u32>,
     pub entered: Instant,
-    /// When it got a slot; [`Instant::NEVER`] if it got none.
+    /// When the task got a thread; [`Instant::NEVER`] if it never did.
     pub begun: Instant,
-    /// [`Instant::NEVER`] if it was never answered.
+    /// When the task responded; [`Instant::NEVER`] if it never did.
     pub left: Instant,
     pub works: Vec<(Instant, Instant)>,
     /// The calls that it waited for.
@@ -87,7 +88,7 @@ pub struct Task {
     pub(super) is_deduplicated: bool,
 }
 
-/// The requests whose steps these are, by number, in a run that ended then.
+/// Builds the call tree of each request in `steps`, keyed by request number. `end` is the end of the run.
 pub fn journeys(shape: &Shape, steps: &[Step], end: Instant) -> BTreeMap<u32, Journey> {
     let mut journeys: BTreeMap<u32, Journey> = BTreeMap::new();
     for step in steps {
@@ -313,7 +314,7 @@ impl Call {
         self.to != Instant::NEVER && self.decisive().is_none_or(failed)
     }
 
-    /// From now on it waits for something else, or for nothing.
+    /// Ends the current wait, and starts one of category `next`, if given.
     fn wait_otherwise(&mut self, at: Instant, next: Option<Spent>) {
         if let Some((from, spent)) = self.waits_now
             && from < at
@@ -336,7 +337,7 @@ impl Call {
         }
     }
 
-    /// The attempt that its caller waited for at a moment: the one that ended the call then, or the last that was under way.
+    /// The attempt that the caller was waiting for at `at`: the one that ended the call, or else the latest in flight.
     pub fn awaited(&self, at: Instant) -> Option<&Attempt> {
         if at < self.to {
             return self.attempt_before(at);
@@ -348,13 +349,13 @@ impl Call {
         self.attempts.iter().rfind(ended)
     }
 
-    /// The wait in which it was just before a moment.
+    /// The wait in progress just before `moment`, if any.
     pub fn wait_before(&self, moment: Instant) -> Option<&Wait> {
         let mut waits = self.waits.iter();
         waits.find(|wait| wait.from < moment && moment <= wait.to)
     }
 
-    /// The last attempt that was under way just before a moment.
+    /// The latest attempt in flight just before `moment`.
     pub fn attempt_before(&self, moment: Instant) -> Option<&Attempt> {
         let mut attempts = self.attempts.iter();
         attempts.rfind(|attempt| attempt.sent < moment && moment <= attempt.over)
@@ -375,12 +376,12 @@ impl Attempt {
 }
 
 impl Task {
-    /// The piece of work that it did last before a moment.
+    /// The task's last work interval that started before the given time.
     pub fn last_work(&self, before: Instant) -> Option<(Instant, Instant)> {
         self.works.iter().copied().rfind(|(from, _)| *from < before)
     }
 
-    /// Of the calls that began before a moment, the one that ended last, then or earlier; else one that was still waited for.
+    /// Among the task's calls that started earlier, one still in flight at the given time, or else the last to end.
     pub fn last_call<'a>(&self, journey: &'a Journey, before: Instant) -> Option<&'a Call> {
         let calls = self.calls.iter().map(|place| &journey.calls[*place]);
         let began = calls.filter(|call| call.from < before);

@@ -47,7 +47,7 @@ const SELECTIONS: [(Selection, &str, &str); 4] = [
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct RequestTrace {
-    /// What the request shows.
+    /// The explanation of the mechanism that the request illustrates.
     pub caption: Caption,
     /// The numbers of the requests, from the top.
     pub requests: Vec<u32>,
@@ -77,7 +77,7 @@ pub struct Lane {
     pub to: f64,
     /// What happened: `retry 1: timeout after 500 ms`.
     pub text: String,
-    /// Whether that is good.
+    /// The severity, which selects the colour.
     pub tone: Tone,
     /// How the time was spent. Later segments cover earlier ones. Work can outlast the row if the caller gave up.
     /// [`Spent::Rest`] is the time for which a lock was held.

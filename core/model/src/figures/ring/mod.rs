@@ -32,9 +32,9 @@ pub struct Ring {
     pub ranges: Vec<KeyRange>,
     /// The keys that the latest rebalancing moves, by old and new shard.
     pub flows: Vec<Flow>,
-    /// Keys that it has moved so far.
+    /// Number of keys that the rebalancing has moved so far.
     pub moved: u32,
-    /// Keys that it moves in all.
+    /// Total number of keys that the rebalancing moves.
     pub moving: u32,
     /// Which keys move, and why.
     pub caption: String,
@@ -57,7 +57,7 @@ pub enum Layout {
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Shard {
-    /// Its name as the target of a fault.
+    /// The name by which a fault can target it.
     #[serde(default)]
     pub id: String,
     /// Its label.

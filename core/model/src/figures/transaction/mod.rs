@@ -48,7 +48,7 @@ pub struct Transaction {
     pub now: Option<f64>,
     /// The latest transactions, oldest first: good if committed, busy if open, plain if rolled back, bad if left inconsistent.
     pub recent: Vec<Tone>,
-    /// The words for good and plain outcomes.
+    /// The legend labels of committed and rolled-back transactions.
     pub outcomes: [String; 2],
 }
 
@@ -56,7 +56,7 @@ pub struct Transaction {
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Lane {
-    /// Its name as the target of a fault.
+    /// The name by which a fault can target it.
     #[serde(default)]
     pub id: String,
     /// Its label.
@@ -81,7 +81,7 @@ pub struct Period {
     pub to: f64,
     /// The state.
     pub label: String,
-    /// Whether that is good.
+    /// The severity, which selects the colour.
     pub tone: Tone,
 }
 
@@ -99,7 +99,7 @@ pub struct Arrow {
     pub is_lost: bool,
     /// Its name in the protocol.
     pub label: String,
-    /// Good for a yes, bad for a no.
+    /// The colour: good for a positive reply, bad for a rejection.
     pub tone: Tone,
 }
 

@@ -137,7 +137,7 @@ pub struct Condition(pub Expression);
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Sum(pub Expression);
 
-/// Makes a type of expressions a field, read from text.
+/// Implements `Field` for an expression type that is parsed from text.
 macro_rules! expression {
     ($type:ident, $read:path, $example:literal) => {
         impl Field for $type {

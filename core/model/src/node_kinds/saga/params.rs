@@ -1,4 +1,4 @@
-//! Sagas in a diagram: orchestrators, the participants that they order about, and the steps in between.
+//! Parameters of saga orchestrators, participants and steps.
 
 use netsplit_base::luck::Distribution;
 use netsplit_base::params::{Share, choices, declare, one_entry};
@@ -150,14 +150,14 @@ impl Protocol {
     }
 }
 
-/// One step of a saga. Debit and credit are the compensation of each other.
+/// One step of a saga. A debit is compensated by a credit, and vice versa.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum SagaStep {
     /// Takes the amount from an account of this participant.
     Debit(String),
     /// Gives the amount to an account of this participant.
     Credit(String),
-    /// Has something done at this participant that moves no money, such as a reservation. Its compensation undoes that.
+    /// Runs an action at this participant that moves no money, such as a reservation. Its compensation undoes it.
     Action(String),
     /// Calls a service.
     Call(ServiceStep),
@@ -175,7 +175,7 @@ impl SagaStep {
         }
     }
 
-    /// Its effect on the account.
+    /// The step's effect on the account.
     pub fn moves(&self) -> Moves {
         match self {
             Self::Debit(_) => Moves::Debit,

@@ -1,14 +1,14 @@
-//! Promises on the logs of a group that elects its leader, judged from observations of its replicas.
+//! The safety properties of a leader-based consensus group, checked from its replicas' observations.
 //!
 //! ```text
 //! election-safety       a term has at most one leader
 //! leader-completeness   what was committed is in the log of each leader of a later term
-//! state-machine-safety  no two replicas carry out different entries at one index
+//! state-machine-safety  no two replicas apply different entries at one index
 //! log-matching          an entry of one term at one index is the same in every log, and so is all before it: Raft alone
 //! ```
 //!
-//! Each is judged over the whole run in one pass. Committed is what any replica has carried out. In Multi-Paxos a term is a ballot.
-//! Source: Ongaro and Ousterhout 2014, "In search of an understandable consensus algorithm", figure 3.
+//! Each is checked over the whole run in one pass. An entry counts as committed once any replica has applied it. In Multi-Paxos a term is a
+//! ballot. Source: Ongaro and Ousterhout 2014, "In search of an understandable consensus algorithm", figure 3.
 
 use netsplit_base::summary::Evidence;
 use netsplit_base::topology::NodeShape;
@@ -50,7 +50,7 @@ fn has_groups(plan: &Plan) -> bool {
     groups(plan).next().is_some()
 }
 
-/// Every group, watched to the end, with its first process and its label.
+/// The final checker of every group, with its first process and its label.
 struct Groups(Vec<(u32, String, InvariantChecker)>);
 
 impl Derived for Groups {
@@ -64,7 +64,7 @@ impl Derived for Groups {
     }
 }
 
-/// Judges a promise of every group that gives it, told by its first process. Of several groups the one that breaks it is shown.
+/// Checks a safety property in every group that `gives` selects by its first process. A violation takes precedence.
 pub(in crate::stores) fn judge(
     facts: &Facts<'_>,
     gives: fn(&Plan, u32) -> bool,

@@ -1,23 +1,23 @@
-//! The logs of replicas, folded from what was observed of them.
+//! The logs of replicas, rebuilt from observations.
 
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::protocols::LogEntry;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, ReplicaRole};
 
-/// A replica as its observations up to some moment tell.
+/// A replica's log and role, rebuilt from its observations.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct ReplicaLog {
-    /// Its entries; the first has index 1.
+    /// The log entries; the first has index 1.
     pub entries: Vec<LogEntry>,
-    /// The last index that it has carried out.
+    /// The last applied index.
     pub applied: u32,
-    /// Its role, and in which term; `None` while it is down.
+    /// The replica's role and term; `None` while it is down.
     pub role: Option<(ReplicaRole, u32)>,
 }
 
 impl ReplicaLog {
-    /// Goes on by what was observed next, unless the logs of others are needed for it: see [`ReplicaLogs`].
+    /// Applies the next observation. Installing a snapshot needs the other replicas' logs; use [`ReplicaLogs`] for that.
     #[doc(hidden)]
     pub fn take(&mut self, what: &Observed) {
         match *what {
@@ -46,7 +46,7 @@ impl ReplicaLog {
     }
 }
 
-/// The logs of a store's replicas, observation by observation.
+/// The logs of all replicas of a store, rebuilt from observations.
 pub struct ReplicaLogs {
     /// Its first process.
     first: u32,
@@ -59,7 +59,7 @@ impl ReplicaLogs {
         Self::new(store.first, store.members())
     }
 
-    /// Empty logs of so many processes from the first on.
+    /// Creates empty logs for `replicas` processes, starting at process `first`.
     pub fn new(first: u32, replicas: u32) -> Self {
         Self {
             first,
@@ -72,7 +72,7 @@ impl ReplicaLogs {
         &self.logs
     }
 
-    /// Goes on by what was observed next. Returns the replica that it is about, if it is one of these.
+    /// Applies the next observation. Returns the index of its replica, or `None` if it comes from another process.
     pub fn take(&mut self, seen: &Observation) -> Option<usize> {
         let replica = seen.process.wrapping_sub(self.first) as usize;
         self.logs.get_mut(replica)?.take(&seen.what);
@@ -82,7 +82,7 @@ impl ReplicaLogs {
         Some(replica)
     }
 
-    /// A state stands for entries that the replica never got: another one has them. Where nobody does, they are unknown.
+    /// Fills in the entries that a snapshot covers from another replica's log. If no replica has them, they stay unknown.
     fn install(&mut self, replica: usize, index: u32, term: u32) {
         let known = self.logs[replica].entries.len();
         let leads_there = |log: &&ReplicaLog| log.get(index).is_some_and(|last| last.term == term);

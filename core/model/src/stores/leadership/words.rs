@@ -1,4 +1,4 @@
-//! Turns in the life of a replica: lines of the log, and the mark of a leader.
+//! Log lines for the role changes of replicas, and the leader's badge.
 
 use netsplit_base::panel::{Mark, Tone};
 use netsplit_engine::observer::{Facts, Moment};
@@ -6,7 +6,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{Observed, ReplicaRole, ReportName, Status};
 
-/// A leader stands out among its peers.
+/// The badge of a leader.
 pub(super) fn mark(moment: &Moment<'_>, process: u32) -> Option<Mark> {
     let leads = moment.report(process, ReportName::Role) == Some(ReplicaRole::Leader as u64);
     let term = moment.report(process, ReportName::Term).unwrap_or_default();
@@ -17,14 +17,14 @@ pub(super) fn mark(moment: &Moment<'_>, process: u32) -> Option<Mark> {
     })
 }
 
-/// The word for the time of a leader in the store of a process.
+/// The store's name for a leadership epoch: `term` or `ballot`.
 pub(super) fn term_of(plan: &Plan, process: u32) -> &'static str {
     let node = plan.shape.processes[process as usize].node;
     let machine = plan.settings[0].nodes[node as usize].machine.as_ref();
     machine.map_or("term", |machine| machine.term())
 }
 
-/// Another role, dropped entries or an installed snapshot; what is told by messages is left to them.
+/// The log line for a role change, a truncation or an installed snapshot.
 pub(super) fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     match observation.what {
         Observed::Became { role, term } => {

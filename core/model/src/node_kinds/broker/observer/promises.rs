@@ -1,7 +1,7 @@
-//! Promises of delivery: nothing is lost, nothing comes twice, and the events of a key come in order.
+//! Delivery guarantees: no loss, no duplicates, and ordering per key.
 //!
-//! Exactly once is the first two together. They are judged by what subscribers carried out to the end, never by what a broker
-//! believes of them.
+//! Exactly-once is the first two together. The checks use the events that subscribers finished processing, never the broker's own
+//! bookkeeping.
 
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
@@ -35,7 +35,7 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
     },
 ];
 
-/// Every event has a fate; those that are lost are shown.
+/// Checks that no event is lost.
 fn check_losses(facts: &Facts<'_>) -> Judgement {
     let all = facts.get::<Journeys>();
     let count = |fate: Fate| all.0.iter().filter(|own| own.fate() == fate).count();
@@ -96,7 +96,7 @@ fn check_repetitions(facts: &Facts<'_>) -> Judgement {
     Judgement::checked(handled.count(), "processed events", says, evidence)
 }
 
-/// Each event must be handled after those of its topic and key that were published before it, as far as those ever were.
+/// Checks that the handled events of each topic and key were handled in publication order.
 fn check_order(facts: &Facts<'_>) -> Judgement {
     let all = facts.get::<Journeys>();
     let handled = all.0.iter().filter_map(|own| Some((own, own.handled[0]?)));
@@ -142,7 +142,7 @@ fn check_order(facts: &Facts<'_>) -> Judgement {
     )
 }
 
-/// The event as people name it: `order-created 17`.
+/// The event's display name: `order-created 17`.
 pub(super) fn name(shape: &Shape, own: &Journey) -> String {
     let topic = shape.topic_name(own.event.topic());
     format!("{topic} {}", own.event.number())

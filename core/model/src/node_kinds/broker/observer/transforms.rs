@@ -1,7 +1,7 @@
-//! Promise of a chain of events from read to write: what a subscriber handles leads to what it publishes, once, whatever crashes.
+//! Checks exactly-once processing: each consumed event produces its output events once, despite crashes.
 //!
-//! Judged by what is in the log for good, beside what each handler should have published: a subscriber that handles an event twice may still
-//! have told of it once. A subscriber that publishes nothing, such as the last of a chain, must process each event once.
+//! The check compares the durable log with the events that each handler should have published, so a subscriber may handle an event twice
+//! and still pass. A subscriber that publishes nothing must process each event once.
 
 use std::collections::BTreeMap;
 

@@ -21,7 +21,7 @@ pub(in crate::node_kinds) use fold::surviving_commits;
 use fold::{Ended, Transactions};
 use isolation::Reports;
 
-/// Databases.
+/// The observer of databases.
 pub(in crate::node_kinds) const DATABASES: Observer = Observer {
     metrics: &METRICS,
     verdicts: &[

@@ -1,4 +1,4 @@
-//! Aborted and lost transactions, as lines of the log; those that commit are told by messages.
+//! Log lines for aborted and lost transactions. Commits already appear as messages.
 
 use netsplit_engine::observer::Facts;
 use netsplit_engine::recording::Observation;

@@ -1,4 +1,4 @@
-//! Promises of a partitioned store: no key is at two shards, and data that has a home stays there.
+//! Sharding guarantees: each key has one owner, and data residency rules are kept.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -58,7 +58,7 @@ enum Turn<'a> {
     Written(&'a StoreCall),
 }
 
-/// Writes of clients that were confirmed at a shard.
+/// Writes of clients that were acknowledged at a shard.
 fn writes<'a>(facts: &Facts<'a>, shard: usize) -> impl Iterator<Item = &'a StoreCall> {
     wanted_calls(facts, shard)
         .filter(|call| call.kind != Verb::Read && call.outcome == Some(Outcome::Success))
@@ -87,7 +87,7 @@ fn one_shard_a_key(facts: &Facts<'_>) -> Judgement {
     Judgement::checked(written as usize, "acknowledged writes", says, None)
 }
 
-/// Everything that says where a key is, at the shards of a router, in order. Whoever moves it, it has moved.
+/// The migrations and writes at a router's shards, in order, including migrations by other routers.
 fn turns<'a>(facts: &Facts<'a>, own: &RouterSettings) -> Vec<(Instant, u32, usize, Turn<'a>)> {
     let place = |place: usize| shard_node(facts.plan, own, place as u16);
     let nodes: BTreeSet<usize> = (0..own.routes.len()).map(place).collect();

@@ -21,7 +21,7 @@ use netsplit_engine::observer::{
 use netsplit_engine::plan::Plan;
 use netsplit_machines::transactions::saga::SagaOutcome;
 
-/// Sagas.
+/// The observer of sagas.
 pub const SAGAS: Observer = Observer {
     metrics: &METRICS,
     verdicts: &promises::VERDICTS,
@@ -67,7 +67,7 @@ impl Derived for All {
 }
 
 impl All {
-    /// Those that began in the measured window and have ended.
+    /// The sagas that started in the measured window and have ended.
     fn ended(&self, facts: &Facts<'_>) -> impl Iterator<Item = &Saga> {
         let (from, to) = facts.window();
         let ended = self.0.iter().filter(|saga| saga.outcome().is_some());

@@ -1,8 +1,7 @@
-//! Promises of sagas: each happens in whole or not at all, no money is made or lost, and none is stuck half-way.
+//! Saga guarantees: atomicity, conservation of money, and no stuck sagas.
 //!
-//! All three are computed from what was durable: the progress of each saga in the log of its orchestrator, and
-//! the lasting effect of each step. Money that a saga under way has taken is on
-//! its way; money that one left behind is lost.
+//! All three use durable state: the orchestrator's log and the lasting effect of each step. Money debited by a running saga is in transit;
+//! money that a saga left behind is lost.
 
 use netsplit_base::summary::{Evidence, Holds};
 use netsplit_base::time::Span;
@@ -179,7 +178,7 @@ fn money_conserved(plan: &Plan, sagas: &[Saga]) -> Judgement {
     Judgement::checked(over.len(), "finished sagas", says, evidence)
 }
 
-/// An amount as people read it.
+/// Formats an amount in dollars.
 fn dollars(amount: i64) -> String {
     let sign = if amount < 0 { "-" } else { "" };
     let digits = Unit::Count.print(amount.unsigned_abs() as f64);

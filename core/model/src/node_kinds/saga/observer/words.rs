@@ -1,4 +1,4 @@
-//! Turns of a saga, as lines of the log; its steps are told by messages.
+//! Log lines for the phase changes of a saga. Its steps already appear as messages.
 
 use netsplit_engine::observer::Facts;
 use netsplit_engine::recording::Observation;

@@ -1,5 +1,4 @@
-//! Promise of two-phase commit: a transaction is carried out by all or by none. It does not promise that nobody stays in doubt, which is
-//! judged apart.
+//! Checks atomicity: a transaction commits at all participants or at none. Blocking is checked separately.
 
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;

@@ -1,4 +1,4 @@
-//! Do the replicas come to the same, and does each show causes before their effects?
+//! Checks convergence and causal order at each replica.
 
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
@@ -8,7 +8,7 @@ use netsplit_machines::replication::multi_leader::MultiLeaderSettings;
 
 use super::writes::{AllWrites, Disorder, Made, Writes};
 
-/// Every write of the measured window is everywhere when the run ends, and the same writes make the same values.
+/// Checks that every measured write reaches all replicas, and that replicas with the same writes have the same values.
 pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
     let (_, to) = facts.window();
     let writes = facts.get::<AllWrites>();
@@ -79,7 +79,7 @@ pub(super) fn request(write: &Made) -> Option<u32> {
     write.value.checked_sub(written_by(0))
 }
 
-/// No replica shows a write before one that the writer's replica had shown.
+/// Checks that no replica exposes a write before its causal dependencies.
 pub(super) fn check_order(facts: &Facts<'_>) -> Judgement {
     let writes = facts.get::<AllWrites>();
     let count: usize = writes.0.iter().map(|store| store.disorders.len()).sum();

@@ -1,4 +1,4 @@
-//! Lines of the log: writes that give way to others.
+//! Log lines for writes that lose a conflict.
 
 use netsplit_engine::observer::Facts;
 use netsplit_engine::recording::Observation;
@@ -6,7 +6,7 @@ use netsplit_engine::vocabulary::Observed;
 
 use super::writes::AllWrites;
 
-/// A replica gets a write of another one, and what it has counts instead.
+/// The log line for a replicated write that loses to the existing value.
 pub(super) fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
     let Observed::Merged {
         key,

@@ -18,7 +18,7 @@ use netsplit_machines::consensus::paxos::Parameters;
 use decrees::Decree;
 pub(crate) use decrees::Decrees;
 
-/// Stores without a leader that agree all the same.
+/// The observer of leaderless Paxos stores.
 pub(in crate::stores) const PAXOS: Observer = Observer {
     metrics: &METRICS,
     verdicts: &[VerdictDefinition {

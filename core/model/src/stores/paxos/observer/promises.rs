@@ -1,7 +1,7 @@
-//! Promises of Paxos for each decree: at most one value is chosen, it stays chosen, and somebody has proposed it.
+//! Paxos safety for each log entry: at most one value is chosen, it stays chosen, and it was proposed.
 //!
-//! Judged from what was on disks: a value is chosen when a majority of the acceptors has accepted it in one ballot, whether
-//! anybody knows that or not.
+//! The check uses durable state: a value is chosen once a majority of acceptors has accepted it in one ballot, even if no process has
+//! learned that.
 //!
 //! Source: Lamport 2001, "Paxos made simple", section 2.1.
 

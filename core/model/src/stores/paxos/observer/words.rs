@@ -39,7 +39,7 @@ pub(super) fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, boo
     Some((says, false))
 }
 
-/// A ballot of a store whose first process is that.
+/// Describes a ballot. `first` is the store's first process.
 pub(super) fn ballot_says(plan: &Plan, first: u32, ballot: BallotId) -> String {
     let proposer = first + ballot.proposer();
     let name = plan.process_label(proposer);

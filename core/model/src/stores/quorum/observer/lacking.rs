@@ -1,4 +1,4 @@
-//! Number of writes that each replica lacks: it has neither them nor newer ones of their keys.
+//! Under-replicated writes: those for which a replica has neither the write nor a newer version of its key.
 
 use std::collections::BTreeMap;
 
@@ -36,33 +36,33 @@ pub(crate) fn stored_version(seen: &Observation) -> Option<(u32, Version)> {
 
 /// All versions of a key.
 struct Versions {
-    /// All that were ever on a disk, the oldest first, each with the moment from which on one had it.
+    /// Every version that became durable, oldest first, each with the time at which it first did.
     known: Vec<(Version, Instant)>,
     /// The newest on the disk of each replica.
     newest: Vec<Option<Version>>,
 }
 
 impl Versions {
-    /// Number of those up to one that a replica has.
+    /// Number of known versions up to and including `version`.
     fn up_to(&self, version: Option<Version>) -> usize {
         self.known
             .partition_point(|(known, _)| Some(*known) <= version)
     }
 
-    /// Those that a replica lacks.
+    /// The versions that are newer than a replica's own.
     fn lacking(&self, replica: usize) -> &[(Version, Instant)] {
         &self.known[self.up_to(self.newest[replica])..]
     }
 }
 
-/// The copies of one store.
+/// The durable versions in one store.
 struct Copies {
     /// Index of its first replica.
     first: u32,
     keys: BTreeMap<u32, Versions>,
-    /// For each replica how many it lacks now.
+    /// The number of writes that each replica currently lacks.
     lacking: Vec<i64>,
-    /// For each replica how many it lacked at each moment of the course.
+    /// The number of writes that each replica lacked at each sample point.
     over_time: Vec<Vec<f64>>,
 }
 
@@ -77,7 +77,7 @@ impl Copies {
         }
     }
 
-    /// The present numbers are those of all moments up to one.
+    /// Extends each series with its current value up to a sample point.
     fn go_to(&mut self, moment: usize) {
         for (values, lacking) in self.over_time.iter_mut().zip(&self.lacking) {
             values.resize(values.len().max(moment + 1), *lacking as f64);
@@ -123,7 +123,7 @@ impl Copies {
     }
 }
 
-/// The copies of all stores of quorums.
+/// The durable versions in all quorum stores.
 struct AllCopies(Vec<Copies>);
 
 impl Derived for AllCopies {

@@ -18,7 +18,7 @@ use netsplit_engine::observer::{
 use netsplit_engine::plan::Plan;
 use netsplit_machines::replication::quorum::QuorumSettings;
 
-/// Stores of quorums.
+/// The observer of quorum stores.
 pub(in crate::stores) const QUORUM: Observer = Observer {
     metrics: &METRICS,
     verdicts: &[VerdictDefinition {
@@ -103,7 +103,7 @@ fn has_spares(plan: &Plan) -> bool {
     stores(plan).any(|(_, settings)| settings.spares > 0)
 }
 
-/// True if replicas compare what they have, and so promise to come to the same.
+/// True if a store runs anti-entropy, and so guarantees convergence.
 fn has_anti_entropy(plan: &Plan) -> bool {
     stores(plan).any(|(_, settings)| settings.anti_entropy.is_some())
 }
