@@ -10,7 +10,7 @@ use netsplit_base::summary::Line;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 
-use super::course::{Course, levels};
+use super::time_axis::{Course, levels};
 use crate::plan::Plan;
 use crate::recording::{ClientRequest, Observation, Recording, StoreCall};
 

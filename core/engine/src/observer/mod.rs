@@ -6,19 +6,19 @@
 //! A verdict can pass only through [`Judgement::checked`], which takes the number of cases examined. A truncated run never passes, and
 //! work that the recording lists as unfinished does not count as a violation.
 
-mod course;
 mod facts;
 mod judgement;
 mod moment;
 mod quantile;
+mod time_axis;
 
-pub use course::{Course, levels, ratio};
 pub use facts::{Derived, Facts, share};
 #[doc(hidden)]
 pub use judgement::IN_TRANSIT;
 pub use judgement::Judgement;
 pub use moment::{FlightState, Moment, NodeTable, ProcessState, State};
 pub use quantile::{histogram, mean, quantiles};
+pub use time_axis::{Course, levels, ratio};
 
 use netsplit_base::frame::Row;
 use netsplit_base::panel::{Mark, StateTimeline};

@@ -12,7 +12,7 @@ use netsplit_machines::replication::leader_follower::{
 use crate::driver::{Driver, Leadership, ReadPromise};
 use crate::driver::{Effect, MachineSettings, Protocol, Runtime, TaskId, TimerKey, Timers};
 use crate::packet::Request;
-use crate::protocols::noted::{LogEntry, Noted};
+use crate::protocols::log_observer::{LogEntry, Noted};
 use crate::vocabulary::{MessageKind, Outcome, ReplicaRole, ReportName, Verb};
 
 /// A replica or the monitor, and its timers.

@@ -15,7 +15,7 @@ use crate::driver::{Driver, Leadership, MachineSettings, ReadPromise, Replica};
 use crate::driver::{Effect, Protocol, Runtime, TaskId, TimerKey, Timers};
 use crate::packet::Request;
 use crate::protocols::commands::{command_of, outcome_of, written_by};
-use crate::protocols::noted::{LogEntry, Noted, shared};
+use crate::protocols::log_observer::{LogEntry, Noted, shared};
 use crate::vocabulary::{MessageKind, Outcome, ReplicaRole, ReportName};
 
 /// A replica of the group, and its timers.

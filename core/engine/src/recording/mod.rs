@@ -3,27 +3,27 @@
 //! Operations and time series are exact and complete. Only the trace is sampled, by request, when a run is large.
 
 mod annotations;
+mod breaker_calls;
 mod cpu;
 mod digest;
 mod entry;
-mod guarded;
 mod memory;
 mod messages;
 mod observation;
 mod pairs;
-mod passing;
 mod recorder;
 mod saga_writes;
 mod series;
 mod steps;
 mod unfinished;
+mod unsampled;
 
 #[doc(hidden)]
 pub use annotations::Annotation;
+pub use breaker_calls::{Asked, Guarded, Told};
 pub use cpu::{CpuSeries, CpuUsage};
 pub use digest::Digest;
 pub use entry::{Entry, What};
-pub use guarded::{Asked, Guarded, Told};
 pub use messages::MessageNote;
 pub use observation::Observation;
 pub use pairs::with_second_keys;

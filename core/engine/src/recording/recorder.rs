@@ -4,8 +4,8 @@ use netsplit_base::time::{Instant, Span};
 
 use super::entry::{Entry, What};
 use super::memory::{ENTRY, OPERATION};
-use super::passing::{Passing, Place};
 use super::series::{Bins, NodeTotals, NodeWindow, ProcessSeries, RouteSeries};
+use super::unsampled::{Passing, Place};
 use super::{
     Asked, Budget, ClientRequest, Guarded, Level, Observation, Recording, StoreCall, Told,
 };

@@ -17,7 +17,7 @@ use crate::driver::{Driver, Leadership, ReadPromise, Replica};
 use crate::driver::{Effect, MachineSettings, Protocol, Runtime, TaskId, TimerKey, Timers};
 use crate::packet::Request;
 use crate::protocols::commands::{command_of, outcome_of};
-use crate::protocols::noted::Noted;
+use crate::protocols::log_observer::Noted;
 use crate::vocabulary::{GroupMembers, MessageKind, Outcome, ReportName};
 
 /// A replica of the group, and its timers.

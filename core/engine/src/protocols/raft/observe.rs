@@ -6,7 +6,7 @@ use netsplit_machines::consensus::raft::{Configuration, Content, Entry, Members,
 use super::RaftReplica;
 use crate::driver::Runtime;
 use crate::protocols::commands::written_by;
-use crate::protocols::noted::LogEntry;
+use crate::protocols::log_observer::LogEntry;
 use crate::vocabulary::{GroupMembers, Observed, ReportName};
 
 impl RaftReplica {

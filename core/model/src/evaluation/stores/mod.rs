@@ -6,10 +6,10 @@ mod freshness;
 mod history;
 mod linearizable;
 mod load;
-mod ribbon;
 mod sessions;
 mod settled;
 mod staleness;
+mod timeline;
 
 #[doc(hidden)]
 pub use {
@@ -44,7 +44,7 @@ pub(super) const STORES: Observer = Observer {
         lines: stale,
     }],
     curves: &CURVES,
-    timelines: &[ribbon::RIBBON],
+    timelines: &[timeline::RIBBON],
     ..Observer::NONE
 };
 

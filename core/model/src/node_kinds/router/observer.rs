@@ -1,7 +1,7 @@
 //! Router metrics and verdicts: key and load distribution, migrations and data placement.
 
+mod guarantees;
 mod pairs;
-mod promises;
 mod table;
 
 use std::collections::BTreeSet;
@@ -23,7 +23,7 @@ use crate::stores::counted;
 /// The observer of shard routers.
 pub(in crate::node_kinds) const ROUTERS: Observer = Observer {
     metrics: &METRICS,
-    verdicts: &promises::VERDICTS,
+    verdicts: &guarantees::VERDICTS,
     charts: &[ChartDefinition {
         id: "shards",
         title: "Calls per shard",

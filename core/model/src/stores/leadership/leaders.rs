@@ -11,7 +11,7 @@ use netsplit_engine::plan::{Change, Plan};
 use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{GroupMembers, Observed, ReplicaRole};
 
-use super::words::term_of;
+use super::log_lines::term_of;
 
 /// The latest observed state of a replica.
 #[derive(Clone, Copy)]

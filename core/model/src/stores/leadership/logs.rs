@@ -10,8 +10,8 @@ use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{Observed, Status};
 
 use super::LogEntry;
+use super::log_lines::term_of;
 use super::replica_log::{ReplicaLog, ReplicaLogs};
-use super::words::term_of;
 use crate::figures::consensus::Consensus;
 
 /// The maximum number of indices shown.

@@ -4,8 +4,8 @@ mod backlog;
 mod chains;
 mod figure;
 mod groups;
+mod guarantees;
 mod journeys;
-mod promises;
 mod replicas;
 mod transforms;
 
@@ -31,7 +31,7 @@ use journeys::{Fate, Journey, Journeys};
 /// The observer of event delivery.
 pub(in crate::node_kinds) const EVENTS: Observer = Observer {
     metrics: &METRICS,
-    verdicts: &promises::VERDICTS,
+    verdicts: &guarantees::VERDICTS,
     charts: &[ChartDefinition {
         id: "backlog",
         title: "Consumer lag",

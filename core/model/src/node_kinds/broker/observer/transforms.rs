@@ -11,7 +11,7 @@ use netsplit_engine::plan::{Op, Plan};
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 
 use super::journeys::{Fate, Journey, Journeys, is_pending};
-use super::{backlog, promises};
+use super::{backlog, guarantees};
 use crate::node_kinds::broker::plan::{Settings, SubscriptionPlan};
 
 pub(super) const VERDICT: VerdictDefinition = VerdictDefinition {
@@ -120,9 +120,12 @@ fn check_sinks<'a>(facts: &Facts<'_>, all: impl Iterator<Item = &'a Journey> + C
     let first = repeated.chain(lost).min_by_key(|(_, at, _)| *at);
     let violation = first.map(|(own, at, what)| {
         let shape = &facts.plan.shape;
-        let (event, to) = (promises::name(shape, own), promises::subscriber(shape, own));
+        let (event, to) = (
+            guarantees::name(shape, own),
+            guarantees::subscriber(shape, own),
+        );
         let says = format!("Event {event} for {to} {what} at {:.3} s.", at.as_secs());
-        promises::evidence(shape, own, at, vec![own.request], says)
+        guarantees::evidence(shape, own, at, vec![own.request], says)
     });
     Judgement::checked(handled, "processed events", says, violation)
 }

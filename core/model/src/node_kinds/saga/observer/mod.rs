@@ -2,10 +2,10 @@
 
 mod effects;
 mod fold;
-mod promises;
+mod guarantees;
+mod log_lines;
 mod reachability;
 mod table;
-mod words;
 
 pub use fold::{Saga, SagaStep, sagas};
 pub(in crate::node_kinds) use reachability::separated;
@@ -24,9 +24,9 @@ use netsplit_machines::transactions::saga::SagaOutcome;
 /// The observer of sagas.
 pub const SAGAS: Observer = Observer {
     metrics: &METRICS,
-    verdicts: &promises::VERDICTS,
+    verdicts: &guarantees::VERDICTS,
     tables: &[table::of],
-    tells: &[words::tell],
+    tells: &[log_lines::tell],
     ..Observer::NONE
 };
 

@@ -1,9 +1,9 @@
 //! Atomic commit metrics and verdicts: outcomes, time in doubt and atomicity.
 
 mod fold;
+mod guarantees;
 mod in_doubt;
 mod money;
-mod promises;
 mod table;
 
 pub(in crate::node_kinds) use in_doubt::requests_in_doubt;
@@ -27,7 +27,7 @@ use super::settings::{CoordinatorSettings, coordinator};
 /// The observer of atomic commit.
 pub(in crate::node_kinds) const TRANSACTIONS: Observer = Observer {
     metrics: &METRICS,
-    verdicts: &promises::VERDICTS,
+    verdicts: &guarantees::VERDICTS,
     charts: &[ChartDefinition {
         id: "in_doubt",
         title: "Locks held in doubt",

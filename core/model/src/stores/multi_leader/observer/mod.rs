@@ -1,9 +1,9 @@
 //! Multi-leader metrics and verdicts: conflicts, lost writes and convergence.
 
-mod promises;
+mod guarantees;
+mod log_lines;
 mod table;
 mod updates;
-mod words;
 mod writes;
 
 use netsplit_base::summary::{Better, Line};
@@ -29,13 +29,13 @@ pub(in crate::stores) const MULTI_LEADER: Observer = Observer {
             id: "converges",
             name: "Replica convergence",
             applies: is_there,
-            check: promises::check_convergence,
+            check: guarantees::check_convergence,
         },
         VerdictDefinition {
             id: "causal",
             name: "Causal order",
             applies: |plan| is_there(plan) && (is_causal(plan) || plan.wants("causal")),
-            check: promises::check_order,
+            check: guarantees::check_order,
         },
         VerdictDefinition {
             id: "updates-kept",
@@ -56,7 +56,7 @@ pub(in crate::stores) const MULTI_LEADER: Observer = Observer {
         find: losses,
     }],
     tables: &[table::of],
-    tells: &[words::tell],
+    tells: &[log_lines::tell],
     ..Observer::NONE
 };
 

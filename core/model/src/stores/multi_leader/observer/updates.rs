@@ -12,7 +12,7 @@ use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Derived, Facts, Judgement};
 use netsplit_machines::replication::multi_leader::{ITEMS, Update, Vector};
 
-use super::promises::request;
+use super::guarantees::request;
 use super::writes::{AllWrites, Applied, Made, Writes};
 
 /// Updates that merges have undone, in all stores.

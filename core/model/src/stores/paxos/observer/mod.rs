@@ -1,9 +1,9 @@
 //! Paxos metrics and verdicts: ballots, duelling proposers and agreement.
 
 mod decrees;
-mod promises;
+mod guarantees;
+mod log_lines;
 mod table;
-mod words;
 
 use netsplit_base::summary::Better;
 use netsplit_base::time::Span;
@@ -25,10 +25,10 @@ pub(in crate::stores) const PAXOS: Observer = Observer {
         id: "one-value",
         name: "Paxos agreement",
         applies: is_there,
-        check: promises::one_value,
+        check: guarantees::one_value,
     }],
     tables: &[table::of],
-    tells: &[words::tell],
+    tells: &[log_lines::tell],
     ..Observer::NONE
 };
 

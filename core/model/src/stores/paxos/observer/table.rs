@@ -10,7 +10,7 @@ use netsplit_engine::vocabulary::{BallotId, DecreeChange, DecreeValue, Observed}
 use netsplit_machines::consensus::paxos::Parameters;
 
 use super::decrees::Decrees;
-use super::words::{ballot_says, value_says};
+use super::log_lines::{ballot_says, value_says};
 
 /// The number of most recent log entries to show.
 const DECREES: u32 = 8;

@@ -11,7 +11,7 @@ use crate::verdicts::minimal;
 
 /// An access: an operation that read or may have written a value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Deed {
+pub(super) struct Access {
     /// Index of the operation in the history.
     pub(super) operation: u32,
     pub(super) session: u32,
@@ -32,7 +32,7 @@ pub(super) struct Deed {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Source {
     /// The access with this index.
-    Deed(u32),
+    Access(u32),
     /// The initial value.
     Start,
     /// No operation wrote the value.
@@ -40,8 +40,8 @@ pub(super) enum Source {
 }
 
 /// All accesses, in invocation order.
-pub(super) struct Deeds {
-    pub(super) list: Vec<Deed>,
+pub(super) struct Accesses {
+    pub(super) list: Vec<Access>,
     /// The access indices of each session.
     pub(super) sessions: Vec<Vec<u32>>,
     /// The initial value of each key.
@@ -70,7 +70,7 @@ impl Numbers<'_> {
     }
 }
 
-impl Deeds {
+impl Accesses {
     /// Extracts the accesses of a history.
     ///
     /// # Errors
@@ -98,7 +98,7 @@ impl Deeds {
                     "read, write or compare-and-set",
                 ));
             }
-            list.extend(numbers.deed(index, operation));
+            list.extend(numbers.access(index, operation));
         }
         Ok(Self {
             sessions: assign_sessions(history, &mut list),
@@ -123,24 +123,24 @@ impl Deeds {
         for value in &self.initial {
             source[*value as usize] = Source::Start;
         }
-        for (deed, place) in self.list.iter().zip(0..) {
-            let Some(left) = deed.left.map(|left| left as usize) else {
+        for (access, place) in self.list.iter().zip(0..) {
+            let Some(left) = access.left.map(|left| left as usize) else {
                 continue;
             };
             if source[left] == Source::Nobody {
-                source[left] = Source::Deed(place);
+                source[left] = Source::Access(place);
             } else {
                 again[left] = again[left].or(Some(place));
             }
         }
-        let found = self.list.iter().map(|deed| {
-            let Some(found) = deed.found.map(|found| found as usize) else {
+        let found = self.list.iter().map(|access| {
+            let Some(found) = access.found.map(|found| found as usize) else {
                 return Ok(None);
             };
             match again[found] {
                 None => Ok(Some(source[found])),
                 // An indeterminate operation may not have read anything.
-                Some(_) if !deed.is_known => Ok(None),
+                Some(_) if !access.is_known => Ok(None),
                 Some(second) => Err(self.ambiguous(history, guarantee, source[found], second)),
             }
         });
@@ -159,7 +159,7 @@ impl Deeds {
             &history.operations[index as usize]
         };
         let before = match first {
-            Source::Deed(place) => format!(
+            Source::Access(place) => format!(
                 "which repeats the write on line {}",
                 operation(place).source
             ),
@@ -179,9 +179,9 @@ impl Deeds {
 }
 
 impl Numbers<'_> {
-    fn deed(&mut self, index: u32, operation: &Operation) -> Option<Deed> {
+    fn access(&mut self, index: u32, operation: &Operation) -> Option<Access> {
         let key = operation.key;
-        let deed = Deed {
+        let access = Access {
             operation: index,
             session: 0,
             successor: u32::MAX,
@@ -195,32 +195,32 @@ impl Numbers<'_> {
             (Call::Read, Completion::Returned(Value::Nil)) if self.options.nil == Nil::Unknown => {
                 None
             }
-            (Call::Read, Completion::Returned(value)) => Some(Deed {
+            (Call::Read, Completion::Returned(value)) => Some(Access {
                 found: Some(self.of(key, value)),
-                ..deed
+                ..access
             }),
             (Call::CompareAndSet { expected, .. }, Completion::Mismatch)
                 if self.options.failed_cas == FailedCas::Observed =>
             {
-                Some(Deed {
+                Some(Access {
                     missed: Some(self.of(key, expected)),
-                    ..deed
+                    ..access
                 })
             }
             (_, Completion::Failed | Completion::Mismatch)
             | (Call::Read | Call::Append(_) | Call::Acquire | Call::Release, _) => None,
-            (Call::Write(value), _) => Some(Deed {
+            (Call::Write(value), _) => Some(Access {
                 left: Some(self.of(key, value)),
-                ..deed
+                ..access
             }),
             (Call::CompareAndSet { expected, new }, _) => {
                 let (found, left) = (self.of(key, expected), self.of(key, new));
                 // A compare-and-set that leaves the value unchanged is a read.
                 let is_look = found == left;
-                (deed.is_known || !is_look).then_some(Deed {
+                (access.is_known || !is_look).then_some(Access {
                     found: Some(found),
                     left: (!is_look).then_some(left),
-                    ..deed
+                    ..access
                 })
             }
         }
@@ -228,25 +228,28 @@ impl Numbers<'_> {
 }
 
 /// Sets each access's session and successor, and returns the accesses by session. Processes with the same name form one session.
-fn assign_sessions(history: &History, deeds: &mut [Deed]) -> Vec<Vec<u32>> {
+fn assign_sessions(history: &History, accesses: &mut [Access]) -> Vec<Vec<u32>> {
     let mut names = BTreeMap::new();
     let named = history.processes.iter().zip(0..);
     let named: Vec<u32> = named
         .map(|(name, process)| *names.entry(name).or_insert(process))
         .collect();
-    let operation = |deed: &Deed| &history.operations[deed.operation as usize];
-    let invoked: Vec<_> = deeds.iter().map(|deed| operation(deed).invoked).collect();
+    let operation = |access: &Access| &history.operations[access.operation as usize];
+    let invoked: Vec<_> = accesses
+        .iter()
+        .map(|access| operation(access).invoked)
+        .collect();
     let mut sessions: Vec<Vec<u32>> = Vec::new();
-    for (place, deed) in deeds.iter_mut().enumerate() {
-        let own = operation(deed);
-        deed.session = *named.get(own.process as usize).unwrap_or(&own.process);
+    for (place, access) in accesses.iter_mut().enumerate() {
+        let own = operation(access);
+        access.session = *named.get(own.process as usize).unwrap_or(&own.process);
         if let Some(completed) = own.known() {
             let successor =
                 minimal::first(place + 1, invoked.len(), |next| invoked[next] >= completed);
-            deed.successor = successor as u32;
+            access.successor = successor as u32;
         }
-        sessions.resize(sessions.len().max(deed.session as usize + 1), Vec::new());
-        sessions[deed.session as usize].push(place as u32);
+        sessions.resize(sessions.len().max(access.session as usize + 1), Vec::new());
+        sessions[access.session as usize].push(place as u32);
     }
     sessions
 }

@@ -47,12 +47,12 @@ pub(super) fn broken(history: &History, operations: &[usize], last: usize) -> St
     }
     sort::by_key(&mut clients, |client| *client == process(&last));
     let told = clients.iter().map(|own| {
-        let deeds = named.iter().filter(|index| process(index) == *own);
-        let deeds: Vec<String> = deeds
-            .map(|index| deed(history, &history.operations[*index]))
+        let accesses = named.iter().filter(|index| process(index) == *own);
+        let accesses: Vec<String> = accesses
+            .map(|index| access(history, &history.operations[*index]))
             .collect();
         let name = client(own);
-        format!("{name} {}", deeds.join(", then "))
+        format!("{name} {}", accesses.join(", then "))
     });
     let mut told: Vec<String> = told.collect();
     if let [_, .., shows] = &mut told[..] {
@@ -67,7 +67,7 @@ pub(super) fn broken(history: &History, operations: &[usize], last: usize) -> St
 }
 
 /// An operation in words, with its place in the file.
-fn deed(history: &History, operation: &Operation) -> String {
+fn access(history: &History, operation: &Operation) -> String {
     let key = &history.keys[operation.key as usize];
     let of_key = |word: &str| match key {
         Value::Nil => String::new(),

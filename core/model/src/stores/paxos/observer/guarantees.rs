@@ -11,7 +11,7 @@ use netsplit_engine::plan::Plan;
 
 use super::All;
 use super::decrees::{Breach, Decrees, How};
-use super::words::{ballot_says, value_says};
+use super::log_lines::{ballot_says, value_says};
 
 pub(super) fn one_value(facts: &Facts<'_>) -> Judgement {
     let all = facts.get::<All>();
