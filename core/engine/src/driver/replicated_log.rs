@@ -43,6 +43,16 @@ pub struct ReplicatedLog<C: Clone + 'static, W> {
     serves: Option<u64>,
 }
 
+/// The position up to which an owner has read its log.
+#[doc(hidden)]
+#[derive(Clone, Copy, Default, Debug)]
+pub struct Cursor {
+    pub(crate) index: Index,
+    term: u64,
+    /// True if the last read started from the first entry, as it does after the loss of a disk has changed the log.
+    pub is_rewound: bool,
+}
+
 /// A change of leadership.
 pub enum Turn<C> {
     /// It works here from now on, in that term, with what the log says.
@@ -108,6 +118,12 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
 
     /// The change of leadership since the last call. A leader serves once it knows all earlier decisions.
     pub fn turn(&mut self) -> Option<Turn<C>> {
+        self.turn_from(&mut Cursor::default())
+    }
+
+    /// Like [`Self::turn`], but a new leader gets only the commands after the cursor, which advances.
+    #[doc(hidden)]
+    pub fn turn_from(&mut self, cursor: &mut Cursor) -> Option<Turn<C>> {
         let raft = self.raft();
         let (term, committed) = (raft.term(), raft.commit_index());
         let knows_all = raft
@@ -120,7 +136,7 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
         }
         // Another term of the same process is another life: what was under way is dropped first.
         let turn = match serves {
-            Some(term) if self.serves.is_none() => Turn::Serves(term, self.decided()),
+            Some(term) if self.serves.is_none() => Turn::Serves(term, self.decided(cursor, term)),
             Some(_) | None => Turn::Deposed,
         };
         self.serves = serves.filter(|_| matches!(turn, Turn::Serves(..)));
@@ -130,12 +146,19 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
         Some(turn)
     }
 
-    /// The decisions in the log, as far as a majority has them.
-    fn decided(&self) -> Vec<C> {
-        let committed = self.raft().commit_index();
-        let entries = self.raft().log().iter();
-        let entries = entries.take_while(|(index, _)| *index <= committed);
-        let decided = entries.filter_map(|(_, entry)| match &entry.content {
+    /// The committed commands after the cursor. The last committed entry is from `term`.
+    fn decided(&self, cursor: &mut Cursor, term: u64) -> Vec<C> {
+        let (log, index) = (self.raft().log(), self.raft().commit_index());
+        let is_rewound = log
+            .get(cursor.index)
+            .is_none_or(|own| own.term != cursor.term);
+        let first = if is_rewound { 1 } else { cursor.index + 1 };
+        *cursor = Cursor {
+            index,
+            term,
+            is_rewound,
+        };
+        let decided = (first..=index).filter_map(|index| match &log.get(index)?.content {
             Content::Payload(Payload::Command { command, .. }) => Some(command.clone()),
             Content::Payload(Payload::Noop) | Content::Configuration(_) => None,
         });

@@ -2,10 +2,12 @@
 //!
 //! Gray and Lamport 2006, "Consensus on transaction commit", section 5, compare a replicated coordinator with a commit that needs none.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use netsplit_base::machine::Output;
 
 use super::waiting::{Waiting, part};
-use crate::driver::replicated_log::{ReplicatedLog, TIMERS, Turn};
+use crate::driver::replicated_log::{Cursor, ReplicatedLog, TIMERS, Turn};
 use crate::driver::{Driver, Runtime, TimerKey, begin_sync};
 use crate::kernel::Disk;
 use crate::letters::Letter;
@@ -69,14 +71,26 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
 
     /// Takes the next change. Call it until it returns `None` after every input.
     pub fn next_event(&mut self, run: &mut dyn Runtime) -> Option<LogEvent<P, O>> {
+        self.next_event_from(&mut Cursor::default(), run)
+    }
+
+    /// Like [`Self::next_event`], but a new leader gets only the records after the cursor, which advances.
+    #[doc(hidden)]
+    pub fn next_event_from(
+        &mut self,
+        cursor: &mut Cursor,
+        run: &mut dyn Runtime,
+    ) -> Option<LogEvent<P, O>> {
         let ready = match &mut self.0 {
             Storage::Disk { disk, started } => {
                 if let Some(life) = started.take() {
-                    return Some(LogEvent::Leading(life, disk.durable().to_vec()));
+                    let records = disk.durable()[cursor.index as usize..].to_vec();
+                    cursor.index += records.len() as u64;
+                    return Some(LogEvent::Leading(life, records));
                 }
                 disk.next_ready()
             }
-            Storage::Group(log) => match log.turn() {
+            Storage::Group(log) => match log.turn_from(cursor) {
                 Some(Turn::Serves(term, records)) => {
                     return Some(LogEvent::Leading(term as u32, records));
                 }
@@ -198,5 +212,57 @@ impl<M, P: Clone + 'static, T, R, V> TransactionLog<P, Output<M, P, T, R, V>> {
             }
         }
         now
+    }
+}
+
+/// The records that earlier recoveries have read, by transaction. It lets a recovery skip the transactions that had ended by then.
+#[doc(hidden)]
+pub struct Archive<P> {
+    pub cursor: Cursor,
+    /// The transactions that the last recovery found unfinished.
+    pub unfinished: BTreeSet<u64>,
+    records: Vec<P>,
+    /// The indices in `records` of each transaction.
+    indices: BTreeMap<u64, Vec<usize>>,
+}
+
+impl<P> Default for Archive<P> {
+    fn default() -> Self {
+        Self {
+            cursor: Cursor::default(),
+            unfinished: BTreeSet::new(),
+            records: Vec::new(),
+            indices: BTreeMap::new(),
+        }
+    }
+}
+
+impl<P: Clone> Archive<P> {
+    /// Adds new records. Returns all records of their transactions and of the unfinished ones.
+    pub fn catch_up(&mut self, new: Vec<P>, transaction_of: fn(&P) -> u64) -> Vec<P> {
+        if self.cursor.is_rewound {
+            self.records.clear();
+            self.indices.clear();
+        }
+        for record in new {
+            let transaction = transaction_of(&record);
+            self.unfinished.insert(transaction);
+            self.indices
+                .entry(transaction)
+                .or_default()
+                .push(self.records.len());
+            self.records.push(record);
+        }
+        self.unfinished
+            .iter()
+            .filter_map(|own| self.get(*own))
+            .flatten()
+            .collect()
+    }
+
+    /// The records of a transaction, if it has any.
+    pub fn get(&self, transaction: u64) -> Option<Vec<P>> {
+        let indices = self.indices.get(&transaction)?.iter();
+        Some(indices.map(|own| self.records[*own].clone()).collect())
     }
 }

@@ -13,7 +13,7 @@ use netsplit_machines::transactions::saga::{
 use super::alarms::Alarms;
 use super::calls::{CallStep, PendingCalls, StepCall, is_rejection};
 use super::commands::Unanswered;
-use super::log::{LogEvent, TransactionLog};
+use super::log::{Archive, LogEvent, TransactionLog};
 use super::settings::{OrchestratorSettings, OrderPlan};
 use crate::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey, Way};
 use crate::letters::Letter;
@@ -40,6 +40,7 @@ pub(super) struct OrchestratorDriver {
     /// Its number among the replicas of the orchestrator.
     number: u32,
     log: TransactionLog<Record<Command>, Done>,
+    archive: Archive<Record<Command>>,
     /// Requests that wait for their saga.
     requests: BTreeSet<TaskId>,
     calls: PendingCalls,
@@ -70,6 +71,7 @@ impl OrchestratorDriver {
             machine: Orchestrator::recover(SagaSettings::default(), &[], &mut Vec::new()),
             number,
             log,
+            archive: Archive::default(),
             settings,
             requests: BTreeSet::new(),
             calls: PendingCalls::default(),
@@ -119,6 +121,14 @@ impl OrchestratorDriver {
     fn step(&mut self, saga: u64, input: Input<Command, TaskId>, run: &mut dyn Runtime) {
         let before = self.machine.state(saga);
         let mut doing = Vec::new();
+        if before.phase.is_none()
+            && let Some(records) = self.archive.get(saga)
+        {
+            // A saga that has ended only repeats its outcome.
+            Orchestrator::recover(self.settings.patience, &records, &mut doing)
+                .step(input, &mut doing);
+            return self.perform(doing, None, run);
+        }
         self.machine.configure(self.settings.patience);
         self.machine.step(input, &mut doing);
         let after = self.machine.state(saga);
@@ -247,8 +257,8 @@ impl OrchestratorDriver {
     /// Acts on leadership changes, and on outputs whose records are durable.
     fn follow_log(&mut self, run: &mut dyn Runtime) {
         loop {
-            match self.log.next_event(run) {
-                Some(LogEvent::Leading(_, records)) => self.resume(&records, run),
+            match self.log.next_event_from(&mut self.archive.cursor, run) {
+                Some(LogEvent::Leading(_, records)) => self.resume(records, run),
                 Some(LogEvent::Deposed) => {
                     for request in std::mem::take(&mut self.requests) {
                         run.reply(request, Outcome::Deposed, 0);
@@ -271,9 +281,15 @@ impl OrchestratorDriver {
     }
 
     /// Every saga continues from its last record.
-    fn resume(&mut self, records: &[Record<Command>], run: &mut dyn Runtime) {
+    fn resume(&mut self, new: Vec<Record<Command>>, run: &mut dyn Runtime) {
+        let records = self.archive.catch_up(new, |record| match record {
+            Record::Begun { saga, .. }
+            | Record::Done { saga, .. }
+            | Record::Aborted { saga, .. }
+            | Record::Compensated { saga, .. } => *saga,
+        });
         let mut doing = Vec::new();
-        self.machine = Orchestrator::recover(self.settings.patience, records, &mut doing);
+        self.machine = Orchestrator::recover(self.settings.patience, &records, &mut doing);
         let phases: Vec<_> = self.machine.phases().collect();
         for (saga, phase) in phases {
             self.count(saga, Some(phase));
@@ -286,6 +302,7 @@ impl OrchestratorDriver {
                 observe_once(Observed::Saga { saga, change }, run);
             }
         }
+        self.archive.unfinished.clone_from(&self.under_way);
         self.perform(doing, None, run);
     }
 
@@ -330,7 +347,7 @@ impl Driver for OrchestratorDriver {
         }
         let saga = self.saga(request.request);
         run.begin_conversation(saga, request.fortune, request.traced);
-        if self.machine.state(saga).phase.is_none() {
+        if self.machine.state(saga).phase.is_none() && self.archive.get(saga).is_none() {
             self.limit(saga, run);
         }
         let begin = Input::Begin {
@@ -408,6 +425,7 @@ impl Driver for OrchestratorDriver {
 
     fn lose_disk(&mut self) {
         self.log.lose_disk();
+        self.archive = Archive::default();
     }
 
     fn records(&self) -> u64 {

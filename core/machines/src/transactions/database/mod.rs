@@ -290,6 +290,12 @@ impl Database {
         }
     }
 
+    /// Loads an item from storage as its version 0, unless it was loaded or written before.
+    #[doc(hidden)]
+    pub fn load(&mut self, item: u32, value: i64) {
+        self.versions.load(item, value);
+    }
+
     /// Makes the unfinished commits visible. They keep their locks.
     #[doc(hidden)]
     pub fn expose_commits(&mut self) {

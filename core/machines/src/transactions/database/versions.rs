@@ -47,6 +47,12 @@ impl Versions {
         })
     }
 
+    /// Sets the initial value of an item that has no version yet.
+    pub(super) fn load(&mut self, item: u32, value: i64) {
+        let initial = || vec![Version { commit: 0, value }];
+        self.items.entry(item).or_insert_with(initial);
+    }
+
     /// The last version of an item.
     pub(super) fn last(&self, item: u32) -> Version {
         self.at(item, u32::MAX)

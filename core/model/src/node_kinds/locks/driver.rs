@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::time::Instant;
-use netsplit_engine::driver::replicated_log::{self, ReplicatedLog, Turn};
+use netsplit_engine::driver::replicated_log::{self, Cursor, ReplicatedLog, Turn};
 use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
 use netsplit_engine::letters::Letter;
 use netsplit_engine::packet::{Packet, Request};
@@ -25,6 +25,15 @@ pub(super) struct LocksDriver {
     log: Option<Box<ReplicatedLog<Entry, Grant<Asker>>>>,
     /// Requests for a lock that have no response yet.
     pending: BTreeSet<TaskId>,
+    cursor: Cursor,
+    checkpoint: Checkpoint,
+}
+
+/// The state of the replicated log up to the cursor.
+#[derive(Default)]
+struct Checkpoint {
+    last_token: u32,
+    leases: BTreeMap<u32, Lease>,
 }
 
 /// An entry of the replicated log.
@@ -66,6 +75,8 @@ impl LocksDriver {
             life: 0,
             log: (replicas > 1).then(|| Box::new(ReplicatedLog::new(number, replicas))),
             pending: BTreeSet::new(),
+            cursor: Cursor::default(),
+            checkpoint: Checkpoint::default(),
         }
     }
 
@@ -116,7 +127,11 @@ impl LocksDriver {
 
     /// Follows changes of leadership, and starts the leases whose grants are committed.
     fn follow_log(&mut self, run: &mut dyn Runtime) {
-        while let Some(turn) = self.log.as_mut().and_then(|log| log.turn()) {
+        while let Some(turn) = self
+            .log
+            .as_mut()
+            .and_then(|log| log.turn_from(&mut self.cursor))
+        {
             match turn {
                 Turn::Serves(_, entries) => self.take_over(&entries, run),
                 Turn::Deposed => self.step_down(run),
@@ -130,20 +145,24 @@ impl LocksDriver {
 
     /// Restores the held locks. Their remaining time is unknown, so each gets a full lease.
     fn take_over(&mut self, entries: &[Entry], run: &mut dyn Runtime) {
-        let mut last_token = 0;
+        if self.cursor.is_rewound {
+            self.checkpoint = Checkpoint::default();
+        }
+        let Checkpoint { last_token, leases } = &mut self.checkpoint;
         for entry in entries {
             match *entry {
                 Entry::Granted { token, lease } => {
-                    last_token = token;
-                    self.running.insert(token, lease);
+                    *last_token = token;
+                    leases.insert(token, lease);
                 }
                 Entry::Ended { token } => {
-                    self.running.remove(&token);
+                    leases.remove(&token);
                 }
             }
         }
+        self.running.clone_from(leases);
         let held = self.running.iter().map(|(token, own)| (own.key, *token));
-        self.leases = Leases::restored(last_token, held);
+        self.leases = Leases::restored(*last_token, held);
         for token in self.running.keys() {
             self.start_timer(LEASE, *token, run);
         }
@@ -248,6 +267,7 @@ impl Driver for LocksDriver {
     fn lose_disk(&mut self) {
         if let Some(log) = &mut self.log {
             log.replica.lose_disk();
+            self.cursor = Cursor::default();
         }
     }
 

@@ -10,7 +10,7 @@ use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::PreparedTransaction;
 use netsplit_engine::protocols::saga::alarms::Alarms;
 use netsplit_engine::protocols::saga::commands::Unanswered;
-use netsplit_engine::protocols::saga::log::{LogEvent, TransactionLog};
+use netsplit_engine::protocols::saga::log::{Archive, LogEvent, TransactionLog};
 use netsplit_engine::vocabulary::{CommitmentChange, MessageKind, Observed, Outcome, ReportName};
 use netsplit_machines::transactions::saga::Command;
 use netsplit_machines::transactions::two_phase::{
@@ -29,6 +29,9 @@ pub(super) struct CoordinatorDriver {
     /// Its number among the processes of the coordinator.
     number: u32,
     log: TransactionLog<CoordinatorRecord<Command>, Done>,
+    archive: Archive<CoordinatorRecord<Command>>,
+    /// The incarnation or term in which it last recovered.
+    life: u32,
     timers: Alarms<u64>,
     /// Requests that it has taken and not answered.
     requests: BTreeSet<TaskId>,
@@ -82,7 +85,9 @@ impl CoordinatorDriver {
         let timer = log.first_free_timer();
         Self {
             number,
+            life: 0,
             log,
+            archive: Archive::default(),
             requests: BTreeSet::new(),
             machine: Coordinator::recover(settings.patience, 0, &[], &mut Vec::new()),
             settings,
@@ -102,6 +107,14 @@ impl CoordinatorDriver {
     ) {
         let before = self.machine.phase(transaction);
         let mut doing = Vec::new();
+        if before.is_none()
+            && let Some(records) = self.archive.get(transaction)
+        {
+            // A transaction that has ended only repeats its decision.
+            Coordinator::recover(self.settings.patience, self.life, &records, &mut doing)
+                .step(input, &mut doing);
+            return self.perform(doing, None, run);
+        }
         self.machine.configure(self.settings.patience);
         self.machine.step(input, &mut doing);
         let after = self.machine.phase(transaction);
@@ -210,9 +223,15 @@ impl CoordinatorDriver {
 /// Its life, here or on another process.
 impl CoordinatorDriver {
     /// Transactions that its log has as committed go on; all others were aborted.
-    fn go_on(&mut self, life: u32, log: &[CoordinatorRecord<Command>], run: &mut dyn Runtime) {
+    fn go_on(&mut self, life: u32, new: Vec<CoordinatorRecord<Command>>, run: &mut dyn Runtime) {
+        let log = self.archive.catch_up(new, |record| match record {
+            CoordinatorRecord::Begun { transaction, .. }
+            | CoordinatorRecord::Committed { transaction, .. }
+            | CoordinatorRecord::Ended { transaction } => *transaction,
+        });
+        self.life = life;
         let mut doing = Vec::new();
-        self.machine = Coordinator::recover(self.settings.patience, life, log, &mut doing);
+        self.machine = Coordinator::recover(self.settings.patience, life, &log, &mut doing);
         let phases: Vec<_> = self.machine.phases().collect();
         for (transaction, _, phase) in phases {
             self.count(transaction, phase);
@@ -225,14 +244,15 @@ impl CoordinatorDriver {
                 });
             }
         }
+        self.archive.unfinished.clone_from(&self.under_way);
         self.perform(doing, None, run);
     }
 
     /// Acts on leadership changes, and on outputs whose records are durable.
     fn follow_log(&mut self, run: &mut dyn Runtime) {
-        while let Some(event) = self.log.next_event(run) {
+        while let Some(event) = self.log.next_event_from(&mut self.archive.cursor, run) {
             match event {
-                LogEvent::Leading(life, records) => self.go_on(life, &records, run),
+                LogEvent::Leading(life, records) => self.go_on(life, records, run),
                 LogEvent::Deposed => self.step_down(run),
                 LogEvent::Durable(fact) => run.observe(fact),
                 LogEvent::Ready(output) => self.perform_one(&output, run),
@@ -283,7 +303,8 @@ impl Driver for CoordinatorDriver {
         let transaction = u64::from(self.settings.node) << 32 | u64::from(request.request);
         run.begin_conversation(transaction, request.fortune, request.traced);
         self.requests.insert(task);
-        let is_new = self.machine.phase(transaction).is_none();
+        let is_new =
+            self.machine.phase(transaction).is_none() && self.archive.get(transaction).is_none();
         let begin = CoordinatorInput::Begin {
             request: task,
             transaction,
@@ -344,6 +365,7 @@ impl Driver for CoordinatorDriver {
 
     fn lose_disk(&mut self) {
         self.log.lose_disk();
+        self.archive = Archive::default();
     }
 
     fn records(&self) -> u64 {

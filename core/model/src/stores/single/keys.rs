@@ -74,14 +74,21 @@ impl<K: Ord + Copy> Keys<K> {
         }
     }
 
-    /// Recovery has found a write that committed at this local time.
-    pub(crate) fn restore(&mut self, key: K, at: Instant) {
+    /// Checks the retry of a write that committed at the local time `at`, before recovery. Responds and returns false if its key is valid.
+    pub(crate) fn admits_recovered(
+        &mut self,
+        task: TaskId,
+        key: K,
+        at: Instant,
+        run: &mut dyn Runtime,
+    ) -> bool {
         self.confirmed.insert(key);
-        if self.settings.durable {
-            let until = Some(at + self.settings.lasts);
-            self.known
-                .finish(key, self.response(Outcome::Success), until);
+        let is_known = self.settings.durable && run.local_now() < at + self.settings.lasts;
+        if is_known {
+            run.reply(task, self.response(Outcome::Success), 0);
+            run.note_deduplicated(task);
         }
+        !is_known
     }
 
     /// The process is gone; its disk has this log.
