@@ -42,7 +42,7 @@ pub fn read_with(bytes: &[u8], options: &ReadOptions) -> Result<ReadHistory, Iss
     let entries = match format(text)? {
         Format::Json => json::entries(text, options, Entry::of)?,
         Format::EdnMaps => edn_maps::entries(text, options, Entry::of)?,
-        Format::JepsenLog => jepsen_log::entries(text, options)?,
+        Format::JepsenLog => jepsen_log::entries(text, options, Entry::of)?,
     };
     history(entries, options)
 }
@@ -93,9 +93,7 @@ pub(super) fn events<T>(
     match format(text)? {
         Format::Json => json::entries(text, &PLAIN, of),
         Format::EdnMaps => edn_maps::entries(text, &PLAIN, of),
-        Format::JepsenLog => Err(Issue::whole(
-            "this workload cannot be checked from a jepsen.log; use history.edn or history.json",
-        )),
+        Format::JepsenLog => jepsen_log::entries(text, &PLAIN, of),
     }
 }
 

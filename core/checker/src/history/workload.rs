@@ -185,6 +185,20 @@ pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
     Ok(steps)
 }
 
+/// True if a history calls a function that only workloads have, before its first syntax error.
+pub(crate) fn is_workload(bytes: &[u8]) -> bool {
+    const FUNCTIONS: [&str; 6] = ["txn", "add", "transfer", "enqueue", "dequeue", "drain"];
+    // An empty error stops the parser at the first match.
+    let stop = |fields: Fields<'static>| {
+        if fields.calls_any(&FUNCTIONS) {
+            Err(Issue::whole(""))
+        } else {
+            Ok(None::<()>)
+        }
+    };
+    format::events(bytes, stop) == Err(Issue::whole(""))
+}
+
 /// Reorders simultaneous events so that invocations precede completions, as far as the order of each process allows.
 fn overlap_ties(events: Vec<PlainEvent>) -> Vec<PlainEvent> {
     let ties = || events.chunk_by(|one, other| one.time == other.time);

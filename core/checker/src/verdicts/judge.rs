@@ -8,8 +8,8 @@ use netsplit_base::summary::Holds;
 use super::guarantees::{self, GUARANTEES, Guarantee};
 use super::isolation::{IsolationLevel, LEVELS, Level};
 use super::linearizability::{Finding, Model, Options};
-use super::settings;
 use super::workloads::{self, Judgement, Workload};
+use super::{initial_hint, settings};
 use crate::history::workload::Step;
 use crate::history::{self, History, Keys, ReadOptions, WriteOrder};
 
@@ -248,12 +248,16 @@ pub fn check(
     };
     // A history that has other operations than those on keys may be a workload.
     let is_plain = read.as_ref().is_ok_and(|read| !read.has_nested_lists);
-    if !is_plain
-        && question.judge.is_none()
-        && let Ok(steps) = history::workload::read(bytes)
-        && let Some(workload) = Workload::of(&steps)
-    {
-        return judge_workload(workload, steps, question, consistency, begins);
+    if !is_plain && question.judge.is_none() {
+        let steps = history::workload::read(bytes);
+        if let Some(workload) = steps.as_deref().ok().and_then(Workload::of) {
+            return judge_workload(workload, steps?, question, consistency, begins);
+        }
+        if read.is_err() && history::workload::is_workload(bytes) {
+            return Err(steps.err().unwrap_or_else(|| Issue::whole(
+                "expected a transaction that shows the workload, such as [[:append 1 2]] or [[:w 1 2]], found none; choose the workload with --model"
+            )));
+        }
     }
     let read = read?;
     Ok(Report {
@@ -351,6 +355,7 @@ fn judge_keys(
     };
     let mut finding =
         guarantees::check_in_order(&history, &options, guarantee, order).map_err(by_line)?;
+    initial_hint::add(&mut finding, &history, &options, guarantee, order);
     let mut operations = history.operations.iter();
     if finding.holds == Holds::Yes && !operations.any(|one| options.observes_state(one)) {
         finding.holds = Holds::Undecided;
