@@ -25,6 +25,7 @@
 //! ```
 
 mod fit;
+mod fortio;
 mod jmeter_xml;
 mod json;
 mod names;
@@ -98,7 +99,10 @@ fn read_request(input: &mut dyn BufRead, request: &Request<'_>) -> Result<Readin
 
 /// Detects the format, from the most distinctive to the least, and runs its reader.
 fn extract(input: Input<'_>, request: &Request<'_>) -> Result<Extracted, Refusal> {
-    if let Some(shape) = json::detect(&input) {
+    // Fortio's output may start with log lines in JSON.
+    if let Some(shape) =
+        json::detect(&input).filter(|_| !input.head().lines().any(fortio::is_marker))
+    {
         return json::read(shape, input, request);
     }
     if jmeter_xml::detect(input.head()) {
@@ -119,6 +123,11 @@ fn extract(input: Input<'_>, request: &Request<'_>) -> Result<Extracted, Refusal
         Some(layout) => table::read(&layout, input, request),
         None => Err(unknown(input.head())),
     }
+}
+
+/// The minimum of data that states none.
+fn assumed_minimum(lowest: Span) -> Span {
+    lowest.scaled(0.5)
 }
 
 fn unknown(text: &str) -> Refusal {
@@ -147,7 +156,7 @@ impl Measured {
         let mut points = self.points.clone();
         let (first, last) = (points[0], points[points.len() - 1]);
         if first.0 > 0.0 {
-            points.insert(0, (0.0, first.1.scaled(0.5)));
+            points.insert(0, (0.0, assumed_minimum(first.1)));
         }
         if last.0 < 1.0 {
             let before = points[points.len() - 2].1;
