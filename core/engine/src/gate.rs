@@ -173,6 +173,12 @@ pub trait Gate {
     /// The callee has closed a connection.
     fn disconnected(&mut self, _: CallId, _: &mut dyn Caller) {}
 
+    /// The instances that load balancing should skip because their connections are broken, in ascending order.
+    #[doc(hidden)]
+    fn broken(&self) -> Vec<u32> {
+        Vec::new()
+    }
+
     /// It is time to look after what the gate holds, by the number given to [`Caller::wake_after`].
     fn woken(&mut self, _number: u32, _: &mut dyn Caller) {}
 }

@@ -81,6 +81,8 @@ impl Notice {
     }
 
     /// True if this notice was made by [`Self::vanished`] or [`Self::empty_area`].
+    ///
+    /// Kept for compatibility only, because it depends on the wording. Use `planner::missing_target`.
     #[doc(hidden)]
     pub fn is_vanished(&self) -> bool {
         self.problem.ends_with(VANISHED) || self.problem.ends_with(EMPTY_AREA)

@@ -81,6 +81,27 @@ pub fn import_with(text: &str, options: &ImportOptions) -> Result<Import, Refusa
     check_size(text)?;
     let format = options.format.map_or_else(|| detect(text), Ok)?;
     check_options(options, format)?;
+    let import = read_policies(text, format, options)?;
+    if import.policies.is_empty() {
+        let cause = import.notes.first().map(|note| format!("; {note}"));
+        let (name, start, cause) = (format.name(), start(text), cause.unwrap_or_default());
+        let problem = format!("found no policies for {name} in {start}{cause}");
+        return Err(problem.into());
+    }
+    Ok(import)
+}
+
+/// Reads Istio resources, which may have no policies.
+pub(crate) fn import_mesh(text: &str) -> Result<Import, Refusal> {
+    check_size(text)?;
+    read_policies(text, Format::Istio.into(), &ImportOptions::default())
+}
+
+fn read_policies(
+    text: &str,
+    format: ImportFormat,
+    options: &ImportOptions,
+) -> Result<Import, Refusal> {
     let notes = Notes::default();
     let mut found = match format {
         ImportFormat::Exported(Format::Envoy) => envoy::read(text, options, &notes)?,
@@ -103,12 +124,6 @@ pub fn import_with(text: &str, options: &ImportOptions) -> Result<Import, Refusa
         |(_, value): &(String, Value)| value.as_object().is_some_and(|map| !map.is_empty());
     let policies: BTreeMap<_, _> = fitted.filter(is_full).collect();
     let notes = notes.said();
-    if policies.is_empty() {
-        let cause = notes.first().map(|note| format!("; {note}"));
-        let (name, start, cause) = (format.name(), start(text), cause.unwrap_or_default());
-        let problem = format!("found no policies for {name} in {start}{cause}");
-        return Err(problem.into());
-    }
     Ok(Import { policies, notes })
 }
 

@@ -27,7 +27,7 @@ pub mod store;
 pub mod table;
 pub(crate) mod two_phase;
 
-pub(crate) use broker::limits_poll_interval;
+pub(crate) use broker::{feeds_group, limits_poll_interval};
 pub(crate) use cache::unconfirmed_flushes;
 pub(crate) use database::{Access, RaceKind, accesses, races};
 pub(crate) use table::torn_writes;
@@ -37,7 +37,7 @@ use netsplit_engine::observer::Observer;
 pub(crate) use self::service::lifecycle::{
     EndpointRemoval, LagTarget, StartupProbeSwitch, only_consumes,
 };
-pub(crate) use self::service::params::RolloutPercentages;
+pub(crate) use self::service::params::{ReplacementPolicy, RolloutPercentages};
 use crate::node_kinds::contract::NodeKind;
 use crate::scenario::{Kind, Node};
 

@@ -89,7 +89,9 @@ fn spare_instances(scenario: &Scenario, name: &str, service: &Service, max: u32)
         return 0;
     };
     let (surge, shutdown) = (settings.surge(max), service.shutdown.as_ref());
-    let Some(shutdown) = shutdown.filter(|_| settings.strategy != Strategy::Recreate) else {
+    let Some(shutdown) =
+        shutdown.filter(|_| settings.strategy != Strategy::Recreate && !settings.waits_for_exit)
+    else {
         return surge;
     };
     let faults = scenario.faults.iter().filter(|fault| fault.is_enabled());

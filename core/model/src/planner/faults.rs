@@ -36,6 +36,13 @@ pub(super) struct Resolved {
 }
 
 impl Resolved {
+    /// Orders the changes by time. At the same time, ends precede starts, each in scenario order.
+    fn sort_changes(&mut self) {
+        sort::by_key(&mut self.changes, |(at, change)| {
+            (*at, matches!(change, Change::Begin(_)))
+        });
+    }
+
     /// Adds the start of a fault, and its end if it has one.
     fn schedule(&mut self, place: u32, from: Instant, to: Instant) {
         self.changes.push((from, Change::Begin(place)));
@@ -71,9 +78,11 @@ pub(super) fn resolve(
             path: &path,
             issues: &mut issues,
             notices: &mut resolved.notices,
+            missing: None,
             leaders: Vec::new(),
         };
         let (hit, label) = (finder.resolve(&fault.kind), label(fault, scenario, shape));
+        super::missing_target::record(finder.missing, fault, &mut settings[0]);
         if !fault.is_enabled() {
             resolved.notices.truncate(known_notices);
             check_disabled(scenario, fault, &path, &mut issues);
@@ -113,10 +122,7 @@ pub(super) fn resolve(
         &mut resolved.changes,
         &mut issues,
     );
-    // A fault that begins when another ends: the end first, in the order of the scenario.
-    sort::by_key(&mut resolved.changes, |(at, change)| {
-        (*at, matches!(change, Change::Begin(_)))
-    });
+    resolved.sort_changes();
     issues.or(resolved)
 }
 
@@ -350,6 +356,8 @@ struct Finder<'a> {
     path: &'a Path,
     issues: &'a mut Issues,
     notices: &'a mut Vec<Notice>,
+    /// The notice of the first target that has no instance.
+    missing: Option<Notice>,
     /// Leaders among the targets so far.
     leaders: Vec<LeaderTarget>,
 }
@@ -532,9 +540,9 @@ impl Finder<'_> {
                 beside,
                 second,
             }),
-            Found::Vanished => self.notices.push(Notice::vanished(self.path, target)),
+            Found::Vanished => self.miss(Notice::vanished(self.path, target)),
             Found::Unknown if target::is_declared_area(self.scenario, target) => {
-                self.notices.push(Notice::empty_area(self.path, target));
+                self.miss(Notice::empty_area(self.path, target));
             }
             Found::Unknown => {
                 let problem = target::unknown(self.shape, target);
@@ -542,6 +550,11 @@ impl Finder<'_> {
             }
         }
         Vec::new()
+    }
+
+    fn miss(&mut self, notice: Notice) {
+        self.missing.get_or_insert_with(|| notice.clone());
+        self.notices.push(notice);
     }
 
     /// For each process whether it is one of the targets.

@@ -19,15 +19,18 @@ pub(crate) mod hosts;
 mod layout;
 mod links;
 mod message_times;
+mod missing_target;
 mod nodes;
 mod policies;
 mod set_ranges;
 mod settings;
+pub(crate) mod split_pools;
 pub(crate) mod story;
 mod target;
 mod unused_policies;
 mod zone_outages;
 
+pub use missing_target::missing_target;
 pub use story::check_story;
 
 use std::sync::Arc;

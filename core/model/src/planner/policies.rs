@@ -25,7 +25,9 @@ pub(super) fn resolve(scenario: &Scenario, shape: &Shape, name: &str) -> RouteSe
     let caller = caller.and_then(|caller| scenario.nodes.get(caller));
     let shares_out = caller.is_some_and(|caller| node_kinds::of(caller).traits().has_groups);
     let has_leader = (traits.is_store || traits.is_led) && instances > 1;
-    policies::connections::imply(&mut call, has_leader || shares_out);
+    let is_addressed =
+        has_leader || shares_out || policies::InstanceLimits::are_set(scenario, name);
+    policies::connections::imply(&mut call, is_addressed);
     RouteSettings {
         timeout: call.timeout,
         deadline: call.deadline,

@@ -27,7 +27,7 @@ pub(super) fn resolve(
         routes: names()
             .map(|name| {
                 let route = policies::resolve(scenario, shape, name);
-                share_behind_dns(scenario.calls.get(name), route)
+                share_behind_dns(scenario, name, route)
             })
             .collect(),
         profiles: links::profiles(scenario, shape),

@@ -17,7 +17,7 @@ use netsplit_engine::plan::RouteSettings;
 
 use crate::scenario::Call;
 pub(crate) use bulkhead::InstanceLimits;
-pub(crate) use connections::{options::PoolOptions, share_behind_dns};
+pub(crate) use connections::{options::PoolOptions, picks_instances, share_behind_dns};
 pub(crate) use limiter::UserLimit;
 
 /// Observers of gates.
@@ -48,4 +48,11 @@ pub(crate) fn connects_per_attempt(route: &RouteSettings) -> bool {
     route
         .gate_as::<connections::Settings>()
         .is_some_and(|pool| !pool.reuse)
+}
+
+/// True if a call has one pool for the DNS name of its callee's primary.
+pub(crate) fn follows_dns(route: &RouteSettings) -> bool {
+    route
+        .gate_as::<connections::Settings>()
+        .is_some_and(|pool| pool.follows_dns)
 }

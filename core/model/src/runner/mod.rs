@@ -53,10 +53,12 @@ pub fn catalogue() -> Catalogue {
 /// # Errors
 /// All problems: where, what was found, what is allowed.
 pub fn plan(document: &Document) -> Result<Plan, Issues> {
-    Ok(Plan {
-        limits: document.limits(),
-        ..crate::planner::plan(&*document.scenario()?, &catalogue())?
-    })
+    let scenario = document.scenario()?;
+    let mut plan = crate::planner::plan(&scenario, &catalogue())?;
+    plan.limits = document.limits();
+    let split_pools = crate::planner::split_pools::notices(document, &scenario, &plan);
+    plan.notices.extend(split_pools);
+    Ok(plan)
 }
 
 /// Runs a scenario to its end.

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use netsplit_base::luck::{Draw, DrawKey, Purpose};
 use netsplit_base::time::{Instant, Span};
 
+use super::held::POOL;
 use crate::gate::{Admission, Assignment, BREAKER, Caller, Connection, GATES, Gate};
 use crate::packet::CallId;
 use crate::plan::Load;
@@ -28,6 +29,8 @@ pub(super) struct Context<'a> {
     request: u32,
     /// The call that asks to pass, if one does.
     pub(super) call: CallId,
+    /// The instance at which the attempt has a bulkhead slot.
+    assigned: Option<u32>,
 }
 
 impl Caller for Context<'_> {
@@ -119,12 +122,15 @@ impl Caller for Context<'_> {
     }
 
     fn choose(&mut self, broken: &[u32]) -> Option<u32> {
-        self.run.choose_for_pool(self.call, broken)
+        self.assigned
+            .or_else(|| self.run.choose_for_pool(self.call, broken))
     }
 
     fn assign(&mut self, call: CallId, saturated: &[u32], may_wait: bool) -> Assignment {
+        let caller = (self.process, self.route, self.request);
+        let broken = self.run.at_gate(caller, POOL, |pool, _| pool.broken());
         self.run
-            .assign_host(call, saturated, may_wait)
+            .assign_host(call, saturated, &broken.unwrap_or_default(), may_wait)
             .unwrap_or(Assignment::Unavailable)
     }
 
@@ -202,6 +208,7 @@ impl Simulation {
                 gate: gate as u8,
                 request,
                 call: CallId::default(),
+                assigned: None,
             },
         );
         run.policies.put_gate(process, route, gate, own);
@@ -257,12 +264,17 @@ impl Simulation {
                 continue;
             }
             let covers_call = gate == BREAKER && route.breaker_counts_calls;
-            if let Some(ticket) = self.reuse_connection(id, gate) {
+            let assigned = if gate == POOL {
+                self.assigned_instance(caller, tickets)
+            } else {
+                None
+            };
+            if let Some(ticket) = self.reuse_connection(id, gate, assigned) {
                 tickets.set(gate, ticket);
                 continue;
             }
             let admission = self.at_gate(caller, gate, |own, run| {
-                run.call = id;
+                (run.call, run.assigned) = (id, assigned);
                 own.admit(id, run)
             });
             match admission {
@@ -428,6 +440,7 @@ impl Simulation {
                     gate: index as u8,
                     request: NO_REQUEST,
                     call: CallId::default(),
+                    assigned: None,
                 });
             }
         }

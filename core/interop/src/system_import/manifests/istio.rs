@@ -7,7 +7,6 @@ use serde_json::{Value, json};
 
 use super::kubernetes::{identity, kind};
 use super::system::{Service, System, items, printable};
-use crate::config_export::Format;
 use crate::config_import;
 use crate::system_import::draft::Draft;
 
@@ -18,18 +17,15 @@ impl System {
             return;
         }
         self.check_mesh();
-        let import = match config_import::import(&json!(self.mesh).to_string(), Format::Istio) {
-            Ok(import) => import,
-            Err(problem) if problem.ends_with('"') && problem.contains("no policies") => return,
-            Err(problem) => {
-                // The message quotes the start of the text before its cause.
-                let cause = problem
-                    .split_once("\"; ")
-                    .map_or(problem.as_str(), |(_, cause)| cause);
-                return self
-                    .notes
-                    .others
-                    .push(format!("No Istio policy was imported: {cause}"));
+        let import = match config_import::import_mesh(&json!(self.mesh).to_string()) {
+            Ok(import) if !import.policies.is_empty() => import,
+            failed => {
+                let cause = match failed {
+                    Ok(empty) => empty.notes.into_iter().next(),
+                    Err(refusal) => Some(refusal.to_string()),
+                };
+                let note = cause.map(|cause| format!("No Istio policy was imported: {cause}"));
+                return self.notes.others.extend(note);
             }
         };
         let mut used = BTreeSet::new();

@@ -7,7 +7,7 @@
 //! ```
 //!
 //! The controller is level-triggered: [`Deployment::reconcile`] compares a census of the replicas with the goal and returns the
-//! difference. Terminating replicas do not count towards the surge; only `Recreate` waits until they have exited.
+//! difference. By default, terminating replicas do not count towards the surge; only `Recreate` waits until they have exited.
 //!
 //! Sources: Kubernetes documentation, "Deployments" (`maxSurge`, `maxUnavailable`, `Recreate`); Argo Rollouts documentation, "Canary",
 //! `BlueGreen` and "Analysis".
@@ -49,6 +49,8 @@ pub struct RolloutSettings {
     pub canary_ratio: f64,
     /// Replicas that must stay available, in place of `max_unavailable`.
     pub min_available: Option<u32>,
+    /// True if terminating replicas count towards the surge, so that their replacements wait for them, as in a `StatefulSet`.
+    pub waits_for_exit: bool,
     /// The analysis of a new version, if there is one.
     pub analysis: Option<Analysis>,
 }
@@ -64,6 +66,7 @@ impl RolloutSettings {
             unavailable_ratio: 0.25,
             canary_ratio: 0.0,
             min_available: None,
+            waits_for_exit: false,
             analysis: None,
         }
     }
@@ -73,6 +76,7 @@ impl RolloutSettings {
         Self {
             max_surge: Some(0),
             min_available: Some(min_available),
+            waits_for_exit: true,
             ..Self::new(Strategy::Rolling)
         }
     }
@@ -339,7 +343,12 @@ impl Progress {
     fn changes(&self, census: Census, desired: u32, goal: u32) -> (i64, i64) {
         let (new, old) = (i64::from(census.new), i64::from(census.old));
         let existing = new + old + i64::from(census.terminating);
-        let room = (i64::from(desired + self.settings.surge(desired)) - new - old).max(0);
+        let counted = if self.settings.waits_for_exit {
+            existing
+        } else {
+            new + old
+        };
+        let room = (i64::from(desired + self.settings.surge(desired)) - counted).max(0);
         let missing = i64::from(goal) - new;
         match self.settings.strategy {
             Strategy::Recreate if existing > new => (missing.min(0), -old),

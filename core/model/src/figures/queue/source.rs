@@ -4,6 +4,7 @@ use netsplit_base::panel::Tone;
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
+use netsplit_engine::kernel::Effect;
 use netsplit_engine::observer::{Course, Moment};
 use netsplit_engine::plan::{Op, Plan, Settings};
 use netsplit_engine::recording::{Recording, RouteSeries};
@@ -227,7 +228,9 @@ impl Index {
 fn is_unstarted(moment: &Moment<'_>, process: u32) -> bool {
     let faults = moment.plan.faults.iter().zip(&moment.state.active);
     let mut active = faults.filter(|(fault, active)| **active && fault.from == Instant::ZERO);
-    active.any(|(fault, _)| fault.label.contains(NOT_STARTED) && fault.processes.contains(&process))
+    active.any(|(fault, _)| {
+        matches!(fault.effect, Some(Effect::Crash)) && fault.processes.contains(&process)
+    })
 }
 
 fn replica(moment: &Moment<'_>, process: u32) -> Replica {
