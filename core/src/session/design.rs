@@ -1,4 +1,4 @@
-//! A scenario as a page holds it: a text that it only hands back, and what the worker has read in it.
+//! The page's view of a scenario: its text, which the page never parses, and the data that the worker extracted from it.
 
 use std::sync::Arc;
 
@@ -14,13 +14,13 @@ use serde_json::Value;
 use super::steps::{self, TrySetting};
 use super::{Documents, Outline};
 
-/// A scenario with all that a page shows of it. The page keeps these, so a worker that dies takes nothing with it.
+/// A scenario's text with the data that the page displays. The page stores designs, so a worker crash loses no edits.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Design {
     text: String,
     /// Its title, length and story.
     pub outline: Arc<Outline>,
-    /// Its controls, beside the values of the original.
+    /// Its controls, with their current and original values.
     pub controls: Vec<ControlState>,
     /// The standard sliders. One that a control of the lab replaces is in `controls` too.
     pub standard: Vec<ControlState>,
@@ -46,7 +46,7 @@ impl PartialEq for Design {
 }
 
 impl Design {
-    /// A link may hold values that do not fit together: then the words are those of the original, and the run is refused.
+    /// Extracts the design of a document. If a link's values conflict, the outline comes from the original and the run is refused later.
     pub(super) fn of(
         document: &Document,
         text: String,
@@ -111,23 +111,23 @@ impl Design {
     }
 }
 
-/// Something to be opened.
+/// A link or file to open.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Source {
     /// A link.
     Link {
-        /// Its part behind `?`.
+        /// The query string, after `?`.
         query: String,
-        /// Its part behind `#`.
+        /// The fragment, after `#`.
         fragment: String,
-        /// Text of the lab that it names, or what is wrong with the name; `None` if the program carries it.
+        /// The text of the linked lab, or the error from looking it up; `None` if the lab is built into the binary.
         lab: Option<Result<String, String>>,
     },
     /// A link to a lab that has earlier revisions.
     LinkWithRevisions {
-        /// Its part behind `?`.
+        /// The query string, after `?`.
         query: String,
-        /// Its part behind `#`.
+        /// The fragment, after `#`.
         fragment: String,
         /// Text of the current lab.
         lab: String,
@@ -136,7 +136,7 @@ pub enum Source {
     },
     /// A file. It is opened only if it can be run.
     File {
-        /// Its name, for sentences about it.
+        /// The file name, for error messages.
         name: String,
         /// Its text.
         text: String,
@@ -144,10 +144,10 @@ pub enum Source {
 }
 
 impl Source {
-    /// Opens it.
+    /// Parses the link or file.
     ///
     /// # Errors
-    /// All that is wrong with the file, or with the text of the lab.
+    /// Every validation error in the file or the lab.
     pub fn open(&self) -> Result<Opened, Issues> {
         let link = match self {
             Self::Link {
@@ -185,14 +185,14 @@ impl Source {
     }
 }
 
-/// The document of a text, if it can be run.
+/// Parses a scenario and checks that it can be planned.
 pub(super) fn runnable(text: &str) -> Result<Document, Issues> {
     let document = Document::parse(text)?;
     experiment::plan(&document)?;
     Ok(document)
 }
 
-/// A [`Link`] as a page holds it.
+/// A parsed [`Link`], in the form that the page stores.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Opened {
     /// The lab that it starts from, if it names one. An earlier revision counts as a scenario of its own, so that links
@@ -204,27 +204,27 @@ pub struct Opened {
     pub first: (Arc<Design>, u32),
     /// The scenario and the seed of B, if the link compares.
     pub second: Option<(Arc<Design>, u32)>,
-    /// The moment that the link names, in seconds.
+    /// The link's cursor position, in seconds.
     pub at: Option<f64>,
-    /// The moment that is shown if it names none, in seconds.
+    /// The cursor position if the link has none, in seconds.
     pub first_moment: f64,
     /// Settings of the view, as written.
     pub view: Vec<(String, String)>,
-    /// The stretch of the run that a view shows, in seconds.
+    /// The visible time range, in seconds.
     pub stretch: Option<(f64, f64)>,
-    /// The part of the run that is played, in seconds.
+    /// The time range to play, in seconds.
     pub window: Option<(f64, f64)>,
-    /// Problems of the parts that could not be read, then the notices of the link, in sentences.
+    /// Messages about the link's invalid parameters, followed by its notices.
     pub problems: Vec<String>,
-    /// The link without those parts.
+    /// The link without its invalid parameters.
     pub address: String,
 }
 
 impl Opened {
-    /// Reads all that a page shows of a link.
+    /// Extracts the data that the page displays from a link.
     ///
     /// # Errors
-    /// If its original is no scenario.
+    /// If the link's original scenario is invalid.
     pub fn of(link: &Link) -> Result<Self, Issues> {
         let design = |document: &Document| Design::of(document, document.text(), &link.original);
         let own = (design(&link.document)?, link.seed);
@@ -252,10 +252,11 @@ impl Opened {
     }
 }
 
-/// Scenarios that a link is wanted to, as texts of their designs.
+/// A request for a link. Each scenario is the text of a [`Design`].
+#[doc(alias = "LinkRequest")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct WantedLink {
-    /// The lab that they started from.
+    /// The lab that the scenarios derive from.
     pub lab: Option<String>,
     /// The scenario without changes.
     pub original: String,
@@ -266,10 +267,10 @@ pub struct WantedLink {
 }
 
 impl WantedLink {
-    /// The link, with the default seed.
+    /// Builds the link, with the default seed.
     ///
     /// # Errors
-    /// If the texts are not those of designs.
+    /// If a scenario text cannot be parsed.
     pub fn link(&self, documents: &Documents) -> Result<Link, Issues> {
         let read = |text| documents.read(text).map(Arc::unwrap_or_clone);
         let mut link = Link {

@@ -1,4 +1,4 @@
-//! The words of a scenario as plain data: a page shows them without reading the scenario.
+//! A scenario's title and story as plain data, so that the page need not parse the scenario.
 
 use netsplit_base::time::Span;
 use netsplit_model::presets::family_title;
@@ -16,19 +16,19 @@ pub struct Outline {
     pub duration: f64,
     /// The lesson, in one or two sentences.
     pub claim: String,
-    /// Things to try, in their order.
+    /// The suggested experiments (tries), in order.
     pub tries: Vec<Offer>,
-    /// Titles of the columns of its source's table; empty if there is none.
+    /// The column titles of the table that compares the lab with its source; empty if there is no table.
     pub columns: Vec<String>,
-    /// Rows of that table: a name, and for each column the source's words and the measured value.
+    /// The rows of the comparison table: a name, and for each column the source's statement and the measured value.
     pub rows: Vec<(String, Vec<(String, String)>)>,
     /// Things to watch.
     pub watch: String,
     /// Things that are not modelled.
     pub not_modelled: Vec<String>,
-    /// Its source.
+    /// The publication that the lab is based on.
     pub source: String,
-    /// Moments worth seeing, in seconds, each with its event.
+    /// The timeline cues: a time in seconds and a description.
     pub cues: Vec<(f64, String)>,
     /// Start and duration, in seconds, of the cues that have a duration.
     pub slow_motion: Vec<(f64, f64)>,
@@ -40,7 +40,8 @@ pub struct Outline {
     pub embed_controls: Vec<String>,
 }
 
-/// A [`Try`] without its settings.
+/// A lab step as the page displays it: a [`Try`] without its settings.
+#[doc(alias = "LabStep")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Offer {
     /// The step to try and the effect to look at, in words.
@@ -49,7 +50,7 @@ pub struct Offer {
     pub answer: String,
     /// The figure to switch to.
     pub figure: Option<String>,
-    /// False if it is only words.
+    /// False if the step is only text, with nothing to apply.
     pub acts: bool,
     /// Moment that the cursor goes to, in seconds.
     pub at: Option<f64>,

@@ -1,4 +1,8 @@
 //! Speculative runs: while no request waits, the session fills its cache with the changes that the page expects next.
+//!
+//! The page hints at the positions around the slider that is hovered, focused or dragged, in the drag's direction first. In a lab that has
+//! just opened, the sliders take turns. Prefetching advances in short slices, so any request takes priority, and a request for the position
+//! being prefetched continues that simulation.
 
 use std::collections::VecDeque;
 

@@ -1,4 +1,4 @@
-//! Row of the table: expected and measured value, and verdict.
+//! A row of the validation report.
 
 use netsplit_base::unit::Unit;
 use serde::Serialize;
@@ -6,20 +6,20 @@ use serde::Serialize;
 use super::magnitude::Scale;
 use super::{Figure, Magnitude, Reference};
 
-/// Row of the table. Numbers are in seconds, shares of 1 and plain counts.
+/// A measured value compared with its expected value. Numbers are seconds, ratios from 0 to 1, or counts.
 #[derive(Clone, PartialEq, Debug, Serialize)]
 pub struct Row {
     /// Name.
     pub name: String,
     /// Paper and section, or the closed form in words.
     pub source: String,
-    /// Figure of the source.
+    /// The published or calculated value.
     pub expected: f64,
-    /// Figure of the engine.
+    /// The simulated value.
     pub measured: f64,
     /// Number of independent runs.
     pub samples: u32,
-    /// Standard error of the measured value; `None` for a single run, or an extreme.
+    /// The standard error of the measured value; `None` for a single run, a minimum or a maximum.
     pub standard_error: Option<f64>,
     /// Greatest allowed distance between measured and expected value.
     pub tolerance: f64,
@@ -30,12 +30,13 @@ pub struct Row {
     unit: Unit,
 }
 
-/// Numbers of a row as text.
+/// The numbers of a [`Row`], formatted for display.
+#[doc(alias = "FormattedRow")]
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct Shown {
-    /// Figure of the source.
+    /// The published or calculated value.
     pub expected: String,
-    /// Figure of the engine.
+    /// The simulated value.
     pub measured: String,
     /// Standard error, or a dash.
     pub standard_error: String,

@@ -8,9 +8,9 @@ use super::Magnitude;
 /// Tolerance: the allowed distance between measured and expected value.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Tolerance {
-    /// A number of standard errors, which chance alone explains; none if the result is deterministic.
+    /// A multiple of the standard error. A deterministic result must match, apart from rounding.
     Errors(f64),
-    /// A share of the expected value, which the source rounds or leaves open.
+    /// A percentage of the expected value, for sources that give a rounded or approximate value.
     Relative(Share),
     /// An absolute distance, in the unit of the expected value.
     Absolute(Magnitude),

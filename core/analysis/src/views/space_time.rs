@@ -1,4 +1,4 @@
-//! Space-time diagram of a stretch: processes as lines, events on them, and messages between them.
+//! Builds space-time diagrams.
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
@@ -12,29 +12,31 @@ use super::sample::{Rank, evenly};
 use super::stretch::{self, Limits};
 use super::{Stretch, Viewer};
 
-/// Request for a part of the diagram.
+/// A query for a space-time diagram.
+#[doc(alias = "SpaceTimeQuery")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct WantedSpaceTime {
-    /// Part of the run.
+    /// The time range.
     pub stretch: Stretch,
-    /// The event or message whose causes and effects are wanted, by its number.
+    /// The number of the event or message whose causes and effects to highlight.
     pub chosen: Option<u32>,
-    /// Most messages.
+    /// The maximum number of messages.
     pub messages: u32,
-    /// Most events.
+    /// The maximum number of events.
     pub events: u32,
 }
 
-/// A stretch of the diagram. Its lines are the processes of the topology, by index.
+/// A space-time (Lamport) diagram of a time range: a line for each process of the topology, with events on the lines and messages between
+/// them.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct SpaceTime {
-    /// Start of the stretch, in seconds.
+    /// Start of the time range, in seconds.
     pub from: f64,
-    /// End of the stretch, in seconds.
+    /// End of the time range, in seconds.
     pub to: f64,
     /// Messages, in the order of their sending.
     pub messages: Vec<Arrow>,
-    /// Number of messages sent in each of a number of equal parts of the stretch; empty if all messages are drawn.
+    /// A histogram of the messages sent over the time range; empty if all messages are drawn.
     pub traffic: Vec<u32>,
     /// Events on the lines.
     pub events: Vec<Happening>,
@@ -42,11 +44,12 @@ pub struct SpaceTime {
     pub statuses: Vec<StatusSpan>,
     /// Chosen event or message.
     pub chosen: Option<Chosen>,
-    /// Sentences about what is left out or was never traced.
+    /// Notes on omitted and untraced messages or events.
     pub notes: Vec<String>,
 }
 
-/// A message.
+/// A message in a space-time diagram.
+#[doc(alias = "Message")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Arrow {
     /// Its number in the run.
@@ -57,19 +60,20 @@ pub struct Arrow {
     pub to: u32,
     /// Moment of sending, in seconds.
     pub sent: f64,
-    /// Fate of the message.
+    /// The delivery outcome.
     pub fate: Fate,
     /// Kind: `read`, `write`, `success`, `failure`, `vote`.
     pub kind: String,
-    /// The request that it is about.
+    /// The client request that the message belongs to.
     pub request: Option<u32>,
-    /// All of it, in one sentence.
+    /// A one-sentence description.
     pub says: String,
     /// Relation to the chosen event or message.
     pub tie: Tie,
 }
 
-/// Fate of a message.
+/// The delivery outcome of a message.
+#[doc(alias = "Delivery")]
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Fate {
@@ -78,7 +82,7 @@ pub enum Fate {
         /// Moment, in seconds.
         at: f64,
     },
-    /// It was lost; at the moment of its sending if it never left.
+    /// The message was lost. If it never left the sender, the time is its send time.
     Lost {
         /// Moment, in seconds.
         at: f64,
@@ -90,7 +94,8 @@ pub enum Fate {
     },
 }
 
-/// Something that happened on a line.
+/// An event on a process's line.
+#[doc(alias = "Event")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Happening {
     /// Its number in the run.
@@ -101,24 +106,25 @@ pub struct Happening {
     pub process: u32,
     /// Description in a few words.
     pub says: String,
-    /// Tone; machines and failures stand out.
+    /// The display tone, which highlights state machine events and failures.
     pub tone: Tone,
     /// Relation to the chosen event or message.
     pub tie: Tie,
 }
 
-/// Relation to the chosen event or message.
+/// The causal relation to the selected event or message.
+#[doc(alias = "CausalRelation")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Tie {
-    /// Nothing was chosen, or neither led to the other.
+    /// Neither a cause nor an effect, or nothing is selected.
     #[default]
     Apart,
-    /// It led to what was chosen.
+    /// A cause of the selection.
     Past,
-    /// It was chosen.
+    /// The selection itself.
     Chosen,
-    /// It follows from what was chosen.
+    /// An effect of the selection.
     Future,
 }
 
@@ -135,7 +141,8 @@ pub struct StatusSpan {
     pub status: String,
 }
 
-/// Chosen event or message, with its ties in the whole run.
+/// The selected event or message, with its causes and effects over the whole run.
+#[doc(alias = "Selection")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Chosen {
     /// Its number.
@@ -149,7 +156,7 @@ pub struct Chosen {
 }
 
 impl Viewer {
-    /// The diagram of a stretch.
+    /// Builds the space-time diagram for a query.
     pub fn space_time(&mut self, wanted: &WantedSpaceTime) -> SpaceTime {
         let causal_trace = self
             .causal_trace
@@ -339,7 +346,7 @@ impl Viewer {
         }
     }
 
-    /// Spans within a stretch during which processes were not up.
+    /// The intervals within a time range during which processes were not up.
     fn statuses(&self, causal_trace: &CausalTrace, (from, to): Limits) -> Vec<StatusSpan> {
         let changes = causal_trace
             .events
@@ -419,10 +426,10 @@ impl Viewer {
     }
 }
 
-/// Messages that are named as causes, at most.
+/// The maximum number of messages that a description lists as causes.
 const NAMED: usize = 4;
 
-/// Sending and receiving are shown as the ends of a message.
+/// False for sends and receives, which are drawn as the ends of an arrow instead of as events.
 fn is_shown(what: Happened) -> bool {
     !matches!(what, Happened::Sent(_) | Happened::Received(_))
 }
@@ -467,10 +474,10 @@ impl Ties<'_> {
     }
 }
 
-/// Number of parts of a stretch in which messages are counted.
+/// The number of bins in the traffic histogram.
 const PARTS: u64 = 120;
 
-/// The number of messages that were sent in each part of the stretch, if there are more than are drawn.
+/// A histogram of send times; empty if there are at most `most` messages.
 fn traffic(messages: &[(&Message, Tie)], (from, to): Limits, most: usize) -> Vec<u32> {
     if messages.len() <= most {
         return Vec::new();
@@ -485,7 +492,7 @@ fn traffic(messages: &[(&Message, Tie)], (from, to): Limits, most: usize) -> Vec
     counts
 }
 
-/// Rank of a message or an event: tied to the chosen one, rare, or neither.
+/// The sampling priority of a message or event.
 fn rank_of(tie: Tie, rare: bool) -> Rank {
     match (tie, rare) {
         (Tie::Past | Tie::Chosen | Tie::Future, _) => Rank::Wanted,
@@ -494,7 +501,7 @@ fn rank_of(tie: Tie, rare: bool) -> Rank {
     }
 }
 
-/// Changes of processes and what machines did are rare beside beginnings and ends of requests.
+/// True for status changes and state machine events, which are much rarer than request events.
 fn is_rare(what: Happened) -> bool {
     matches!(what, Happened::Status(_) | Happened::Observed(_))
 }

@@ -21,13 +21,13 @@ use super::groups::stratified;
 use super::journey::{Attempt, Call, Journey};
 use super::{Place, Spent};
 
-/// The most deliveries that are ranked; of more, a sample.
+/// The maximum number of deliveries to rank. Beyond it, they are sampled.
 const MAX_RANKED: usize = 40_000;
 
-/// The most typical deliveries that are followed.
+/// The maximum number of typical deliveries to trace.
 const MAX_TYPICAL: usize = 400;
 
-/// Where the events of the measured window were delayed.
+/// A breakdown of event delay in the measurement window, from the publish call to the end of the subscriber's handler.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct EventDelays {
@@ -41,13 +41,13 @@ pub struct EventDelays {
     pub slow: f64,
     /// Mean delay of those around the median, in seconds.
     pub usual: f64,
-    /// The parts of both means, in the order of their stages.
+    /// The components of both mean delays, in stage order.
     pub parts: Vec<EventPart>,
     /// The counts, the delays and the largest part, in words.
     pub says: String,
 }
 
-/// A part of the delay of events.
+/// A component of event delay.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct EventPart {
@@ -76,7 +76,7 @@ pub enum EventStage {
     Handler,
 }
 
-/// A part before it is put in words. Nodes are named by their first process.
+/// The key of a delay component. A node is identified by its first process.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum Delay {
     Publish(Place),
@@ -113,13 +113,13 @@ impl Delay {
     }
 }
 
-/// The deliveries whose requests are followed.
+/// The deliveries whose requests are traced.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(super) struct EventSample {
     handled: u32,
     pending: u32,
     dropped: u32,
-    /// Candidates for the slowest 1 %. The time to publish is known only once their requests have been followed.
+    /// Candidates for the slowest 1 %. The time to publish is known only after their requests have been traced.
     candidates: Vec<Delivery>,
     /// Size of the slowest 1 %.
     slow: usize,
@@ -160,7 +160,7 @@ impl EventSample {
         }
     }
 
-    /// The requests that caused them.
+    /// The client requests that caused the sampled events.
     pub(super) fn requests(&self) -> Vec<u32> {
         self.candidates
             .iter()
@@ -169,7 +169,7 @@ impl EventSample {
             .collect()
     }
 
-    /// Splits their delays into parts; `None` if there are no events.
+    /// Breaks down the delays of the sampled events; `None` if there are no events.
     pub(super) fn explain(&self, followed: &Followed<'_>) -> Option<EventDelays> {
         if self.handled + self.pending + self.dropped == 0 {
             return None;

@@ -19,7 +19,7 @@ use super::groups::stratified;
 use super::journey::{Attempt, Call, Journey};
 use super::{Place, Spent};
 
-/// The most failed requests that are followed.
+/// The maximum number of failed requests to trace.
 const MAX_FOLLOWED: usize = 1000;
 
 /// The failed requests of the measured window, including those that never ended.
@@ -28,9 +28,9 @@ const MAX_FOLLOWED: usize = 1000;
 pub struct Failures {
     /// Requests in the measured window.
     pub requests: u32,
-    /// Those that failed.
+    /// The number of failed requests.
     pub failed: u32,
-    /// Those that were followed to their cause. If they are fewer, shares are estimates.
+    /// The number of failed requests that were traced to a cause. If it is below `failed`, each cause's `share` is an estimate.
     pub followed: u32,
     /// The causes, the most frequent first.
     pub causes: Vec<FailureCause>,
@@ -54,7 +54,7 @@ pub struct FailureCause {
     pub example: u32,
 }
 
-/// The failed requests that are followed.
+/// The failed requests that are traced.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(super) struct FailureSample {
     requests: u32,
@@ -68,7 +68,7 @@ struct Root {
     place: Place,
     /// `None` if the run ended first.
     outcome: Option<Outcome>,
-    /// For a response that did not come in time, the largest part of that time.
+    /// For a timeout, the largest component of the attempt's latency.
     mostly: Option<(Spent, Place)>,
 }
 

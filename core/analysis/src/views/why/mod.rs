@@ -39,45 +39,47 @@ pub struct Explanation {
     pub events: Option<EventDelays>,
 }
 
-/// Where the time of slow requests went, beside that of usual ones.
+/// A latency breakdown that compares slow requests with typical requests.
+#[doc(alias = "LatencyBreakdown")]
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Why {
-    /// The slowest hundredth of the requests.
+    /// The slowest 1 % of requests.
     pub slow: Group,
-    /// Those around the median.
+    /// The typical requests: the 10 % around the median.
     pub usual: Group,
-    /// Parts of their time, most of the slow ones' first. Each group's times add up to its mean latency.
+    /// The latency components, ordered by their time in slow requests. Each group's times add up to its mean latency.
     pub parts: Vec<Part>,
     /// The largest difference, in a sentence.
     pub says: String,
-    /// The requests that are shown one by one, in a few words: `The slowest requests`.
+    /// A heading for `shown`, such as `The slowest requests`.
     pub shows: String,
-    /// Those requests, the slowest first.
+    /// The waterfalls of the selected requests, slowest first.
     pub shown: Vec<Waterfall>,
 }
 
-/// Requests that are shown one by one.
+/// A query for the requests to show as waterfalls.
+#[doc(alias = "RequestQuery")]
 #[derive(Clone, Copy, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum WantedRequests {
-    /// The slowest of the measured window.
+    /// The slowest requests of the measurement window.
     #[default]
     Slowest,
-    /// Some of the measured window that took at least one time and less than another, in seconds.
+    /// A sample of the measured requests whose latency is in a range.
     Took {
-        /// The shortest time.
+        /// The inclusive lower bound, in seconds.
         from: f64,
-        /// The time that all of them are below.
+        /// The exclusive upper bound, in seconds.
         to: f64,
     },
-    /// The slowest that were on their way at a moment, in seconds.
+    /// The slowest requests in flight at this time, in seconds.
     At(f64),
-    /// A single one, by its number.
+    /// The request with this number.
     One(u32),
 }
 
 impl WantedRequests {
-    /// The words for them.
+    /// A heading for the selected requests.
     fn says(self) -> String {
         match self {
             Self::Slowest => "The slowest requests".to_owned(),
@@ -95,50 +97,52 @@ impl WantedRequests {
 /// Requests of similar latency.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Group {
-    /// Number of them.
+    /// The number of traced requests in the group.
     pub requests: u32,
-    /// The shortest latency among them, in seconds; of the slow ones p99.
+    /// The group's minimum latency, in seconds. For the slow group, this is about p99.
     pub from: f64,
     /// Their mean latency, in seconds.
     pub mean: f64,
 }
 
-/// A part of the time that requests took.
+/// A latency component, such as queueing at one node.
+#[doc(alias = "LatencyComponent")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Part {
-    /// The way in which they spent it.
+    /// The activity that took the time.
     pub spent: Spent,
     /// Description in a few words: `waiting for a slot at db`.
     pub says: String,
-    /// Mean time of the slow ones, in seconds.
+    /// The mean time in slow requests, in seconds.
     pub slow: f64,
-    /// Mean time of the usual ones, in seconds.
+    /// The mean time in typical requests, in seconds.
     pub usual: f64,
 }
 
-/// One request, with all that was done for it.
+/// The trace of one request: its attempts, waits and work as nested rows.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Waterfall {
     /// Its number.
     pub request: u32,
     /// Start, in seconds.
     pub from: f64,
-    /// End, in seconds; of one that did not end, that of the run.
+    /// The completion time in seconds, or the end of the run for an unfinished request.
     pub to: f64,
-    /// True unless it has succeeded.
+    /// True if the request failed or did not finish.
     pub failed: bool,
     /// Description in a sentence.
     pub says: String,
-    /// The rows, each below what it was done for.
+    /// The rows, each after its parent.
     pub rows: Vec<Row>,
     /// Number of rows that are left out.
     pub more: u32,
 }
 
-/// An attempt, or a stretch of its time.
+/// A row of a waterfall: an attempt, or a wait or work within it.
+#[doc(alias = "Span")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Row {
-    /// Number of rows that it is nested in.
+    /// The nesting depth.
     pub depth: u32,
     /// Start, in seconds.
     pub from: f64,
@@ -146,11 +150,11 @@ pub struct Row {
     pub to: Option<f64>,
     /// Description in a few words: `db/2, attempt 3`, `waits for a slot`.
     pub says: String,
-    /// The way in which time was spent; none for a whole attempt.
+    /// The activity that took the time; `None` for the row of a whole attempt.
     pub spent: Option<Spent>,
-    /// End in a word: `success`, `timeout`.
+    /// The outcome, such as `success` or `timeout`.
     pub outcome: String,
-    /// Good if an attempt was answered with what was asked for, bad if it failed, plain for all else.
+    /// `Good` for a successful attempt, `Bad` for a failed attempt, otherwise `Plain`.
     pub tone: Tone,
 }
 
@@ -162,7 +166,8 @@ impl Waterfall {
 }
 
 impl Row {
-    /// Seconds that it lasted, if it ended.
+    /// The duration in seconds; `None` if the row did not end.
+    #[doc(alias = "duration")]
     pub fn lasts(&self) -> Option<f64> {
         self.to.map(|to| between(self.from, to))
     }
