@@ -1,7 +1,4 @@
-//! Claims: lessons of a lab, tested over many seeds.
-//!
-//! Claims with the same settings share their runs: a [`ClaimGroup`] has one plan, and its run on a seed judges all of its
-//! claims. A caller with threads may run groups and seeds in any order, and needs to keep only the small answers.
+//! Tests a lab's claims over many seeds.
 
 use std::sync::Arc;
 
@@ -20,26 +17,28 @@ use super::{catalogue, plan, record};
 /// Seed on which a violation must show, because a reader sees it first.
 const DEFAULT_SEED: u32 = netsplit_model::link::DEFAULT_SEED;
 
-/// The verdict on a claim.
+/// The result of testing a claim on all its seeds.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ClaimResult {
     /// The claim in words.
     pub says: String,
-    /// Share of the seeds that agree with it.
+    /// The fraction of seeds on which the claim was true.
     pub share: f64,
-    /// Required share.
+    /// The fraction of seeds on which the claim must be true.
     pub needed: f64,
     /// True if the claim holds.
     pub holds: bool,
-    /// True if the default seed agrees.
+    /// True if the claim was true on the default seed.
     pub default_seed_agrees: bool,
     /// Number of seeds that were tried.
     pub seeds: u32,
-    /// Number of seeds on which it could not be decided.
+    /// The number of seeds with an inconclusive result.
     pub undecided: u32,
 }
 
-/// Claims of a lab with the same settings: one run on a seed judges all of them.
+/// Claims that have the same settings, and so share one plan and one run per seed.
+///
+/// Groups and seeds can run in any order, on any thread. Collect their [`ClaimRun`]s and pass them to [`claim_results`].
 #[derive(Clone, Debug)]
 pub struct ClaimGroup {
     plan: Arc<Plan>,
@@ -50,9 +49,9 @@ pub struct ClaimGroup {
 /// A claim of a group.
 #[derive(Clone, Debug)]
 struct Member {
-    /// Its place among the claims of the lab.
+    /// The index of the claim in the lab.
     claim: usize,
-    /// It is tested on the seeds from 1 to this one.
+    /// The number of seeds to test, starting at 1.
     seeds: u32,
     statement: Statement,
 }
@@ -66,22 +65,22 @@ enum Statement {
     Improvement(Improvement),
 }
 
-/// The answer of one run about one claim.
+/// The result of one claim on one seed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ClaimRun {
-    /// Place of the claim among those of the lab.
+    /// The index of the claim in the lab.
     pub claim: usize,
     /// Seed of the run.
     pub seed: u32,
-    /// Outcome of the claim's objective, be it one that should hold or one that should not.
+    /// The outcome of the claim's SLO. It is not inverted for a `violates` claim.
     pub holds: Holds,
 }
 
 impl ClaimGroup {
-    /// Groups the claims of a lab by their settings; `seeds` gives the number of seeds on which each is tested.
+    /// Groups a lab's claims by their settings. `seeds` returns the number of seeds for each claim.
     ///
     /// # Errors
-    /// If a setting of a claim is not allowed, or its objective cannot be read: with the path of the claim.
+    /// If a claim has an invalid setting or SLO. The error has the claim's path.
     pub fn all(document: &Document, seeds: impl Fn(&Claim) -> u32) -> Result<Vec<Self>, Issues> {
         let catalogue = catalogue();
         let mut groups: Vec<Self> = Vec::new();
@@ -113,7 +112,7 @@ impl ClaimGroup {
         1..=self.members.iter().map(|one| one.seeds).max().unwrap_or(0)
     }
 
-    /// Runs one seed and judges each claim that is tested on it.
+    /// Runs one seed, and checks each claim that uses it.
     pub fn run(&self, seed: u32) -> Vec<ClaimRun> {
         let recording = record(&self.plan, seed, Level::Totals);
         let facts = Facts::new(&self.plan, &recording);
@@ -160,7 +159,7 @@ impl Statement {
     }
 }
 
-/// A lab that wants what its claims are about: some verdicts are only judged where somebody asks for them.
+/// Adds the claims' checks to the lab's SLOs, because some verdicts are evaluated only if an SLO names them.
 fn wanting(document: &Document, claims: &[Claim]) -> Document {
     let mut objectives = match document.get("objectives") {
         Some(Value::Array(objectives)) => objectives.clone(),
@@ -185,7 +184,7 @@ fn wanting(document: &Document, claims: &[Claim]) -> Document {
     }
 }
 
-/// The verdicts on the claims of a lab, from the results of all runs of their groups, in any order.
+/// Aggregates the runs of all groups, given in any order, into one result per claim.
 pub fn claim_results(claims: &[Claim], runs: &[ClaimRun]) -> Vec<ClaimResult> {
     let result = |(index, claim): (usize, &Claim)| {
         let own: Vec<_> = runs.iter().filter(|run| run.claim == index).collect();
@@ -195,7 +194,7 @@ pub fn claim_results(claims: &[Claim], runs: &[ClaimRun]) -> Vec<ClaimResult> {
 }
 
 impl ClaimResult {
-    /// Inconclusive if the claim does not hold, but could have if its undecided seeds had agreed.
+    /// The claim's outcome. It is inconclusive if the claim did not pass, but could have passed given its inconclusive seeds.
     pub fn outcome(&self) -> Holds {
         let undecided = f64::from(self.undecided) / f64::from(self.seeds.max(1));
         if self.holds {
@@ -232,7 +231,7 @@ impl ClaimResult {
     }
 }
 
-/// The issues of a claim, with the path at which it stands.
+/// Prefixes the path of each issue with the claim's path.
 fn placed(index: usize, mut issues: Issues) -> Issues {
     for issue in &mut issues.0 {
         let dot = if issue.path.is_empty() { "" } else { "." };
