@@ -11,7 +11,7 @@
 //! | [`recording`] | the output: trace, requests, observations, time series and digest |
 //! | [`observer`] | the types that declare metrics, verdicts and charts |
 //!
-//! This crate does not know the scenario format or any node kind. `netsplit-model` builds the plans.
+//! This crate does not know the scenario format. `netsplit-model` defines the node kinds and builds the plans.
 //!
 //! # Design notes
 //!
