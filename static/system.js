@@ -5,6 +5,7 @@
  * @typedef {object} Model
  * @property {string} scenario
  * @property {{ name: string, contents: string }[]} files
+ * @property {string | null} coverage
  * @property {string[]} services
  * @property {Record<string, number>} edges
  * @property {Record<string, number>} leaf_calls
@@ -242,12 +243,12 @@ class SystemImport extends Analysis {
   }
 
   /** @type {(model: Model, skipped: string[]) => void} */
-  #show({ scenario, files, services, edges, leaf_calls, entries, notes }, skipped) {
+  #show({ scenario, coverage, files, services, edges, leaf_calls, entries, notes }, skipped) {
     /** @param {Record<string, number>} counts */
     const calls = (counts) => Object.entries(counts).map(([call, count]) => `${call}: ${counted(count, "call")}`);
     const matching = entries.filter(({ matches }) => matches).length;
     const summary = entries.length
-      ? `The model matches the traces at ${matching} of ${counted(entries.length, "entry point")}.`
+      ? `${coverage} The model matches the traces at ${matching} of ${counted(entries.length, "entry point")}.`
       : "There are no traces to compare the model with.";
     const open = button("Open the model", () => this.choose(scenario), "primary");
     this.result.replaceChildren(

@@ -35,7 +35,7 @@ pub(super) fn model(model: &Model) -> Result<bool, Issues> {
         for file in files(source, &mut skipped)? {
             let name = source::name(&file);
             progress.set_message(&format!("reading {name}"));
-            importer.add(name, progress.read(source::stream(&file)?))?;
+            importer.add_or_skip(name, progress.read(source::stream(&file)?))?;
         }
     }
     progress.spin("fitting the model");
@@ -90,7 +90,8 @@ fn lines(report: &FitReport) -> Vec<String> {
     let read = |file: &netsplit_core::system_import::FileRead| {
         format!("Read {}: {}.", file.name, file.contents)
     };
-    let mut lines: Vec<_> = report.files.iter().take(LISTED).map(read).collect();
+    let mut lines = Vec::from_iter(report.coverage());
+    lines.extend(report.files.iter().take(LISTED).map(read));
     if report.files.len() > LISTED {
         lines.push(format!(
             "Read {}.",

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use netsplit_base::params::counted;
 use netsplit_base::unit::Unit;
 use serde::Serialize;
 
@@ -13,6 +14,8 @@ pub struct FitReport {
     pub files: Vec<FileRead>,
     /// Number of traces.
     pub traces: u64,
+    /// Number of traces that the model was fitted to. The notes say why the others were left out.
+    pub covered_traces: u64,
     /// Number of spans, including copies.
     pub spans: u64,
     /// The services that have spans, by their original names. Without traces, the Services of the manifests.
@@ -33,6 +36,25 @@ pub struct FitReport {
     pub unknown_addresses: Vec<String>,
     /// Mistakes in the manifests, which start with `Mistake:`; then assumptions, and data that was left out.
     pub notes: Vec<String>,
+}
+
+impl FitReport {
+    /// A sentence with the percentage of the traces that the model covers; `None` without traces.
+    pub fn coverage(&self) -> Option<String> {
+        let percent = (100 * self.covered_traces).checked_div(self.traces)?;
+        let (covered, all) = (self.covered_traces, counted(self.traces, "trace"));
+        Some(format!(
+            "The model covers {percent} % of the traces ({covered} of {all})."
+        ))
+    }
+
+    /// True if a quantile does not match, at an entry point with 20 traces or 1 % of them.
+    pub(super) fn has_failed(&self) -> bool {
+        self.entries.iter().any(|entry| {
+            (entry.traces >= 20 || 100 * entry.traces >= self.covered_traces)
+                && !entry.quantiles.iter().all(QuantileFit::matches)
+        })
+    }
 }
 
 /// A workload of a manifest.

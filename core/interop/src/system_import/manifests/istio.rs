@@ -37,11 +37,7 @@ impl System {
             let names = self.policies_of(&import.policies, from, to);
             let is_default = |name: &&&String| !name.contains(':') || name.contains(":default");
             if let Some(name) = names.iter().find(is_default).or(names.first()) {
-                draft.set(
-                    &format!("calls.{from}->{to}"),
-                    import.policies[*name].clone(),
-                    Declared,
-                );
+                self.set_policy(draft, &format!("{from}->{to}"), &import.policies[*name]);
                 used.insert(*name);
             }
         }
@@ -51,6 +47,28 @@ impl System {
         }
         let notes = import.notes.iter().map(|note| format!("Istio: {note}"));
         self.notes.others.extend(notes);
+    }
+
+    /// Sets a declared policy. A traced timeout stays, and so does a traced retry unless the mesh retries errors too.
+    fn set_policy(&mut self, draft: &mut Draft, call: &str, policy: &Value) {
+        let (path, traced) = (
+            format!("calls.{call}"),
+            draft.scenario["calls"][call].clone(),
+        );
+        if traced.is_null() {
+            return draft.set(&path, policy.clone(), Declared);
+        }
+        let retry = &policy["retry"];
+        let retries_errors = retry["attempts"].as_u64() >= traced["retry"]["attempts"].as_u64()
+            && (retry["on"].is_null() || items(&retry["on"]).contains(&json!("error")));
+        for (key, value) in policy.as_object().into_iter().flatten() {
+            if traced[key].is_null() || key == "retry" && retries_errors {
+                draft.set(&format!("{path}.{key}"), value.clone(), Declared);
+            } else {
+                let introduction = "These policies are taken from the traces instead of from Istio";
+                self.notes.list(introduction, &format!("{key} of {call}"));
+            }
+        }
     }
 
     /// The names of the policies for a call: the caller's own, or else those for all callers.
