@@ -23,6 +23,7 @@ use netsplit_model::runner::{objective_of, record};
 use netsplit_model::scenario::{Document, change};
 use serde::{Deserialize, Serialize};
 
+use super::backlog::{self, Backlog};
 use super::plan;
 use super::violated::bounded_metric;
 
@@ -77,10 +78,28 @@ impl Design {
     /// Runs it on a seed, and computes only these metrics and those of its objectives. Verdicts that no objective requires are
     /// checked only if no objective failed.
     pub fn run_for(&self, seed: u32, metrics: &[&str]) -> Answers {
+        self.answer(seed, Some(&self.with_bounded(metrics)))
+    }
+
+    /// Like [`Self::run_for`], with the backlog that was still growing at the end of a complete run.
+    pub(super) fn run_for_capacity(
+        &self,
+        seed: u32,
+        metrics: &[&str],
+    ) -> (Answers, Option<Backlog>) {
+        let recording = record(&self.0, seed, Level::Totals);
+        let is_asked = |id: &str| recording.truncated.is_none() && backlog::CHARTS.contains(&id);
+        let charts = evaluation::charts_only(&Facts::new(&self.0, &recording), &is_asked);
+        let answers = self.evaluate(&recording, Some(&self.with_bounded(metrics)));
+        (answers, backlog::growing(&charts))
+    }
+
+    /// These metrics, and those that an objective bounds.
+    fn with_bounded<'a>(&'a self, metrics: &[&'a str]) -> Vec<&'a str> {
         let goals = self.0.goals.iter();
         let mut ids: Vec<_> = goals.filter_map(|(_, goal)| bounded_metric(goal)).collect();
         ids.extend(metrics);
-        self.answer(seed, Some(&ids))
+        ids
     }
 
     /// Like [`Self::run`], but a fault that finds no leader to hit counts as missed too.

@@ -33,6 +33,7 @@ use netsplit_engine::observer::{
 };
 use netsplit_engine::recording::Recording;
 
+use crate::assumptions::Assumptions;
 use crate::node_kinds;
 use crate::policies;
 
@@ -123,6 +124,7 @@ pub fn measure_only(facts: &Facts<'_>, ids: Option<&[&str]>) -> Vec<Metric> {
         .into_iter()
         .partition(|metric| facts.plan.wants(&metric.id));
     metrics.extend(others);
+    Assumptions::of(facts.plan).mark_costs(&mut metrics);
     metrics
 }
 
@@ -141,8 +143,14 @@ pub fn check_only(facts: &Facts<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Ver
 
 /// The charts of a run.
 pub fn charts(facts: &Facts<'_>) -> Vec<Chart> {
+    charts_only(facts, &|_| true)
+}
+
+/// The charts whose ids are selected.
+#[doc(hidden)]
+pub fn charts_only(facts: &Facts<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Chart> {
     let charts = of(facts.recording).flat_map(|observer| observer.charts);
-    let there = charts.filter(|chart| (chart.applies)(facts.plan));
+    let there = charts.filter(|chart| is_asked(chart.id) && (chart.applies)(facts.plan));
     let course = Course::of(facts.recording);
     let chart = there.map(|chart| Chart {
         id: chart.id.to_owned(),

@@ -10,6 +10,7 @@ use netsplit_engine::plan::{Goal, Plan};
 use netsplit_engine::recording::{Budget, ClientRequest, Recording};
 use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 
+use crate::assumptions::Assumptions;
 use crate::evaluation::{self, requests::Latencies};
 
 /// Summary of a run.
@@ -76,7 +77,9 @@ fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
             recording.sampled
         )
     });
-    let all = sampled.into_iter().chain(planned).chain(later);
+    let assumptions = Assumptions::of(plan);
+    let assumed = assumptions.fit.iter().chain(&assumptions.capacity).cloned();
+    let all = assumed.chain(sampled).chain(planned).chain(later);
     all.chain(super::model_limits::notices(plan, recording))
         .collect()
 }
@@ -141,7 +144,7 @@ fn fault_spans(plan: &Plan, recording: &Recording) -> Vec<FaultSpan> {
     plan.faults.iter().enumerate().map(span).collect()
 }
 
-/// Result of an objective in a run. A metric decides nothing if the run was truncated, nor by counting zero where no request succeeded.
+/// Result of an objective in a run. It takes the plan's [`Assumptions`] into account.
 pub fn objective_of(
     facts: &Facts<'_>,
     want: &str,
@@ -149,7 +152,23 @@ pub fn objective_of(
     metrics: &[Metric],
     verdicts: &[Verdict],
 ) -> ObjectiveResult {
-    let result = objective(want, goal, metrics, verdicts);
+    let mut result = require_evidence(
+        facts,
+        goal,
+        metrics,
+        objective(want, goal, metrics, verdicts),
+    );
+    Assumptions::of(facts.plan).qualify(goal, &mut result);
+    result
+}
+
+/// A metric decides nothing if the run was truncated, nor by counting zero where no request succeeded.
+fn require_evidence(
+    facts: &Facts<'_>,
+    goal: &Goal,
+    metrics: &[Metric],
+    result: ObjectiveResult,
+) -> ObjectiveResult {
     let Goal::Metric { id, .. } = goal else {
         return result;
     };

@@ -53,10 +53,11 @@ pub fn catalogue() -> Catalogue {
 /// # Errors
 /// All problems: where, what was found, what is allowed.
 pub fn plan(document: &Document) -> Result<Plan, Issues> {
-    Ok(Plan {
-        limits: document.limits(),
-        ..crate::planner::plan(&*document.scenario()?, &catalogue())?
-    })
+    let scenario = document.scenario()?;
+    let mut plan = crate::planner::plan(&scenario, &catalogue())?;
+    plan.limits = document.limits();
+    crate::assumptions::attach(document, &scenario, &mut plan);
+    Ok(plan)
 }
 
 /// Runs a scenario to its end.

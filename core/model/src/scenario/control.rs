@@ -120,17 +120,33 @@ pub(crate) fn unmet_condition(control: &Control, full: &Value) -> Option<String>
 }
 
 /// Applies a typed value to a control, or to any parameter by its path. What is left out on the way there is added.
+/// In an imported scenario, the value is then declared instead of assumed or measured.
 ///
 /// # Errors
 /// If there is no such control or path, or the value is not allowed: what was found, what is allowed.
 pub fn apply(document: &mut Document, name: &str, text: &str) -> Result<(), Issue> {
     let scenario = read(document)?;
     let named = |control: &&Control| control.name == name;
-    match scenario.controls.iter().find(named) {
-        Some(control) => apply_control(document, &scenario, control, text),
-        None if name == super::POSITIONS => super::positions::merge(document, text),
-        None => parameter::apply(document, name, text),
+    let control = scenario.controls.iter().find(named);
+    let imported = document.has_provenance().then(|| document.clone());
+    match control {
+        Some(control) => apply_control(document, &scenario, control, text)?,
+        None if name == super::POSITIONS => super::positions::merge(document, text)?,
+        None => parameter::apply(document, name, text)?,
     }
+    let Some(before) = imported else {
+        return Ok(());
+    };
+    let Some(control) = control else {
+        return document.declare(&before.by_names(name), &before);
+    };
+    for (path, value) in control.options.iter().flat_map(|option| &option.set) {
+        if document.get(path) == Some(value) {
+            document.declare(path, &before)?;
+        }
+    }
+    let mut paths = control.path.iter().chain(&control.also);
+    paths.try_for_each(|path| document.declare(path, &before))
 }
 
 fn apply_control(

@@ -30,6 +30,7 @@ mod pattern;
 mod positions;
 mod provenance;
 mod queueing;
+pub(crate) mod recorded;
 mod standard;
 mod step;
 mod store;

@@ -5,10 +5,12 @@ use std::collections::BTreeSet;
 use netsplit_base::sort;
 use netsplit_base::summary::Holds;
 use netsplit_base::unit::Unit;
+use netsplit_model::assumptions::{Assumptions, is_cost};
 use serde::{Deserialize, Serialize};
 
 use super::Optimizer;
 use super::candidate::{Candidate, cheaper, mean};
+use crate::experiment::seeds::Design;
 use crate::experiment::{Chance, catalogue, space};
 
 /// Confidence level of [`Confirmation::min_pass_rate`].
@@ -111,6 +113,9 @@ pub struct Outcome {
     pub latency_metric: (String, Unit),
     /// Numbers of runs.
     pub runs: RunCounts,
+    /// The guesses that the result depends on, such as placeholder prices or assumed capacity, in sentences.
+    #[serde(default)]
+    pub assumptions: Vec<String>,
 }
 
 impl Status {
@@ -193,6 +198,7 @@ impl Optimizer {
         let catalogue = catalogue();
         let metric = |id: &str| (id.to_owned(), catalogue.unit_of(id).unwrap_or(Unit::Count));
         Outcome {
+            assumptions: self.assumptions(inconclusive.first().copied().or(winner)),
             holds: match (self.is_over() && inconclusive.is_empty(), winner) {
                 (false, _) => Holds::Undecided,
                 (true, Some(_)) => Holds::Yes,
@@ -208,6 +214,24 @@ impl Optimizer {
             latency_metric: metric(&self.latency),
             runs: self.run_counts(),
         }
+    }
+
+    /// The assumptions of the cheapest design that has not failed, or else of the closest.
+    fn assumptions(&self, cheapest: Option<&Candidate>) -> Vec<String> {
+        let plan =
+            |own: &Candidate| Design::with(&self.document, &self.space.settings(own.design)).ok();
+        let Some(design) = cheapest.or_else(|| self.closest()).and_then(plan) else {
+            return Vec::new();
+        };
+        let assumptions = Assumptions::of(design.plan());
+        let mut all = assumptions.caveats();
+        if is_cost(&self.options.minimize)
+            || is_cost(&self.latency)
+            || design.plan().wants(super::COST)
+        {
+            all.extend(assumptions.prices.clone());
+        }
+        all
     }
 
     fn result(&self, candidate: &Candidate, winner: Option<&Candidate>) -> DesignResult {

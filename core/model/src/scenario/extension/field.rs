@@ -6,7 +6,9 @@ use netsplit_base::params::{Field, Issues, Kind, Object, Param, Path, declared};
 use serde_json::{Map, Value, json};
 
 use super::{EXTENSIONS, owners, storage};
-use crate::scenario::{Call, Scenario, VERSION, challenge, pattern, positions, unknown_keys};
+use crate::scenario::{
+    Call, Scenario, VERSION, challenge, pattern, positions, recorded, unknown_keys,
+};
 
 impl Scenario {
     pub(super) fn released_fields(&self) -> Value {
@@ -36,6 +38,7 @@ impl Field for Scenario {
         let scenario = Self::read_fields(&mut object, issues);
         positions::check(&mut object, &value["nodes"], path, issues);
         challenge::check(&mut object, value, scenario.as_ref(), path, issues);
+        recorded::check(&mut object, issues);
         object.close(issues);
         unknown_keys::explain(value, issues);
         let mut scenario = scenario?;
@@ -76,6 +79,7 @@ impl Field for Scenario {
     fn schema() -> Value {
         let mut schema = Self::declared_schema();
         positions::describe(&mut schema);
+        recorded::describe(&mut schema);
         challenge::describe(&mut schema);
         for extension in EXTENSIONS {
             let own = extension.schema();
