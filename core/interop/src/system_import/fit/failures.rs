@@ -9,7 +9,7 @@ use super::graph::{EndpointId, Graph, NodeId, group};
 use super::retries::{self, Repeats, Retry};
 use super::statistics::{Sorted, rounded};
 use super::variants::inherits_error;
-use crate::system_import::traces::{Role, VisitId, Visits};
+use crate::system_import::traces::{Role, Visit, VisitId, Visits};
 
 /// The number of unanswered calls of equal length that show a timeout, if no server span outlasts its client span.
 const MIN_TIMEOUTS: usize = 3;
@@ -96,6 +96,10 @@ impl Failures {
             };
             rewrites.insert(id, rewrite);
         }
+        let is_late = |id: &&VisitId| timeout.is_some_and(|max| visits[**id].observed > max);
+        for id in calls.iter().filter(is_late) {
+            rewrites.entry(*id).or_insert(Rewrite::Absorb);
+        }
         if is_reproduced {
             self.repeats.append(&mut repeats);
         }
@@ -110,20 +114,23 @@ impl Failures {
                 let (is_error, is_known) = (inherits_error(id, visits), visits[id].was_abandoned());
                 let visit = &mut visits.0[id];
                 (visit.is_error, visit.timed_out) = (is_error, true);
-                if !is_known {
+                if !is_known || visit.duration <= timeout {
                     // The trace only shows that the callee needed longer than the timeout.
                     visit.duration = 2 * timeout;
                 }
                 self.stalled.extend(visits.subtree(id));
             }
-            Rewrite::Fail => self.shorten(id, visits[id].observed, visits),
+            Rewrite::Fail => shorten(id, visits[id].observed, visits),
             Rewrite::Absorb => {
                 let mut failed = vec![id];
                 while let Some(id) = failed.pop() {
                     let link = [visits[id].caller.unwrap_or(id), id].map(|id| graph.node_of(id));
                     let timeout = self.policies.get(&link.into()).and_then(|one| one.timeout);
                     let max = timeout.map_or(u64::MAX, |timeout| timeout - timeout / 10);
-                    self.shorten(id, visits[id].observed.min(max), visits);
+                    if visits[id].observed > max {
+                        self.stalled.extend(visits.subtree(id));
+                    }
+                    shorten(id, visits[id].observed.min(max), visits);
                     (visits.0[id].is_error, visits.0[id].timed_out) = (false, false);
                     self.repeats.remove(&id);
                     failed.extend(visits[id].callees.clone().filter(|id| visits[*id].failed()));
@@ -131,21 +138,20 @@ impl Failures {
             }
         }
     }
+}
 
-    /// Scales a visit and its calls down to `max` nanoseconds.
-    fn shorten(&mut self, id: VisitId, max: u64, visits: &mut Visits) {
-        if visits[id].duration <= max {
-            return;
-        }
-        let factor = max as f64 / visits[id].duration as f64;
-        let scaled = |time: u64| (time as f64 * factor) as u64;
-        for inner in visits.subtree(id) {
-            let visit = &mut visits.0[inner];
-            visit.duration = scaled(visit.duration);
-            if inner != id {
-                (visit.start, visit.observed) = (scaled(visit.start), scaled(visit.observed));
-            }
-            self.stalled.insert(inner);
+/// Scales a visit and its calls down to `max` nanoseconds.
+fn shorten(id: VisitId, max: u64, visits: &mut Visits) {
+    if visits[id].duration <= max {
+        return;
+    }
+    let factor = max as f64 / visits[id].duration as f64;
+    let scaled = |time: u64| (time as f64 * factor) as u64;
+    for inner in visits.subtree(id) {
+        let visit = &mut visits.0[inner];
+        visit.duration = scaled(visit.duration);
+        if inner != id {
+            (visit.start, visit.observed) = (scaled(visit.start), scaled(visit.observed));
         }
     }
 }
@@ -157,26 +163,31 @@ enum Rewrite {
     TimeOut(u64),
     /// The callee fails, no later than its caller stopped waiting.
     Fail,
+    /// The callee succeeds within the timeout.
     Absorb,
 }
 
 fn hit_timeout(id: VisitId, timeout: u64, visits: &Visits) -> bool {
-    visits[id].is_unanswered && visits[id].observed.abs_diff(timeout) <= timeout / 10
+    visits[id].is_unanswered && visits[id].observed >= timeout / 3 * 2
 }
 
-/// The time after which most unanswered calls ended, of those that took about as long as the slowest success or longer.
+/// The time after which slow calls ended without a response. A busy caller ends its spans late, so this is their lower quartile,
+/// and a few successes may be longer.
 fn timeout(calls: &[VisitId], visits: &Visits) -> Option<u64> {
-    let each = || calls.iter().copied();
-    let observed = |id: VisitId| visits[id].observed;
-    let successes = Sorted::of(each().filter(|id| !visits[*id].is_error).map(observed));
-    let min = (successes.quantile(1.0) / 10 * 9).max(MIN_TIMEOUT);
-    let late = || each().filter(|id| visits[*id].is_unanswered && observed(*id) >= min);
-    let timeout = rounded(Sorted::of(late().map(observed)).quantile(0.5)).0;
-    let hits = || late().filter(|id| hit_timeout(*id, timeout, visits));
-    let usual = successes.quantile(0.5);
-    let is_cluster = hits().count() >= MIN_TIMEOUTS && usual > 0 && timeout / 2 > usual;
-    let is_shown = is_cluster || timeout > usual && hits().any(|id| visits[id].was_abandoned());
-    (is_shown && 4 * hits().count() >= 3 * late().count()).then_some(timeout)
+    let each = || calls.iter().map(|id| &visits[*id]);
+    let successes = || each().filter(|one| !one.is_error).map(|one| one.observed);
+    let sorted = Sorted::of(successes());
+    let (usual, slow) = (sorted.quantile(0.5), sorted.quantile(0.95));
+    let min = usual.max(slow / 3 * 2).max(MIN_TIMEOUT);
+    let late = || each().filter(|one| one.is_unanswered && one.observed > min);
+    let times = Sorted::of(late().map(|one| one.observed));
+    let (edge, count) = (times.quantile(0.25), late().count());
+    let timeout = edge.max(slow);
+    let is_cluster = times.quantile(0.6) - times.quantile(0.1) <= edge / 4;
+    let is_shown =
+        late().any(Visit::was_abandoned) || count >= MIN_TIMEOUTS && usual > 0 && edge / 2 > usual;
+    let is_limit = successes().filter(|time| *time > timeout).count() < count;
+    (is_cluster && is_shown && is_limit).then(|| rounded(timeout).0)
 }
 
 /// True if most requests succeeded although all their calls to a node failed. `requests` has the calls of each.

@@ -27,10 +27,6 @@ impl Sorted {
         Self(samples)
     }
 
-    pub(crate) fn count(&self) -> usize {
-        self.0.len()
-    }
-
     /// The quantile by nearest rank.
     pub(crate) fn quantile(&self, probability: f64) -> u64 {
         let rank = (probability * self.0.len() as f64 - 1e-9).ceil() as usize;

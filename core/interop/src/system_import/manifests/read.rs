@@ -154,17 +154,17 @@ impl Manifests {
         let mut system = System::default();
         kubernetes::read(&self.resources, &mut system);
         let (services, replaced) = self.compose();
-        compose::read(&services, &replaced, &mut system);
         if self.has_include {
             let note = "The files under Compose's `include` are not read; import them too, or import the output of `docker compose config`.";
             system.notes.others.push(note.to_owned());
         }
-        let found = system.workloads.len();
+        let found = system.workloads.len() + services.as_object().map_or(0, serde_json::Map::len);
         if found > MAX_WORKLOADS {
             return Err(format!(
                 "expected at most {MAX_WORKLOADS} workloads, found {found}; import one namespace"
             ));
         }
+        compose::read(&services, &replaced, &mut system);
         system.resolve_addresses();
         Ok(system)
     }

@@ -158,7 +158,7 @@ impl Tags {
             || self.get(Key::OtelStatus) == Some("ERROR")
             || (500..600).contains(&span.status);
         // Tracers mark a client span as failed for a response such as 404 or `NOT_FOUND`, which a healthy callee gives.
-        let is_client_error = matches!(span.status, 400..408 | 409..429)
+        let is_client_error = matches!(span.status, 400..=407 | 409..=428)
             || matches!(
                 self.get(Key::GrpcStatus),
                 Some("3" | "5" | "6" | "7" | "9" | "11" | "16")
