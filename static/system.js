@@ -37,6 +37,9 @@ const EXAMPLE = "examples/chain.otlp.jsonl.gz";
 /** The files that are read from a folder, as in the CLI. */
 const ENDINGS = /\.(json|jsonl|ndjson|yaml|yml|gz)$/i;
 
+/** The header of `kubectl top pods`, whose output has no usual file ending. */
+const POD_USAGE = /^.*CPU\(cores\) +MEMORY/;
+
 /** Entry points whose charts are expanded at first. */
 const EXPANDED = 3;
 
@@ -176,7 +179,7 @@ class SystemImport extends Analysis {
       "div",
       // The page takes a `change` event as a model to open.
       { onchange: (/** @type {Event} */ event) => event.stopPropagation() },
-      element("p", {}, "Choose or drop traces (OTLP, Tempo, Jaeger or Zipkin JSON, with or without gzip) and Kubernetes or Compose manifests. Nothing is uploaded: the model is built in your browser."),
+      element("p", {}, "Choose or drop traces (OTLP, Tempo, Jaeger or Zipkin JSON, with or without gzip) and Kubernetes or Compose manifests. To measure capacity, add the output of kubectl top pods. Nothing is uploaded: the model is built in your browser."),
       element("div", { className: "buttons" }, ...buttons, button("Try an example", () => this.#example())),
       element("label", { className: "sampling" }, "Sampling (%) ", this.#sampling),
       hint("The percentage of requests that were traced. It corrects the request rate of traces that do not state it."),
@@ -220,12 +223,14 @@ class SystemImport extends Analysis {
     if (this.isConnected) this.#build();
   }
 
-  #build() {
+  async #build() {
     this.result.replaceChildren();
     const { value, valueAsNumber, validity } = this.#sampling;
     if (!validity.valid || valueAsNumber === 0) return this.fail(`Sampling: expected a percentage above 0 and at most 100, found ${value || "no number"}.`);
+    const heads = await Promise.all(this.#files.map(([, file]) => file.slice(0, 512).text().catch(() => "")));
+    const usage = this.#files.filter((_, index) => POD_USAGE.test(heads[index])).map(([path]) => path);
     /** @param {[string, File]} file */
-    const isRead = ([path]) => !path.includes("/") || ENDINGS.test(path);
+    const isRead = ([path]) => !path.includes("/") || ENDINGS.test(path) || usage.includes(path);
     const files = this.#files.filter(isRead);
     if (!files.length) return this.fail("Expected JSON, YAML or gzip files in the folder, found none.");
     const skipped = this.#files.filter((file) => !isRead(file)).map(([path]) => `Skipped ${path}: it is not JSON, YAML or gzip.`);

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fs;
+use std::io::Read;
 use std::path::Path;
 
 use netsplit_core::params::{Issue, Issues, counted};
@@ -74,9 +75,10 @@ fn files(source: &str, skipped: &mut Vec<String>) -> Result<Vec<String>, Issues>
         if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
             found.extend(files(&name, skipped)?);
         } else if path.is_file()
-            && ENDINGS
+            && (ENDINGS
                 .iter()
                 .any(|known| ending.eq_ignore_ascii_case(known))
+                || is_pod_usage(&path))
         {
             found.push(name);
         } else {
@@ -84,6 +86,15 @@ fn files(source: &str, skipped: &mut Vec<String>) -> Result<Vec<String>, Issues>
         }
     }
     Ok(found)
+}
+
+/// True for the output of `kubectl top pods`, which has no usual file ending. That of `kubectl top nodes` has percentages.
+fn is_pod_usage(path: &Path) -> bool {
+    let mut start = Vec::new();
+    let read = fs::File::open(path).and_then(|file| file.take(512).read_to_end(&mut start));
+    let start = String::from_utf8_lossy(&start);
+    let header = start.lines().next().unwrap_or_default();
+    read.is_ok() && header.contains("CPU(cores)") && !header.contains('%')
 }
 
 fn lines(report: &FitReport) -> Vec<String> {

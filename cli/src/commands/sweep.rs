@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use netsplit_core::assumptions::is_cost;
 use netsplit_core::experiment::seeds::{Answers, Design, Domain, Estimate};
 use netsplit_core::experiment::space::{Axis, Space, label};
 use netsplit_core::experiment::sweep::Limit;
@@ -11,7 +12,7 @@ use netsplit_core::summary::{Holds, Metric};
 use rayon::prelude::*;
 use serde_json::{Map, Value, json};
 
-use super::study::{conclude, note_notices, note_unused_seed, print};
+use super::study::{conclude, note_assumptions, note_notices, note_unused_seed, print};
 use crate::arguments::{Output, Sweep};
 use crate::output;
 use crate::progress::Progress;
@@ -59,7 +60,9 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
     let designs = designs.collect::<Result<Vec<_>, Issues>>()?;
     if sweep.batch.is_none() {
         note_unused_seed(link.seed, sweep.seeds);
-        note_notices(designs.iter().map(|(own, design)| (label(own), design)));
+        let named = designs.iter().map(|(own, design)| (label(own), design));
+        note_notices(named.clone());
+        note_assumptions(named, sweep.metrics.iter().any(|id| is_cost(id)));
     }
     let tasks = designs
         .iter()

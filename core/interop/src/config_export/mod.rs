@@ -3,6 +3,7 @@
 //! Each value names the policy that it comes from. Policies that a product lacks or interprets differently are reported in comments, or
 //! in separate notes if the format has no comments.
 
+mod assumed;
 mod envoy;
 mod grpc;
 mod istio;
@@ -139,21 +140,48 @@ struct Product {
     write: fn(&[Policies]) -> Export,
 }
 
+/// The policies whose defaults an export writes out, because a product has other defaults.
+const OVERRIDES: [&str; 4] = ["balance", "bulkhead", "deadline", "retry"];
+
 const NOTHING: &str = "This scenario has no policies on its calls (timeouts, retries, limits or circuit breakers), so there is nothing to export.";
 
-/// The policies of all calls of a scenario, for a product.
+/// The policies of all calls of a scenario, for a product. Policies that an import only assumed are left out.
 ///
 /// # Errors
 /// Everything that is wrong with the scenario.
 pub fn export(document: &Document, format: Format) -> Result<Export, Issues> {
     experiment::plan(document)?;
-    let all = policies::of(&*document.scenario()?);
-    Ok(format.product().written(&all))
+    export_selected(document, format, &|_| true)
+}
+
+/// Like [`export`], for the calls whose names are selected.
+///
+/// # Errors
+/// If the scenario cannot be read.
+#[doc(hidden)]
+pub fn export_selected(
+    document: &Document,
+    format: Format,
+    is_selected: &dyn Fn(&str) -> bool,
+) -> Result<Export, Issues> {
+    let (known, omitted) = assumed::remove(document, is_selected)?;
+    let mut all = policies::of(&*known.scenario()?);
+    all.retain(|one| is_selected(&one.called));
+    for one in all.iter_mut().filter(|_| known.has_provenance()) {
+        let is_unknown = |key: &&str| {
+            let path = format!("calls.{}.{key}", one.called);
+            known.get(&path).is_none() && known.is_assumed(&path)
+        };
+        one.unknown = Some(OVERRIDES.into_iter().filter(is_unknown).collect());
+    }
+    Ok(format.product().written(&all, omitted))
 }
 
 /// The policies of one call, for a product.
 pub fn export_call(called: &str, call: &Call, format: Format) -> Export {
-    format.product().written(&policies::of_call(called, call))
+    format
+        .product()
+        .written(&policies::of_call(called, call), Vec::new())
 }
 
 impl Format {
@@ -198,8 +226,9 @@ impl FromStr for Format {
 
 impl Product {
     /// The policies, with remarks before them or beside them.
-    fn written(&self, all: &[Policies]) -> Export {
+    fn written(&self, all: &[Policies], omitted: Vec<String>) -> Export {
         let mut said = self.remarks(all);
+        said.extend(omitted);
         let Export { text, notes } = (self.write)(all);
         let Some(mark) = self.comment else {
             said.extend(notes);

@@ -27,6 +27,7 @@ mod fit;
 mod gzip;
 mod manifests;
 mod notes;
+mod recorded;
 mod report;
 mod slug;
 #[cfg(test)]
@@ -43,7 +44,7 @@ use fit::capacity::Capacity;
 use fit::graph::Graph;
 use fit::load::Load;
 use fit::scenario::Fit;
-use manifests::Manifests;
+use manifests::{Manifests, Top};
 pub use report::{EntryFit, FileRead, FitReport, QuantileFit, WorkloadRead};
 use traces::{Forest, Spans, Visits};
 
@@ -62,6 +63,7 @@ pub struct Model {
 pub struct Importer {
     spans: Spans,
     manifests: Manifests,
+    top: Top,
     files: Vec<FileRead>,
     sampling: Option<f64>,
 }
@@ -82,7 +84,7 @@ impl Importer {
         Ok(())
     }
 
-    /// Reads a file of traces or manifests, which may be compressed with gzip. A file that is refused adds nothing.
+    /// Reads a file of traces, manifests or `kubectl top pods` output, which may be compressed with gzip. A file that is refused adds nothing.
     ///
     /// # Errors
     /// If it is damaged, too large, or in no known format. The path of the issue is `name`.
@@ -109,6 +111,10 @@ impl Importer {
     fn read(&mut self, mut input: impl Read) -> Result<String, String> {
         let start = manifests::peek(&mut input)?;
         let input = start.as_slice().chain(input);
+        if Top::is_match(&start) {
+            let contents = self.top.add(input)?;
+            return Ok(contents);
+        }
         if manifests::is_manifest(&start) {
             return self.manifests.add(input);
         }
@@ -128,6 +134,10 @@ impl Importer {
     /// If no trace is complete, a trace is not a tree, or the system exceeds the limits of a scenario.
     pub fn finish(self) -> Result<Model, Issues> {
         let mut system = self.manifests.system().map_err(Issue::whole)?;
+        if !self.top.is_empty() && (self.spans.all.is_empty() || self.manifests.is_empty()) {
+            let problem = "expected traces and manifests with the `kubectl top` output, found at most one of them; a capacity needs the request rates and the CPU limits";
+            return Err(Issue::whole(problem).into());
+        }
         if self.spans.all.is_empty() && !self.manifests.is_empty() {
             return system.into_model(self.files);
         }
@@ -155,8 +165,9 @@ impl Importer {
         let notes = notes::of(&forest, fit, &draft, self.sampling);
         draft.scenario["story"] = notes::story(forest.traces, fit);
         if !self.manifests.is_empty() {
-            system.extend(&mut draft, fit, &forest.names);
+            system.extend(&mut draft, fit, &forest.names, &self.top);
         }
+        recorded::add_load(&mut draft, fit)?;
         let document = draft.document()?;
         let mut report = FitReport {
             files: self.files,

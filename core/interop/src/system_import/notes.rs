@@ -13,7 +13,7 @@ use super::fit::scenario::Fit;
 use super::fit::shape::MAX_COUNT;
 use super::traces::{Forest, Role, Vocabulary};
 
-const CAPACITY: &str = "Capacity cannot be estimated from traces recorded at a single request rate. Thread counts are assumed, not measured, so results above the recorded load are optimistic. To estimate thread counts, add traces recorded at a different load.";
+const CAPACITY: &str = "Capacity cannot be estimated from traces recorded at a single request rate. Thread counts are assumed, not measured, so a pass well above the recorded load is inconclusive unless each service has a measured CPU usage (`kubectl top pods`) and a CPU limit. To estimate thread counts, add traces recorded at a different load.";
 
 const POLICIES: &str = "Traces do not show timeouts or retry policies. The model assumes that a request fails when one of its calls fails, unless the traces show otherwise or the callee is a cache.";
 
