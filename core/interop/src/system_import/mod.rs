@@ -27,6 +27,7 @@ mod fit;
 mod gzip;
 mod manifests;
 mod notes;
+mod recorded;
 mod report;
 mod slug;
 #[cfg(test)]
@@ -43,7 +44,7 @@ use fit::capacity::Capacity;
 use fit::graph::Graph;
 use fit::load::Load;
 use fit::scenario::Fit;
-use manifests::Manifests;
+use manifests::{Manifests, Top};
 pub use report::{EntryFit, FileRead, FitReport, QuantileFit, WorkloadRead};
 use traces::{Forest, Spans, Visits};
 
@@ -62,6 +63,7 @@ pub struct Model {
 pub struct Importer {
     spans: Spans,
     manifests: Manifests,
+    top: Top,
     files: Vec<FileRead>,
     sampling: Option<f64>,
     /// The unrelated files that were skipped.
@@ -97,7 +99,7 @@ impl Importer {
         Ok(())
     }
 
-    /// Reads a file of traces or manifests, which may be compressed with gzip. A file that is refused adds nothing.
+    /// Reads a file of traces, manifests or `kubectl top pods` output, which may be compressed with gzip. A file that is refused adds nothing.
     ///
     /// # Errors
     /// If it is damaged, too large, or in no known format. The path of the issue is `name`.
@@ -142,6 +144,10 @@ impl Importer {
     fn read(&mut self, name: &str, mut input: impl Read) -> Result<String, Refusal> {
         let start = manifests::peek(&mut input)?;
         let input = start.as_slice().chain(input);
+        if Top::is_match(&start) {
+            let contents = self.top.add(input)?;
+            return Ok(contents);
+        }
         if manifests::is_manifest(&start) {
             return self.manifests.add(name, input);
         }
@@ -185,6 +191,10 @@ impl Importer {
 
     fn build(self) -> Result<Model, Issues> {
         let mut system = self.manifests.system().map_err(Issue::whole)?;
+        if !self.top.is_empty() && (self.spans.all.is_empty() || self.manifests.is_empty()) {
+            let problem = "expected traces and manifests with the `kubectl top` output, found at most one of them; a capacity needs the request rates and the CPU limits";
+            return Err(Issue::whole(problem).into());
+        }
         if self.spans.all.is_empty() && !self.manifests.is_empty() {
             return system.into_model(self.files);
         }
@@ -213,8 +223,9 @@ impl Importer {
         let covered_traces = forest.traces_of(fit.covered());
         draft.scenario["story"] = notes::story(covered_traces, fit);
         if !self.manifests.is_empty() {
-            system.extend(&mut draft, fit, &forest.names);
+            system.extend(&mut draft, fit, &forest.names, &self.top);
         }
+        recorded::add_load(&mut draft, fit)?;
         let document = draft.document()?;
         let mut report = FitReport {
             files: self.files,
