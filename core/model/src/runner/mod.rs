@@ -58,6 +58,7 @@ pub fn plan(document: &Document) -> Result<Plan, Issues> {
     plan.limits = document.limits();
     let split_pools = crate::planner::split_pools::notices(document, &scenario, &plan);
     plan.notices.extend(split_pools);
+    crate::assumptions::attach(document, &scenario, &mut plan);
     Ok(plan)
 }
 
