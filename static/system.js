@@ -14,8 +14,8 @@
 
 /**
  * @typedef {{ remedy: string, passes: boolean, warning?: string, effects: string[], design?: string, experiment?: string }} Fix
- * @typedef {{ label: string, title: string, broken: string[], evidence: string[], scenario: string, fix?: Fix | null }} Finding
- * @typedef {{ findings: Finding[], survived: string[], inconclusive: string[], notes: string[] }} StressReport
+ * @typedef {{ label: string, title: string, sentences: string[], scenario: string, fix?: Fix | null }} Finding
+ * @typedef {{ headline: string, findings: Finding[], fixes: number, survived: string[], untested: string[], assumptions: string[], notes: string[] }} StressReport
  */
 
 /** @typedef {File | FileSystemEntry | null} Source */
@@ -298,13 +298,15 @@ class StressTest extends Analysis {
     let runs = 0;
     /** @type {Finding[] | undefined} */
     let findings;
-    this.start({ method: "stressTest", scenario }, ({ ran, report, rank, fix }) => {
+    this.start({ method: "stressTest", scenario }, ({ ran, found, report, rank, fix }) => {
       if (report) {
         findings = report.findings;
         lastTest = { scenario, report };
         this.#show(scenario, report);
         this.stage.textContent = "Searching for fixes…";
-        Object.assign(this.bar, { max: report.findings.length || 1, value: 0 });
+        Object.assign(this.bar, { max: report.fixes || 1, value: 0 });
+      } else if (found) {
+        this.result.append(element("p", {}, element("b", {}, "Harm: "), `${found}.`));
       } else if (!findings) {
         this.stage.textContent = `Running the experiments: ${counted(++runs, "run")} done…`;
       } else if (!ran) {
@@ -316,23 +318,25 @@ class StressTest extends Analysis {
   }
 
   /** @type {(scenario: string, report: StressReport) => void} */
-  #show(scenario, { findings, survived, inconclusive, notes }) {
-    this.#fixes = findings.map((finding) => element("div", { className: "fix" }, ...this.#fix(scenario, finding)));
+  #show(scenario, { headline, findings, fixes, survived, untested, assumptions, notes }) {
+    this.#fixes = findings.slice(0, fixes).map((finding) => element("div", { className: "fix" }, ...this.#fix(scenario, finding)));
     /** @type {(finding: Finding, rank: number) => HTMLElement} */
-    const item = ({ label, title, broken, evidence, scenario: experiment }, rank) =>
+    const item = ({ label, title, sentences, scenario: experiment }, rank) =>
       element(
         "li",
         {},
         element("p", {}, element("b", {}, `${label}: `), `${title}. `, button("Open this run", () => this.choose(scenario, experiment), "do")),
-        list([...broken.map((slo) => `Breaks the SLO ${slo}.`), ...evidence]),
-        this.#fixes[rank],
+        list(sentences),
+        ...this.#fixes.slice(rank, rank + 1),
       );
-    const total = findings.length + survived.length + inconclusive.length;
+    const others = hint(`The search for fixes covers the first ${fixes} findings. For another, open its run and choose Advice.`);
     this.result.replaceChildren(
-      element("h3", {}, `${findings.length} of ${counted(total, "experiment")} did harm`),
+      element("h3", {}, headline),
+      ...section("Assumptions", assumptions, true),
       element("ol", { className: "findings" }, ...findings.map(item)),
+      ...(findings.length > fixes ? [others] : []),
+      ...section("Not tested", untested, true),
       ...section("Notes", notes, true),
-      ...section("Inconclusive, because the run was truncated", inconclusive, true),
       ...section("No harm", survived),
     );
   }

@@ -9,7 +9,7 @@ use super::{SOURCES, setting};
 #[derive(Args)]
 #[command(after_help = "Examples:
   netsplit lint mine.json
-  jq '.nodes.app.replicas = 5' mine.json | netsplit lint -
+  netsplit lint mine.json --set nodes.app.replicas=5
   netsplit lint mine.json --json | jq '.[].path'
   netsplit lint mine.json --fix > fixed.json     apply the fixes that cause no regression
 
@@ -27,6 +27,12 @@ use `netsplit run` to gate a build on SLOs.")]
 pub(crate) struct Lint {
     #[arg(value_name = "FILE|-", help = SOURCES)]
     pub(crate) source: String,
+    /// Sets a control ("rate=400/s") or a parameter by path ("nodes.app.replicas=4"); may be repeated.
+    #[arg(long, value_name = "NAME=VALUE", value_parser = setting)]
+    pub(crate) set: Vec<(String, String)>,
+    /// Explains and measures every finding. By default, one finding stands for three or more of the same rule.
+    #[arg(long)]
+    pub(crate) all: bool,
     /// Also exits with 1 if a common design mistake is found.
     #[arg(long)]
     pub(crate) strict: bool,

@@ -84,8 +84,17 @@ impl Assessment {
         }
     }
 
+    /// Advice whose change was not measured.
+    pub fn unmeasured(advice: &Advice) -> Self {
+        Self {
+            rating: Rating::Unmeasured,
+            warning: Some("it was not measured".to_owned()),
+            ..Self::new(advice, &Effect::default())
+        }
+    }
+
     /// Orders by rating, then by descending benefit.
-    fn order(&self, other: &Self) -> Ordering {
+    pub fn order(&self, other: &Self) -> Ordering {
         let by_rating = self.rating.cmp(&other.rating);
         by_rating.then(other.benefit.total_cmp(&self.benefit))
     }
@@ -106,11 +115,7 @@ pub fn ranked(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Asse
 /// Measures the change that advice proposes, and less restrictive ones if it is not safe.
 pub fn assess(document: &Document, advice: &Advice, simulator: &Simulator<'_>) -> Assessment {
     if simulator.seeds() == 0 {
-        return Assessment {
-            rating: Rating::Unmeasured,
-            warning: Some("it was not measured".to_owned()),
-            ..Assessment::new(advice, &Effect::default())
-        };
+        return Assessment::unmeasured(advice);
     }
     let measured = |advice: &Advice| {
         measure(document, advice, simulator).unwrap_or_else(|issues| {

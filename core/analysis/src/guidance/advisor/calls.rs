@@ -8,7 +8,7 @@ use netsplit_machines::resilience::{Growth, Jitter};
 use serde_json::{Value, json};
 
 use super::system::{Call, System, path, readable, silence, trouble};
-use super::{Change, Finding};
+use super::{Change, Finding, words};
 
 /// A finding on a call; the fix has paths below it.
 fn finding(
@@ -157,6 +157,17 @@ pub(super) fn retry_twice(system: &System<'_>) -> Vec<Finding> {
             found
         })
     })
+}
+
+/// False if a static response could report a write that never happened, or make up a payment or a stock level.
+pub(super) fn allows_fallback(system: &System<'_>, call: &Call<'_>) -> bool {
+    let callee = system.node(call.to);
+    let changes_data = |own: Call<'_>| system.writes(&own) || system.traits(own.to).calls_later;
+    !system.downstream(call).any(changes_data)
+        && !system.traits(call.to).grants_locks
+        && [&callee.name, &callee.label]
+            .iter()
+            .all(|name| words::precious(name).is_none())
 }
 
 /// The change that makes a node recognise a repeated write, if it can.

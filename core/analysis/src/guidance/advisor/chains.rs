@@ -6,10 +6,11 @@ use netsplit_model::node_kinds;
 use netsplit_model::scenario::Step;
 use serde_json::{Value, json};
 
-use super::Finding;
+use super::calls::{allows_fallback, brief_breaker};
 use super::steps::{self, Block};
 use super::system::{DEPTH, System, path, trouble};
 use super::words;
+use super::{Change, Finding};
 
 /// Services that are called one after the other, from which on somebody should ask if their answers are needed.
 const MANY: usize = 3;
@@ -297,13 +298,20 @@ pub(super) fn long_chain(system: &System<'_>) -> Vec<Finding> {
         if findings.iter().any(|known| known.path == call) {
             continue;
         }
+        let Change { remedy, fix } = match system.calls().find(|own| own.path("") == call) {
+            Some(own) if allows_fallback(system, &own) => Change::new(
+                format!("Use a fallback response in {before} when {after} fails"),
+                vec![(own.path("fallback"), json!("static"))],
+            ),
+            Some(own) if !own.settings.has_gates() => brief_breaker(&own),
+            _ => continue,
+        };
         findings.push(Finding {
             problem: format!(
                 "{} form a synchronous call chain: their latencies add up, and a failure in any service cascades to its callers",
                 names.join(", ")
             ),
-            remedy: format!("Use a fallback response in {before} when {after} fails"),
-            fix: vec![(format!("{call}.fallback"), json!("static"))],
+remedy, fix,
             milder: Vec::new(),
             trouble: trouble("crash", names[names.len() - 1]),
             path: call,

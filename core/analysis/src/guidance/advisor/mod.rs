@@ -10,7 +10,9 @@ mod chains;
 mod cycles;
 mod deployment;
 pub(super) mod diagnosis;
+mod evidence;
 mod nodes;
+pub(super) mod resources;
 mod sagas;
 mod steps;
 mod system;
@@ -23,6 +25,7 @@ use netsplit_model::scenario::Document;
 use serde::Serialize;
 use serde_json::Value;
 
+pub use evidence::assumptions;
 use system::System;
 
 /// A mistake, and what to do about it.
@@ -88,7 +91,7 @@ struct Finding {
 }
 
 /// Every mistake that the advisor knows, the worst first.
-const RULES: [Rule; 26] = [
+const RULES: [Rule; 27] = [
     Rule {
         name: "money-eventual",
         lab: "flash-sale",
@@ -209,6 +212,13 @@ const RULES: [Rule; 26] = [
         find: deployment::fragile_liveness,
     },
     Rule {
+        name: "deep-readiness",
+        lab: "liveness-cascade",
+        source: "Kubernetes documentation, \"Configure Liveness, Readiness and Startup Probes\"",
+        tells: &["availability"],
+        find: deployment::deep_readiness,
+    },
+    Rule {
         name: "eject-all",
         lab: "load-balancing",
         source: "Envoy documentation, \"Panic threshold\"",
@@ -273,12 +283,52 @@ const RULES: [Rule; 26] = [
     },
 ];
 
-/// Lists the problems of a scenario, the worst first.
+/// Lists the problems of a scenario, the worst first. It leaves out those that rest on [`assumptions`].
 ///
 /// # Errors
 /// Everything that is wrong with the scenario: then it cannot be judged.
 pub fn advise(document: &Document) -> Result<Vec<Advice>, Issues> {
-    Ok(apply_rules(&System::new(document)?))
+    Ok(supported(&System::new(document)?))
+}
+
+fn supported(system: &System<'_>) -> Vec<Advice> {
+    let mut advice = apply_rules(system);
+    advice.retain(|one| evidence::supports(system, one));
+    advice
+}
+
+/// Findings of one rule from which they form a group.
+const MIN_GROUP: usize = 3;
+
+/// The findings of [`advise`], each with others of its rule that it stands for. A group is led by a finding on a node that a fault hits,
+/// or else on the busiest node.
+///
+/// # Errors
+/// Everything that is wrong with the scenario.
+pub fn grouped(document: &Document) -> Result<Vec<(Advice, Vec<Advice>)>, Issues> {
+    let system = System::new(document)?;
+    let exposure = |advice: &Advice| {
+        let target = advice.trouble["target"].as_str()?.split('/').next()?;
+        let node = system.plan.shape.node(target)?;
+        let rate: f64 = system.arrivals(node).map(|(_, rate)| rate).sum();
+        Some((
+            system.hit_by_faults().any(|hit| hit == node),
+            rate.round() as u64,
+        ))
+    };
+    let mut groups = Vec::new();
+    for alike in supported(&system).chunk_by(|one, other| one.rule == other.rule) {
+        let mut alike = alike.to_vec();
+        if alike.len() < MIN_GROUP {
+            groups.extend(alike.into_iter().map(|one| (one, Vec::new())));
+        } else {
+            let first = (0..alike.len())
+                .rev()
+                .max_by_key(|index| exposure(&alike[*index]));
+            groups.push((alike.remove(first.unwrap_or(0)), alike));
+        }
+    }
+    Ok(groups)
 }
 
 fn apply_rules(system: &System<'_>) -> Vec<Advice> {

@@ -242,6 +242,20 @@ impl<'a> System<'a> {
         })
     }
 
+    /// The calls that a call causes while its caller waits, itself included.
+    pub(super) fn downstream(&self, call: &Call<'_>) -> impl Iterator<Item = Call<'_>> {
+        let (mut routes, mut next) = (vec![call.route], 0);
+        while let Some(route) = routes.get(next).copied() {
+            for below in self.below(&self.call(route)) {
+                if !routes.contains(&below.route) {
+                    routes.push(below.route);
+                }
+            }
+            next += 1;
+        }
+        routes.into_iter().map(|route| self.call(route))
+    }
+
     /// True if a handler may get writes. Some traffic is not estimated, such as that of an `else` branch or an outbox.
     fn handles_writes(&self, node: u16, handler: &str) -> bool {
         let mut flows = self.arrivals(node).map(|(flow, _)| flow).peekable();

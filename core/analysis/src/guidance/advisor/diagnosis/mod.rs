@@ -8,13 +8,15 @@ mod symptoms;
 
 use netsplit_base::params::Issues;
 use netsplit_base::summary::Holds;
+use netsplit_model::assumptions::is_unconfirmed_pass;
 use netsplit_model::scenario::Document;
 use serde_json::Value;
 
+use super::resources::Resource;
 use super::system::System;
 use super::{Advice, Change};
 use crate::guidance::assessment::{Assessment, Rating, assess};
-use crate::guidance::simulator::{Sample, Simulator};
+use crate::guidance::simulator::{Run, Sample, Simulator};
 use check::Check;
 use search::Search;
 
@@ -78,6 +80,15 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
             continue;
         };
         let mut failure = check.failure(&baseline, seed);
+        let objectives = &baseline.runs[seed as usize - 1].objectives;
+        if check
+            .objective
+            .is_some_and(|index| is_unconfirmed_pass(&objectives[index]))
+        {
+            failure.no_cure = Some("Supply the assumed values to decide this SLO".to_owned());
+            failures.push(failure);
+            continue;
+        }
         if failure.holds == Holds::No || check.objective.is_some() {
             failure.causes = causes::causes(&system, &check, &baseline, seed, simulator);
         }
@@ -109,4 +120,49 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
         failures.push(failure);
     }
     Ok(failures)
+}
+
+/// The harm that a stress test found.
+pub(in crate::guidance) struct Incident<'a> {
+    pub(in crate::guidance) title: &'a str,
+    /// The SLOs that it breaks.
+    pub(in crate::guidance) broken: &'a [String],
+    pub(in crate::guidance) bottleneck: Option<Resource>,
+    /// The distance of a run from doing no harm.
+    pub(in crate::guidance) gap: &'a dyn Fn(&Run) -> f64,
+}
+
+/// The best change for the incident in a sample, and whether it ends the harm on every seed.
+pub(in crate::guidance) fn remedy(
+    sample: &Sample,
+    incident: &Incident<'_>,
+    simulator: &Simulator<'_>,
+) -> Option<(Assessment, bool)> {
+    let seed = sample.runs.first()?.seed;
+    let mut checks = Check::not_passed(sample).into_iter();
+    let check = checks
+        .find(|own| incident.broken.contains(&own.name))
+        .unwrap_or_else(Check::unstated);
+    let mut failure = check.failure(sample, seed);
+    if check.objective.is_none() {
+        (failure.rule, failure.path, failure.problem) =
+            ("harm", String::new(), incident.title.to_owned());
+    }
+    let found = Search::new(&check, sample, &failure, simulator)
+        .for_incident(incident)
+        .run(&[]);
+    let steps = found.steps?;
+    let mut fix = assess(
+        &sample.document,
+        &failure.advice(steps.change, steps.lab),
+        simulator,
+    );
+    // The rating sees only totals, in which a rare endpoint or a backlog may weigh less than the cost of the fix.
+    if fix.rating == Rating::Harmful {
+        if !found.passes {
+            return None;
+        }
+        fix.rating = Rating::TradeOff;
+    }
+    Some((fix, found.passes))
 }

@@ -1,8 +1,9 @@
 //! Stress tests of small designs whose weaknesses follow from their construction.
 
+use netsplit_core::guidance::{Finding, Job, Simulator, StressReport, Weakness, stress_test};
+use netsplit_core::scenario::Document;
+use netsplit_core::summary::Holds;
 use serde_json::{Value, json};
-
-use super::*;
 
 /// 50 requests/s through three replicas of `web`, to one `db` that serves 200/s and to an optional `ads`.
 fn shop() -> Value {
@@ -21,11 +22,14 @@ fn shop() -> Value {
     })
 }
 
-fn with<T>(scenario: Value, check: impl FnOnce(StressReport, &Simulator<'_>) -> T) -> T {
+pub(super) fn with<T>(scenario: Value, check: impl FnOnce(StressReport, &Simulator<'_>) -> T) -> T {
     let run = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
-    let simulator = Simulator::new(1, 1e6, &run);
-    let document = Document::from_value(scenario).unwrap();
-    check(stress_test(&document, &simulator).unwrap(), &simulator)
+    let simulator = Simulator::new(1, 3e5, &run);
+    let document = Document::from_value(scenario).expect("it is a scenario");
+    check(
+        stress_test(&document, &simulator).expect("it runs"),
+        &simulator,
+    )
 }
 
 fn targets(report: &StressReport, weakness: Weakness) -> Vec<&Finding> {
@@ -56,21 +60,57 @@ fn only_a_required_single_instance_is_a_single_point_of_failure() {
 
 #[test]
 fn the_bottleneck_is_found_just_above_its_capacity() {
-    let mut scenario = shop();
-    scenario["provenance"] = json!({ "nodes.db.concurrency": "assumed" });
-    with(scenario, |report, _| {
+    with(shop(), |report, _| {
         // Four times the load is the capacity, and three bisections of 4 to 8 end at 4.5.
         let found = targets(&report, Weakness::Bottleneck)[0];
         assert_eq!(
             (&*found.target, &*found.title),
             ("db", "The load is 4.5 times higher")
         );
+    });
+}
+
+#[test]
+fn assumed_capacity_and_unreached_nodes_are_not_tested() {
+    let mut scenario = shop();
+    scenario["provenance"] = json!({ "nodes.db.concurrency": "assumed" });
+    scenario["nodes"]["idle"] = json!({ "kind": "service" });
+    with(scenario, |report, _| {
+        assert!(targets(&report, Weakness::Bottleneck).is_empty());
+        let untested = report.not_tested_by_reason().concat();
+        for part in [
+            "`nodes.db.concurrency` was assumed",
+            "idle crashes; idle is 10 times slower. No simulated request",
+        ] {
+            assert!(untested.contains(part), "{untested}");
+        }
+        let harmless = report.survived.concat();
         assert!(
-            found
-                .evidence
-                .iter()
-                .any(|sentence| sentence.contains("was assumed"))
+            !harmless.contains("idle") && !harmless.contains("load"),
+            "{harmless}"
         );
+    });
+}
+
+#[test]
+fn a_write_gets_no_fallback_hedge_or_blind_retry() {
+    let mut scenario = shop();
+    (scenario["duration"], scenario["calls"]) = (json!("4s"), json!({}));
+    scenario["requests"] = json!({ "order": { "does": "write" } });
+    with(scenario, |report, simulator| {
+        let findings = report.findings.iter().filter(|own| own.target == "db");
+        let fixes = findings.filter_map(|own| own.fix(simulator));
+        let changes: Vec<_> = fixes.flat_map(|(fix, _)| fix.advice.fix).collect();
+        assert!(changes.iter().any(|(path, _)| path.ends_with(".attempts")));
+        for (path, _) in &changes {
+            assert!(
+                !path.contains("fallback") && !path.contains("hedge"),
+                "{path}"
+            );
+            if let Some(retry) = path.strip_suffix(".attempts") {
+                assert!(changes.contains(&(format!("{retry}.idempotent_only"), json!(true))));
+            }
+        }
     });
 }
 
@@ -113,7 +153,7 @@ fn a_cpu_limit_is_a_bottleneck_although_threads_are_free() {
         let found = targets(&report, Weakness::Bottleneck)[0];
         assert_eq!(found.target, "db");
         assert!(
-            found.evidence.concat().contains("CPU utilisation"),
+            found.evidence.concat().contains("the CPU of db"),
             "{found:?}"
         );
     });
@@ -139,13 +179,14 @@ fn a_fix_passes_only_if_every_broken_slo_does() {
                 continue;
             };
             let fixed = fix.advice.mend(&finding.document).unwrap();
-            let run = crate::experiment::run(&fixed, 1).unwrap().summary;
+            let run = netsplit_core::experiment::run(&fixed, 1).unwrap().summary;
             let open = run.objectives.iter().filter(|own| own.holds != Holds::Yes);
             let open: Vec<_> = open
                 .filter(|own| finding.broken.contains(&own.want))
                 .collect();
-            assert_eq!(passes, open.is_empty(), "{finding:?}");
             let warning = fix.warning.unwrap_or_default();
+            let is_harmless = open.is_empty() && !warning.contains("some harm remains");
+            assert_eq!(passes, is_harmless, "{finding:?}");
             assert!(
                 open.iter().all(|own| warning.contains(&own.want)),
                 "{warning}"
