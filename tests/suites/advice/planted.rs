@@ -167,7 +167,7 @@ fn few_workers(design: &mut Design) -> Planted {
         .steps()
         .push(json!({ "publish": "jobs", "to": "bus" }));
     design.scenario["nodes"]["bus"] = json!({
-        "kind": "broker", "replicated": { "lag": "200ms", "timeout": "200ms" },
+        "kind": "broker", "replicated": { "heartbeat": "50ms", "lag": "200ms", "timeout": "200ms" },
         "topics": { "jobs": { "to": ["victim"], "delivery": "queue", "parallel": 64, "deliveries": 20, "pause": "10ms" } },
     });
     let route = design.route();

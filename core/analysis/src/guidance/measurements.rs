@@ -61,7 +61,8 @@ pub(super) type Utilisation = [f64; 3];
 pub(super) fn thirds(plan: &Plan) -> [Range<Instant>; 3] {
     const MILLISECOND: u64 = 1_000_000;
     let (from, to) = plan.window;
-    let at = |third| Instant((from.0 + to.since(from).0 * third / 3).next_multiple_of(MILLISECOND));
+    let at =
+        |third: u64| Instant((from.0 + to.since(from).0 * third / 3).next_multiple_of(MILLISECOND));
     [from..at(1), at(1)..at(2), at(2)..to]
 }
 

@@ -6,7 +6,7 @@ use super::system::{Call, System, path};
 use crate::guidance::simulator::{Run, Sample};
 
 /// Utilisation from which a resource can be the bottleneck.
-const BUSY: f64 = 0.7;
+const BUSY: f64 = 0.5;
 
 /// Resources within this ratio of the busiest are equally busy.
 const TIE: f64 = 0.85;
@@ -68,9 +68,22 @@ impl Resource {
 
     pub(super) fn assumed(self, system: &System<'_>) -> Option<String> {
         let target = self.target(system);
+        let document = system.document;
+        let assumed_work = || {
+            let values = document.assumed_values(&path("nodes", target, "handlers"));
+            values
+                .into_iter()
+                .map(|(path, _)| path)
+                .find(|path| path.rsplit('.').next() == Some("work"))
+        };
         let path = match self {
-            Self::Threads(_) => path("nodes", target, "concurrency"),
-            Self::Cpu(_) => path("nodes", target, "handlers"),
+            Self::Threads(_) => {
+                assumed_work().unwrap_or_else(|| path("nodes", target, "concurrency"))
+            }
+            Self::Cpu(_) if !document.is_assumed(&path("nodes", target, "cpu.limit")) => {
+                assumed_work()?
+            }
+            Self::Cpu(_) => assumed_work().unwrap_or_else(|| path("nodes", target, "cpu.cores")),
             Self::Connections(_) => path("calls", target, "connections.size"),
             Self::Bulkhead(_) => path("calls", target, "bulkhead.permits"),
             Self::Deliveries(route) => {
@@ -79,13 +92,7 @@ impl Resource {
                 path("nodes", &system.node(call.from).name, &field)
             }
         };
-        let prefix = format!("{path}.");
-        let marks = system.scenario.provenance.keys();
-        let mut parts = marks
-            .filter(|mark| mark.starts_with(&prefix))
-            .chain([&path]);
-        let is_assumed = parts.any(|part| system.document.is_assumed(part));
-        is_assumed.then_some(path)
+        document.is_assumed(&path).then_some(path)
     }
 }
 

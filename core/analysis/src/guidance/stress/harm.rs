@@ -14,6 +14,9 @@ use crate::guidance::simulator::Run;
 const MIN_LOST: f64 = 0.01;
 const MIN_FAILED: f64 = 3.0;
 
+/// The ratio of all publish calls that must be missing. Clients do not see an asynchronous one fail.
+const MIN_UNPUBLISHED: f64 = 0.05;
+
 /// The factor by which an endpoint must slow down.
 const MIN_SLOWDOWN: f64 = 2.0;
 
@@ -114,6 +117,15 @@ impl Harm {
                     .push(format!("{}: {new} (baseline: {old}).", metric.name));
             }
         }
+        if comparison != Comparison::Load && harm.lost == 0.0 {
+            let [old, new] = [before, after].map(|run| published(plan, run));
+            if old - new >= MIN_FAILED.max(MIN_UNPUBLISHED * old) {
+                harm.size += 0.1;
+                harm.evidence.push(format!(
+                    "Brokers accept only {new} publish calls (baseline: {old})."
+                ));
+            }
+        }
         harm
     }
 
@@ -160,6 +172,17 @@ impl Harm {
             self.evidence.push(format!("It also harms {more}."));
         }
     }
+}
+
+/// The successful calls from handlers to brokers.
+fn published(plan: &Plan, run: &Run) -> f64 {
+    let traits = |node: u16| &plan.shape.traits[usize::from(node)];
+    let routes = plan.shape.routes.iter().zip(&run.routes);
+    let routes =
+        routes.filter(|(route, _)| traits(route.from).takes_events && traits(route.to).calls_later);
+    routes
+        .filter_map(|(_, totals)| totals.outcomes.first())
+        .sum::<u64>() as f64
 }
 
 /// The size and description of a harmful slowdown, at the highest quantile that the requests can estimate.
