@@ -136,7 +136,8 @@ fn print_text<'a>(
     }
     print_section("Not tested", &report.not_tested_by_reason(), None)?;
     print_section("No harm", &report.survived, None)?;
-    print_section("Notes", &notes, None)
+    print_section("Notes", &notes, None)?;
+    Ok(())
 }
 
 /// Empty if there are no lines. Only the link is not escaped.

@@ -39,7 +39,7 @@ impl Design {
             "v": 1, "duration": "19s", "cool_down": "3s",
             "nodes": { "users": { "kind": "client" } },
             "requests": { "browse": { "does": "read", "share": 98 }, "pay": { "does": "read", "share": 2 } },
-            "workload": { "users": { "loop": "open", "to": "s0", "rate": format!("{RATE}/s") } },
+            "workload": { "users": { "loop": "open", "to": "s0", "rate": format!("{RATE}/s"), "mix": { "requests": ["browse", "pay"] } } },
             "objectives": [{ "want": "availability >= 99%" }, { "want": "p99 <= 800ms" }],
         });
         let mut design = Self {

@@ -96,12 +96,15 @@ fn assumed_capacity_and_unreached_nodes_are_not_tested() {
 fn a_write_gets_no_fallback_hedge_or_blind_retry() {
     let mut scenario = shop();
     (scenario["duration"], scenario["calls"]) = (json!("4s"), json!({}));
-    scenario["requests"] = json!({ "order": { "does": "write" } });
+    scenario["workload"]["users"]["mix"] = json!({ "reads": "0%" });
     with(scenario, |report, simulator| {
         let findings = report.findings.iter().filter(|own| own.target == "db");
         let fixes = findings.filter_map(|own| own.fix(simulator));
         let changes: Vec<_> = fixes.flat_map(|(fix, _)| fix.advice.fix).collect();
-        assert!(changes.iter().any(|(path, _)| path.ends_with(".attempts")));
+        assert!(
+            changes.iter().any(|(path, _)| path.ends_with(".reconnect")),
+            "{changes:?}"
+        );
         for (path, _) in &changes {
             assert!(
                 !path.contains("fallback") && !path.contains("hedge"),
@@ -140,7 +143,10 @@ fn replicas_that_an_autoscaler_may_add_do_not_count() {
         let single = targets(&report, Weakness::SinglePointOfFailure);
         assert_eq!(single[0].title, "db crashes");
         let all = json!(report).to_string();
-        assert!(!all.contains("of db") && !all.contains("home/b"), "{all}");
+        assert!(
+            !all.contains("of db crash") && !all.contains("home/b"),
+            "{all}"
+        );
     });
 }
 

@@ -97,6 +97,28 @@ pub(super) fn for_failures(
     cures
 }
 
+/// Avoids a crashed replica where a refused write cannot be retried safely.
+pub(super) fn reconnection(system: &System<'_>, failed: &FailedAttempts) -> Option<Cure> {
+    let call = &system.call(failed.route);
+    let applies = failed.outcome == Some(Outcome::Refused)
+        && may_duplicate(system, call)
+        && system.handlers(call.to).is_some()
+        && system.initial_replicas(call.to) > 1
+        && system.policies(call)["reconnect"].is_null();
+    let remedy = format!(
+        "Make {} skip replicas whose connection is broken, as a gRPC channel does",
+        call.name
+    );
+    applies.then(|| {
+        cure(
+            call,
+            "failure-detection",
+            remedy,
+            &[("reconnect", json!({}))],
+        )
+    })
+}
+
 /// Higher values for the limit of a call policy.
 pub(super) fn larger(
     system: &System<'_>,

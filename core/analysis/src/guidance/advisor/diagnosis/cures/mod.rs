@@ -6,7 +6,7 @@ mod nodes;
 use serde_json::Value;
 
 use super::check::Check;
-use super::symptoms::Symptoms;
+use super::symptoms::{FailedAttempts, Symptoms};
 use crate::guidance::advisor::resources::Resource;
 use crate::guidance::advisor::system::System;
 use crate::guidance::advisor::{Advice, Change, apply_rules};
@@ -92,10 +92,6 @@ pub(super) fn candidates(
     let symptoms = Symptoms::of(system, run);
     let failed = || symptoms.failed.iter().take(MAX_SYMPTOMS);
     let advice = apply_rules(system);
-    let as_cure = |one: &Advice| {
-        let remedy = format!("{} ({})", one.remedy, one.path);
-        Cure::new(one.lab, remedy, one.fix.clone())
-    };
     // Health checks follow retries, which also save the requests that fail before a check does.
     let rules = || advice.iter().filter(|one| one.rule != "no-health-check");
     let is_early = |one: &&Advice| {
@@ -129,7 +125,7 @@ pub(super) fn candidates(
             .filter(is_overloaded)
             .flat_map(|node| nodes::capacity(system, node)),
     );
-    all.extend(failed().flat_map(|one| calls::for_failures(system, run, one)));
+    all.extend(failed().flat_map(|one| for_failed(system, run, one, is_injected)));
     let suspects = || {
         slowest
             .into_iter()
@@ -154,6 +150,24 @@ pub(super) fn candidates(
         all.extend(late.chain(shedding).chain(fallbacks));
     }
     distinct(all)
+}
+
+/// A stress test judges writes separately, so retries of reads alone cannot end its harm.
+fn for_failed(
+    system: &System<'_>,
+    run: &Run,
+    failed: &FailedAttempts,
+    is_injected: bool,
+) -> Vec<Cure> {
+    let mut cures = calls::for_failures(system, run, failed);
+    let place = if is_injected { 0 } else { cures.len() };
+    cures.splice(place..place, calls::reconnection(system, failed));
+    cures
+}
+
+fn as_cure(advice: &Advice) -> Cure {
+    let remedy = format!("{} ({})", advice.remedy, advice.path);
+    Cure::new(advice.lab, remedy, advice.fix.clone())
 }
 
 fn distinct(all: Vec<Cure>) -> Vec<Cure> {
