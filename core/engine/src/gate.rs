@@ -7,8 +7,8 @@
 //!                +- refused: the attempt has failed, and nothing was sent
 //! ```
 //!
-//! Each calling process has gates of its own for each route. A gate holds one policy, and reaches only what [`Caller`] offers. One
-//! that holds connections decides which process of the callee an attempt goes to: the one that its connection leads to.
+//! Each calling process has its own gates for each route. A gate implements one policy and can use only [`Caller`]. A connection pool also
+//! binds an attempt to the callee instance at the other end of its connection.
 
 use std::any::Any;
 use std::fmt::Debug;
@@ -21,7 +21,7 @@ use netsplit_base::time::{Instant, Span};
 use crate::packet::CallId;
 use crate::vocabulary::{BreakerState, Cause, EndpointChange, Feedback, Outcome};
 
-/// The most gates that a call may have.
+/// The maximum number of gates on a call.
 pub const GATES: usize = 4;
 
 /// Index of the bulkhead among the gates of a call.
@@ -31,14 +31,16 @@ pub const BULKHEAD: usize = 1;
 /// Index of the circuit breaker among the gates of a call.
 pub(crate) const BREAKER: usize = 2;
 
-/// The gates of a call, in the order in which an attempt meets them: `None` where it has no such policy.
+/// The gates of a call, in the order in which an attempt passes them; `None` for a policy that is not set.
 pub type Gates = [Option<Arc<dyn GateSettings>>; GATES];
 
-/// Receipt of an attempt that passed a gate, handed back when the attempt ends. The gate chooses the number.
+/// A permit for an attempt that passed a gate, returned when the attempt ends. The gate chooses the number.
+#[doc(alias = "Permit")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Ticket(pub u32);
 
-/// Notes of a gate on the attempts that passed it, by their tickets.
+/// A slab of per-attempt data that a gate keeps, indexed by [`Ticket`].
+#[doc(alias = "Slab")]
 #[derive(Clone, Debug)]
 pub struct Notes<T> {
     notes: Vec<T>,
@@ -56,7 +58,7 @@ impl<T> Default for Notes<T> {
 }
 
 impl<T: Copy> Notes<T> {
-    /// Keeps a note. Returns the ticket for it.
+    /// Stores a value and returns its ticket.
     pub fn keep(&mut self, note: T) -> Ticket {
         if let Some(free) = self.free.pop() {
             self.notes[free as usize] = note;
@@ -66,37 +68,37 @@ impl<T: Copy> Notes<T> {
         Ticket(self.notes.len() as u32 - 1)
     }
 
-    /// The note for a ticket that is out.
+    /// The value of an outstanding ticket.
     pub fn of(&self, ticket: Ticket) -> T {
         self.notes[ticket.0 as usize]
     }
 
-    /// The note for a ticket that is handed back.
+    /// Returns the value of a ticket and frees the ticket for reuse.
     pub fn take(&mut self, ticket: Ticket) -> T {
         self.free.push(ticket.0);
         self.notes[ticket.0 as usize]
     }
 }
 
-/// Answer of a gate to an attempt that asks to pass.
+/// A gate's decision on an attempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Admission {
-    /// It may.
+    /// The attempt is admitted.
     Passes(Ticket),
-    /// It may after this time.
+    /// The attempt is admitted after this delay.
     PassesAfter(Span, Ticket),
-    /// Not yet: it waits until [`Gate::next`] names its call, for this long at most.
+    /// The attempt queues until [`Gate::next`] returns its call, for at most this time.
     Waits(Span),
-    /// It may not, and ends with this outcome.
+    /// The attempt is rejected with this outcome.
     Refused(Outcome),
 }
 
 /// A connection to a process of a callee.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Connection {
-    /// Its name: that of the call that opens it.
+    /// The call that opened the connection, which serves as its id.
     pub call: CallId,
-    /// The process, counted among those of the callee.
+    /// Index of the instance within the callee.
     pub callee: u32,
 }
 
@@ -112,37 +114,37 @@ pub enum Assignment {
     Unavailable,
 }
 
-/// A policy that attempts must pass, of one calling process on one route.
+/// Admission control for the attempts of one calling process on one route, such as a circuit breaker or a bulkhead.
 pub trait Gate {
-    /// Takes the settings that hold now.
+    /// Applies new settings during a run.
     fn configure(&mut self, settings: &dyn GateSettings);
 
-    /// An attempt of a call asks to pass.
+    /// Decides whether to admit an attempt.
     fn admit(&mut self, call: CallId, run: &mut dyn Caller) -> Admission;
 
-    /// An attempt that passed has ended.
+    /// Handles the outcome of an admitted attempt.
     fn ended(&mut self, ticket: Ticket, outcome: Outcome, run: &mut dyn Caller);
 
-    /// The call that waits and may pass now, if there is one.
+    /// Takes the next queued call that can now be admitted.
     fn next(&mut self) -> Option<(CallId, Ticket)> {
         None
     }
 
-    /// A call stops waiting. Returns its outcome, or `None` if it did not wait.
+    /// Removes a call from the queue. Returns its outcome, or `None` if it was not queued.
     fn give_up(&mut self, _: CallId) -> Option<Outcome> {
         None
     }
 
-    /// The process is gone, and the gate with it.
+    /// Handles a crash of the calling process.
     fn crash(&mut self, _: &mut dyn Caller) {}
 
-    /// The process begins, and may open connections.
+    /// Handles the start of the calling process. The gate may open connections.
     fn start(&mut self, _: &mut dyn Caller) {}
 
-    /// The run begins, and the process has been up for long.
+    /// Warms up the gate of a process that is already running when the run starts.
     fn resume(&mut self, _: &mut dyn Caller) {}
 
-    /// True if the process has all that this gate needs before it can serve.
+    /// True if the gate has the resources, such as connections, that the process needs to finish starting.
     fn is_complete(&self) -> bool {
         true
     }
@@ -162,10 +164,10 @@ pub trait Gate {
         true
     }
 
-    /// A connection that [`Caller::connect`] began is open, or it was refused.
+    /// Handles the result of [`Caller::connect`]: the connection is open or was refused.
     fn connected(&mut self, _: Connection, _open: bool, _: &mut dyn Caller) {}
 
-    /// True if the attempt that asks can use the connection of a ticket that its request has kept.
+    /// True if the current attempt can use the connection of a ticket that its request still holds.
     fn can_reuse(&self, _: Ticket, _: &mut dyn Caller) -> bool {
         false
     }
@@ -179,25 +181,25 @@ pub trait Gate {
         Vec::new()
     }
 
-    /// It is time to look after what the gate holds, by the number given to [`Caller::wake_after`].
+    /// Handles a timer that was set with [`Caller::wake_after`].
     fn woken(&mut self, _number: u32, _: &mut dyn Caller) {}
 }
 
-/// Services that a gate may ask of the process that makes the calls.
+/// The services that the calling process offers a [`Gate`].
 pub trait Caller {
     /// The clock of the caller's host.
     fn local_now(&self) -> Instant;
 
-    /// Time that the attempt may still wait, by the deadline of its call.
+    /// Time left until the deadline of the current call.
     fn time_left(&self) -> Span;
 
-    /// A draw for the attempt that asks.
+    /// A random draw for the current attempt.
     fn draw(&self) -> Draw;
 
-    /// Records that an attempt asked a breaker, and whether it passed. Returns the number of the record.
+    /// Records whether a circuit breaker admitted an attempt. Returns the index of the record.
     fn asked(&mut self, passed: bool) -> u32;
 
-    /// Records what the end of an attempt that passed a breaker shows.
+    /// Adds an admitted attempt's result to the record that [`Self::asked`] made.
     fn told(&mut self, number: u32, shows: Feedback);
 
     /// Begins to open a connection; [`Gate::connected`] follows, unless the process crashes before.
@@ -209,7 +211,7 @@ pub trait Caller {
     /// Closes a connection.
     fn disconnect(&mut self, connection: Connection);
 
-    /// Lets [`Gate::woken`] follow after so much time, unless the process crashes before. The number tells the gate what it was for.
+    /// Schedules [`Gate::woken`] with `number` after `span`. A crash cancels the timer.
     fn wake_after(&mut self, span: Span, number: u32);
 
     /// Records a change of a breaker's state at that time of the caller's clock.
@@ -225,7 +227,7 @@ pub trait Caller {
         Vec::new()
     }
 
-    /// Picks the instance for the attempt that asks, if any is listed. It is one of `broken` only if there is no other.
+    /// Picks a listed instance for the current attempt. It is one of `broken` only if there is no other.
     fn choose(&mut self, _broken: &[u32]) -> Option<u32> {
         Some(0)
     }
@@ -236,18 +238,18 @@ pub trait Caller {
         Assignment::Instance(0)
     }
 
-    /// The client and the user behind the attempt that asks, unless that user sends only one request.
+    /// The client and the user behind the current attempt, unless that user sends only one request.
     #[doc(hidden)]
     fn returning_user(&self) -> Option<(u16, u32)> {
         None
     }
 
-    /// True if the attempt that asks is a retry or a hedged attempt.
+    /// True if the current attempt is a retry or a hedge.
     fn is_repeat(&self) -> bool {
         false
     }
 
-    /// As [`Self::connect`], to one instance. Returns the name of the connection.
+    /// As [`Self::connect`], to one instance. Returns the connection's id.
     fn connect_to(&mut self, _instance: u32) -> CallId {
         self.connect();
         CallId::default()
@@ -263,7 +265,7 @@ pub trait Caller {
         None
     }
 
-    /// False if a follower may serve the attempt that asks.
+    /// False if a follower may serve the current attempt.
     fn needs_primary(&self) -> bool {
         true
     }
@@ -277,12 +279,12 @@ pub trait Caller {
     fn endpoint_changed(&mut self, _instance: u32, _: EndpointChange) {}
 }
 
-/// The live values of a gate.
+/// The settings of a [`Gate`], which also create it. They may be replaced during a run.
 pub trait GateSettings: Any + Debug + Send + Sync {
-    /// A new gate, at that time of the caller's clock.
+    /// Creates a gate. `local` is the time on the caller's clock.
     fn gate(&self, local: Instant) -> Box<dyn Gate>;
 
-    /// True if the gate holds connections, and so acts before any attempt does.
+    /// True if the gate pools connections, so it must start before the first attempt.
     fn holds_connections(&self) -> bool {
         false
     }
@@ -292,6 +294,6 @@ pub trait GateSettings: Any + Debug + Send + Sync {
         false
     }
 
-    /// The settings as any value, to be downcast to their type.
+    /// The settings as [`Any`], for downcasting.
     fn as_any(&self) -> &dyn Any;
 }

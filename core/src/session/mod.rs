@@ -53,10 +53,10 @@ use prefetch::Prefetcher;
 #[doc(hidden)]
 pub use crate::deprecated::session::*;
 
-/// Reply to the page: an answer, and bulk data that travels beside it.
+/// A response to the page, with bulk data that is transferred separately.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Reply {
-    /// The answer.
+    /// The response.
     pub answer: Response,
     /// Values of the charts, for [`netsplit_base::summary::Summary::attach`]; empty for most answers.
     pub bulk: Vec<f64>,
@@ -81,7 +81,7 @@ pub struct Counters {
     pub prefetched: u32,
 }
 
-/// Makes the response to a question from the explanation of a run.
+/// Builds a response from a run's number and its explanation.
 type Answering = fn(u32, Explanation) -> Response;
 
 fn latency_only(run: u32, explanation: Explanation) -> Response {
@@ -94,7 +94,18 @@ fn explained(run: u32, explanation: Explanation) -> Response {
     Response::Explained { run, explanation }
 }
 
-/// The worker's side: takes questions at any time, works in slices, answers.
+/// The worker's side of the protocol: it accepts requests at any time, and simulates in slices.
+///
+/// A run is a pure function, so the session can reuse results and compute them in advance:
+///
+/// | technique | behaviour |
+/// |---|---|
+/// | result cache | Keeps the summary and the picture at the cursor of recent runs. |
+/// | prefetching | While idle, runs the changes that a [`Hint`] predicts. |
+/// | early frame | On a cache miss, sends an [`EarlyFrame`] once the simulation has passed the cursor, unless the run is nearly over. |
+/// | recordings | Keeps the last few. After a cache hit, simulates a missing recording when the slider rests or a request needs it. |
+///
+/// An early frame shows the same state as the complete run, but a figure may sample different messages to draw.
 #[derive(Default)]
 pub struct Session {
     /// The run in progress.
@@ -103,7 +114,7 @@ pub struct Session {
     ahead: Option<Job>,
     /// The last run, if its result came from the cache and its recording is missing.
     restoring: Option<Restoring>,
-    /// The run that is made again for a question, with its number and the form of the answer.
+    /// The rerun that traces requests for an explanation, with its run number and the function that builds the response.
     inquiry: Option<(u32, Box<Inquiry>, Answering)>,
     prefetcher: Prefetcher,
     cache: Cache,
@@ -229,7 +240,7 @@ impl Session {
         }
     }
 
-    /// Answers a question about scenarios, and begins the run that will follow unless another is in progress.
+    /// Handles a request that needs no run, and starts the run that will follow unless another is in progress.
     fn read(&mut self, reading: &Reading) {
         let answer = reading.answer(&self.documents);
         if let (Reading::Amend { scenario, seed, .. }, Response::Amended(amended)) =
@@ -301,7 +312,7 @@ impl Session {
         }
     }
 
-    /// Begins to make a run again that is still kept.
+    /// Starts to rerun a kept run, to trace the selected requests.
     fn inquire(&mut self, run: u32, wanted: WantedRequests, answering: Answering) {
         self.inquiry = self.past.get(run).map(|past| {
             let inquiry = Inquiry::new(&past.plan, &past.recording, past.key.seed, wanted);
@@ -413,7 +424,7 @@ impl Session {
         self.running.as_ref().map(|running| running.run)
     }
 
-    /// Ends the run in progress where it is. The caller has a clock, and decides when a run has taken too long.
+    /// Truncates the run in progress. The session has no clock, so the caller enforces the time limit.
     pub fn cut_short(&mut self) {
         if let Some(running) = &mut self.running {
             running.job.cut_short();

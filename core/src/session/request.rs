@@ -21,86 +21,86 @@ use super::{Amended, Documents, Intention, WantedLink};
 pub enum Request {
     /// Run a scenario. A newer run replaces one that is not done.
     Run {
-        /// Number of the run, growing.
+        /// Number of the run, which increases with each request.
         run: u32,
         /// The scenario as JSON text.
         scenario: String,
         /// The seed.
         seed: u32,
-        /// The cursor, in seconds: the answer has the frame there.
+        /// The cursor, in seconds. The response includes the frame at that time.
         at: f64,
     },
     /// Frames of a run at these moments, in seconds.
     Frames {
-        /// Number of the run that is meant.
+        /// Number of the run.
         run: u32,
         /// The moments, in seconds.
         at: Vec<f64>,
     },
-    /// The next or the previous moment at which something happens.
+    /// Steps to the next or previous event.
     Step {
-        /// Number of the run that is meant.
+        /// Number of the run.
         run: u32,
         /// Moment to step from, in seconds.
         at: f64,
         /// True for the next moment, false for the previous one.
         forward: bool,
     },
-    /// Log around a moment, as sentences.
+    /// The log lines around a time.
     Log {
-        /// Number of the run that is meant.
+        /// Number of the run.
         run: u32,
         /// The moment, in seconds.
         at: f64,
-        /// Lines before and after it, at most.
+        /// The maximum number of lines before and after that time.
         lines: u32,
-        /// Selection of lines.
+        /// The log filter.
         sought: Sought,
     },
     /// State of the processes of a node at a moment, as tables.
     Inspect {
-        /// Number of the run that is meant.
+        /// Number of the run.
         run: u32,
         /// The moment, in seconds.
         at: f64,
         /// Index of the node in the topology.
         node: u32,
     },
-    /// Operations of a stretch, as bars in lanes.
+    /// The operation timeline of a time range.
     Operations {
-        /// Number of the run that is meant.
+        /// Number of the run.
         run: u32,
         /// Selection of operations.
         wanted: WantedOperations,
     },
-    /// Messages and events of a stretch, with causes and effects.
+    /// The space-time diagram of a time range.
     SpaceTime {
-        /// Number of the run that is meant.
+        /// Number of the run.
         run: u32,
         /// Selection of messages and events.
         wanted: WantedSpaceTime,
     },
-    /// Where the time of slow requests went. The run is made again for that, unless a newer one comes between.
+    /// The latency breakdown of slow requests. It repeats the run, and a newer run cancels it.
     Why {
-        /// Number of the run that is meant.
+        /// Number of the run.
         run: u32,
-        /// The requests that are shown one by one.
+        /// The requests to show as waterfalls.
         wanted: WantedRequests,
     },
-    /// A run in a format that other tools read.
+    /// Exports a run in another tool's format.
     Write {
-        /// Number of the run that is meant.
+        /// Number of the run.
         run: u32,
         /// The format.
         format: Format,
     },
-    /// A question that takes no run.
+    /// A request that needs no run.
     Read(Reading),
     /// The same as [`Self::Why`], with the causes of failed requests and the delays of events.
     Explain {
-        /// Number of the run that is meant.
+        /// Number of the run.
         run: u32,
-        /// The requests that are shown one by one.
+        /// The requests to show as waterfalls.
         wanted: WantedRequests,
     },
     /// A mechanism figure at an instant, and the list of all figures.
@@ -133,12 +133,13 @@ impl Request {
     }
 }
 
-/// A question about scenarios. It brings their texts, so anybody can answer it.
+/// A request that needs no run. It carries the scenario texts, so any worker can handle it.
+#[doc(alias = "ScenarioRequest")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Reading {
-    /// The scenario after an intention.
+    /// Applies an edit command.
     Amend {
-        /// The intention.
+        /// The edit command.
         intention: Intention,
         /// Text of the scenario.
         scenario: String,
@@ -194,10 +195,10 @@ pub enum Response {
     Refused {
         /// Number of the run.
         run: u32,
-        /// Everything that is wrong with it.
+        /// Every validation error.
         issues: Issues,
     },
-    /// Frames, in the order of the question.
+    /// The frames, in the requested order.
     Frames {
         /// Number of the run.
         run: u32,
@@ -210,7 +211,7 @@ pub enum Response {
         run: u32,
         /// The frame.
         frame: Frame,
-        /// The event of that moment, in a sentence.
+        /// A description of the event at that time.
         says: Option<String>,
     },
     /// Lines of the log, oldest first.
@@ -231,14 +232,14 @@ pub enum Response {
         /// Their logs, versions or steps, as rows; empty if the node has no such state.
         state_tables: Vec<StateTable>,
     },
-    /// Operations of a stretch.
+    /// The operation timeline of a time range.
     Operations {
         /// Number of the run.
         run: u32,
         /// The operations.
         operations: Operations,
     },
-    /// Messages and events of a stretch.
+    /// The space-time diagram of a time range.
     SpaceTime {
         /// Number of the run.
         run: u32,
@@ -249,7 +250,7 @@ pub enum Response {
     Why {
         /// Number of the run.
         run: u32,
-        /// The answer.
+        /// The latency breakdown.
         why: Why,
     },
     /// A run in a format that other tools read.
@@ -258,16 +259,16 @@ pub enum Response {
         run: u32,
         /// The format.
         format: Format,
-        /// The text, or why there is none.
+        /// The exported text, or an error message.
         text: Result<String, String>,
     },
-    /// The result of an intention.
+    /// The result of an edit command.
     Amended(Amended),
     /// The link to the settings of a run.
     Linked {
         /// Number of the run.
         run: u32,
-        /// The link; `None` if the texts were not those of designs.
+        /// The link; `None` if a scenario text was invalid.
         stem: Option<Stem>,
     },
     /// The answer to [`Request::Explain`].

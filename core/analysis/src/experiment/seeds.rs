@@ -1,14 +1,4 @@
-//! A design on many seeds, and two designs on the same seeds.
-//!
-//! ```text
-//! seed       1     2     3    ...
-//! A        98.1  97.2  98.8           each run has its own luck
-//! B        98.9  98.1  99.5           but both designs share it
-//! B - A    +0.8  +0.9  +0.7           so their differences vary far less: common random numbers
-//! ```
-//!
-//! One run says what can happen; the mean over seeds says what a change does. A difference counts only if its interval of 95 %
-//! confidence leaves out zero. Source: Law 2015, "Simulation Modeling and Analysis", sections 9.4 and 11.2.
+//! Runs a design on many seeds, and compares two designs on the same seeds. See [`Design`] and [`compare`].
 
 use std::sync::Arc;
 
@@ -27,7 +17,7 @@ use super::backlog::{self, Backlog};
 use super::plan;
 use super::violated::bounded_metric;
 
-/// A design that is run on many seeds; of each run only its answers are kept.
+/// A planned scenario that can run on many seeds. A run returns only its metrics and check outcomes.
 #[derive(Clone, Debug)]
 pub struct Design(Arc<Plan>);
 
@@ -37,12 +27,13 @@ const COMPLETES: &str = "Run completion";
 /// Name of the inconclusive entry that marks a run in which a fault hit no instance.
 const FAULTS_HIT: &str = "Fault injection";
 
-/// The answers of one run.
+/// The results of one run: its metrics and check outcomes.
+#[doc(alias = "RunResults")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Answers {
     /// Its metrics. They have no values if the run was truncated.
     pub metrics: Vec<Metric>,
-    /// Names of its objectives and verdicts, and whether they hold.
+    /// The name and outcome of each SLO and verdict.
     pub holds: Vec<(String, Holds)>,
 }
 
@@ -50,15 +41,15 @@ impl Design {
     /// Plans a scenario.
     ///
     /// # Errors
-    /// Everything that is wrong with it.
+    /// Every validation error.
     pub fn new(document: &Document) -> Result<Self, Issues> {
         Ok(Self(Arc::new(plan(document)?)))
     }
 
-    /// Plans a scenario with some settings, each a name and a value as typed.
+    /// Plans a scenario after applying settings, each a name and a value as for `--set`.
     ///
     /// # Errors
-    /// Everything that is wrong with the scenario, or each setting that is refused.
+    /// Every invalid setting, or every validation error in the scenario.
     pub fn with(document: &Document, settings: &[(String, String)]) -> Result<Self, Issues> {
         let mut document = document.clone();
         change(&mut document, settings)?;
@@ -180,7 +171,7 @@ impl Answers {
     }
 }
 
-/// Names of the objectives and verdicts that runs of a design judge, each once.
+/// The distinct names of the SLOs and verdicts that these runs checked.
 pub fn judged(answers: &[Answers]) -> Vec<&str> {
     let all = answers.first().map_or(&[][..], |answers| &answers.holds);
     let mut names: Vec<&str> = Vec::new();
@@ -192,18 +183,18 @@ pub fn judged(answers: &[Answers]) -> Vec<&str> {
     names
 }
 
-/// Number of runs in which an objective or a verdict has an outcome.
+/// The number of runs in which the named SLO or verdict had this outcome.
 pub fn count(answers: &[Answers], name: &str, outcome: Holds) -> usize {
     let all = answers.iter().map(|answers| answers.outcome(name));
     all.filter(|found| *found == Some(outcome)).count()
 }
 
-/// A mean over runs.
+/// A sample mean with its confidence interval.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Estimate {
     /// The mean of the runs.
     pub mean: f64,
-    /// Half of the interval in which the true mean is with 95 % confidence; `None` for a single run.
+    /// The half-width of the 95 % confidence interval; `None` for a single run.
     pub margin: Option<f64>,
     /// Number of runs.
     pub runs: u32,
@@ -299,14 +290,15 @@ impl Estimate {
         interval.filter(|_| interval != self.interval(Domain::Unbounded))
     }
 
-    /// True if the interval leaves out zero: what is estimated differs from it.
+    /// True if the mean differs significantly from zero: its confidence interval excludes zero.
+    #[doc(alias = "is_significant")]
     pub fn is_clear(&self) -> bool {
         self.margin.is_some_and(|margin| self.mean.abs() > margin)
     }
 }
 
-/// The value that Student's t with so many degrees of freedom exceeds in 2.5 % of all cases (Abramowitz and Stegun 1964,
-/// 26.7.5, which is within a thousandth from three degrees on).
+/// The 97.5th percentile of Student's t distribution (Abramowitz and Stegun 1964, 26.7.5). The approximation is within a thousandth from
+/// three degrees of freedom.
 fn students_t(freedom: u32) -> f64 {
     const NORMAL: f64 = 1.959_964;
     let n = f64::from(freedom);
@@ -329,10 +321,11 @@ fn students_t(freedom: u32) -> f64 {
     }
 }
 
-/// A metric of two designs on the same seeds.
+/// A paired comparison of one metric between two designs.
+#[doc(alias = "PairedComparison")]
 #[derive(Clone, PartialEq, Debug)]
 pub struct Compared {
-    /// Name in objectives.
+    /// The metric id, as used in SLOs.
     pub id: String,
     /// Name as displayed.
     pub name: String,
@@ -344,7 +337,7 @@ pub struct Compared {
     pub a: Estimate,
     /// The second design.
     pub b: Estimate,
-    /// The second less the first, seed by seed.
+    /// The paired difference, B minus A.
     pub difference: Estimate,
 }
 
@@ -354,7 +347,7 @@ impl Compared {
         Domain::of(&self.id, self.unit)
     }
 
-    /// The difference in a word; none if chance explains it.
+    /// `better`, `worse` or `differs` for design B; empty if the difference is not significant.
     pub fn word(&self) -> &'static str {
         if !self.difference.is_clear() {
             return "";
@@ -367,7 +360,17 @@ impl Compared {
     }
 }
 
-/// Compares the metrics that both designs have, from their answers to the same seeds in the same order.
+/// Compares the metrics that two designs share. Both slices must hold the same seeds in the same order.
+///
+/// ```text
+/// seed       1     2     3    ...
+/// A        98.1  97.2  98.8           results vary by seed,
+/// B        98.9  98.1  99.5           but both designs get the same random draws,
+/// B - A    +0.8  +0.9  +0.7           so their difference varies far less
+/// ```
+///
+/// This is the method of common random numbers (Law 2015, "Simulation Modeling and Analysis", sections 9.4 and 11.2). A difference is
+/// significant only if its 95 % confidence interval excludes zero.
 ///
 /// No metric is compared if any run was truncated: the others are a biased sample.
 pub fn compare(a: &[Answers], b: &[Answers]) -> Vec<Compared> {

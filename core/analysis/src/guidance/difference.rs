@@ -1,4 +1,4 @@
-//! Effect of a change: both designs run on the same seeds, first the scenario as it is, then with a fault that brings the mistake out.
+//! Measures a fix on paired seeds: first on the scenario as written, then with a fault that exposes the mistake.
 //!
 //! [`super::effect`] decides which differences count.
 
@@ -14,7 +14,7 @@ use super::advisor::Advice;
 use super::effect::Effect;
 use crate::experiment::seeds::{Answers, Design};
 
-/// A design before and after a change, under one condition.
+/// A design before and after a fix, optionally with the same fault added to both.
 #[derive(Clone, Debug)]
 pub struct Trial {
     condition: Option<String>,
@@ -23,7 +23,7 @@ pub struct Trial {
     designs: [Design; 2],
 }
 
-/// The answers of both designs on some seeds.
+/// The results before and after a fix, one pair per seed.
 pub type Runs = Vec<(Answers, Answers)>;
 
 /// The difference that a change makes.
@@ -39,11 +39,12 @@ pub struct Difference {
     pub worse: Vec<String>,
 }
 
-/// The difference that a change makes: in the scenario as it is, and, unless it gets better there already, with trouble that the mistake
-/// makes worse. `run` runs a trial on all seeds.
+/// Measures a fix on the scenario as written. If nothing improves, measures it again with a fault that exposes the mistake. `run` runs a
+/// trial on all seeds.
 ///
 /// # Errors
 /// If the scenario has changed since the advice was given.
+#[doc(alias = "measure_fix")]
 pub fn worth(
     document: &Document,
     advice: &Advice,
@@ -61,7 +62,7 @@ pub fn worth(
     Ok([calm].into_iter().chain(troubled.map(measured)).collect())
 }
 
-/// Seeds on which a change can be measured within so many events: it takes up to four designs.
+/// The number of seeds, at most 10, on which a fix can be measured within a budget of `events`. Each seed needs up to four runs.
 pub fn affordable(plan: &Plan, events: f64) -> u32 {
     const MOST: f64 = 10.0;
     (events / 4.0 / plan.expected.events.max(1.0)).min(MOST) as u32
@@ -81,7 +82,7 @@ impl Trial {
         Self::new([document.clone(), advice.mend(document)?])
     }
 
-    /// The same with the fault that exposes the mistake, for a quarter of the measured time; `None` if there is no such fault.
+    /// This trial with the fault that exposes the mistake, for a quarter of the measurement window; `None` if there is no such fault.
     pub(super) fn troubled(&self, advice: &Advice) -> Option<Self> {
         let (from, to) = self.designs[0].plan().window;
         let lasts = to.since(from).scaled(0.25);

@@ -1,7 +1,4 @@
 //! A store's driver that runs inside another driver, which uses it as a replicated log.
-//!
-//! The store uses the process's network, disk and timers as usual. Its replies go to the outer driver instead of to callers, so the outer
-//! driver needs no knowledge of the replication protocol.
 
 use std::collections::VecDeque;
 
@@ -37,6 +34,9 @@ pub struct StoreReply {
 }
 
 /// A store inside another driver.
+///
+/// The store uses the process's network, disk and timers as usual. Its replies go to the outer driver instead of to callers, so the outer
+/// driver needs no knowledge of the replication protocol.
 pub struct EmbeddedStore {
     driver: Box<dyn Driver>,
     replies: VecDeque<StoreReply>,
@@ -62,19 +62,19 @@ impl EmbeddedStore {
         &*self.driver
     }
 
-    /// The same, to change it.
+    /// Mutable access to the store's driver.
     pub fn driver_mut(&mut self) -> &mut dyn Driver {
         &mut *self.driver
     }
 
-    /// A new id for a request of the outer driver itself, and its number.
+    /// Allocates a task id and a sequence number for a request that the outer driver makes itself.
     pub fn internal_task(&mut self) -> (TaskId, u32) {
         self.requests += 1;
         let data = KeyData::from_ffi(INTERNAL | u64::from(self.requests));
         (data.into(), self.requests)
     }
 
-    /// Lets the store act. `label` translates the key and value of a log entry for observers.
+    /// Runs `act` on the store's driver. `label` translates the key and value of a log entry for observers.
     pub fn drive(
         &mut self,
         run: &mut dyn Runtime,
@@ -179,7 +179,7 @@ impl Runtime for InnerRuntime<'_> {
         self.run.observe(what);
     }
 
-    /// The store's keys are not the user's.
+    /// Omits the key count, because the embedded store's keys are internal.
     fn report(&mut self, parts: &[(ReportName, u64)]) {
         for parts in parts.split(|(name, _)| *name == ReportName::Keys) {
             self.run.report(parts);

@@ -54,10 +54,11 @@ pub struct Cursor {
 }
 
 /// A change of leadership.
+#[doc(alias = "LeadershipChange")]
 pub enum Turn<C> {
-    /// It works here from now on, in that term, with what the log says.
+    /// This replica now serves as the leader: its term, and the committed commands to resume from.
     Serves(u64, Vec<C>),
-    /// It works here no more.
+    /// This replica is no longer the leader.
     Deposed,
 }
 
@@ -74,7 +75,7 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
         &self.replica.protocol.raft
     }
 
-    /// The process that leads, as far as this one knows, by its number from 1; 0 if it knows none.
+    /// The number of the last known leader, from 1; 0 if it is unknown.
     pub fn hint(&self) -> u32 {
         self.raft().leader().map_or(0, |leader| leader + 1)
     }
@@ -105,7 +106,7 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
         self.waiting.push_back((index, effect));
     }
 
-    /// The next effect whose records a majority has.
+    /// Takes the next effect whose log entry is committed.
     pub fn next_ready(&mut self) -> Option<W> {
         let committed = self.raft().commit_index();
         let is_ready = self
@@ -166,7 +167,7 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
     }
 }
 
-/// The state that the log comes to: none, since who leads reads the log itself.
+/// An empty state machine: the leader reads the log directly.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Nothing;
 

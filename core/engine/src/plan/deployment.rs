@@ -1,6 +1,4 @@
 //! Nodes whose replicas are created and removed during a run.
-//!
-//! The shape has a process for every replica that can exist at once. Those beyond the initial count are absent at first.
 
 use std::ops::Range;
 
@@ -10,6 +8,8 @@ use netsplit_machines::traffic::{AutoscalerSettings, RolloutSettings};
 use super::Plan;
 
 /// A node under a deployment controller.
+///
+/// The shape has a process for every replica that can exist at once. Those beyond the initial count are absent at first.
 #[derive(Clone, PartialEq, Debug, Default)]
 #[non_exhaustive]
 pub struct DeploymentPlan {

@@ -37,7 +37,7 @@ use crate::assumptions::Assumptions;
 use crate::node_kinds;
 use crate::policies;
 
-/// Observers of clients' requests, which may be a sample, and of sums.
+/// Observers that need only client requests and totals.
 const REQUESTS: &[Observer] = &[
     processes::PROCESSES,
     requests::REQUESTS,
@@ -50,7 +50,7 @@ const PRICES: &[Observer] = &[cost::COST, deployments::DEPLOYMENTS];
 /// Observers that need no more of a run than a sample of its requests.
 const OF_SAMPLES: [&[Observer]; 2] = [REQUESTS, PRICES];
 
-/// Every observer, in the order in which what they bring is shown.
+/// Every observer, in display order.
 #[doc(hidden)]
 pub const ALL: [&[Observer]; 8] = [
     REQUESTS,
@@ -68,12 +68,12 @@ pub const ALL: [&[Observer]; 8] = [
     ],
 ];
 
-/// Every observer, in the order in which what they bring is shown.
+/// Every observer, in display order.
 pub fn all() -> impl Iterator<Item = &'static Observer> + Clone {
     ALL.iter().copied().flatten()
 }
 
-/// The observers of a run: of what is kept of it they can tell.
+/// The observers that the recording's level of detail supports.
 fn of(recording: &Recording) -> impl Iterator<Item = &'static Observer> + Clone {
     let all = if recording.sampled == 0 {
         &ALL[..]
@@ -94,17 +94,17 @@ fn metrics_of(
     shown(Shown::First).chain(shown(Shown::Later))
 }
 
-/// Every metric that there is, in the order in which they are shown.
+/// Every metric definition, in display order.
 pub fn metrics() -> impl Iterator<Item = &'static MetricDefinition> {
     metrics_of(all())
 }
 
-/// Every verdict that there is, in the order in which they are shown.
+/// Every verdict definition, in display order.
 pub fn verdicts() -> impl Iterator<Item = &'static VerdictDefinition> {
     all().flat_map(|observer| observer.verdicts)
 }
 
-/// The metrics of a run, then those of each type of requests; before all others those that an objective bounds.
+/// Computes the metrics of a run. Those with an objective come first, then the other overall metrics, then those per request type.
 pub fn measure(facts: &Facts<'_>) -> Vec<Metric> {
     measure_only(facts, None)
 }

@@ -44,7 +44,7 @@ use crate::scenario::{Kind, Node};
 /// The handler names that stand for operations, not for request types, topics or endpoints.
 pub(crate) const OPERATIONS: [&str; 3] = ["read", "write", "any"];
 
-/// Observers of all kinds.
+/// The observers of all node kinds.
 pub const OBSERVERS: &[Observer] = &[
     saga::observer::SAGAS,
     cache::CACHES,

@@ -13,7 +13,7 @@ use crate::scenario::{FaultKind, Kind, Node, Rollout, Scenario, Set};
 /// The range of a service's `replicas`.
 const REPLICAS: std::ops::RangeInclusive<u32> = 1..=1000;
 
-/// The most instance names that a service reserves for terminating replicas. Each costs links to all callers and callees.
+/// The maximum number of instance names that a service reserves for terminating replicas. Each costs links to all callers and callees.
 const MAX_TERMINATING: u32 = 100;
 
 fn service<'a>(scenario: &'a Scenario, name: &str) -> Option<&'a Service> {

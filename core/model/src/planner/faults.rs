@@ -1,4 +1,4 @@
-//! Faults with their moments and targets, and the settings that `set` interventions bring.
+//! Resolves the times and targets of faults, and the settings after each `set`.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -21,7 +21,7 @@ use crate::scenario::{self, Document, Fault, FaultKind, Scenario, Scope, Set};
 /// Maximum number of processes and links that all faults together hit: each is looked at when its fault begins and ends.
 const HITS: usize = 500_000;
 
-/// The most that all `set` interventions together read anew, in bytes: each brings the settings of a whole scenario.
+/// The maximum bytes that all `set` faults may parse in total. Each one resolves the whole scenario again.
 const READ_ANEW: usize = 20_000_000;
 
 /// Weight of a combination of route and distance among these bytes.
@@ -164,7 +164,7 @@ fn disabled(index: usize, path: Path, label: String) -> PlannedFault {
     }
 }
 
-/// Each name is one, and stands once.
+/// Checks that fault names are valid and unique.
 fn check_names(scenario: &Scenario, issues: &mut Issues) {
     let mut names = BTreeSet::new();
     for (index, fault) in scenario.faults.iter().enumerate() {
@@ -254,7 +254,7 @@ fn add_settings(
 struct Base(Document);
 
 impl Base {
-    /// That part as it is at first. No `set` reaches the rest, and so none reads it again.
+    /// Copies the parts of a scenario that a `set` can change.
     fn new(scenario: &Scenario) -> Self {
         Self(Document::of(Scenario {
             faults: Vec::new(),
@@ -266,7 +266,7 @@ impl Base {
         }))
     }
 
-    /// Refuses more interventions than may read it anew.
+    /// Rejects a number of `set` faults that would exceed the parsing limit.
     fn allows(&self, sets: usize, shape: &Shape) -> Result<(), String> {
         let each = self.0.text().len() + shape.distances.len() * DISTANCE;
         if sets * each <= READ_ANEW {
@@ -346,7 +346,7 @@ fn refused(path: &str, problem: &str) -> Issue {
     }
 }
 
-/// Finds what faults hit, and reports what is not there.
+/// Resolves fault targets and reports unknown ones.
 struct Finder<'a> {
     /// End of the fault.
     until: Instant,
@@ -372,7 +372,7 @@ struct Hit {
 }
 
 impl Hit {
-    /// The most processes and links that are hit, whoever leads.
+    /// An upper bound on the affected processes and links, for any leader.
     fn most(&self, shape: &Shape) -> usize {
         if self.dynamic_target.is_some() {
             shape.processes.len() + shape.topology.links.len()
@@ -458,7 +458,7 @@ impl Finder<'_> {
         self.hit_processes(effect, servers)
     }
 
-    /// Hits processes in turn. One of them must be allowed to be missing.
+    /// Resolves the target of a rolling update, which must be able to take at least one process down.
     fn replace(&mut self, rollout: &scenario::Rollout) -> Hit {
         let hit = self.hit_servers(Effect::Crash, &rollout.target);
         let replicas = self.settings.without_monitors(self.shape, &hit.processes);
@@ -471,7 +471,7 @@ impl Finder<'_> {
         hit
     }
 
-    /// Hits caches; others keep nothing that they could do without.
+    /// Resolves the target of a flush, which must be a cache.
     fn hit_caches(&mut self, target: &str) -> Hit {
         let hit = self.hit_servers(Effect::Flush, target);
         let shape = self.shape;
@@ -572,7 +572,7 @@ impl Finder<'_> {
     }
 }
 
-/// How a fault hits processes in turn, if it does. Random outages know the place of the fault among those of its kind.
+/// The schedule of a rollout or of random outages; `None` for other faults.
 fn turns(fault: &FaultKind, before: &[PlannedFault]) -> Option<Turns> {
     match fault {
         FaultKind::Outages(scenario::Outages { mttf, mttr, .. }) => {

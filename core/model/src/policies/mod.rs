@@ -26,7 +26,7 @@ pub const OBSERVERS: &[Observer] = &[
     connections::observer::CONNECTIONS,
 ];
 
-/// The gates of a call, each in its place. The pool is last, so that the breaker counts a failure to get a connection.
+/// The gates of a call, in admission order. The pool is last, so that the breaker counts a failure to get a connection.
 pub fn gates(call: &Call) -> Gates {
     [
         limiter::gate(call),
@@ -36,7 +36,7 @@ pub fn gates(call: &Call) -> Gates {
     ]
 }
 
-/// Reports what is wrong with the gates of a call.
+/// Validates the gate policies of a call.
 pub fn check(call: &Call, path: &Path, issues: &mut Issues) {
     limiter::check(call, path, issues);
     connections::check(call, path, issues);

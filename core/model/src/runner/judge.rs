@@ -1,4 +1,4 @@
-//! Judges recordings: metrics, charts, verdicts, objectives.
+//! Evaluates recordings: metrics, charts, verdicts and objectives.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,8 @@ use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 use crate::assumptions::Assumptions;
 use crate::evaluation::{self, requests::Latencies};
 
-/// Summary of a run.
+/// Evaluates a recording: computes its metrics, charts, verdicts and objectives.
+#[doc(alias = "evaluate")]
 pub fn judge(plan: &Plan, recording: &Recording) -> Summary {
     let facts = Facts::new(plan, recording);
     let metrics = evaluation::measure(&facts);

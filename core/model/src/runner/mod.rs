@@ -28,7 +28,7 @@ use crate::scenario::Document;
 pub struct Run {
     /// Plan of the run.
     pub plan: Arc<Plan>,
-    /// Observations.
+    /// The recording of the run.
     pub recording: Arc<Recording>,
     /// Metrics, charts and verdicts.
     pub summary: Summary,
@@ -48,10 +48,10 @@ pub fn catalogue() -> Catalogue {
     }
 }
 
-/// Reads, checks and resolves a document.
+/// Validates a document and compiles it to a plan.
 ///
 /// # Errors
-/// All problems: where, what was found, what is allowed.
+/// All validation errors, each with its path and the expected and found values.
 pub fn plan(document: &Document) -> Result<Plan, Issues> {
     let scenario = document.scenario()?;
     let mut plan = crate::planner::plan(&scenario, &catalogue())?;
@@ -70,7 +70,7 @@ pub fn run(document: &Document, seed: u32) -> Result<Run, Issues> {
     run_sampled(document, seed, None)
 }
 
-/// The same, keeping only one request in `sample` if that is given.
+/// Like [`run`], but records only one request in `sample`, if given.
 ///
 /// # Errors
 /// All problems of the scenario.
@@ -85,7 +85,7 @@ pub fn run_sampled(document: &Document, seed: u32, sample: Option<u32>) -> Resul
     })
 }
 
-/// The simulation of a plan. One that keeps only one request in `sample` is meant to be large, so it has no budget of events.
+/// Creates the simulation of a plan. With `sample`, it records one request in that many and has no event limit.
 pub fn simulation(plan: &Arc<Plan>, seed: u32, sample: Option<u32>) -> Simulation {
     let (plan, seed) = (Arc::clone(plan), Seed(u64::from(seed)));
     match sample {
@@ -94,10 +94,10 @@ pub fn simulation(plan: &Arc<Plan>, seed: u32, sample: Option<u32>) -> Simulatio
     }
 }
 
-/// Runs a scenario for its summary alone: no trace is kept, and in the end nothing but the summary.
+/// Runs a scenario without a trace and returns only its summary.
 ///
 /// # Errors
-/// Everything that is wrong with the scenario.
+/// All problems of the scenario.
 pub fn summarise(document: &Document, seed: u32) -> Result<Summary, Issues> {
     Ok(summarise_plan(&Arc::new(plan(document)?), seed))
 }
@@ -107,7 +107,7 @@ pub fn summarise_plan(plan: &Arc<Plan>, seed: u32) -> Summary {
     judge(plan, &record(plan, seed, Level::Totals))
 }
 
-/// Runs a plan and keeps what `level` says.
+/// Runs a plan and records it at the given level of detail.
 #[doc(hidden)]
 pub fn record(plan: &Arc<Plan>, seed: u32, level: Level) -> Recording {
     Simulation::at_level(Arc::clone(plan), Seed(u64::from(seed)), level).run()

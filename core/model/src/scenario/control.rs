@@ -14,64 +14,65 @@ use super::parameter::{self, find, read, write};
 use super::typed::{parse, print, within};
 use super::{Control, Document, Scenario, StandardSlider, labels};
 
-/// A control, or any parameter, as it stands now.
+/// The current state of a control or parameter, for display in a form.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct ControlState {
     /// Name in links; for a plain parameter its path.
     pub name: String,
     /// Title above the slider.
     pub label: String,
-    /// One sentence about its effect.
+    /// One sentence about the control's effect.
     pub help: String,
-    /// Editor.
+    /// The input widget.
     pub editor: Editor,
-    /// The present value, as people write it; `none` where it is left out.
+    /// The current value as text; `none` if it is unset.
     pub text: String,
-    /// The value of the original, as people write it.
+    /// The value in the original scenario, as text.
     pub original: String,
     /// The value may be `none`.
     pub optional: bool,
     /// The value may change in the middle of a run.
     pub live: bool,
-    /// The standard slider whose place it takes.
+    /// The standard slider that this control replaces.
     pub standard: Option<StandardSlider>,
-    /// Values that are shown under another label, `none` among them: (value, label).
+    /// Display labels for special values such as `none`, as (value, label).
     pub labels: Vec<(String, String)>,
 }
 
-/// Editor of a value.
+/// The input widget for a value.
+#[doc(alias = "Widget")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Editor {
     /// A slider beside a number.
     Slider {
-        /// Kind of the number.
+        /// The kind of quantity, such as a duration or a rate.
         kind: Kind,
-        /// Smallest magnitude.
+        /// The minimum value.
         min: f64,
-        /// Largest magnitude.
+        /// The maximum value.
         max: f64,
-        /// The present magnitude; `None` where the value is left out.
+        /// The current value; `None` if it is unset.
         magnitude: Option<f64>,
         /// The slider moves in equal ratios rather than equal steps.
         logarithmic: bool,
-        /// Distance between two positions, if the author gives one; round numbers otherwise.
+        /// The step size, if the lab sets one; otherwise the slider snaps to round numbers.
         step: Option<f64>,
     },
-    /// One of a few words.
+    /// A single choice from a list.
     Choice {
-        /// The words.
+        /// The available options.
         options: Vec<String>,
     },
-    /// Several of a few words.
+    /// A multiple choice from a list.
     Several {
-        /// The words.
+        /// The available options.
         options: Vec<String>,
     },
-    /// Yes or no.
+    /// A boolean switch.
     Flag,
     /// Text, such as a distribution.
     Text,
-    /// A group of further parameters, which stand behind it; `none` if it is left out.
+    /// The header of a parameter group, whose members follow it in the list. Its value is `none` if the group is unset.
     Part,
 }
 
@@ -88,9 +89,9 @@ impl ControlState {
     }
 }
 
-/// The controls of a document, beside the values that the original has.
+/// The controls of a document, with their current and original values.
 ///
-/// Both must be valid scenarios; a document that is not has no controls.
+/// The list is empty unless both documents are valid scenarios.
 pub fn controls(document: &Document, original: &Document) -> Vec<ControlState> {
     let (Ok(now), Ok(then)) = (document.scenario(), original.scenario()) else {
         return Vec::new();
@@ -337,7 +338,7 @@ fn extract(template: &str, kind: Kind, text: &str) -> Option<f64> {
     (expand(template, kind, magnitude) == text).then_some(magnitude)
 }
 
-/// The present value of a control as text; `custom` where the document was edited past it.
+/// The current value of a control as text; `custom` if the control cannot represent it.
 fn current(control: &Control, scenario: &Scenario, full: &Value) -> String {
     const CUSTOM: &str = "custom";
     if !control.options.is_empty() {
@@ -375,7 +376,7 @@ fn count_values(value: &Value) -> usize {
     }
 }
 
-/// True if a value says all that another one does; what that leaves out is a default.
+/// True if `full` contains every value in `said`.
 fn has(full: &Value, said: &Value) -> bool {
     match (full, said) {
         (Value::Object(full), Value::Object(said)) => said

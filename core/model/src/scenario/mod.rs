@@ -174,10 +174,10 @@ pub(crate) fn defaults<T: Field>() -> T {
 }
 
 impl Scenario {
-    /// Reads a JSON value.
+    /// Parses a scenario from a JSON value.
     ///
     /// # Errors
-    /// Everything that is wrong with it, each with its path, what was found and what is allowed.
+    /// All validation errors, each with its path and the expected and found values.
     pub fn read_value(value: &Value) -> Result<Self, Issues> {
         params::read(&aliases::normalized(value.clone())?)
     }

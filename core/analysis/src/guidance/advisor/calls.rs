@@ -1,4 +1,4 @@
-//! Mistakes in the policies of calls.
+//! Rules for call policies.
 
 use netsplit_base::time::Span;
 use netsplit_engine::driver::Reach;
@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::system::{Call, System, path, readable, silence, trouble};
 use super::{Change, Finding, words};
 
-/// A finding on a call; the fix has paths below it.
+/// A finding on a call. The paths of `fix` are relative to the call.
 fn finding(
     call: &Call<'_>,
     problem: impl Into<String>,
@@ -68,7 +68,7 @@ pub(super) fn no_timeout(system: &System<'_>) -> Vec<Finding> {
     })
 }
 
-/// The callee works on when its caller has given up.
+/// Finds callees that keep working after their caller has timed out.
 pub(super) fn timeout_outlived(system: &System<'_>) -> Vec<Finding> {
     each(system, |call| {
         let own = call

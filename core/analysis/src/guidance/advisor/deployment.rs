@@ -27,7 +27,7 @@ fn each_service(
         .collect()
 }
 
-/// A finding on a node; the fix has paths below it.
+/// A finding on a node. The paths of `fix` are relative to the node.
 fn finding(name: &str, problem: String, remedy: &str, fix: &[(&str, Value)]) -> Finding {
     let absolute = |(field, value): &(&str, Value)| (path("nodes", name, field), value.clone());
     Finding {
@@ -40,7 +40,7 @@ fn finding(name: &str, problem: String, remedy: &str, fix: &[(&str, Value)]) -> 
     }
 }
 
-/// True if the scenario still runs after changes below a node.
+/// True if the scenario is still valid after these changes to a node.
 fn is_valid(system: &System<'_>, name: &str, fix: &[(&str, Value)]) -> bool {
     let mut document = system.document.clone();
     let is_applied = fix.iter().all(|(field, value)| {

@@ -28,7 +28,7 @@ use serde_json::Value;
 pub use evidence::assumptions;
 use system::System;
 
-/// A mistake, and what to do about it.
+/// A design mistake and its suggested fix.
 #[derive(Clone, PartialEq, Debug, Serialize)]
 pub struct Advice {
     /// Name of the rule: `no-timeout`.
@@ -37,9 +37,9 @@ pub struct Advice {
     pub path: String,
     /// The problem, and why it hurts.
     pub problem: String,
-    /// The remedy, as a command.
+    /// The fix, as an imperative sentence.
     pub remedy: String,
-    /// The change: values by their paths; `null` takes one away.
+    /// The fix, as paths and their new values. `null` removes a value.
     pub fix: Vec<(String, Value)>,
     /// The lab that shows it.
     pub lab: &'static str,
@@ -48,10 +48,10 @@ pub struct Advice {
     /// Less restrictive changes, to try in order if the first one does harm.
     #[serde(skip)]
     milder: Vec<Change>,
-    /// A fault that shows the problem where nothing goes wrong by itself, without its time.
+    /// A fault that exposes the problem in an otherwise healthy run. It has no start time or duration.
     #[serde(skip)]
     pub(super) trouble: Value,
-    /// The metrics that tell of it first.
+    /// The metrics to report first.
     #[serde(skip)]
     pub(super) tells: &'static [&'static str],
 }
@@ -59,9 +59,9 @@ pub struct Advice {
 /// A change to a scenario.
 #[derive(Clone, PartialEq, Debug)]
 struct Change {
-    /// The change as a command.
+    /// The change, as an imperative sentence.
     remedy: String,
-    /// Values by their paths.
+    /// Paths and their new values.
     fix: Vec<(String, Value)>,
 }
 
@@ -71,7 +71,7 @@ impl Change {
     }
 }
 
-/// A mistake that the advisor knows.
+/// A lint rule, which detects one design mistake.
 struct Rule {
     name: &'static str,
     lab: &'static str,
@@ -90,7 +90,7 @@ struct Finding {
     trouble: Value,
 }
 
-/// Every mistake that the advisor knows, the worst first.
+/// All rules, most severe first.
 const RULES: [Rule; 27] = [
     Rule {
         name: "money-eventual",
@@ -304,7 +304,7 @@ const MIN_GROUP: usize = 3;
 /// or else on the busiest node.
 ///
 /// # Errors
-/// Everything that is wrong with the scenario.
+/// Every validation error in the scenario.
 pub fn grouped(document: &Document) -> Result<Vec<(Advice, Vec<Advice>)>, Issues> {
     let system = System::new(document)?;
     let exposure = |advice: &Advice| {
@@ -352,10 +352,11 @@ fn apply_rules(system: &System<'_>) -> Vec<Advice> {
 }
 
 impl Advice {
-    /// The scenario with the change, without controls, things to try and claims that speak of what is no more.
+    /// Applies the fix to a copy of the scenario, and drops the controls, tries and claims that it invalidates.
     ///
     /// # Errors
-    /// If the scenario has changed meanwhile, and a path leads nowhere.
+    /// If the scenario has changed since the advice was given, so that a path no longer exists.
+    #[doc(alias = "apply_fix")]
     pub fn mend(&self, document: &Document) -> Result<Document, Issues> {
         let mut mended = document.clone();
         for (path, value) in &self.fix {
@@ -375,14 +376,15 @@ impl Advice {
     }
 }
 
-/// The most changes that are made one after the other: each may bring out what it hid.
+/// The maximum number of fixes to apply in sequence. Each fix may expose another mistake.
 const CHANGES: usize = 200;
 
-/// The scenario with every change that is proposed, one after the other until nothing is left to propose. Nothing is measured, so the
-/// result may be worse than the original: [`super::fix`] applies only changes that do no harm.
+/// Applies suggested fixes until none is left. Nothing is measured, so the result may be worse than the original: [`super::fix`] applies
+/// only fixes that do no harm.
 ///
 /// # Errors
-/// Everything that is wrong with the scenario.
+/// Every validation error in the scenario.
+#[doc(alias = "apply_all_fixes")]
 pub fn mend(document: &Document) -> Result<Document, Issues> {
     let mut mended = document.clone();
     for _ in 0..CHANGES {

@@ -1,6 +1,6 @@
-//! Hints in names: an architecture does not declare the value of its data, but people call a bank a bank.
+//! Guesses a node's role from its name, because a scenario does not declare how critical its data is.
 
-/// Money and stock: what is sold twice or paid twice costs.
+/// Words that suggest money or stock, where a stale read or a duplicate is costly.
 const PRECIOUS: [&str; 24] = [
     "money",
     "payment",
@@ -28,7 +28,7 @@ const PRECIOUS: [&str; 24] = [
     "till",
 ];
 
-/// Names of listeners, which may hear of something later: no answer depends on them.
+/// Words that suggest a service whose response the caller does not need.
 const LISTENERS: [&str; 12] = [
     "mail",
     "email",
@@ -44,7 +44,7 @@ const LISTENERS: [&str; 12] = [
     "reporting",
 ];
 
-/// Names of databases, whatever kind of node stands for them.
+/// Words that suggest a database, regardless of the node kind.
 const DATABASES: [&str; 7] = [
     "db", "database", "sql", "postgres", "mysql", "oracle", "mongo",
 ];
@@ -54,7 +54,7 @@ pub(super) fn precious(text: &str) -> Option<String> {
     words(text).find(|word| PRECIOUS.contains(&word.as_str()))
 }
 
-/// True if a text names somebody who may hear of things later.
+/// True if a name suggests a service that could be notified asynchronously.
 pub(super) fn listens(text: &str) -> bool {
     words(text).any(|word| LISTENERS.contains(&word.as_str()))
 }

@@ -20,7 +20,7 @@ pub struct TransactionLog<P: Clone + 'static, O>(Storage<P, O>);
 enum Storage<P: Clone + 'static, O> {
     Disk {
         disk: Disk<P, Waiting<O>>,
-        /// The life of a process that has started and has not read its log yet.
+        /// The incarnation of a process that has started and has not read its log yet.
         started: Option<u32>,
     },
     Group(Box<ReplicatedLog<P, Waiting<O>>>),
@@ -28,7 +28,7 @@ enum Storage<P: Clone + 'static, O> {
 
 /// A change of a log that its owner must act on.
 pub enum LogEvent<P, O> {
-    /// This process is in charge from now on, in that life or term, and resumes from these records.
+    /// This process now leads, in this incarnation or term, and resumes from these records.
     Leading(u32, Vec<P>),
     /// This process is no longer the leader.
     Deposed,

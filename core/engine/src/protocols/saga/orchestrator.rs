@@ -1,4 +1,4 @@
-//! The process of an orchestrator: requests in, orders out.
+//! The driver of a saga orchestrator: it turns requests into commands to participants.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -34,7 +34,7 @@ enum Timeout {
 /// An orchestrator, its disk, and its timers.
 pub(super) struct OrchestratorDriver {
     settings: OrchestratorSettings,
-    /// Upper half of the numbers of its sagas; the lower half is the request that a saga is for.
+    /// The upper 32 bits of its saga ids; the lower 32 are the client request.
     name: u32,
     machine: Orchestrator<Command, TaskId>,
     /// Its number among the replicas of the orchestrator.
@@ -82,12 +82,12 @@ impl OrchestratorDriver {
         }
     }
 
-    /// The number of the saga that it carries out for a request: a repeated request gets the same saga, whatever way it takes.
+    /// The saga id for a client request. A retry gets the same saga by any path.
     fn saga(&self, request: u32) -> u64 {
         u64::from(self.name) << 32 | u64::from(request)
     }
 
-    /// Notes whether a saga is under way.
+    /// Notes whether a saga is in flight.
     fn count(&mut self, saga: u64, phase: Option<Phase>) {
         match phase {
             Some(Phase::Acting { .. } | Phase::Compensating { .. }) => {
@@ -99,13 +99,13 @@ impl OrchestratorDriver {
         }
     }
 
-    /// Makes the timer of a saga void and starts a new one.
+    /// Restarts the command timer of a saga.
     fn set_timer(&mut self, saga: u64, (min, max): (Span, Span), run: &mut dyn Runtime) {
         self.calls.overdue.remove(&saga);
         run.set_timer(self.timers.set(Timeout::Commands(saga)), min, max);
     }
 
-    /// Starts the time of a saga as a whole, if that is limited. After a crash of the orchestrator it starts anew.
+    /// Starts the saga timeout, if one is set. It restarts after a crash of the orchestrator.
     fn limit(&mut self, saga: u64, run: &mut dyn Runtime) {
         if let Some(limit) = self.settings.limit {
             run.set_timer(self.timers.set(Timeout::Saga(saga)), limit, limit);
@@ -117,7 +117,7 @@ impl OrchestratorDriver {
         self.timers.cancel(Timeout::Commands(saga));
     }
 
-    /// Lets the machine act on what concerns a saga, and does what it says.
+    /// Passes an input for a saga to the state machine and executes its outputs.
     fn step(&mut self, saga: u64, input: Input<Command, TaskId>, run: &mut dyn Runtime) {
         let before = self.machine.state(saga);
         let mut doing = Vec::new();
@@ -336,7 +336,7 @@ impl Driver for OrchestratorDriver {
         self.follow_log(run);
     }
 
-    /// A request that changes something asks for a saga, a read for how many are under way.
+    /// A write starts a saga; a read returns the number of sagas in progress.
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
         if let Some(leader) = self.log.redirect() {
             return run.reply(task, Outcome::NotLeader, leader);

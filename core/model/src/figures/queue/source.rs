@@ -19,10 +19,10 @@ use super::traffic::Traffic;
 use super::{DEPENDENCIES, Message, Queue, Replica, Stage, text};
 use crate::replay::narration::NOT_STARTED;
 
-/// The most replicas whose requests are shown one by one.
+/// The maximum number of replicas whose requests are shown one by one.
 const DETAILED: u32 = 8;
 
-/// The most ages per queue, and messages per replica.
+/// The maximum number of ages per queue, and messages per replica.
 const SAMPLES: usize = 120;
 
 /// A message is visible for this fraction of the run.

@@ -1,4 +1,4 @@
-//! The process of a lock service: who gets a lock, who waits, and whose lease is over.
+//! The driver of a lock service: grants, waiters and lease expiry.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,7 +19,7 @@ pub(super) struct LocksDriver {
     leases: Leases<Asker>,
     /// The leases that run, by their tokens, which name their timers.
     running: BTreeMap<u32, Lease>,
-    /// Crashes so far.
+    /// The incarnation: the number of crashes so far.
     life: u32,
     /// `None` for a single instance. A grant waits in the log until it is committed.
     log: Option<Box<ReplicatedLog<Entry, Grant<Asker>>>>,
@@ -43,7 +43,7 @@ enum Entry {
     Ended { token: u32 },
 }
 
-/// A lease that runs.
+/// An active lease.
 #[derive(Clone, Copy)]
 struct Lease {
     key: u32,
@@ -55,15 +55,15 @@ struct Lease {
 #[derive(Clone, Copy)]
 struct Asker {
     task: TaskId,
-    /// The client's request that it is for.
+    /// The client request that caused it.
     request: u32,
     since: Instant,
 }
 
-/// The timer of a lease, set by its token.
+/// The lease expiry timer. Its generation is the fencing token.
 const LEASE: u32 = replicated_log::TIMERS;
 
-/// The timer after which locks are granted again, set by the number of the life.
+/// The timer that ends the wait after a restart. Its generation is the incarnation.
 const OPENING: u32 = LEASE + 1;
 
 impl LocksDriver {
@@ -193,7 +193,7 @@ fn observe(lease: Lease, change: LeaseChange, run: &mut dyn Runtime) {
 }
 
 impl Driver for LocksDriver {
-    /// Leases of its last life may still run.
+    /// A restarted single instance waits one lease period, because earlier leases may still be active.
     fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
         self.life = life;
         if let Some(log) = &mut self.log {
@@ -204,7 +204,7 @@ impl Driver for LocksDriver {
         self.report(run);
     }
 
-    /// A request without a token wants the lock of its key; one with a token gives it back.
+    /// A request without a token acquires its key's lock; a request with a token releases it.
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
         if let Some(log) = self.log.as_ref().filter(|log| !log.serves()) {
             return run.reply(task, Outcome::NotLeader, log.hint());

@@ -1,4 +1,4 @@
-//! The process of a coordinator: requests in, orders out.
+//! The driver of a 2PC coordinator: it turns requests into commands to participants.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -41,7 +41,7 @@ pub(super) struct CoordinatorDriver {
     directories: BTreeMap<u16, Vec<u16>>,
 }
 
-/// Tells which shard has each part of a transaction that has just begun.
+/// Records the shard of each branch of a new transaction.
 fn observe_routes(transaction: u64, parts: &[(u32, Command)], run: &mut dyn Runtime) {
     for (part, (route, _)) in (0..).zip(parts) {
         let route = *route as u16;
@@ -79,7 +79,7 @@ fn to_database(order: Order<Command>, transaction: u32) -> Order<PreparedTransac
 }
 
 impl CoordinatorDriver {
-    /// The process of that number.
+    /// Creates the driver of process `number`.
     pub(super) fn new(settings: CoordinatorSettings, number: u32) -> Self {
         let log = TransactionLog::new(number, settings.copies);
         let timer = log.first_free_timer();
@@ -98,7 +98,7 @@ impl CoordinatorDriver {
         }
     }
 
-    /// Lets the machine act on what concerns a transaction, and does what it says.
+    /// Passes an input for a transaction to the state machine and executes its outputs.
     fn step(
         &mut self,
         transaction: u64,
@@ -130,7 +130,7 @@ impl CoordinatorDriver {
         self.perform(doing, news, run);
     }
 
-    /// A transaction is in another phase: what others should know of it.
+    /// The observation for a transaction's new phase, if any.
     fn news(
         &mut self,
         transaction: u64,
@@ -155,7 +155,7 @@ impl CoordinatorDriver {
         })
     }
 
-    /// Notes whether a transaction is under way.
+    /// Notes whether a transaction is in flight.
     fn count(&mut self, transaction: u64, phase: Phase) {
         match phase {
             Phase::Voting | Phase::PreCommitting | Phase::Committing | Phase::Asking => {
@@ -220,9 +220,9 @@ impl CoordinatorDriver {
     }
 }
 
-/// Its life, here or on another process.
+/// Recovery and failover.
 impl CoordinatorDriver {
-    /// Transactions that its log has as committed go on; all others were aborted.
+    /// Resumes the transactions in the log. All others are presumed aborted.
     fn go_on(&mut self, life: u32, new: Vec<CoordinatorRecord<Command>>, run: &mut dyn Runtime) {
         let log = self.archive.catch_up(new, |record| match record {
             CoordinatorRecord::Begun { transaction, .. }
@@ -260,7 +260,7 @@ impl CoordinatorDriver {
         }
     }
 
-    /// Another process is the coordinator. Nobody here knows what will become of what was under way.
+    /// Fails the open requests after losing leadership. Their outcomes are unknown.
     fn step_down(&mut self, run: &mut dyn Runtime) {
         for request in std::mem::take(&mut self.requests) {
             run.reply(request, Outcome::Deposed, 0);
@@ -288,7 +288,7 @@ impl Driver for CoordinatorDriver {
         self.follow_log(run);
     }
 
-    /// A request that changes something asks for a transaction, a read for how many are under way.
+    /// A write starts a transaction; a read returns the number of open transactions.
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
         if let Some(leader) = self.log.redirect() {
             return run.reply(task, Outcome::NotLeader, leader);
@@ -318,7 +318,7 @@ impl Driver for CoordinatorDriver {
         self.follow_log(run);
     }
 
-    /// A participant answers or asks, or another process of the coordinator says something.
+    /// Handles a message from a participant, or from another replica of the log.
     fn receive(&mut self, from: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
         let Some(answer) = run.letters().open::<Answer>(letter) else {
             self.log.receive(from, packet, letter, run);

@@ -20,7 +20,7 @@ use netsplit_machines::resilience::{ConnectBackoff, ConnectionSettings};
 use crate::scenario::{Balance, Call, RetryHost, Scenario, defaults};
 use params::{Connections, Tls};
 
-/// The live values of a pool.
+/// The resolved settings of a pool.
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "independent flags")]
 pub(crate) struct Settings {
@@ -145,7 +145,7 @@ pub(crate) fn round_trips(call: &Call) -> u16 {
     }
 }
 
-/// Reports what contradicts the pool of a call.
+/// Reports inconsistent connection pool settings.
 pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
     if let Some(own) = call.reconnect.as_ref().filter(|own| own.cap < own.base) {
         let problem = format!(

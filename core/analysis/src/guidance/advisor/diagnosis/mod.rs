@@ -36,11 +36,12 @@ pub struct Failure {
     pub problem: String,
     /// The causes, from the first run in which it did not pass.
     pub causes: Vec<String>,
-    /// A change with which it passes on every seed.
+    /// A fix with which the check passes on every seed.
+    #[doc(alias = "fix")]
     pub cure: Option<Assessment>,
-    /// Without a cure, the change that came closest, if any helped.
+    /// If no fix passes, the change that came closest, provided that it helped.
     pub mitigation: Option<Assessment>,
-    /// Without a cure, a sentence that says so.
+    /// If no fix passes, a sentence that says so.
     pub no_cure: Option<String>,
 }
 
@@ -69,7 +70,7 @@ impl Failure {
 /// Runs a scenario and explains every check that does not pass, objectives first. Without seeds nothing runs, and the list is empty.
 ///
 /// # Errors
-/// Everything that is wrong with the scenario.
+/// Every validation error in the scenario.
 pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Failure>, Issues> {
     let baseline = simulator.sample(document)?;
     let system = System::new(document)?;

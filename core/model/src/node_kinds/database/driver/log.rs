@@ -13,7 +13,7 @@ use super::replication::Replication;
 use super::wal::{Checkpoint, Lsn, Record, Wal};
 use crate::node_kinds::database::settings::{Settings, Storage};
 
-/// News from the log.
+/// A change of the log that the driver must handle.
 pub(super) enum LogEvent {
     /// This process is now the primary, and its log ends here.
     Promoted(Lsn),

@@ -31,7 +31,7 @@ use crate::node_kinds::two_phase::branch::reached;
 
 /// The primary's parts of distributed transactions.
 pub(super) struct Branches {
-    /// Those that execute their statements.
+    /// The branches that are executing their statements.
     executing: BTreeMap<Key, Executing>,
     in_doubt: BTreeMap<Key, InDoubt>,
     /// The inquiry timers of the branches in doubt.

@@ -24,7 +24,7 @@ fn cure(call: &Call<'_>, lab: &'static str, remedy: String, fields: &[(&str, Val
     Cure::new(lab, remedy, fix.collect())
 }
 
-/// The smallest of 1 ms, 2 ms, 5 ms, 10 ms and so on that is at least so many seconds.
+/// Rounds a time in seconds up to the series 1 ms, 2 ms, 5 ms, 10 ms and so on.
 fn round_up(seconds: f64) -> Span {
     let decades = [1, 10, 100, 1000, 10_000, 100_000].into_iter();
     let mut spans =
