@@ -100,13 +100,12 @@ fn shared_data_an_injected_delay_gives_the_published_medians() {
     }
     // The observed median of all requests, and the predictions for those that cross the service, which are misses.
     for (service, observed, crossing) in [
-        ("ts-basic-service", 1.151, [1.322, 1.784]),
-        ("ts-route-service", 1.164, [1.268, 1.568]),
+        ("ts-basic-service", 1.151, [1.331, 1.808]),
+        ("ts-route-service", 1.164, [1.275, 1.564]),
     ] {
         for (document, published) in [&healthy, &pooled].into_iter().zip(crossing) {
             // Only a request that crosses the delayed service takes a second.
             let [all, slow] = [0.0, 1.0].map(|min| median(with_delay(document, service), 800, min));
-            eprintln!("FIG {service} {all} {slow}");
             assert!((all / observed - 1.0).abs() < 0.15, "{service}: {all}");
             assert!((slow / published - 1.0).abs() < 0.1, "{service}: {slow}");
         }

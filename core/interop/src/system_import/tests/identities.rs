@@ -88,7 +88,7 @@ fn only_the_method_of_an_rpc_is_trusted() {
         ("Tune annika", "Tune", "tune"),
         ("annika/Tune", "Tune", "tune"),
         ("get annika", "", "get-hidden"),
-        ("/lute.Lute/Tune", "", "lute-lute-tune"),
+        ("/lute.Lute/Tune", "", "lute-tune"),
     ] {
         let mut spans = recording(1, |_| vec![(1, 0, "a", "SERVER", 0, 30)]);
         spans[0]["name"] = json!(name);

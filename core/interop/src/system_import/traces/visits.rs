@@ -2,7 +2,7 @@
 //!
 //! Clocks of different hosts disagree, so only durations and the order of spans within one service are used.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Index, Range};
 
 use super::span::{Kind, Name, Role, Span};
@@ -168,6 +168,7 @@ impl Visits {
                 next += 1;
             }
         }
+        name_lost_calls(forest, &mut visits);
         Self(visits)
     }
 
@@ -270,6 +271,30 @@ fn name_refused_calls(forest: &Forest, calls: &mut [Visit]) {
         if call.is_error && is_alike && forest.is_leaf_call(call.span) {
             calls[place - 1].operation = next.operation;
         }
+    }
+}
+
+/// Any other failed call without a server span gets the operation that such a call reached in another request.
+/// As an endpoint of its own, it would be in no successful request, and the model would lose the failure.
+fn name_lost_calls(forest: &Forest, visits: &mut [Visit]) {
+    let key = |visit: &Visit, all: &[Visit]| {
+        let caller = visit.caller.map(|id| (all[id].node, all[id].operation));
+        (caller, visit.node, visit.request)
+    };
+    let mut lost: BTreeMap<_, Vec<VisitId>> = BTreeMap::new();
+    for (id, visit) in visits.iter().enumerate() {
+        if visit.is_error && visit.operation == visit.request && forest.is_leaf_call(visit.span) {
+            lost.entry(key(visit, visits)).or_default().push(id);
+        }
+    }
+    let mut renamed = Vec::new();
+    for served in visits.iter().filter(|one| one.operation != one.request) {
+        if let Some(calls) = lost.remove(&key(served, visits)) {
+            renamed.extend(calls.into_iter().map(|id| (id, served.operation)));
+        }
+    }
+    for (id, operation) in renamed {
+        visits[id].operation = operation;
     }
 }
 
