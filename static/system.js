@@ -16,7 +16,7 @@
 /**
  * @typedef {{ remedy: string, passes: boolean, warning?: string, effects: string[], design?: string, experiment?: string }} Fix
  * @typedef {{ label: string, title: string, sentences: string[], scenario: string, fix?: Fix | null }} Finding
- * @typedef {{ headline: string, findings: Finding[], fixes: number, survived: string[], untested: string[], assumptions: string[], notes: string[] }} StressReport
+ * @typedef {{ headline: string, findings: Finding[], top: number[], survived: string[], untested: string[], assumptions: string[], notes: string[] }} StressReport
  */
 
 /** @typedef {File | FileSystemEntry | null} Source */
@@ -310,7 +310,7 @@ class StressTest extends Analysis {
         lastTest = { scenario, report };
         this.#show(scenario, report);
         this.stage.textContent = "Searching for fixes…";
-        Object.assign(this.bar, { max: report.fixes || 1, value: 0 });
+        Object.assign(this.bar, { max: report.top.length || 1, value: 0 });
       } else if (found) {
         this.result.append(element("p", {}, element("b", {}, "Harm: "), `${found}.`));
       } else if (!findings) {
@@ -318,14 +318,14 @@ class StressTest extends Analysis {
       } else if (!ran) {
         findings[rank].fix = fix;
         this.#fixes[rank].replaceChildren(...this.#fix(scenario, findings[rank]));
-        this.bar.value = rank + 1;
+        this.bar.value += 1;
       }
     });
   }
 
   /** @type {(scenario: string, report: StressReport) => void} */
-  #show(scenario, { headline, findings, fixes, survived, untested, assumptions, notes }) {
-    this.#fixes = findings.slice(0, fixes).map((finding) => element("div", { className: "fix" }, ...this.#fix(scenario, finding)));
+  #show(scenario, { headline, findings, top, survived, untested, assumptions, notes }) {
+    this.#fixes = findings.map((finding) => element("div", { className: "fix" }, ...this.#fix(scenario, finding)));
     /** @type {(finding: Finding, rank: number) => HTMLElement} */
     const item = ({ label, title, sentences, scenario: experiment }, rank) =>
       element(
@@ -333,14 +333,14 @@ class StressTest extends Analysis {
         {},
         element("p", {}, element("b", {}, `${label}: `), `${title}. `, button("Open this run", () => this.choose(scenario, experiment), "do")),
         list(sentences),
-        ...this.#fixes.slice(rank, rank + 1),
+        ...(top.includes(rank) ? [this.#fixes[rank]] : []),
       );
-    const others = hint(`The search for fixes covers the first ${fixes} findings. For another, open its run and choose Advice.`);
+    const others = hint("The search for fixes covers the three worst findings and the first bottleneck. For another finding, open its run and choose Advice.");
     this.result.replaceChildren(
       element("h3", {}, headline),
       ...section("Assumptions", assumptions, true),
       element("ol", { className: "findings" }, ...findings.map(item)),
-      ...(findings.length > fixes ? [others] : []),
+      ...(findings.length > top.length ? [others] : []),
       ...section("Not tested", untested, true),
       ...section("Notes", notes, true),
       ...section("No harm", survived),

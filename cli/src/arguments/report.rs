@@ -1,7 +1,7 @@
 //! Arguments and help of `report`.
 
 use clap::Args;
-use netsplit_core::guidance::{StressReport, Weakness};
+use netsplit_core::guidance::Weakness;
 
 use super::Selection;
 
@@ -21,9 +21,9 @@ pub(crate) struct Report {
     /// The scenario.
     #[command(flatten)]
     pub(crate) selection: Selection,
-    /// Searches for fixes for only this many of the worst findings.
-    #[arg(long, value_name = "N", default_value_t = StressReport::DEFAULT_FIXES)]
-    pub(crate) fixes: usize,
+    /// Searches for fixes for only this many of the worst findings. Defaults to three, and the first bottleneck.
+    #[arg(long, value_name = "N")]
+    pub(crate) fixes: Option<usize>,
     /// Exits with 1 on findings of these kinds: single-point-of-failure, zone, slow-dependency, bottleneck (at up to twice the load) or
     /// hard-dependency. Defaults to all but hard-dependency, which every design has.
     #[arg(long, value_name = "KINDS", value_parser = weakness, value_delimiter = ',', num_args = 0..=1, require_equals = true)]

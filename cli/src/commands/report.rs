@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use netsplit_core::guidance::{self, Assessment, Finding, Job, Simulator, StressReport, Weakness};
 use netsplit_core::link::Link;
-use netsplit_core::params::{Issue, Issues, counted};
+use netsplit_core::params::{Issue, Issues};
 use netsplit_core::run_export::markdown_text;
 use netsplit_core::summary::Holds;
 use rayon::prelude::*;
@@ -52,7 +52,9 @@ pub(super) fn report(options: &Report) -> Result<Holds, Issues> {
     let announce = |finding: &Finding| progress.announce(&format!("Harm: {}", finding.title));
     let report = guidance::stress_test_with(&link.document, &simulator, &announce)?;
     let entries = report.findings.iter().enumerate().map(|(rank, finding)| {
-        let is_searched = rank < options.fixes;
+        let is_searched = options
+            .fixes
+            .map_or(report.is_top(rank), |fixes| rank < fixes);
         let address = Link::to(finding.document.clone()).address();
         Entry {
             finding,
@@ -127,11 +129,10 @@ fn print_text<'a>(
         print_section(&title, &entry.lines(), link.ok())?;
     }
     notes.extend(omitted.map(str::to_owned));
-    if (1..report.findings.len()).contains(&options.fixes) {
+    let all = report.findings.len();
+    if options.fixes.is_none() && !(0..all).all(|rank| report.is_top(rank)) {
         notes.push(format!(
-            "The search for fixes covered {}; use --fixes {} to cover all.",
-            counted(options.fixes, "finding"),
-            report.findings.len()
+            "Use --fixes {all} to search for a fix for every finding."
         ));
     }
     print_section("Not tested", &report.not_tested_by_reason(), None)?;

@@ -2,7 +2,7 @@
 
 use js_sys::Function;
 use netsplit_core::experiment;
-use netsplit_core::guidance::{self, Assessment, Finding, Job, Rating, Simulator, StressReport};
+use netsplit_core::guidance::{self, Assessment, Finding, Job, Rating, Simulator};
 use netsplit_core::params::Issues;
 use netsplit_core::scenario::Document;
 use serde_json::{Value, json};
@@ -31,14 +31,16 @@ fn run(scenario: &str, post: &dyn Fn(Value)) -> Result<(), Issues> {
     let simulator = Simulator::for_stress_test(&run_jobs);
     let announce = |finding: &Finding| post(json!({ "found": finding.title }));
     let report = guidance::stress_test_with(&document, &simulator, &announce)?;
-    let fixes = report.findings.len().min(StressReport::DEFAULT_FIXES);
+    let ranks = 0..report.findings.len();
+    let top: Vec<_> = ranks.filter(|rank| report.is_top(*rank)).collect();
     let mut value = json!(report);
     value["findings"] = report.findings.iter().map(describe).collect();
     value["headline"] = report.headline().into();
     value["untested"] = report.not_tested_by_reason().into();
-    value["fixes"] = fixes.into();
+    value["top"] = json!(top);
     post(json!({ "report": value }));
-    for (rank, finding) in report.findings.iter().take(fixes).enumerate() {
+    for rank in top {
+        let finding = &report.findings[rank];
         let fix = finding.fix(&simulator);
         let fix = fix.map(|(fix, passes)| describe_fix(&document, finding, &fix, passes));
         post(json!({ "rank": rank, "fix": fix }));

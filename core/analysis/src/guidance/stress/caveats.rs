@@ -7,10 +7,19 @@ use super::Weakness;
 use super::experiments::Experiment;
 use crate::guidance::simulator::Sample;
 
-pub(super) const UNREACHED: &str = "No simulated request reaches the target. Add the calls to it, or import traces that show them.";
+/// Why an experiment cannot prove anything, if that is known without running it.
+pub(super) fn untestable(experiment: &Experiment, baseline: &Sample) -> Option<&'static str> {
+    if !has_traffic(experiment, baseline) {
+        return Some(
+            "No simulated request reaches the target. Add the calls to it, or import traces that show them.",
+        );
+    }
+    (experiment.weakness == Weakness::SlowDependency && is_assumed(experiment, baseline))
+        .then_some("The service time is assumed. Import traces to measure it.")
+}
 
 /// True if a node that the experiment hits has any traffic in the baseline.
-pub(super) fn has_traffic(experiment: &Experiment, baseline: &Sample) -> bool {
+fn has_traffic(experiment: &Experiment, baseline: &Sample) -> bool {
     let mut routes = baseline
         .plan
         .shape
@@ -48,8 +57,7 @@ pub(super) fn untested(
         _ if !nodes.clone().any(is_reached) => {
             Some("No simulated request reaches the target during the fault. Raise the duration or the request rate.")
         }
-        Weakness::SlowDependency => is_assumed(experiment, baseline)
-            .then_some("The service time is assumed. Import traces to measure it."),
+Weakness::SlowDependency => None,
         _ => nodes.any(is_traced_cache).then_some(
             "The model assumes that callers ignore a failed cache, and sends no extra misses to the database. Use a `cached` step to test this.",
         ),
@@ -90,9 +98,6 @@ pub(super) fn of_harm(experiment: &Experiment, baseline: &Sample) -> Vec<String>
     match experiment.weakness {
         Weakness::Zone if has_one_zone(baseline) => {
             return vec!["The scenario has servers in only this zone. If the real system spans several, set `zones` on its nodes.".to_owned()];
-        }
-        Weakness::SlowDependency if is_assumed(experiment, baseline) => {
-            assumed.push(format!("the service time of {name}"));
         }
         Weakness::SinglePointOfFailure => {
             let mut fields = ["replicas", "replication", "replicated", "autoscale"].into_iter();

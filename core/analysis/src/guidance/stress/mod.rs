@@ -94,11 +94,12 @@ pub fn stress_test_with(
     };
     // A fault that does not apply, such as the crash of a service's leader, is refused.
     let experiments = experiments::faults(&baseline).into_iter();
-    let (mut pending, unreached): (Vec<_>, Vec<_>) = experiments
-        .filter(|one| crate::experiment::plan(&one.document).is_ok())
-        .partition(|one| caveats::has_traffic(one, &baseline));
-    for experiment in unreached {
-        report.add(not_tested(experiment, caveats::UNREACHED), on_finding);
+    let mut pending = Vec::new();
+    for experiment in experiments.filter(|one| crate::experiment::plan(&one.document).is_ok()) {
+        match caveats::untestable(&experiment, &baseline) {
+            Some(reason) => report.add(not_tested(experiment, reason), on_finding),
+            None => pending.push(experiment),
+        }
     }
     while !pending.is_empty() {
         let batch: Vec<_> = pending.drain(..BATCH.min(pending.len())).collect();
@@ -171,8 +172,12 @@ fn judge(experiment: Experiment, baseline: &Sample, sample: &Sample) -> Outcome 
 }
 
 impl StressReport {
-    /// The number of findings for which the command line and the page search for a fix by default.
-    pub const DEFAULT_FIXES: usize = 3;
+    /// True if the finding at this index gets a fix by default: the three worst do, and the first bottleneck.
+    pub fn is_top(&self, rank: usize) -> bool {
+        self.findings
+            .get(rank)
+            .is_some_and(|own| rank < 3 || own.weakness == Weakness::Bottleneck)
+    }
 
     fn add(&mut self, outcome: Outcome, on_finding: &dyn Fn(&Finding)) {
         match outcome {
