@@ -49,7 +49,7 @@ pub struct Span(pub u64);
 impl Instant {
     /// Start of the run.
     pub const ZERO: Self = Self(0);
-    /// Later than every event: "not yet".
+    /// A sentinel later than every event, for something that has not happened or is not scheduled.
     pub const NEVER: Self = Self(u64::MAX);
 
     /// Seconds since the start, for display; never for ordering.
@@ -62,7 +62,7 @@ impl Instant {
         Self(Span::from_secs(seconds).0)
     }
 
-    /// Time since `earlier`, or zero if that is later.
+    /// Time elapsed since `earlier`, saturating at zero.
     pub fn since(self, earlier: Self) -> Span {
         Span(self.0.saturating_sub(earlier.0))
     }
@@ -77,7 +77,7 @@ impl Span {
         Self(nanos)
     }
 
-    /// The nearest span to a number of nanoseconds; negative and NaN become zero, the rest is clamped.
+    /// Rounds `nanos` to whole nanoseconds. Negative values and NaN become zero, and overflow saturates.
     #[inline]
     pub fn nearest(nanos: f64) -> Self {
         Self(nearest(nanos))
@@ -88,17 +88,17 @@ impl Span {
         Self(millis * 1_000_000)
     }
 
-    /// The nearest span to a number of seconds; negative and NaN become zero, the rest is clamped.
+    /// Converts seconds to a span, rounded to the nanosecond. Negative values and NaN become zero, and overflow saturates.
     pub fn from_secs(seconds: f64) -> Self {
         Self(nearest(seconds * SECOND as f64))
     }
 
-    /// Seconds, for display; never for ordering.
+    /// The duration in seconds, for display. The conversion may round, so do not use it for ordering.
     pub fn as_secs(self) -> f64 {
         self.0 as f64 / SECOND as f64
     }
 
-    /// Milliseconds, for display.
+    /// The duration in milliseconds, for display.
     pub fn as_millis(self) -> f64 {
         self.0 as f64 / 1e6
     }

@@ -33,8 +33,8 @@ use serde_json::{Map, Value, json};
 /// An edit of the diagram. Nodes are identified by name, and calls as `caller->callee`.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Edit {
-    /// Adds a node from the palette. It is inserted into the selected call, or becomes a callee of the selected node or, failing that, its
-    /// caller.
+    /// Adds a node from a template. If `at` names a call, the new node is inserted between caller and callee. If `at` names a node, the new node
+    /// becomes its callee or, failing that, its caller.
     Add {
         /// The node kind.
         kind: String,
@@ -43,29 +43,29 @@ pub enum Edit {
     },
     /// Adds a call. A caller that can have only one callee is redirected instead.
     Connect {
-        /// The caller.
+        /// Name of the calling node.
         from: String,
-        /// The callee.
+        /// Name of the called node.
         to: String,
     },
-    /// Adds a control for the parameter at this path, or removes the existing control.
+    /// Adds a UI control, such as a slider, for the parameter at this path, or removes the existing control.
     Control(String),
     /// Copies a node with its workload and its incoming calls.
     Duplicate(String),
     /// Removes a node or a call.
     Remove(String),
-    /// Removes every `place` and position, so that the layout is automatic.
+    /// Clears all manual node positions, so that the layout is automatic.
     Tidy,
     /// Adds a zone to a node's zones, or removes it if the node already has it.
     Zone {
-        /// The node.
+        /// Name of the node.
         node: String,
         /// The zone, written `region/zone`.
         zone: String,
     },
 }
 
-/// A document after a change.
+/// The result of a diagram edit: the new scenario document, and the items added or removed.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Edited {
     /// The edited, valid document.

@@ -9,9 +9,10 @@ const KEY: &str = "provenance";
 /// Top-level keys that do not describe the system, and so get no marks.
 const UNMARKED: [&str; 6] = [KEY, POSITIONS, "controls", "recorded", "story", "title"];
 
-/// The source of the value at a path; `None` if the scenario records no provenance.
+/// The provenance (origin) of the scenario value at `path`; `None` if the scenario records no provenance.
 ///
-/// A default is assumed. A stated value has the mark of its longest marked prefix; without one, the user declared it.
+/// A default value counts as assumed. An explicit value takes the provenance recorded for the longest prefix of its path, or counts as
+/// user-declared if there is none.
 pub fn provenance(document: &Document, path: &str) -> Option<Provenance> {
     document.provenance(path)
 }

@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use super::{Design, refused};
 
-/// The zone choices for one node.
+/// The availability zones that the editor offers for one node.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Zones {
     /// Every zone of the design as `region/zone`, and whether the node is placed in it.

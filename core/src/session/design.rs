@@ -14,26 +14,26 @@ use serde_json::Value;
 use super::steps::{self, TrySetting};
 use super::{Documents, Outline};
 
-/// A scenario's text with the data that the page displays. The page stores designs, so a worker crash loses no edits.
+/// A scenario's JSON text with the derived data that the UI displays. The UI thread stores it, so a Web Worker crash loses no edits.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Design {
     text: String,
-    /// Its title, length and story.
+    /// The scenario's title, duration and tutorial text.
     pub outline: Arc<Outline>,
-    /// Its controls, with their current and original values.
+    /// The scenario's UI controls, such as sliders, with their current and original values.
     pub controls: Vec<ControlState>,
-    /// The standard sliders. One that a control of the lab replaces is in `controls` too.
+    /// The standard sliders for global settings. A scenario control that replaces one appears both here and in `controls`.
     pub standard: Vec<ControlState>,
     /// The sliders of all `global` settings, the replaced ones included.
     global: Vec<ControlState>,
     try_settings: Vec<TrySetting>,
-    /// Number of its faults.
+    /// Number of faults in the scenario.
     pub faults: u32,
-    /// Its faults as written, as a JSON list.
+    /// The scenario's fault definitions, as a JSON array.
     pub fault_list: String,
-    /// Name and label of each of its nodes.
+    /// The `(name, display label)` of each node.
     pub nodes: Vec<(String, String)>,
-    /// True if a node has a `place` or a position.
+    /// True if any node is positioned manually in the diagram.
     pub has_places: bool,
     positions: Vec<(String, [f64; 2])>,
     locks: Option<Locks>,
@@ -83,7 +83,7 @@ impl Design {
         }))
     }
 
-    /// A control by its name in links: one of the lab's, or a `global` setting even if the lab replaces its slider.
+    /// Looks up a UI control by its URL parameter name: first among the scenario's controls, then among all `global` settings.
     pub fn control(&self, name: &str) -> Option<&ControlState> {
         let mut all = self.controls.iter().chain(&self.global);
         all.find(|control| control.name == name)
@@ -94,12 +94,12 @@ impl Design {
         &self.positions
     }
 
-    /// The locked settings, if the scenario is a challenge.
+    /// The settings that the user may not change, if the scenario is a challenge (a design exercise).
     pub fn locks(&self) -> Option<&Locks> {
         self.locks.as_ref()
     }
 
-    /// The settings of all tries of its story.
+    /// The parameter assignments of all tutorial steps (tries) in the scenario.
     #[doc(hidden)]
     pub fn try_settings(&self) -> &[TrySetting] {
         &self.try_settings
@@ -111,34 +111,34 @@ impl Design {
     }
 }
 
-/// A link or file to open.
+/// A URL or file from which to load a scenario.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Source {
-    /// A link.
+    /// A shared URL that names or encodes a scenario.
     Link {
         /// The query string, after `?`.
         query: String,
         /// The fragment, after `#`.
         fragment: String,
-        /// The text of the linked lab, or the error from looking it up; `None` if the lab is built into the binary.
+        /// JSON text of the lab (example scenario) that the URL names, or the lookup error; `None` if the lab is built into the binary.
         lab: Option<Result<String, String>>,
     },
-    /// A link to a lab that has earlier revisions.
+    /// A URL that names a lab (example scenario) with earlier revisions.
     LinkWithRevisions {
         /// The query string, after `?`.
         query: String,
         /// The fragment, after `#`.
         fragment: String,
-        /// Text of the current lab.
+        /// JSON text of the example scenario's current revision.
         lab: String,
-        /// Engine and text of each revision that [`Link::revisions_of`] lists.
+        /// The `(engine version, scenario text)` of each revision that [`Link::revisions_of`] lists.
         revisions: Vec<(u32, String)>,
     },
-    /// A file. It is opened only if it can be run.
+    /// A scenario file. Opening fails unless the scenario is runnable.
     File {
         /// The file name, for error messages.
         name: String,
-        /// Its text.
+        /// The file's contents.
         text: String,
     },
 }
@@ -192,36 +192,37 @@ pub(super) fn runnable(text: &str) -> Result<Document, Issues> {
     Ok(document)
 }
 
-/// A parsed [`Link`], in the form that the page stores.
+/// The scenarios and view settings loaded from a shared URL ([`Link`]) or a file, in the form that the UI stores.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Opened {
-    /// The lab that it starts from, if it names one. An earlier revision counts as a scenario of its own, so that links
-    /// made from it carry the whole scenario.
+    /// Name of the lab (example scenario) that the URL is based on, if any.
+    ///
+    /// An earlier revision of a lab counts as a custom scenario, so URLs made from it contain the whole scenario.
     pub lab: Option<String>,
-    /// The scenario without changes.
+    /// The base scenario, before the URL's overrides are applied.
     pub original: Arc<Design>,
-    /// The scenario that is run first, and its seed: A, if the link compares.
+    /// The scenario to run first, and its seed. In an A/B comparison, this is A.
     pub first: (Arc<Design>, u32),
-    /// The scenario and the seed of B, if the link compares.
+    /// Scenario B and its seed, if the URL describes an A/B comparison.
     pub second: Option<(Arc<Design>, u32)>,
-    /// The link's cursor position, in seconds.
+    /// The playback position given in the URL, in seconds.
     pub at: Option<f64>,
-    /// The cursor position if the link has none, in seconds.
+    /// The playback position to use if the URL gives none, in seconds.
     pub first_moment: f64,
-    /// Settings of the view, as written.
+    /// The URL's view settings, as unparsed `(name, value)` pairs.
     pub view: Vec<(String, String)>,
     /// The visible time range, in seconds.
     pub stretch: Option<(f64, f64)>,
     /// The time range to play, in seconds.
     pub window: Option<(f64, f64)>,
-    /// Messages about the link's invalid parameters, followed by its notices.
+    /// Error messages for the URL's invalid parameters, followed by warnings.
     pub problems: Vec<String>,
-    /// The link without its invalid parameters.
+    /// The URL without its invalid parameters.
     pub address: String,
 }
 
 impl Opened {
-    /// Extracts the data that the page displays from a link.
+    /// Extracts the data that the UI displays from a parsed URL.
     ///
     /// # Errors
     /// If the link's original scenario is invalid.
@@ -252,22 +253,22 @@ impl Opened {
     }
 }
 
-/// A request for a link. Each scenario is the text of a [`Design`].
+/// The inputs for building a shareable URL. Each scenario is the JSON text of a [`Design`].
 #[doc(alias = "LinkRequest")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct WantedLink {
-    /// The lab that the scenarios derive from.
+    /// Name of the lab (example scenario) that the scenarios derive from, if any.
     pub lab: Option<String>,
-    /// The scenario without changes.
+    /// JSON text of the scenario before the user's edits.
     pub original: String,
-    /// The scenario.
+    /// JSON text of the current scenario.
     pub scenario: String,
-    /// Scenario and seed of the run that it is compared with.
+    /// Scenario text and seed of the baseline run, in an A/B comparison.
     pub baseline: Option<(String, u32)>,
 }
 
 impl WantedLink {
-    /// Builds the link, with the default seed.
+    /// Builds the shareable link, with the default seed.
     ///
     /// # Errors
     /// If a scenario text cannot be parsed.

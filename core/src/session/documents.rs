@@ -11,7 +11,7 @@ use netsplit_model::scenario::Document;
 /// The cache size: the original, baseline A, and the scenario before and after a change.
 const KEPT: usize = 4;
 
-/// The documents of the last few texts, the latest first.
+/// A cache of recently parsed scenario documents, keyed by their text.
 #[derive(Default, Debug)]
 pub struct Documents(RefCell<Vec<Entry>>);
 

@@ -19,7 +19,7 @@ use crate::editor::{self, Edit};
 pub enum Intention {
     /// Opens another scenario.
     Open(Source),
-    /// Sets a control, or a parameter by its path, to a value in text form.
+    /// Sets one value, given as `(control name or parameter path, value text)`.
     ///
     /// `title`, `story.claim` and node labels take the text literally. `positions` merges a JSON object, in which `null` removes an entry.
     Set(String, String),
@@ -29,7 +29,7 @@ pub enum Intention {
     Edit(Edit),
     /// Replaces the scenario with this text.
     Write(String),
-    /// Applies the settings of the story's step (try) with this index.
+    /// Applies the settings of the tutorial step with this index.
     Try(u32),
     /// Injects a fault, given as JSON without `at`, at this time in seconds.
     Intervene(String, f64),
@@ -43,13 +43,13 @@ pub enum Intention {
 #[doc(alias = "EditResult")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Amended {
-    /// Another scenario is open.
+    /// A different scenario was opened.
     Opened(Box<Opened>),
     /// The scenario after the change.
     Changed(Arc<Design>),
     /// The scenario after a change of its diagram.
     Edited {
-        /// The scenario.
+        /// The edited scenario.
         design: Arc<Design>,
         /// The name of the added node, if any.
         new: Option<String>,

@@ -1,4 +1,4 @@
-//! The protocol between the page and its worker, independent of both.
+//! The message protocol between the browser UI (the page) and the Web Worker that runs simulations. It depends on neither.
 //!
 //! The worker edits the scenario and the page stores it. The page sends an intention with scenario text that it does not parse, and
 //! receives a [`Design`], so a worker crash loses no undo history. The inspector, editor, comparison and studies use a second worker, so
@@ -53,10 +53,10 @@ use prefetch::Prefetcher;
 #[doc(hidden)]
 pub use crate::deprecated::session::*;
 
-/// A response to the page, with bulk data that is transferred separately.
+/// A response from the simulation worker to the UI, with bulk data that is transferred separately.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Reply {
-    /// The response.
+    /// The response message, without chart values.
     pub answer: Response,
     /// Values of the charts, for [`netsplit_base::summary::Summary::attach`]; empty for most answers.
     pub bulk: Vec<f64>,
@@ -69,13 +69,13 @@ impl From<Response> for Reply {
     }
 }
 
-/// How a session has obtained its results.
+/// Statistics of a session's result cache.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize)]
 #[non_exhaustive]
 pub struct Counters {
     /// Run requests that the cache answered.
     pub hits: u32,
-    /// Other valid run requests.
+    /// Valid run requests that missed the cache.
     pub misses: u32,
     /// Results that were cached speculatively.
     pub prefetched: u32,
@@ -94,7 +94,7 @@ fn explained(run: u32, explanation: Explanation) -> Response {
     Response::Explained { run, explanation }
 }
 
-/// The worker's side of the protocol: it accepts requests at any time, and simulates in slices.
+/// The request handler of the Web Worker that runs simulations for the UI. It accepts requests at any time, and simulates incrementally.
 ///
 /// A run is a pure function, so the session can reuse results and compute them in advance:
 ///
@@ -150,7 +150,7 @@ impl Session {
         Self::default()
     }
 
-    /// Accepts a request. A newer run replaces one that is not done.
+    /// Submits a request. A new run request cancels any unfinished run.
     ///
     /// [`Response::Ran`] cancels the unanswered requests about earlier runs, and later requests about those runs may be ignored.
     pub fn ask(&mut self, request: Request) {
@@ -165,7 +165,7 @@ impl Session {
         }
     }
 
-    /// Accepts a hint about the page's next requests.
+    /// Submits a prefetch hint about the UI's likely next requests.
     pub fn hint(&mut self, hint: Hint) {
         self.wants_early_frame = hint.wants_early_frame;
         self.expects_move = hint.expects_move;
@@ -320,7 +320,7 @@ impl Session {
         });
     }
 
-    /// Simulates about this many events, unless a reply is ready; returns a reply as soon as there is one.
+    /// Returns a pending reply, or else simulates about `events` events. Returns `None` if no reply is ready after that.
     ///
     /// The order of priority is: the next run, a recording that requests wait for, an explanation, prefetching, and a recording that
     /// no request needs yet.
@@ -419,7 +419,7 @@ impl Session {
         }
     }
 
-    /// The number of the run in progress.
+    /// ID of the run in progress, if any.
     pub fn running(&self) -> Option<u32> {
         self.running.as_ref().map(|running| running.run)
     }
@@ -431,7 +431,7 @@ impl Session {
         }
     }
 
-    /// How the session has obtained its results so far.
+    /// The result cache's hit, miss and prefetch counts so far.
     pub fn counters(&self) -> Counters {
         self.counters
     }
@@ -441,7 +441,7 @@ impl Session {
         restoring.is_some_and(|restoring| !restoring.requests.is_empty())
     }
 
-    /// True if the page waits for the next piece of work; false if that work is speculative or there is none.
+    /// True if the UI is waiting for the pending work; false if that work is speculative or the session is idle.
     pub fn is_awaited(&self) -> bool {
         !self.ready.is_empty()
             || self.ahead.as_ref().is_some_and(|job| !job.is_finished())

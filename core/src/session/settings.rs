@@ -31,7 +31,8 @@ fn set_slo(document: &mut Document, path: &str, text: &str) -> Result<(), Issues
     runnable(&document.text()).map(drop)
 }
 
-/// Removes the defaults that [`apply`] wrote out beside these settings, unless the scenario depends on them.
+/// Removes from `after` the default-valued sibling fields that [`apply`] added while setting `names`. Keeps any whose removal would change the
+/// scenario.
 pub fn drop_defaults(before: &Document, after: &mut Document, names: &[&str]) {
     let Ok(scenario) = before.scenario() else {
         return;

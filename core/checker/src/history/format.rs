@@ -17,9 +17,9 @@ pub const LARGEST: usize = 100_000_000;
 /// A parsed history, with the properties detected while parsing.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ReadHistory {
-    /// The history.
+    /// The parsed operation history.
     pub history: History,
-    /// Where the keys were found; never [`Keys::Detect`].
+    /// Where the file stores each operation's key; never [`Keys::Detect`].
     pub keys: Keys,
     /// True if an operation is invoked with a list of lists, as a transaction is.
     pub has_nested_lists: bool,

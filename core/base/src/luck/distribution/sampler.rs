@@ -26,10 +26,10 @@ pub struct Sampler {
 }
 
 impl Sampler {
-    /// Sample for a draw, rounded to the nanosecond and at most one hour.
+    /// Converts a random draw to a duration, rounded to the nanosecond and capped at one hour.
     ///
-    /// It inverts [`Draw::uniform`], so a larger uniform never gives a shorter sample. Mixtures choose the part by
-    /// [`Draw::second`].
+    /// Uses inverse transform sampling on [`Draw::uniform`], so a larger uniform never gives a shorter duration. A mixture selects its component
+    /// with [`Draw::second`].
     #[inline]
     pub fn sample(&self, draw: Draw) -> Span {
         if let Some(span) = self.constant {

@@ -17,14 +17,14 @@ pub(super) const STEPS_PER_OPERATION: u64 = 200;
 #[non_exhaustive]
 #[doc(hidden)]
 pub enum Decision {
-    /// No read violates it.
+    /// No read violates the guarantee.
     Satisfied {
-        /// The number of reads that it constrains.
+        /// Number of reads that the guarantee applied to.
         cases: usize,
     },
-    /// The indices of the main operations of a violation. The violating read is last.
+    /// The guarantee is violated. Holds the indices of the main operations involved, with the violating read last.
     Violated(Vec<u32>),
-    /// The check reached its step limit.
+    /// Inconclusive: the search reached its step limit.
     Exhausted,
 }
 

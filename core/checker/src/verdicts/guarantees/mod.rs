@@ -55,7 +55,7 @@ pub enum Guarantee {
     ReadYourWrites,
     /// A client never reads an older value than it read before.
     MonotonicReads,
-    /// The writes of each client are seen in their order.
+    /// Each client's writes become visible in the order in which it issued them.
     MonotonicWrites,
     /// A write becomes visible only after the writes that its client had read.
     WritesFollowReads,
@@ -81,7 +81,7 @@ impl FromStr for Guarantee {
 }
 
 impl Guarantee {
-    /// Its name on the command line.
+    /// The guarantee's command-line name.
     pub fn name(self) -> &'static str {
         let found = GUARANTEES.iter().find(|(guarantee, _)| *guarantee == self);
         found.map_or("", |(_, name)| name)
@@ -156,8 +156,9 @@ pub(super) fn check_in_order(
     })
 }
 
-/// Decides several guarantees weaker than linearizability, for a history whose writes are ordered in real time. The search
-/// budget is linear in the history, and the evidence is not minimised. It is fastest with the strongest guarantee first.
+/// Checks several guarantees weaker than linearizability on a history whose writes are ordered in real time.
+///
+/// The search budget is linear in the history's length, and counterexamples are not minimised. For speed, list the strongest guarantee first.
 ///
 /// # Errors
 /// An operation that a register does not have, or a value that is read and was written twice.

@@ -24,21 +24,21 @@ pub enum IsolationLevel {
     /// Equivalent to a serial execution.
     #[default]
     Serializable,
-    /// Read uncommitted, in the order of each process.
+    /// Read uncommitted that also respects each client's session order.
     StrongSessionReadUncommitted,
-    /// Read committed, in the order of each process.
+    /// Read committed that also respects each client's session order.
     StrongSessionReadCommitted,
-    /// Snapshot isolation, in the order of each process.
+    /// Snapshot isolation that also respects each client's session order.
     StrongSessionSnapshotIsolation,
-    /// Serializable, in the order of each process.
+    /// Serializability that also respects each client's session order.
     StrongSessionSerializable,
-    /// Read uncommitted, in real-time order.
+    /// Read uncommitted that also respects real-time order.
     StrongReadUncommitted,
-    /// Read committed, in real-time order.
+    /// Read committed that also respects real-time order.
     StrongReadCommitted,
-    /// Snapshot isolation, in real-time order.
+    /// Snapshot isolation that also respects real-time order.
     StrongSnapshotIsolation,
-    /// Serializable, in real-time order.
+    /// Serializability that also respects real-time order.
     StrictSerializable,
 }
 
