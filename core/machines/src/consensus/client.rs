@@ -12,24 +12,24 @@ pub enum ClientCommand<C, Q> {
     Execute {
         /// Deduplication ID, the same for every retry; `None` for at-least-once semantics.
         stamp: Option<Stamp>,
-        /// The command.
+        /// The command to apply to the state machine.
         command: C,
     },
-    /// Answer a query.
+    /// Run a read-only query against the state machine.
     Read(Q),
 }
 
-/// Contents of an entry of the log.
+/// The payload of a log entry: a client command or a no-op.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Payload<C> {
-    /// No command.
+    /// A no-op, which occupies a log position without changing the state machine.
     Noop,
-    /// A command of a client.
+    /// A client command.
     Command {
         /// Deduplication ID; `None` for at-least-once semantics.
         stamp: Option<Stamp>,
-        /// The command.
+        /// The command to apply to the state machine.
         command: C,
     },
 }

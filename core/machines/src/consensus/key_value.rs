@@ -21,14 +21,14 @@ pub use crate::deprecated::key_value::*;
 pub enum Command {
     /// Set a key to a value.
     Write {
-        /// The key.
+        /// The key being written.
         key: u32,
         /// New value of the key.
         value: u32,
     },
     /// Set a key to a value if it has the expected one.
     CompareAndSet {
-        /// The key.
+        /// The key to compare and update.
         key: u32,
         /// Expected value; `None` expects that the key has no value.
         expected: Option<u32>,

@@ -41,7 +41,7 @@ pub fn reached_by(needed: u64, marks: &(impl Iterator<Item = u64> + Clone)) -> u
     reached.max().unwrap_or(u64::MAX)
 }
 
-/// Result of a vote, given one answer per replica, `None` for one that has not answered. Without replicas it is won.
+/// Tallies a majority vote. `answers` has one item per replica, `None` if it has not voted yet. An empty set of voters counts as won.
 pub fn vote(answers: &(impl Iterator<Item = Option<bool>> + Clone)) -> Vote {
     let count = |answer| answers.clone().filter(|given| *given == answer).count() as u64;
     let (yes, no, open) = (count(Some(true)), count(Some(false)), count(None));

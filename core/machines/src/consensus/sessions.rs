@@ -9,9 +9,9 @@ use std::collections::BTreeMap;
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Stamp {
-    /// Session of the client, unique among clients.
+    /// The client's session ID, unique among clients.
     pub session: u64,
-    /// Number of the command in its session.
+    /// The command's sequence number within its session.
     pub sequence: u64,
     /// The lowest sequence number for which the client still awaits a reply; at most `sequence`.
     pub unanswered: u64,
@@ -84,7 +84,7 @@ impl<S, A: Clone> Sessions<S, A> {
         &self.machine
     }
 
-    /// Number of sessions plus the size of the state machine.
+    /// Number of sessions plus the number of items in the state machine.
     pub fn size<C>(&self) -> u64
     where
         S: StateMachine<C>,
@@ -92,7 +92,8 @@ impl<S, A: Clone> Sessions<S, A> {
         self.sessions.len() + self.machine.size()
     }
 
-    /// Applies a command unless it was applied before. `None` if its client has confirmed the reply.
+    /// Applies a command and returns its reply, or the cached reply for a duplicate. Returns `None` if the client has
+    /// already acknowledged that reply.
     ///
     /// Without a stamp every attempt is applied.
     pub fn apply<C>(&mut self, stamp: Option<Stamp>, command: &C) -> Option<A>

@@ -29,7 +29,7 @@ pub struct Heartbeats<S: Silence> {
 }
 
 impl<S: Silence> Heartbeats<S> {
-    /// The member with number `own` in a group of `size`.
+    /// Creates the failure detector for member index `own` in a group of `size` members.
     pub fn new(pace: Pace, settings: S::Settings, own: u32, size: u32) -> Self {
         Self {
             pace,

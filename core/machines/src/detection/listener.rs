@@ -9,7 +9,7 @@ use super::{Opinion, Output, Suspicions, Wake, wake_after};
 /// A heartbeat timeout policy, which decides when a silent member becomes suspected.
 #[doc(alias = "TimeoutPolicy")]
 pub trait Silence {
-    /// Its settings.
+    /// The policy's configuration, such as a timeout.
     type Settings: Copy + Debug;
 
     /// Starts monitoring a member, as if a heartbeat had arrived at `now`.
@@ -136,7 +136,7 @@ impl<S: Silence> Listener<S> {
         }
     }
 
-    /// The status of a member.
+    /// Whether the given member is considered up, suspected or failed.
     pub fn opinion(&self, of: u32) -> Opinion {
         self.suspicions.of(of)
     }

@@ -72,7 +72,7 @@ pub struct Pace {
 pub struct Wake {
     /// Which timer this is. Each detector defines its own numbering.
     pub reason: u32,
-    /// The timer's generation.
+    /// The timer's generation number, which lets the detector ignore a timer that it has since replaced.
     pub setting: u32,
 }
 
@@ -81,11 +81,11 @@ pub struct Wake {
 pub enum Input<M> {
     /// The member starts or restarts with empty state. The driver must discard its earlier timers.
     Started,
-    /// A message of another member has arrived.
+    /// A message arrives from another member.
     Received {
-        /// The other member.
+        /// Index of the sending member.
         from: u32,
-        /// The message.
+        /// The received message.
         message: M,
     },
     /// A timer set by [`Output::Wake`] expires.
@@ -97,23 +97,23 @@ pub enum Input<M> {
 pub enum Output<M> {
     /// Send a message to another member.
     Send {
-        /// The other member.
+        /// Index of the destination member.
         to: u32,
-        /// The message.
+        /// The message to send.
         message: M,
     },
     /// Set a timer for a random duration between `min` and `max`.
     Wake {
         /// The timer ID to pass back in [`Input::Woken`].
         wake: Wake,
-        /// The shortest time.
+        /// Minimum delay before the timer fires.
         min: Span,
-        /// The longest time.
+        /// Maximum delay before the timer fires.
         max: Span,
     },
     /// A member's status changed.
     Thinks {
-        /// The member.
+        /// Index of the member whose status is reported.
         of: u32,
         /// The new status.
         opinion: Opinion,

@@ -6,20 +6,20 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct EntityEvent {
-    /// The entity.
+    /// ID of the event-sourced entity (aggregate).
     pub entity: u32,
     /// The event ID, starting at 1, used to detect duplicates.
     pub id: u32,
-    /// Change of the entity's balance.
+    /// The signed amount that the event adds to the entity's balance.
     pub amount: i32,
 }
 
 /// State of an entity, folded from its events.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Entity {
-    /// The newest event.
+    /// ID of the latest event applied to the entity.
     pub newest: u32,
-    /// Sum of all amounts.
+    /// The sum of the amounts of all applied events.
     pub balance: i32,
 }
 
@@ -87,7 +87,7 @@ struct Snapshot {
 }
 
 impl EventStore {
-    /// Appends an event to the log, if the entity is as expected.
+    /// Appends an event, unless it is a duplicate or the entity's version differs from `expected` (optimistic concurrency control).
     pub fn append(&mut self, event: EntityEvent, expected: Expected) -> Appended {
         let newest = self.newest.get(&event.entity).copied();
         if self.known.contains(&event.id) {
@@ -125,7 +125,7 @@ impl EventStore {
         self.entities.iter().map(|(entity, own)| (*entity, *own))
     }
 
-    /// True if the log has an event of the entity that the disk may not have yet.
+    /// True if the entity has an event that was appended but not yet applied, and so may not be durable.
     pub fn is_ahead(&self, entity: u32) -> bool {
         let applied = self.entities.get(&entity).map(|own| own.newest);
         self.newest.get(&entity).copied() != applied
@@ -136,7 +136,7 @@ impl EventStore {
         self.snapshot.events
     }
 
-    /// Begins a snapshot of the present state. Returns how many entities it has.
+    /// Starts a snapshot of the current state, and returns the number of entities that it covers.
     pub fn begin_snapshot(&mut self) -> usize {
         let changed = std::mem::take(&mut self.changed);
         let state = |entity: u32| Some((entity, self.entity(entity)?));

@@ -11,7 +11,7 @@ pub struct BulkheadSettings {
     pub permits: u32,
     /// Maximum queue length.
     pub queue: u32,
-    /// Longest time that a call may wait.
+    /// Maximum time that a call may wait in the queue for a permit.
     pub wait: Span,
 }
 
@@ -108,7 +108,7 @@ impl<T: PartialEq> Bulkhead<T> {
         self.out
     }
 
-    /// Number of calls that wait.
+    /// Number of calls queued for a permit.
     pub fn waiting(&self) -> u32 {
         self.waiting.len() as u32
     }

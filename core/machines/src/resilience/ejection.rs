@@ -29,7 +29,7 @@ impl Default for EjectionSettings {
     }
 }
 
-/// The rules in which proxies differ. With the defaults, only [`EjectionSettings`] decide.
+/// Outlier detection options that reproduce the behaviour of specific proxies, such as Envoy and nginx. They supplement [`EjectionSettings`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[non_exhaustive]
 pub struct EjectionRules {
@@ -37,12 +37,13 @@ pub struct EjectionRules {
     pub window: Span,
     /// An ejected process returns only after a successful trial request, and each failure restarts its ejection. Default: false.
     pub half_open: bool,
-    /// Ejections end at multiples of this interval, and each interval in service undoes one step of growth. Default: none.
+    /// The sweep interval, as in Envoy. Ejections end at its multiples, and each interval without ejection lowers a
+    /// process's ejection time multiplier by one. Default: none.
     pub interval: Option<Span>,
-    /// One process may be ejected even if it exceeds [`EjectionSettings::most`]. Default: true.
+    /// Allows ejecting one process even if that exceeds the maximum ejected fraction, [`EjectionSettings::most`]. Default: true.
     pub always_one: bool,
-    /// Ejections are ignored while fewer than this many thousandths of the processes remain. Default: none, which means that the last
-    /// process is never ejected.
+    /// The panic threshold, in thousandths: if a smaller fraction of processes is in service, load balancing ignores
+    /// ejections. Default: `None`, in which case the last process is never ejected.
     pub panic: Option<u32>,
 }
 
@@ -105,7 +106,7 @@ pub struct Ejection {
 }
 
 impl Ejection {
-    /// Tracks the processes `first..first + processes`.
+    /// Creates an outlier detector for the backend processes with IDs `first..first + processes`.
     pub fn new(settings: EjectionSettings, first: u32, processes: u32) -> Self {
         Self {
             settings,
@@ -116,12 +117,12 @@ impl Ejection {
         }
     }
 
-    /// Changes the settings from now on.
+    /// Replaces the settings, keeping the accumulated state.
     pub fn configure(&mut self, settings: EjectionSettings) {
         self.settings = settings;
     }
 
-    /// Changes the rules from now on.
+    /// Replaces the proxy-specific ejection rules.
     pub fn set_rules(&mut self, rules: EjectionRules) {
         self.rules = rules;
     }
@@ -146,7 +147,8 @@ impl Ejection {
         }
     }
 
-    /// A request is sent to a process. If it is a trial request, the process gets no other for one base ejection time.
+    /// Records that a request was sent to `process`. If it is a half-open trial request, the process is ejected again
+    /// until the trial succeeds or the base ejection time elapses.
     pub fn sent(&mut self, now: Instant, process: u32) {
         let record = &mut self.records[(process - self.first) as usize];
         if self.rules.half_open && record.trial != Trial::NotNeeded && record.back_at <= now {

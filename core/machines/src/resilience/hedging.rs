@@ -9,7 +9,7 @@ use super::budget::{BudgetSettings, RetryBudget};
 /// Settings for hedged requests.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct HedgingSettings {
-    /// The fixed hedging delay. It applies without `quantile`, and until 20 latencies have been recorded.
+    /// The fixed delay before a hedged request. It is used if `quantile` is `None`, or while fewer than 20 latencies have been recorded.
     pub after: Span,
     /// Uses this quantile of recent latencies as the delay, in thousandths: 950 is p95.
     pub quantile: Option<u32>,
@@ -75,7 +75,7 @@ impl Hedging {
         }
     }
 
-    /// Changes the settings from now on.
+    /// Replaces the settings, keeping the accumulated state.
     pub fn configure(&mut self, settings: HedgingSettings) {
         self.settings = settings;
         self.budget.configure(budget(settings));

@@ -35,7 +35,7 @@ struct Piece {
 }
 
 impl RateCurve {
-    /// A constant rate, per second.
+    /// Creates a curve with a constant `rate`, in arrivals per second.
     pub fn steady(rate: f64) -> Self {
         Self {
             pieces: vec![Piece {
@@ -172,7 +172,7 @@ pub struct Gaps {
 }
 
 impl Gaps {
-    /// The gaps of an entity, from the first on.
+    /// Creates the inter-arrival sequence of the traffic source `entity`. `luck` is the seeded source of randomness.
     pub fn new(luck: Luck, entity: Entity) -> Self {
         Self {
             luck,
@@ -182,7 +182,7 @@ impl Gaps {
         }
     }
 
-    /// The next gap.
+    /// Returns the next inter-arrival time, exponentially distributed with mean 1.
     #[inline]
     pub fn take(&mut self) -> f64 {
         self.ordinal += 1;
@@ -190,7 +190,7 @@ impl Gaps {
         std::mem::replace(&mut self.next, next)
     }
 
-    /// Reseeds the remaining gaps.
+    /// Switches to the random source `luck` for all remaining inter-arrival times.
     pub fn go_on_with(&mut self, luck: Luck) {
         self.luck = luck;
         self.next = gap(luck, self.entity, self.ordinal);

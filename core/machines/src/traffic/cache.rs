@@ -19,7 +19,8 @@ pub struct CacheSettings {
     pub coalesce: bool,
     /// Maximum time to wait for another caller's load.
     pub lease: Span,
-    /// Eagerness of early refreshes: 0 is never, 1 the best for exponential arrivals.
+    /// How aggressively entries are refreshed before they expire (beta in the `XFetch` algorithm). 0 disables early
+    /// refresh, and 1 is the usual value.
     pub eagerness: f64,
 }
 
@@ -95,7 +96,7 @@ impl<T> Cache<T> {
         }
     }
 
-    /// Looks a key up. `luck` is uniform between 0 and 1, and decides on an early refresh.
+    /// Looks up `key` for the request `who`. `luck` is a uniform random number from 0 to 1, which decides whether to refresh the entry early.
     pub fn look_up(&mut self, now: Instant, key: u32, luck: f64, who: T) -> Lookup {
         if let Some(entry) = self.entries.get(&key).copied()
             && now < entry.expires
@@ -141,8 +142,9 @@ impl<T> Cache<T> {
         eagerness > 0.0 && !self.is_loaded(now, key) && ahead() >= (entry.expires - now).as_secs()
     }
 
-    /// Stores a loaded value, and returns the requests that waited for it. With coalescing, the value is discarded as possibly stale if the
-    /// key was invalidated during the load. `luck` is uniform in 0 to 1, and sets the TTL jitter.
+    /// Stores a loaded value, and returns the requests that waited for it. `luck` is a uniform random number from 0 to 1, used for TTL jitter.
+    ///
+    /// With coalescing, the value is discarded as possibly stale if the key was invalidated during the load.
     #[doc(alias = "insert")]
     pub fn keep(&mut self, now: Instant, key: u32, value: u32, luck: f64) -> Vec<T> {
         let load = self.loads.remove(&key);
@@ -161,7 +163,7 @@ impl<T> Cache<T> {
         waiting
     }
 
-    /// Adds an entry to a warm cache. `age`, from 0 to 1, is the fraction of its time to live that has passed.
+    /// Inserts an entry to pre-warm the cache. `age`, from 0 to 1, is the fraction of the entry's TTL that has already elapsed.
     pub fn preload(&mut self, now: Instant, key: u32, value: u32, age: f64) {
         let jitter = std::mem::replace(&mut self.settings.jitter, 1.0);
         self.put(now, key, value, (Span::ZERO, age));
@@ -233,7 +235,7 @@ impl<T> Cache<T> {
         &self.settings
     }
 
-    /// Number of values.
+    /// Number of cached entries, including expired ones that have not been evicted.
     pub fn len(&self) -> usize {
         self.entries.len()
     }

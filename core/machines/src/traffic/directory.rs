@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, VecDeque};
 #[doc(alias = "Migration")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Move {
-    /// The key.
+    /// The key being migrated.
     pub key: u32,
     /// The source shard.
     pub from: u16,
@@ -156,15 +156,15 @@ impl<T> Directory<T> {
         self.end_move(key)
     }
 
-    /// Makes new requests for a key wait, because another directory wants to move the key. Returns true if no request is in flight;
-    /// otherwise [`Directory::done`] returns a move when the last one ends.
+    /// Blocks new requests for a key that another router is migrating. Returns true if the key has no requests in flight;
+    /// otherwise [`Directory::done`] returns a [`Move`] when the last one ends.
     pub fn freeze(&mut self, key: u32) -> bool {
         let busy = self.busy.entry(key).or_default();
         self.moving += u32::from(!std::mem::replace(&mut busy.moves, true));
         busy.under_way == 0
     }
 
-    /// Ends a freeze: the key is at this shard, which may be its old one. Returns the requests that waited for it.
+    /// Unblocks a key after [`Self::freeze`], and records that it is now on `shard`, which may be its old shard. Returns the queued requests.
     pub fn thaw(&mut self, key: u32, shard: u16) -> Vec<T> {
         self.wanted[key as usize] = shard;
         self.arrive(self.way(key))

@@ -6,13 +6,13 @@ use super::super::Payload;
 use super::super::paxos::{Accepted, Ballot};
 use super::Index;
 
-/// A value for an entry of the log.
+/// A log entry: the value proposed for one log index.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Entry<C> {
     /// The ballot in which the entry was first proposed. Proposing it again does not change this field.
     pub proposed: Ballot,
-    /// Contents.
+    /// The payload of a log entry: a client command or a no-op.
     pub payload: Payload<C>,
 }
 
@@ -39,11 +39,11 @@ pub enum Record<C> {
     Promised(Ballot),
     /// The replica accepted entries.
     Accepted {
-        /// The ballot of their leader.
+        /// The ballot of the leader that sent the entries.
         ballot: Ballot,
         /// The index preceding the first entry.
         after: Index,
-        /// The entries.
+        /// The accepted entries, in log order.
         entries: Arc<[Entry<C>]>,
         /// The highest index known to be chosen.
         chosen: Index,
@@ -61,7 +61,7 @@ impl<C> Default for Durable<C> {
 }
 
 impl<C: Clone> Durable<C> {
-    /// Restores the state from the records of a disk.
+    /// Rebuilds the durable state by replaying the persisted records in order.
     pub fn restored(records: &[Record<C>]) -> Self {
         let mut durable = Self::default();
         for record in records {
@@ -70,7 +70,7 @@ impl<C: Clone> Durable<C> {
         durable
     }
 
-    /// Applies a record.
+    /// Updates this in-memory state with the changes in `record`.
     pub fn write(&mut self, record: &Record<C>) {
         match record {
             Record::Promised(ballot) => self.promised = *ballot,

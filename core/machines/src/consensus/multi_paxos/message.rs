@@ -46,7 +46,7 @@ pub struct Accept<C> {
     pub round: u64,
 }
 
-/// Message between replicas; the input carries the sender.
+/// A protocol message between peers. The sender is given in [`Input::Received`], not in the message.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum MultiPaxosMessage<C> {
@@ -64,7 +64,7 @@ pub enum MultiPaxosMessage<C> {
         /// The sender's accepted slots after the index given in `Prepare`.
         accepted: Arc<[Slot<C>]>,
     },
-    /// Phase 2a.
+    /// Phase 2a: the leader asks the receiver to accept log entries.
     Accept(Accept<C>),
     /// Phase 2b: reports how much of the leader's log the sender has persisted.
     Accepted {
@@ -78,9 +78,9 @@ pub enum MultiPaxosMessage<C> {
         /// The round of the `Accept` being acknowledged.
         round: u64,
     },
-    /// The sender has promised a higher ballot.
+    /// A rejection: the sender has already promised an equal or higher ballot.
     Refused {
-        /// The promised ballot.
+        /// The highest ballot that the sender has promised.
         promised: Ballot,
     },
 }
@@ -90,9 +90,9 @@ pub enum MultiPaxosMessage<C> {
 pub enum Input<C, Q, R> {
     /// A message arrives.
     Received {
-        /// The sender.
+        /// Index of the sending replica.
         from: u32,
-        /// The message.
+        /// The received message.
         message: MultiPaxosMessage<C>,
     },
     /// A timer expires.
@@ -101,14 +101,14 @@ pub enum Input<C, Q, R> {
     Request {
         /// Identifier of the request, repeated in the reply.
         request: R,
-        /// The request.
+        /// The command or query to execute.
         command: ClientCommand<C, Q>,
     },
-    /// A client reads.
+    /// A client read, which a follower may serve if follower reads are enabled.
     Read {
         /// Identifier of the request, repeated in the reply.
         request: R,
-        /// The query.
+        /// The read-only query to run against the state machine.
         query: Q,
         /// The highest applied index that the client has observed on any replica.
         seen: Index,
@@ -133,7 +133,7 @@ pub struct Parameters {
     pub replicas: u32,
     /// Number of promises that a candidate needs. `election_quorum + commit_quorum` must exceed `replicas`, so that the quorums intersect.
     pub election_quorum: u32,
-    /// Replicas that must accept an entry, its leader included.
+    /// Number of replicas, including the leader, that must accept an entry for it to be chosen.
     pub commit_quorum: u32,
     /// Minimum election timeout.
     pub election_min: Span,

@@ -18,94 +18,94 @@ pub type Number = u64;
 pub struct Proposal<C> {
     /// The ballot in which the value was first proposed. It identifies the value in later ballots.
     pub ballot: Ballot,
-    /// The commands. A read appears as a no-op that fixes its position in the order.
+    /// The batched commands, in execution order. A read appears as a no-op, which orders it relative to the writes.
     pub commands: Arc<[Payload<C>]>,
 }
 
-/// Message between processes; the input carries the sender.
+/// A protocol message between peers. The sender is given in [`Input::Received`], not in the message.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum PaxosMessage<C> {
     /// Phase 1a: requests a promise to reject lower ballots.
     Prepare {
-        /// The decree.
+        /// Log index of the decree (Paxos instance).
         decree: Number,
-        /// The ballot.
+        /// The proposer's ballot (proposal number).
         ballot: Ballot,
     },
     /// Phase 1b: the sender has persisted its promise.
     Promise {
-        /// The decree.
+        /// Log index of the decree (Paxos instance).
         decree: Number,
-        /// The ballot.
+        /// The promised ballot (proposal number).
         ballot: Ballot,
         /// The proposal that the sender had accepted before.
         accepted: Option<Accepted<Proposal<C>>>,
     },
     /// Phase 2a: accept this value.
     Accept {
-        /// The decree.
+        /// Log index of the decree (Paxos instance).
         decree: Number,
-        /// The ballot.
+        /// The proposer's ballot (proposal number).
         ballot: Ballot,
-        /// The value.
+        /// The proposed value.
         value: Proposal<C>,
     },
     /// Phase 2b: the sender has accepted and persisted the value.
     Accepted {
-        /// The decree.
+        /// Log index of the decree (Paxos instance).
         decree: Number,
-        /// The ballot.
+        /// The ballot in which the value was accepted.
         ballot: Ballot,
     },
-    /// The sender has promised a higher ballot.
+    /// A rejection: the sender has already promised an equal or higher ballot.
     Refused {
-        /// The decree.
+        /// Log index of the decree (Paxos instance).
         decree: Number,
-        /// The ballot that is refused.
+        /// The rejected ballot.
         ballot: Ballot,
-        /// The ballot that it has promised.
+        /// The highest ballot that the sender has promised.
         promised: Ballot,
     },
     /// Phase 3: these values were chosen.
     Decided {
-        /// The decree of the first value.
+        /// Log index of the first value in `values`.
         first: Number,
-        /// The values, in the order of their decrees.
+        /// The chosen values, in log order.
         values: Arc<[Proposal<C>]>,
     },
-    /// A catch-up request for the values chosen from decree `first` on.
+    /// A catch-up request for the chosen values, starting at log index `first`.
     Ask {
         /// The first decree whose value the sender has not learned.
         first: Number,
     },
 }
 
-/// A record on the disk of a process.
+/// A record that a process appends to its write-ahead log (WAL) and replays after a crash.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Record<C> {
     /// The process promised or started a ballot, and rejects lower ones for this decree.
     Promised {
-        /// The decree.
+        /// Log index of the decree (Paxos instance).
         decree: Number,
-        /// The ballot.
+        /// The promised ballot (proposal number).
         ballot: Ballot,
     },
     /// The process accepted a value.
     Accepted {
-        /// The decree.
+        /// Log index of the decree (Paxos instance).
         decree: Number,
-        /// The ballot.
+        /// The ballot in which the value was accepted.
         ballot: Ballot,
-        /// The value.
+        /// The accepted value.
         value: Proposal<C>,
     },
     /// The process learned the chosen value.
     Chosen {
-        /// The decree.
+        /// Log index of the decree (Paxos instance).
         decree: Number,
-        /// The value.
+        /// The chosen value.
         value: Proposal<C>,
     },
 }
@@ -122,9 +122,9 @@ pub enum Timer {
 pub enum Input<C, Q, R> {
     /// A message arrives.
     Received {
-        /// The sender.
+        /// Index of the sending process.
         from: u32,
-        /// The message.
+        /// The received message.
         message: PaxosMessage<C>,
     },
     /// The timer expires.
@@ -133,7 +133,7 @@ pub enum Input<C, Q, R> {
     Request {
         /// Identifier of the request, repeated in the reply.
         request: R,
-        /// The request.
+        /// The command or query to execute.
         command: ClientCommand<C, Q>,
     },
 }

@@ -10,8 +10,7 @@ pub type Term = u64;
 /// Index of an entry in the log; the first is 1, and 0 means "before the first".
 pub type Index = u64;
 
-/// Position of an entry. The order is that of section 5.4.1, which decides which of two logs is more up-to-date: by the
-/// term of the last entry, then by length.
+/// The term and index of a log entry. Positions compare by term, then by index, which is Raft's "more up-to-date" rule (section 5.4.1).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Position {
@@ -21,7 +20,7 @@ pub struct Position {
     pub index: Index,
 }
 
-/// Contents of an entry.
+/// The payload of a log entry: a client command, a no-op or a membership change.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Content<C> {
@@ -35,9 +34,9 @@ pub enum Content<C> {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Entry<C> {
-    /// Term of the leader that created it.
+    /// The term of the leader that created the entry.
     pub term: Term,
-    /// Contents.
+    /// The payload of a log entry: a client command, a no-op or a membership change.
     pub content: Content<C>,
 }
 

@@ -17,7 +17,7 @@ impl Members {
         })
     }
 
-    /// The set with one more replica.
+    /// Returns this set with `replica` added. An index above 63 is ignored.
     #[must_use]
     pub fn with(self, replica: u32) -> Self {
         Self(self.0 | 1_u64.checked_shl(replica).unwrap_or(0))
@@ -87,14 +87,14 @@ impl FromIterator<u32> for Members {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Configuration {
-    /// The members.
+    /// The voting members; in a joint configuration, the new ones.
     pub members: Members,
     /// The old members, whose majority is also required. Empty unless the configuration is joint.
     pub outgoing: Members,
 }
 
 impl Configuration {
-    /// A configuration with one list of members.
+    /// Creates a simple (non-joint) configuration with these voting members.
     pub const fn of(members: Members) -> Self {
         Self {
             members,
@@ -102,7 +102,7 @@ impl Configuration {
         }
     }
 
-    /// True if two majorities are needed.
+    /// True during joint consensus, when decisions need majorities of both the old and the new members.
     pub const fn is_joint(self) -> bool {
         !self.outgoing.is_empty()
     }

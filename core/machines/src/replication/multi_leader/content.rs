@@ -22,9 +22,9 @@ pub const ITEMS: u8 = 8;
 /// and commutative replicated data types", sections 3.1 (counters) and 3.3.5 (the observed-remove set).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Data {
-    /// A value, which each write replaces.
+    /// A register: each write replaces the value.
     Register,
-    /// A number, to which each write adds one.
+    /// A counter: each write increments it by one.
     Counter,
     /// A set. A write toggles the item `value % ITEMS`.
     Set,
@@ -34,7 +34,7 @@ pub enum Data {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Update {
-    /// Adds one.
+    /// Increments the counter by one.
     Increment,
     /// Adds an item.
     Add(u8),

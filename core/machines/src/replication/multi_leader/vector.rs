@@ -27,7 +27,7 @@ pub struct Dot {
 pub struct Vector([u32; MOST]);
 
 impl Vector {
-    /// Number of writes of a replica.
+    /// The vector's component for `replica`: the number of known writes that originated there.
     pub fn of(&self, replica: u32) -> u32 {
         self.0[replica as usize]
     }
@@ -45,7 +45,7 @@ impl Vector {
             .all(|(own, theirs)| own >= theirs)
     }
 
-    /// Adds a write, and with it all earlier ones of its replica.
+    /// Advances the vector to cover the write `dot`, and thus all earlier writes from the same replica.
     pub fn add(&mut self, dot: Dot) {
         let own = &mut self.0[dot.replica as usize];
         *own = dot.number.max(*own);

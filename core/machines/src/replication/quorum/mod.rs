@@ -87,13 +87,13 @@ pub use crate::deprecated::quorum::*;
 )]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct QuorumSettings {
-    /// N: replicas of every key. Default: 3.
+    /// The replication factor N: the number of replicas of each key. Default: 3.
     pub replicas: u32,
-    /// W: replicas that must have a write before it is confirmed. Default: 2.
+    /// The write quorum W: the number of replicas that must store a write before it is acknowledged. Default: 2.
     pub write: u32,
-    /// R: replicas that must answer a read. Default: 2.
+    /// The read quorum R: the number of replicas that must respond to a read. Default: 2.
     pub read: u32,
-    /// After a read, replicas that were seen to be behind get the newest version. Default: yes.
+    /// Enables read repair: after a read, replicas that returned stale data are sent the newest version. Default: yes.
     pub read_repair: bool,
     /// Makes a read write its result back to W replicas before it responds. Default: no.
     pub write_back: bool,
@@ -144,7 +144,7 @@ impl Default for QuorumSettings {
 pub struct Round {
     /// Number of earlier starts of the coordinator.
     pub incarnation: u32,
-    /// Ordinal of the operation since the start.
+    /// The operation's sequence number since the coordinator last started.
     pub number: u32,
 }
 
@@ -161,11 +161,11 @@ impl Round {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Version {
-    /// Nanoseconds by the clock of the coordinator, or one more than the newest timestamp that it found.
+    /// The write time in nanoseconds on the coordinator's clock, raised if necessary to exceed the newest timestamp known for the key.
     pub timestamp: u64,
-    /// The coordinator of the write.
+    /// Index of the process that coordinated the write.
     pub coordinator: u32,
-    /// The write's round at that coordinator.
+    /// The write's operation ID at its coordinator; the final tie-breaker.
     pub round: Round,
 }
 
@@ -173,9 +173,9 @@ pub struct Version {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Versioned {
-    /// Version, which decides the order.
+    /// The version of the write. The highest version of a key wins.
     pub version: Version,
-    /// Value.
+    /// The value that was written.
     pub value: u32,
 }
 
@@ -254,7 +254,7 @@ impl<T: Clone> Quorum<T> {
         }
     }
 
-    /// Takes an input at the local time and appends the outputs.
+    /// Handles one input at local time `now`, and appends the resulting outputs to `out`.
     pub fn step(&mut self, now: Instant, input: Input<T>, out: &mut Vec<Output<T>>) {
         match input {
             Input::Read { request, key, seen } => self.coordinator.read(request, (key, seen), out),
@@ -329,7 +329,7 @@ impl<T: Clone> Quorum<T> {
         }
     }
 
-    /// Changes the settings from the next operation on.
+    /// Replaces the settings for operations that this process coordinates. Operations in flight keep their quorum sizes.
     pub fn configure(&mut self, settings: QuorumSettings) {
         self.coordinator.configure(settings);
     }
@@ -344,7 +344,7 @@ impl<T: Clone> Quorum<T> {
         self.replica.copies()
     }
 
-    /// Number of keys of the replica.
+    /// Number of keys stored on this replica.
     pub fn keys(&self) -> u64 {
         self.replica.keys()
     }

@@ -2,17 +2,18 @@
 
 use netsplit_base::time::Span;
 
-/// The four one-way latencies between a coordinator and one replica in the WARS model. See [`fresh_after`].
+/// The four one-way latencies between a coordinator and one replica: write, acknowledgement, read and response (the WARS
+/// model). See [`fresh_after`].
 #[doc(alias = "WARS")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Trip {
-    /// W: latency of the write request.
+    /// One-way latency of the write request (the W in WARS).
     pub write: Span,
-    /// A: latency of the write acknowledgement.
+    /// One-way latency of the write acknowledgement (the A in WARS).
     pub acknowledgement: Span,
-    /// R: latency of the read request.
+    /// One-way latency of the read request (the R in WARS).
     pub read: Span,
-    /// S: latency of the read response.
+    /// One-way latency of the read response (the S in WARS).
     pub answer: Span,
 }
 

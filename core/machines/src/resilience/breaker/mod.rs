@@ -28,11 +28,11 @@ pub enum State {
 /// Call counters since the breaker's last state change or interval reset.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Counts {
-    /// Calls that were admitted.
+    /// Number of calls admitted, including those still in flight.
     pub requests: u32,
-    /// Calls that succeeded.
+    /// Number of successful calls.
     pub successes: u32,
-    /// Calls that failed.
+    /// Number of failed calls.
     pub failures: u32,
     /// Successes since the last failure.
     pub consecutive_successes: u32,
@@ -76,14 +76,14 @@ pub struct Rejected {
     pub state: State,
 }
 
-/// A change of state.
+/// A state change of a circuit breaker.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Transition {
-    /// Moment, by the caller's clock.
+    /// When the transition happened, on the caller's clock.
     pub at: Instant,
-    /// State before.
+    /// The breaker's state before the transition.
     pub from: State,
-    /// State after.
+    /// The breaker's state after the transition.
     pub to: State,
 }
 
@@ -229,7 +229,7 @@ impl CircuitBreaker {
         }
     }
 
-    /// Lets an open breaker probe early.
+    /// Moves an open breaker to half-open before its open duration has elapsed. Has no effect in other states.
     pub fn force_half_open(&mut self, now: Instant) {
         match self.state {
             State::Open => self.enter(State::HalfOpen, now),
@@ -237,24 +237,24 @@ impl CircuitBreaker {
         }
     }
 
-    /// Changes the settings from now on; state and counts stay.
+    /// Replaces the settings, keeping the current state and call counts.
     pub fn configure(&mut self, settings: BreakerSettings) {
         self.settings = settings;
     }
 
-    /// The state at this time.
+    /// The breaker's state at `now`, after applying any time-based transition that is due.
     #[inline]
     pub fn state(&mut self, now: Instant) -> State {
         self.advance(now);
         self.state
     }
 
-    /// Calls since the present state or interval began.
+    /// The call counters since the last state change or interval reset.
     pub fn counts(&self) -> Counts {
         self.counts
     }
 
-    /// Calls in the window; while open, the calls that opened the breaker.
+    /// The call counts in the evaluation window. While the breaker is open, these are the counts at the time it opened.
     pub fn window(&self) -> Tally {
         self.window.total()
     }
@@ -269,7 +269,7 @@ impl CircuitBreaker {
         self.share(self.window().slow)
     }
 
-    /// Calls refused so far.
+    /// Total number of calls that the breaker has rejected.
     pub fn rejected(&self) -> u64 {
         self.rejected
     }

@@ -15,13 +15,13 @@ pub enum Search {
 /// Settings of an adaptive limit.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct AdaptiveSettings {
-    /// The algorithm. Default: AIMD.
+    /// The algorithm that adjusts the limit. Default: additive increase, multiplicative decrease (AIMD).
     pub search: Search,
-    /// The initial limit. Default: 20.
+    /// The initial limit on concurrent calls. Default: 20.
     pub initial: u32,
-    /// The minimum limit. Default: 1.
+    /// The lower bound of the concurrency limit. Default: 1.
     pub min: u32,
-    /// The maximum limit. Default: 200.
+    /// The upper bound of the concurrency limit. Default: 200.
     pub max: u32,
     /// The latency above which a call counts as failed. Default: 5 s.
     pub slow: Span,
@@ -71,7 +71,7 @@ pub struct AdaptiveLimit {
 }
 
 impl AdaptiveLimit {
-    /// A limit before its first call.
+    /// Creates a limiter at its initial concurrency limit, with no calls in flight.
     pub fn new(settings: AdaptiveSettings) -> Self {
         Self {
             settings,

@@ -46,7 +46,7 @@ impl TokenBucket {
         Self { settings, full_at }
     }
 
-    /// Changes the settings from now on.
+    /// Replaces the settings, keeping the accumulated state.
     pub fn configure(&mut self, settings: TokenBucketSettings) {
         self.settings = settings;
     }

@@ -8,7 +8,7 @@ use super::LoadBalancer;
 const HASHES_PER_PROCESS: u64 = 32;
 
 impl LoadBalancer {
-    /// Picks the process of a key by consistent hashing and counts a request to it.
+    /// Picks the backend for `key` by consistent hashing, and records an outstanding request to it.
     ///
     /// Jump hash needs no table and spreads keys evenly. Adding an nth process moves one key in n, and only to that process. The keys of
     /// an avoided process are hashed again, which spreads them over the others and moves no other key.

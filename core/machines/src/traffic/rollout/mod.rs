@@ -5,17 +5,18 @@ mod tests;
 
 use netsplit_base::time::Span;
 
-/// The way in which replicas are replaced.
+/// The rollout strategy: how old replicas are replaced with the new version.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Strategy {
-    /// A few at a time, within the limits on surge and unavailability.
+    /// A rolling update: replaces a few replicas at a time, within the surge and unavailability limits.
     Rolling,
     /// All old replicas exit before a new one is created.
     Recreate,
-    /// A full new set starts without traffic and takes over at once. The old set stays until the analysis has passed.
+    /// Starts a full set of new replicas, then switches all traffic to them at once. The old set is kept until the error
+    /// rate [`Analysis`] passes.
     BlueGreen,
-    /// A rolling update that pauses at this number of new replicas until the analysis has passed.
+    /// A rolling update that pauses at this number of new replicas until the error rate [`Analysis`] passes.
     Canary(u32),
 }
 
@@ -23,11 +24,11 @@ pub enum Strategy {
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct RolloutSettings {
-    /// The strategy.
+    /// The rollout strategy: how old replicas are replaced with the new version.
     pub strategy: Strategy,
-    /// Replicas that may exist beyond the desired count; by default 25 %, rounded up.
+    /// Maximum number of replicas above the desired count (`maxSurge`). `None` uses `surge_ratio`, which defaults to 25%.
     pub max_surge: Option<u32>,
-    /// Replicas of the desired count that may be unavailable; by default 25 %, rounded down.
+    /// Maximum number of unavailable replicas (`maxUnavailable`). `None` uses `unavailable_ratio`, which defaults to 25%.
     pub max_unavailable: Option<u32>,
     /// The surge as a ratio of the desired count, rounded up. It applies if `max_surge` is not set.
     pub surge_ratio: f64,
@@ -35,16 +36,16 @@ pub struct RolloutSettings {
     pub unavailable_ratio: f64,
     /// The canaries as a ratio of the desired count, rounded up. The count in [`Strategy::Canary`] is the minimum.
     pub canary_ratio: f64,
-    /// Replicas that must stay available, in place of `max_unavailable`.
+    /// Minimum number of replicas that must stay available. If set, it overrides `max_unavailable`.
     pub min_available: Option<u32>,
     /// True if terminating replicas count towards the surge, so that their replacements wait for them, as in a `StatefulSet`.
     pub waits_for_exit: bool,
-    /// The analysis of a new version, if there is one.
+    /// The error rate checks that the new version must pass to avoid a rollback; `None` disables them.
     pub analysis: Option<Analysis>,
 }
 
 impl RolloutSettings {
-    /// A strategy with the default limits and no analysis.
+    /// Creates settings for `strategy` with 25% surge, 25% unavailability and no error rate checks.
     pub fn new(strategy: Strategy) -> Self {
         Self {
             strategy,
@@ -115,12 +116,12 @@ pub struct Analysis {
     pub checks: u32,
     /// The highest error rate that passes, from 0 to 1.
     pub max_error_rate: f64,
-    /// A check with fewer requests is inconclusive; its requests count towards the next one.
+    /// Minimum number of requests for a conclusive check. With fewer, the requests carry over to the next check.
     pub min_requests: u32,
 }
 
 impl Analysis {
-    /// An analysis for which one request per check is enough.
+    /// Creates a canary analysis with `min_requests` set to 1.
     pub fn new(interval: Span, checks: u32, max_error_rate: f64) -> Self {
         Self {
             interval,
@@ -131,43 +132,43 @@ impl Analysis {
     }
 }
 
-/// The replicas that exist. `new` ones have the [target version](Deployment::target), and `old` ones any other.
+/// A deployment's current replica counts. New replicas run the [target version](Deployment::target), and old ones any other.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct Census {
-    /// New replicas that are not terminating.
+    /// Number of target-version replicas, excluding terminating ones.
     pub new: u32,
-    /// Those of them that are ready.
+    /// Number of target-version replicas that are ready, excluding terminating ones.
     pub new_ready: u32,
-    /// Old replicas that are not terminating.
+    /// Number of replicas of other versions, excluding terminating ones.
     pub old: u32,
-    /// Terminating replicas.
+    /// Number of replicas that are shutting down, of any version.
     pub terminating: u32,
 }
 
-/// The changes that bring the replicas closer to the goal. Remove unready replicas first.
+/// The replicas to add or remove, as computed by [`Deployment::reconcile`]. The caller should remove unready replicas first.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct Adjustment {
     /// The change in the number of replicas of the target version.
     pub new: i64,
-    /// The change in the number of other replicas. Added ones have the stable version.
+    /// The change in the number of old-version replicas. Any that are added must run the [stable version](Deployment::stable).
     pub old: i64,
-    /// The analysis starts: call [`Deployment::check`] after each of its intervals.
+    /// True if the error rate analysis starts now. The caller must then call [`Deployment::check`] once per [`Analysis::interval`].
     pub starts_analysis: bool,
     /// The rollout or its rollback is complete.
     pub is_complete: bool,
 }
 
-/// A conclusive check of an analysis.
+/// The result of one check of the new version's error rate during a rollout.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Check {
-    /// Requests to the new version.
+    /// Number of requests to the new version that this check covers.
     pub requests: u32,
-    /// Those of them that failed.
+    /// Number of failed requests to the new version that this check covers.
     pub failures: u32,
-    /// False if the rollback starts.
+    /// True if the error rate was within the limit. False triggers a rollback.
     pub passed: bool,
 }
 
@@ -225,7 +226,7 @@ impl Deployment {
         self.desired = desired;
     }
 
-    /// The version that all replicas should have in the end.
+    /// The version that the deployment is converging to.
     pub fn target(&self) -> u32 {
         self.target
     }
@@ -252,7 +253,7 @@ impl Deployment {
         });
     }
 
-    /// False if replicas of a version must get no traffic, because they are the idle set of a blue-green deployment.
+    /// True if replicas of `version` may receive traffic. Only the idle side of a blue-green rollout may not.
     pub fn is_active(&self, version: u32) -> bool {
         self.progress.is_none_or(|own| {
             own.settings.strategy != Strategy::BlueGreen
@@ -260,13 +261,13 @@ impl Deployment {
         })
     }
 
-    /// The analysis, while it runs.
+    /// The settings of the running error rate analysis; `None` if none is running.
     pub fn analysis(&self) -> Option<Analysis> {
         let running = self.progress.filter(|own| own.is_exposed && own.checks > 0);
         running?.settings.analysis
     }
 
-    /// Counts a finished request to a replica of a version.
+    /// Records a request's result for the error rate analysis. Only requests served by the target version count.
     pub fn record(&mut self, version: u32, failed: bool) {
         if let Some(own) = &mut self.progress
             && own.is_exposed
@@ -277,7 +278,8 @@ impl Deployment {
         }
     }
 
-    /// Judges the requests since the last conclusive check, and starts the rollback if too many failed.
+    /// Checks the new version's error rate since the last conclusive check, and starts a rollback if it is too high.
+    /// Returns `None` if no analysis is running or there were too few requests.
     pub fn check(&mut self) -> Option<Check> {
         let analysis = self.analysis()?;
         let own = self.progress.as_mut()?;
@@ -300,7 +302,7 @@ impl Deployment {
         })
     }
 
-    /// Compares the replicas with the goal. Call it again after every change of the census.
+    /// Compares the replica counts in `census` with the desired state, and returns the changes to make. Call it whenever the counts change.
     pub fn reconcile(&mut self, census: Census) -> Adjustment {
         let desired = self.desired;
         let Some(own) = &mut self.progress else {

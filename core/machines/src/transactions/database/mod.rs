@@ -70,10 +70,10 @@ pub enum Abort {
     Outdated,
 }
 
-/// Reads and writes of a transaction that has committed.
+/// The read and write sets of a committed or prepared transaction.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Commit {
-    /// Number of the commit; 0 if it wrote nothing.
+    /// The commit sequence number, starting at 1; 0 if the transaction is read-only or only prepared.
     pub number: u32,
     /// The read set: each item, with the number of the commit that wrote the version read.
     pub reads: Vec<(u32, u32)>,
@@ -146,7 +146,7 @@ impl Database {
         database
     }
 
-    /// Begins a transaction, whose number must be greater than those before it.
+    /// Begins a transaction. The ID `transaction` must be greater than all earlier IDs.
     pub fn begin(&mut self, transaction: u32) {
         let snapshot = self.visible;
         self.begun = transaction;
@@ -159,10 +159,10 @@ impl Database {
         );
     }
 
-    /// Reads an item.
+    /// Reads an item (one column of one row) as `transaction` sees it at the database's isolation level.
     ///
     /// # Errors
-    /// If the transaction has to wait, or is aborted.
+    /// Returns [`Stop::Waits`] if the transaction is blocked on a lock, or [`Stop::Aborted`] if it must roll back.
     pub fn read(&mut self, transaction: u32, item: u32) -> Result<i64, Stop> {
         if self.isolation == Isolation::Serializable {
             self.lock(transaction, item, Mode::Shared)?;
@@ -186,11 +186,11 @@ impl Database {
         Ok(version.value)
     }
 
-    /// Locks an item for a write, at every isolation level. A transaction that reads a snapshot is aborted if the item has been
-    /// committed since that snapshot.
+    /// Takes the write lock on an item (one column of one row). Under snapshot isolation, the transaction aborts if
+    /// another has committed a write to the item since the snapshot.
     ///
     /// # Errors
-    /// If the transaction has to wait, or is aborted.
+    /// Returns [`Stop::Waits`] if the transaction is blocked on a lock, or [`Stop::Aborted`] if it must roll back.
     pub fn prepare(&mut self, transaction: u32, item: u32) -> Result<(), Stop> {
         let snapshot = self.open.get(&transaction).map_or(0, |open| open.snapshot);
         let is_late = match self.isolation {
@@ -205,13 +205,14 @@ impl Database {
         self.lock(transaction, item, Mode::Exclusive)
     }
 
-    /// Sets whether a transaction may wait in a deadlock. If so, the caller checks [`Self::is_deadlocked`] after a timeout.
-    /// By default, the transaction that would close a cycle is aborted at once.
+    /// Sets whether deadlock detection is deferred. If so, the caller checks [`Self::is_deadlocked`] after a timeout. By
+    /// default, a transaction that would deadlock is aborted immediately.
     pub fn defer_deadlock_detection(&mut self, defer: bool) {
         self.locks.defers_detection = defer;
     }
 
-    /// With deferred deadlock detection: the next waiter that has reached the head of its lock's queue, and so starts a new wait.
+    /// Takes the next blocked transaction that has reached the head of its lock queue, so that the caller can restart its
+    /// deadlock timeout. Used only with deferred deadlock detection.
     pub fn next_new_wait(&mut self) -> Option<u32> {
         self.locks.new_heads.pop_front()
     }
@@ -247,10 +248,11 @@ impl Database {
         Ok(commit)
     }
 
-    /// Decides a commit. If the transaction wrote, it keeps its locks and stays invisible until [`Self::finish_commit`].
+    /// Validates a transaction and starts its commit. If it has writes, they stay invisible and its locks stay held until
+    /// [`Self::finish_commit`].
     ///
     /// # Errors
-    /// If it is aborted instead.
+    /// Returns [`Abort::Conflict`] on a serialization failure, and rolls the transaction back.
     pub fn begin_commit(&mut self, transaction: u32) -> Result<Commit, Abort> {
         let open = self.open.remove(&transaction).unwrap_or_default();
         let until = if open.writes.is_empty() {
@@ -280,7 +282,7 @@ impl Database {
         Ok(commit)
     }
 
-    /// The oldest unfinished commit is durable: its writes become visible, and its locks are released.
+    /// Completes the oldest pending commit: makes its writes visible and releases its locks. Call it once that commit is durable.
     pub fn finish_commit(&mut self) {
         if let Some((transaction, open)) = self.committing.pop_front() {
             self.visible = self

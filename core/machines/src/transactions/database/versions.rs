@@ -13,9 +13,9 @@ use std::collections::BTreeMap;
 /// An item that was never written has version 0. Versions that no open snapshot can see are discarded.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Version {
-    /// Number of the commit, from 1; 0 is the start.
+    /// Sequence number of the commit that wrote this version, starting at 1; 0 for the initial value.
     pub commit: u32,
-    /// Value.
+    /// The item's value in this version.
     pub value: i64,
 }
 

@@ -45,11 +45,11 @@ pub use crate::deprecated::saga::*;
 pub struct Key {
     /// The saga ID. The client chooses it, and reuses it when retrying.
     pub saga: u64,
-    /// The step, counted from 0.
+    /// Zero-based index of the step within the saga.
     pub step: u32,
 }
 
-/// A step: a participant, an action and its compensation. `C` is a command of the participants.
+/// A saga step: a participant, an action and its compensation. `C` is the participants' command type.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Step<C> {
@@ -73,14 +73,14 @@ pub enum Order<C> {
     Act {
         /// The idempotency key.
         key: Key,
-        /// Action.
+        /// The command that performs the step.
         command: C,
     },
     /// Undoes the action if it was executed, and makes the participant reject it if it arrives later.
     Compensate {
         /// The idempotency key of the action to undo.
         key: Key,
-        /// Compensation.
+        /// The compensating command, which undoes the step.
         command: C,
     },
 }
@@ -94,7 +94,7 @@ pub enum Report {
     Acted(Key),
     /// The action was rejected, and will never be executed.
     Refused(Key),
-    /// The action is compensated.
+    /// The step is compensated: its action was undone, or was never executed.
     Compensated(Key),
 }
 
@@ -120,13 +120,13 @@ impl Report {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum SagaOutcome {
-    /// Every step was done.
+    /// Every step succeeded.
     Completed,
-    /// Every step that was done is compensated.
+    /// The saga aborted, and every executed step was undone by its compensation.
     Compensated,
 }
 
-/// Answer to the client of a saga.
+/// The orchestrator's response to the client that started a saga.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum SagaReply {

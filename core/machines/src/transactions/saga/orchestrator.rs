@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
 
-/// Settings of an orchestrator.
+/// The timeouts and retry limits of a saga [`Orchestrator`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct SagaSettings {
     /// Timeout of the first attempt. It doubles with each retry, and up to 50% jitter is added. Default: 1 s.
@@ -39,30 +39,30 @@ impl Default for SagaSettings {
 pub enum Record<C> {
     /// The saga started. This is logged before its first command is sent.
     Begun {
-        /// The saga.
+        /// The saga ID.
         saga: u64,
-        /// Its steps.
+        /// The saga's steps, in execution order.
         steps: Arc<[Step<C>]>,
     },
     /// All steps up to `step` succeeded. The final step completes the saga.
     Done {
-        /// The saga.
+        /// The saga ID.
         saga: u64,
-        /// The step.
+        /// Zero-based index of the last step that succeeded.
         step: u32,
     },
-    /// The saga is aborted.
+    /// The saga was aborted, and compensation starts.
     Aborted {
-        /// The saga.
+        /// The saga ID.
         saga: u64,
-        /// Steps `0..left` must be compensated. Zero ends the saga.
+        /// Number of steps to compensate: those with indices `0..left`. If it is zero, the saga has ended.
         left: u32,
     },
-    /// All steps from `step` on are compensated. Step 0 ends the saga.
+    /// Step `step` and all later executed steps have been compensated. If `step` is 0, the saga has ended.
     Compensated {
-        /// The saga.
+        /// The saga ID.
         saga: u64,
-        /// The step.
+        /// Zero-based index of the earliest step compensated so far.
         step: u32,
     },
 }
@@ -83,30 +83,31 @@ impl<C> Record<C> {
 pub enum Input<C, T> {
     /// Starts a saga. For a known ID, the client receives the existing saga's outcome, and an abandoned saga resumes.
     Begin {
-        /// The request.
+        /// Identifier of the client request, repeated in the reply.
         request: T,
-        /// Number of the saga, chosen by the client.
+        /// The saga ID. The client chooses it, and reuses it when retrying.
         saga: u64,
-        /// Its steps, at least one.
+        /// The saga's steps in execution order; at least one.
         steps: Arc<[Step<C>]>,
     },
     /// A participant's reply arrives.
     Received(Report),
-    /// The timer of a saga expires.
+    /// The retry timer of the saga with this ID expires.
     TimedOut(u64),
     /// A saga's overall deadline expires. It is aborted if it is still executing actions.
     Overdue(u64),
 }
 
-/// Output of an orchestrator.
+/// An action that a saga [`Orchestrator`] asks its caller to execute. `C` is the command type, `T` identifies a request,
+/// and timers are keyed by saga ID.
 pub type Output<C, T> = machine::Output<Order<C>, Record<C>, u64, T, SagaReply>;
 
-/// Phase of a saga.
+/// A saga's progress: executing actions, compensating, or ended.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Phase {
     /// Executing `step` and any steps parallel to it. All earlier steps have succeeded.
     Acting {
-        /// The step.
+        /// Zero-based index of the step being executed.
         step: u32,
     },
     /// Compensating step `left - 1` and any steps parallel to it. Earlier steps follow in reverse order.
@@ -118,10 +119,10 @@ pub enum Phase {
     Ended(SagaOutcome),
 }
 
-/// State of a saga.
+/// A saga's current phase, and whether the orchestrator has abandoned it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SagaState {
-    /// Phase; `None` if the saga is unknown.
+    /// The saga's current phase; `None` if the orchestrator does not know the saga ID.
     pub phase: Option<Phase>,
     /// True if the saga was abandoned because a compensation ran out of attempts.
     pub given_up: bool,
@@ -203,7 +204,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
         orchestrator
     }
 
-    /// Takes an input and appends the outputs.
+    /// Handles one input, and appends the resulting outputs to `out`.
     pub fn step(&mut self, input: Input<C, T>, out: &mut Vec<Output<C, T>>) {
         match input {
             Input::Begin {
@@ -217,12 +218,12 @@ impl<C: Clone, T> Orchestrator<C, T> {
         }
     }
 
-    /// Phase of each saga, by its number.
+    /// The ID and current phase of every known saga, in ID order.
     pub fn phases(&self) -> impl Iterator<Item = (u64, Phase)> + '_ {
         self.sagas.iter().map(|(id, saga)| (*id, saga.phase))
     }
 
-    /// State of a saga.
+    /// A saga's current phase, and whether the orchestrator has abandoned it.
     pub fn state(&self, saga: u64) -> SagaState {
         let saga = self.sagas.get(&saga);
         SagaState {

@@ -6,28 +6,28 @@ use super::{Key, Order, Report, Step};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Command on an account.
+/// A debit or credit on a participant's account.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Command {
-    /// Take money from the account.
+    /// Withdraws money from an account.
     Debit {
-        /// The account.
+        /// ID of the account to debit.
         account: u32,
-        /// Amount.
+        /// The amount to subtract from the balance.
         amount: u32,
     },
-    /// Put money on the account.
+    /// Deposits money into an account.
     Credit {
-        /// The account.
+        /// ID of the account to credit.
         account: u32,
-        /// Amount.
+        /// The amount to add to the balance.
         amount: u32,
     },
 }
 
 impl Command {
-    /// The inverse command.
+    /// The command that undoes this one: a credit for a debit, and vice versa.
     #[must_use]
     pub fn inverse(self) -> Self {
         match self {
@@ -36,7 +36,7 @@ impl Command {
         }
     }
 
-    /// A step with this command, compensated by its inverse.
+    /// Creates a saga step that runs this command on `participant`, with the inverse command as its compensation.
     pub fn at(self, participant: u32) -> Step<Self> {
         Step {
             participant,
@@ -72,15 +72,15 @@ pub fn transfer(from: (u32, u32), to: (u32, u32), amount: u32) -> Arc<[Step<Comm
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Effect {
-    /// The action was done.
+    /// The step's action was executed.
     Acted,
-    /// The action was not done and never will be.
+    /// The step's action was rejected, and will never be executed.
     Refused,
-    /// The action was compensated, or never done.
+    /// The step is compensated: its action was undone, or was never executed.
     Compensated,
 }
 
-/// Record that a participant persists.
+/// A saga participant's log record: the outcome of one command and its balance change.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Entry {
@@ -88,13 +88,13 @@ pub struct Entry {
     pub key: Key,
     /// The outcome of the step.
     pub effect: Effect,
-    /// The account.
+    /// ID of the account that the command targets.
     pub account: u32,
     /// The change to the balance; 0 if the command had no effect, as for a duplicate.
     pub change: i64,
 }
 
-/// Output of a participant, which has no timers and no clients.
+/// An action that a saga [`Participant`] asks its caller to execute: persist a record, or reply to the orchestrator.
 pub type ParticipantOutput = machine::Output<Report, Entry, (), (), ()>;
 
 /// A saga participant that holds account balances. It executes each command at most once, despite duplicates and reordering.

@@ -140,11 +140,11 @@ pub struct Key {
 pub enum Order<C> {
     /// Asks the participant to prepare a command, and to vote on it.
     Prepare {
-        /// The branch.
+        /// ID of the transaction branch (this participant's part of the transaction).
         key: Key,
-        /// The command.
+        /// The command that the participant applies if the transaction commits.
         command: C,
-        /// Present if the participants may run a termination protocol.
+        /// The information needed to resolve the transaction with other participants if the coordinator fails; `None` in plain 2PC.
         peers: Option<Peers>,
     },
     /// Commits a prepared branch.
@@ -200,7 +200,7 @@ impl Answer {
     }
 }
 
-/// Decision on a transaction.
+/// The outcome of a distributed transaction: commit or abort.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Decision {

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Ballot {
-    /// The round number. Real ballots start at 1.
+    /// The round number, starting at 1. Round 0 is a sentinel for "no ballot yet".
     pub round: u64,
     /// The proposer's index, which breaks ties between equal rounds.
     pub proposer: u32,
@@ -27,9 +27,9 @@ impl Ballot {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Accepted<V> {
-    /// The ballot.
+    /// The ballot in which the value was accepted.
     pub ballot: Ballot,
-    /// The value.
+    /// The accepted value.
     pub value: V,
 }
 

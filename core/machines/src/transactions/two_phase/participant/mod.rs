@@ -15,13 +15,13 @@ use termination::{Claim, Stance};
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Branch {
-    /// Its key.
+    /// ID of the transaction branch (this participant's part of the transaction).
     pub key: Key,
-    /// Its coordinator.
+    /// ID of the transaction's coordinator.
     pub coordinator: u32,
-    /// The command.
+    /// The command that the participant applies if the transaction commits.
     pub command: Command,
-    /// Present if the participants may run a termination protocol.
+    /// The information needed to resolve the transaction with other participants if the coordinator fails; `None` in plain 2PC.
     pub peers: Option<Peers>,
 }
 
@@ -47,24 +47,24 @@ pub enum Turn {
     PreCommitted,
 }
 
-/// Record that a participant persists.
+/// A participant's log record: a state change of one transaction branch.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct BranchRecord {
-    /// The branch.
+    /// The transaction branch whose state changed.
     pub branch: Branch,
-    /// Its new state.
+    /// The branch's new state.
     pub turn: Turn,
 }
 
-/// Input of a participant.
+/// An input to a two- or three-phase commit [`Participant`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum ParticipantInput {
     /// A request from the coordinator arrives.
     Received {
-        /// The coordinator.
+        /// ID of the sending coordinator.
         from: u32,
-        /// The request.
+        /// The coordinator's request, such as prepare, commit or abort.
         order: Order<Command>,
         /// False to vote no for a business reason, such as a blocked customer.
         willing: bool,
@@ -75,17 +75,17 @@ pub enum ParticipantInput {
     TimedOut(Key),
 }
 
-/// Message of a participant.
+/// A message that a participant sends to the coordinator or to another participant.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ParticipantMessage {
-    /// To a coordinator.
+    /// A vote, acknowledgement or inquiry, sent to the coordinator.
     Answer(Answer),
-    /// To another participant, addressed by its branch index.
+    /// A termination protocol message to another participant, addressed by its branch index.
     Peer(PeerMessage),
 }
 
-/// Output of a participant, which has no clients.
+/// An action that a [`Participant`] asks its caller to execute: send a message, persist a record, or set or cancel a branch's timer.
 pub type ParticipantOutput = machine::Output<ParticipantMessage, BranchRecord, Key, (), ()>;
 
 /// A prepared, in-doubt branch.
@@ -176,7 +176,7 @@ impl Participant {
         participant
     }
 
-    /// Takes an input and appends the outputs.
+    /// Handles one input, and appends the resulting outputs to `out`.
     pub fn step(&mut self, input: ParticipantInput, out: &mut Vec<ParticipantOutput>) {
         match input {
             ParticipantInput::Received {

@@ -13,11 +13,11 @@ use crate::transactions::two_phase::{Answer, Decision, Key, Patience};
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct PeerMessage {
-    /// The receiver's branch.
+    /// ID of the receiving participant's transaction branch.
     pub key: Key,
     /// The sender's branch index.
     pub from: u32,
-    /// Its content.
+    /// The termination protocol request or response.
     pub word: PeerWord,
 }
 
@@ -40,7 +40,7 @@ pub struct PeerMessage {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum PeerWord {
-    /// A backup coordinator's request to adopt its state before it decides.
+    /// A backup coordinator asks the receiver to adopt the backup's state (prepared or pre-committed) before the decision is made.
     Follow {
         /// The backup's ballot. The higher round wins, and the lower branch index breaks ties.
         round: u32,
