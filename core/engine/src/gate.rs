@@ -1,4 +1,4 @@
-//! Gates that every attempt of a call must pass before it is sent, and their contract with the caller.
+//! Client-side admission control: the gates, such as circuit breakers and bulkheads, that each attempt of a call must pass before it is sent.
 //!
 //! ```text
 //! attempt -> [ gate | gate | ... ] -> an endpoint is chosen -> sent -> ended
@@ -21,25 +21,25 @@ use netsplit_base::time::{Instant, Span};
 use crate::packet::CallId;
 use crate::vocabulary::{BreakerState, Cause, EndpointChange, Feedback, Outcome};
 
-/// The maximum number of gates on a call.
+/// The maximum number of gates (admission control policies) on a call.
 pub const GATES: usize = 4;
 
-/// Index of the bulkhead among the gates of a call.
+/// Index of the bulkhead among the gates (admission control policies) of a call.
 #[doc(hidden)]
 pub const BULKHEAD: usize = 1;
 
 /// Index of the circuit breaker among the gates of a call.
 pub(crate) const BREAKER: usize = 2;
 
-/// The gates of a call, in the order in which an attempt passes them; `None` for a policy that is not set.
+/// The admission control policies of a call, in the order in which an attempt passes them; `None` for a policy that is not set.
 pub type Gates = [Option<Arc<dyn GateSettings>>; GATES];
 
-/// A permit for an attempt that passed a gate, returned when the attempt ends. The gate chooses the number.
+/// A permit that admission control (a [`Gate`]) issues to an attempt and gets back when the attempt ends. Only the issuer interprets the number.
 #[doc(alias = "Permit")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Ticket(pub u32);
 
-/// A slab of per-attempt data that a gate keeps, indexed by [`Ticket`].
+/// A slab of per-attempt data that a gate (admission control policy) keeps, indexed by [`Ticket`].
 #[doc(alias = "Slab")]
 #[derive(Clone, Debug)]
 pub struct Notes<T> {
@@ -68,7 +68,7 @@ impl<T: Copy> Notes<T> {
         Ticket(self.notes.len() as u32 - 1)
     }
 
-    /// The value of an outstanding ticket.
+    /// The value stored under a ticket that has not been freed yet.
     pub fn of(&self, ticket: Ticket) -> T {
         self.notes[ticket.0 as usize]
     }
@@ -80,7 +80,7 @@ impl<T: Copy> Notes<T> {
     }
 }
 
-/// A gate's decision on an attempt.
+/// The decision of admission control (a [`Gate`]) on an attempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Admission {
     /// The attempt is admitted.
@@ -114,7 +114,7 @@ pub enum Assignment {
     Unavailable,
 }
 
-/// Admission control for the attempts of one calling process on one route, such as a circuit breaker or a bulkhead.
+/// Admission control for the attempts of one calling process on one route (caller-to-callee edge), such as a circuit breaker or a bulkhead.
 pub trait Gate {
     /// Applies new settings during a run.
     fn configure(&mut self, settings: &dyn GateSettings);
@@ -138,23 +138,23 @@ pub trait Gate {
     /// Handles a crash of the calling process.
     fn crash(&mut self, _: &mut dyn Caller) {}
 
-    /// Handles the start of the calling process. The gate may open connections.
+    /// Handles the start of the calling process. The gate (admission control policy) may open connections.
     fn start(&mut self, _: &mut dyn Caller) {}
 
-    /// Warms up the gate of a process that is already running when the run starts.
+    /// Warms up the gate (admission control policy) of a process that is already running when the run starts.
     fn resume(&mut self, _: &mut dyn Caller) {}
 
-    /// True if the gate has the resources, such as connections, that the process needs to finish starting.
+    /// True if the gate (admission control policy) has the resources, such as connections, that the process needs to finish starting.
     fn is_complete(&self) -> bool {
         true
     }
 
-    /// The process of the callee that an attempt must go to, if the gate has bound it to one.
+    /// The callee instance to which the ticket's attempt is pinned, as by a pooled connection; `None` if it is not pinned.
     fn bound_to(&self, _: Ticket) -> Option<u32> {
         None
     }
 
-    /// The connection that an attempt uses, if the gate has given it one.
+    /// The id of the connection assigned to the ticket's attempt, if any.
     fn connection_of(&self, _: Ticket) -> Option<CallId> {
         None
     }
@@ -167,12 +167,12 @@ pub trait Gate {
     /// Handles the result of [`Caller::connect`]: the connection is open or was refused.
     fn connected(&mut self, _: Connection, _open: bool, _: &mut dyn Caller) {}
 
-    /// True if the current attempt can use the connection of a ticket that its request still holds.
+    /// True if the current attempt can reuse the ticket's connection, which the same request still holds from an earlier call.
     fn can_reuse(&self, _: Ticket, _: &mut dyn Caller) -> bool {
         false
     }
 
-    /// The callee has closed a connection.
+    /// Called when the callee closes a connection.
     fn disconnected(&mut self, _: CallId, _: &mut dyn Caller) {}
 
     /// The instances that load balancing should skip because their connections are broken, in ascending order.
@@ -185,15 +185,15 @@ pub trait Gate {
     fn woken(&mut self, _number: u32, _: &mut dyn Caller) {}
 }
 
-/// The services that the calling process offers a [`Gate`].
+/// The services that the calling process offers a [`Gate`] (admission control policy).
 pub trait Caller {
-    /// The clock of the caller's host.
+    /// The current time on the caller's clock, including skew and drift.
     fn local_now(&self) -> Instant;
 
     /// Time left until the deadline of the current call.
     fn time_left(&self) -> Span;
 
-    /// A random draw for the current attempt.
+    /// A deterministic random number for the current attempt.
     fn draw(&self) -> Draw;
 
     /// Records whether a circuit breaker admitted an attempt. Returns the index of the record.
@@ -205,7 +205,7 @@ pub trait Caller {
     /// Begins to open a connection; [`Gate::connected`] follows, unless the process crashes before.
     fn connect(&mut self);
 
-    /// A connection that was opened before the run began, if the callee has room for it.
+    /// Creates a pre-warmed connection, treated as opened before the run began; `None` if the callee cannot accept it.
     fn connected_before(&mut self) -> Option<Connection>;
 
     /// Closes a connection.
@@ -214,31 +214,32 @@ pub trait Caller {
     /// Schedules [`Gate::woken`] with `number` after `span`. A crash cancels the timer.
     fn wake_after(&mut self, span: Span, number: u32);
 
-    /// Records a change of a breaker's state at that time of the caller's clock.
+    /// Records a state change of a circuit breaker. `at` is the time on the caller's clock.
     fn breaker_changed(&mut self, to: BreakerState, at: Instant, cause: Cause);
 
-    /// The processes of the callee that take calls.
+    /// The index range of the callee instances that accept calls.
     fn instances(&self) -> Range<u32> {
         0..1
     }
 
-    /// The instances that the caller must not use now, such as ejected or unlisted ones, in ascending order.
+    /// The callee instances that are out of load balancing, such as those ejected by outlier detection, in ascending order.
     fn excluded(&mut self) -> Vec<u32> {
         Vec::new()
     }
 
-    /// Picks a listed instance for the current attempt. It is one of `broken` only if there is no other.
+    /// Picks a callee instance for the current attempt by load balancing. An instance in `broken` is picked only as a last resort.
     fn choose(&mut self, _broken: &[u32]) -> Option<u32> {
         Some(0)
     }
 
-    /// Picks an instance outside `saturated` for a call. Backups replace saturated instances only if the call cannot wait.
+    /// Picks a callee instance that is not in `saturated` (at its concurrency limit). The call overflows to backup instances only if
+    /// it may not wait.
     #[doc(hidden)]
     fn assign(&mut self, _: CallId, _saturated: &[u32], _may_wait: bool) -> Assignment {
         Assignment::Instance(0)
     }
 
-    /// The client and the user behind the current attempt, unless that user sends only one request.
+    /// The `(client node, user)` indices of the user who caused the current attempt; `None` if that user sends only one request.
     #[doc(hidden)]
     fn returning_user(&self) -> Option<(u16, u32)> {
         None
@@ -249,13 +250,13 @@ pub trait Caller {
         false
     }
 
-    /// As [`Self::connect`], to one instance. Returns the connection's id.
+    /// Like [`Self::connect`], to one instance. Returns the connection's id.
     fn connect_to(&mut self, _instance: u32) -> CallId {
         self.connect();
         CallId::default()
     }
 
-    /// As [`Self::connected_before`], to one instance.
+    /// Like [`Self::connected_before`], to one instance.
     fn connected_before_to(&mut self, _instance: u32) -> Option<Connection> {
         self.connected_before()
     }
@@ -270,7 +271,7 @@ pub trait Caller {
         true
     }
 
-    /// A new draw that belongs to no attempt.
+    /// A fresh random number for jitter, independent of any attempt.
     fn jitter(&mut self) -> Draw {
         self.draw()
     }
@@ -279,17 +280,17 @@ pub trait Caller {
     fn endpoint_changed(&mut self, _instance: u32, _: EndpointChange) {}
 }
 
-/// The settings of a [`Gate`], which also create it. They may be replaced during a run.
+/// The configuration and factory of a [`Gate`] (admission control policy). The settings may be replaced during a run.
 pub trait GateSettings: Any + Debug + Send + Sync {
-    /// Creates a gate. `local` is the time on the caller's clock.
+    /// Creates a gate (admission control policy). `local` is the time on the caller's clock.
     fn gate(&self, local: Instant) -> Box<dyn Gate>;
 
-    /// True if the gate pools connections, so it must start before the first attempt.
+    /// True if the gate (admission control policy) pools connections, so it must start before the first attempt.
     fn holds_connections(&self) -> bool {
         false
     }
 
-    /// True if its connections carry several attempts at once, whose messages then keep their order.
+    /// True if each connection multiplexes concurrent attempts, as in HTTP/2. Their messages are then delivered in order.
     fn multiplexes(&self) -> bool {
         false
     }

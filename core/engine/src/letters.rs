@@ -101,7 +101,8 @@ impl Letters {
         }
     }
 
-    /// Storage that the processes of a node share, for content that their messages refer to by number. A node has one type of it.
+    /// Storage shared by all processes of a node, for data that their messages refer to by id. Created on first use; always use the
+    /// same `T` for a node.
     #[doc(hidden)]
     pub fn shared<T: Default + 'static>(&mut self, node: u16) -> Rc<T> {
         let own = self.shared.entry(node);

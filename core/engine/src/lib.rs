@@ -62,5 +62,5 @@ pub mod recording;
 pub mod simulation;
 pub mod vocabulary;
 
-/// Version of the engine: it increases whenever the same scenario and seed may give another recording.
+/// The engine version. It increases whenever a change may make the same scenario and seed produce a different recording.
 pub const ENGINE: &str = "3";

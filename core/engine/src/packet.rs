@@ -27,11 +27,11 @@ pub(crate) const LOOPBACK: u32 = 1 << 31;
 /// A message between two processes. It is self-contained, because the sender may have given up before it arrives.
 #[derive(Clone, Copy, Debug)]
 pub struct Packet {
-    /// The random key of the packet's call or conversation.
+    /// The key from which the packet's random numbers, such as its latency, derive. It comes from the packet's call or distributed transaction.
     pub fortune: Fortune,
-    /// The link that carries the packet.
+    /// Index of the network link that carries the packet.
     pub link: u32,
-    /// The client request that the packet belongs to; `NO_REQUEST` if none.
+    /// The id of the client request that the packet belongs to; `NO_REQUEST` if none.
     pub request: u32,
     /// The attempt number, from 1. It also distinguishes protocol messages in flight on one link.
     pub attempt: u16,
@@ -39,28 +39,28 @@ pub struct Packet {
     pub kind: MessageKind,
     /// True if the packet is traced.
     pub traced: bool,
-    /// The packet's content.
+    /// The request, response or protocol message that the packet carries.
     pub body: Body,
 }
 
-/// Content of a packet.
+/// The body of a packet: a request, a response, a control message or a handle to a protocol message.
 #[derive(Clone, Copy, Debug)]
 pub enum Body {
-    /// A request of a call.
+    /// The request that one attempt of a call sends.
     Request {
         /// The caller's id for the call.
         call: CallId,
-        /// The key.
+        /// The data key that is read or written.
         key: u32,
-        /// See [`Request::value`].
+        /// The value to write, or another encoded payload; see [`Request::value`].
         value: u32,
-        /// See [`Request::tag`].
+        /// The type of payload that `value` encodes; see [`Request::tag`].
         tag: PayloadTag,
-        /// See [`Request::endpoint`].
+        /// The 1-based id of the callee's named API endpoint; 0 for none.
         endpoint: u16,
         /// The time left until the caller's deadline.
         left: TimeLeft,
-        /// The operation.
+        /// The kind of operation, such as a read or a write.
         verb: Verb,
         /// True if the request is neither a retry nor caused by one.
         original: bool,
@@ -73,9 +73,9 @@ pub enum Body {
         value: u32,
         /// How the attempt ended.
         outcome: Outcome,
-        /// The position in a log that later reads of the session must include; 0 if it does not matter.
+        /// The log position that the session's later reads must reflect; 0 for no requirement.
         seen: Seen,
-        /// See [`Request::versions`].
+        /// The versions of the key that the user's session has seen; see [`Request::versions`].
         versions: SessionVersions,
     },
     /// Cancels an attempt.
@@ -137,7 +137,7 @@ impl Seen {
         Self([high, middle, low])
     }
 
-    /// The position.
+    /// The unpacked log position.
     pub fn position(self) -> u32 {
         let [high, middle, low] = self.0;
         u32::from_be_bytes([0, high, middle, low])
@@ -160,7 +160,7 @@ impl Token {
     /// The bit that tells a position from the value of a write.
     const POSITION: u32 = 1 << 31;
 
-    /// The token as [`Request::value`] holds it. A position has 31 bits.
+    /// Encodes the token for [`Request::value`]. A log position is limited to 31 bits.
     #[inline]
     pub fn value(self) -> u32 {
         match self {
@@ -203,15 +203,15 @@ impl Token {
 /// A request, as the callee receives it.
 #[derive(Clone, Copy, Debug)]
 pub struct Request {
-    /// The random key of the call.
+    /// The key from which the call's random numbers derive.
     pub fortune: Fortune,
     /// The caller's id for the call.
     pub call: CallId,
-    /// The link on which the request arrived.
+    /// Index of the network link on which the request arrived.
     pub link: u32,
-    /// The client request that caused this request.
+    /// The id of the client request that caused this request.
     pub request: u32,
-    /// The key.
+    /// The data key that is read or written.
     pub key: u32,
     /// The value that is written or that a compare-and-set expects; 0 if none. Other content is encoded, as by [`Token::value`]
     /// and [`Order::value`]; [`Self::payload`] decodes it.
@@ -220,13 +220,13 @@ pub struct Request {
     pub tag: PayloadTag,
     /// The versions of the key that the user's session has seen. The response returns them.
     pub versions: SessionVersions,
-    /// The named endpoint of the callee, from 1; 0 if the request names none.
+    /// The 1-based id of the callee's named API endpoint; 0 for none.
     pub endpoint: u16,
-    /// Attempt of the call, from 1.
+    /// The attempt number within the call, from 1.
     pub attempt: u16,
     /// The time left until the caller's deadline.
     pub left: TimeLeft,
-    /// The operation.
+    /// The kind of operation, such as a read or a write.
     pub verb: Verb,
     /// True if the request is neither a retry nor caused by one.
     pub original: bool,
@@ -235,7 +235,7 @@ pub struct Request {
 }
 
 impl Request {
-    /// An untraced read that belongs to no call or client request: the base of probes, jobs and handshakes.
+    /// Creates an untraced read that belongs to no call or client request, as a template for probes, replica jobs and handshakes.
     #[doc(hidden)]
     pub fn internal(fortune: Fortune) -> Self {
         Self {
@@ -339,14 +339,14 @@ impl Request {
         }
     }
 
-    /// The event that this request carries, if a broker has numbered it.
+    /// The id of the event that this request carries; `None` if it carries no event, or no broker has assigned an event number yet.
     pub fn event(&self) -> Option<EventId> {
         (self.verb == Verb::Event)
             .then(|| self.event_id())
             .filter(|event| event.number() > 0)
     }
 
-    /// The value that a compare-and-set expects; `None`: the key must have none.
+    /// The value that a compare-and-set expects; `None` if it expects the key to be absent.
     pub fn expected(&self) -> Option<u32> {
         (self.value != 0).then_some(self.value)
     }

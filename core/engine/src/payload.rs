@@ -13,17 +13,17 @@ use crate::driver::MachineSettings;
 use crate::packet::{Order, Request, Token};
 use crate::vocabulary::{DROP, EventId, Verb};
 
-/// The content of a request, beside its verb and key.
+/// The typed body of a request: its data other than the operation and the key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Payload {
     /// The value to write, or the value that a compare-and-set expects; 0 if there is none.
     Value(u32),
-    /// A value that the request loaded after a cache miss. It does not replace a newer entry.
+    /// A cache fill: the value loaded after a miss. It does not replace a newer cache entry.
     Loaded(u32),
     /// Removes the key from a cache.
     Invalidate,
-    /// The oldest state that a read may return.
+    /// A session token, which sets the oldest state that a read may return.
     Session(Token),
     /// An event to publish or to deliver.
     Event(EventId),
@@ -42,7 +42,7 @@ pub enum Payload {
         /// The log position that the replica must have reached; `u32::MAX` requires the primary.
         position: u32,
     },
-    /// The value of a write from [`Runtime::start`](crate::driver::Runtime::start). The first callee with a driver decodes it.
+    /// The raw value of a write made with [`Runtime::start`](crate::driver::Runtime::start). The first stateful callee decodes it.
     Encoded(u32),
 }
 
@@ -63,7 +63,7 @@ impl SessionVersions {
     }
 }
 
-/// The part of a [`Payload`] that says what the `value` field holds.
+/// The type tag of an encoded [`Payload`], which says how to decode a request's `value` field.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct PayloadTag(Tag);
 
@@ -116,7 +116,7 @@ impl PayloadTag {
 }
 
 impl Payload {
-    /// No content.
+    /// The empty payload.
     pub const NONE: Self = Self::Value(0);
 
     /// The two parts that a packet carries.
@@ -204,13 +204,13 @@ impl Payload {
 }
 
 impl Request {
-    /// The content of the request.
+    /// Decodes the request's typed payload.
     #[inline]
     pub fn payload(&self) -> Payload {
         Payload::join(self.tag, self.value)
     }
 
-    /// The same request with other content.
+    /// Returns the request with its payload replaced.
     #[must_use]
     #[inline]
     pub fn with_payload(self, payload: Payload) -> Self {
@@ -258,7 +258,7 @@ impl Request {
         }
     }
 
-    /// The verb and payload of the downstream calls that this request causes. An event causes writes.
+    /// The operation and payload of the downstream calls made while handling this request. Calls made for an event are writes.
     #[inline]
     pub fn forwarded(&self) -> (Verb, Payload) {
         match self.verb {

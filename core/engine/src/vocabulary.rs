@@ -18,7 +18,7 @@ pub use verbs::VerbTraits;
 
 use netsplit_base::time::{Instant, Span};
 
-/// The request number of a message that belongs to no client request.
+/// The sentinel request id of a message that belongs to no client request.
 pub const NO_REQUEST: u32 = u32::MAX;
 
 /// Declares a fieldless enum with a list of all variants and a display text for each.
@@ -179,7 +179,7 @@ words! {
     }
 }
 
-/// The `value` field of a cache invalidation. No request writes it.
+/// The sentinel in a request's `value` field that marks a cache invalidation. It is never written as an ordinary value.
 pub const DROP: u32 = u32::MAX;
 
 /// A request type: its index among the scenario's types, from 1; 0 for an untyped request.
@@ -189,7 +189,7 @@ pub struct RequestKind(pub u8);
 impl RequestKind {
     /// The reserved type of a connection handshake.
     pub const CONNECTION: Self = Self(u8::MAX);
-    /// The reserved type of a replica's read for a coordinator.
+    /// The reserved request type of a read that a replica serves for a quorum coordinator.
     pub const REPLICA_READ: Self = Self(240);
     /// The reserved type of a replicated write that a replica applies.
     pub const REPLICA_WRITE: Self = Self(241);
@@ -203,16 +203,16 @@ pub const fn written_by(request: u32) -> u32 {
     request.wrapping_add(1)
 }
 
-/// A protocol event that is recorded for verdicts.
+/// A protocol event that is recorded for verdicts (correctness checks).
 ///
 /// Every change to a log is observed, so replaying the observations rebuilds the log at any instant.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Observed {
     /// A replica's role or term changed.
     Became {
-        /// The role.
+        /// The replica's new role.
         role: ReplicaRole,
-        /// The term.
+        /// The replica's new term.
         term: u32,
     },
     /// A replica appended an entry to its log.
@@ -236,17 +236,17 @@ pub enum Observed {
         /// The last applied index.
         index: u32,
     },
-    /// A replica crashed, which resets its applied index and truncates its log. Older entries that its disk still holds beyond that point
-    /// are then observed as appended.
+    /// A replica crashed, which resets its applied index and truncates its log after index `after`. Any older entries that its disk
+    /// still holds beyond that index follow as [`Self::Appended`].
     Crashed {
         /// The last index that is kept.
         after: u32,
     },
     /// A replica stored a version durably. It takes effect unless the replica has a newer version.
     Stored {
-        /// The key.
+        /// The key that was written.
         key: u32,
-        /// The value.
+        /// The value that was written.
         value: u32,
         /// The version's timestamp; the highest wins.
         timestamp: u64,
@@ -260,15 +260,15 @@ pub enum Observed {
         /// The state change.
         change: SagaChange,
     },
-    /// The breaker of a caller changed its state.
+    /// A caller's circuit breaker changed state.
     Breaker {
-        /// Index of the route that the breaker guards.
+        /// Index of the route (caller-to-callee edge) that the breaker guards.
         route: u16,
         /// The new state. A crash always resets it to closed.
         to: BreakerState,
         /// The cause of the transition.
         cause: Cause,
-        /// Time, by the caller's clock.
+        /// The time of the transition on the caller's clock.
         local: Instant,
         /// The sequence number among all circuit breaker events, which orders events at the same instant.
         turn: u32,
@@ -280,42 +280,42 @@ pub enum Observed {
     },
     /// An acknowledged write was lost: no process has it or a later write of its key.
     Lost {
-        /// The key.
+        /// The key that was written.
         key: u32,
-        /// The value.
+        /// The value that was written.
         value: u32,
     },
     /// Outlier detection ejected an instance of a callee.
     Ejected {
-        /// Index of the process.
+        /// Process index of the ejected instance.
         callee: u32,
-        /// The ejection time, on the caller's clock.
+        /// The duration of the ejection, on the caller's clock.
         lasts: Span,
     },
     /// A duplicate write: another attempt of the same call had already executed it.
     Repeated {
-        /// The client request that caused the operation.
+        /// The id of the client request that caused the operation.
         request: u32,
     },
     /// A read, a write or the outcome of a database transaction. Reads and writes are recorded just before the outcome, once durable.
     Transaction {
-        /// The client request that started the transaction.
+        /// The id of the client request that started the transaction.
         request: u32,
-        /// A step of the transaction.
+        /// The read, write or outcome.
         change: TransactionChange,
     },
     /// A lock was granted, released or expired.
     Lease {
-        /// The client's request that the owner works for.
+        /// The id of the client request on whose behalf the lock is held.
         request: u32,
-        /// The change.
+        /// Whether the lock was granted, released or expired.
         change: LeaseChange,
     },
-    /// A request acts under a lock that another request has acquired since: a transaction at a database, or a `locked` step at a service.
+    /// A stale lock holder ran a database transaction or a `locked` step after another request had acquired the lock.
     Outdated {
-        /// The client request that caused the operation.
+        /// The id of the client request that caused the operation.
         request: u32,
-        /// The request of the newer owner.
+        /// The id of the client request that has since acquired the lock.
         newer: u32,
         /// True if the database rejected the request because of its fencing token.
         refused: bool,
@@ -329,14 +329,14 @@ pub enum Observed {
     },
     /// A router started copying a key to its new shard.
     Copied {
-        /// The key.
+        /// The key being migrated.
         key: u32,
         /// Index of the new shard.
         to: u16,
     },
     /// A key migrated to another shard.
     Moved {
-        /// The key.
+        /// The key being migrated.
         key: u32,
         /// Index of the old shard.
         from: u16,
@@ -354,18 +354,18 @@ pub enum Observed {
     },
     /// A multi-leader replica accepted a caller's write. The write causally follows the replica's current values.
     Written {
-        /// The key.
+        /// The key that was written.
         key: u32,
-        /// The value.
+        /// The value that was written.
         value: u32,
         /// The replica's sequence number for the write, from 1. The number of a write lost in a crash is reused.
         number: u32,
     },
     /// A multi-leader replica applied a local or replicated write.
     Merged {
-        /// The key.
+        /// The key that was written.
         key: u32,
-        /// The value.
+        /// The value that was written.
         value: u32,
         /// The write's sequence number at its origin.
         number: u32,
@@ -374,11 +374,11 @@ pub enum Observed {
         /// True if the write became a value of the key; false if the existing value won.
         counts: bool,
     },
-    /// A multi-leader replica discarded a value in favour of the write that it merges next.
+    /// A multi-leader replica discarded a value in favour of another write, which the next [`Self::Merged`] reports.
     Replaced {
-        /// The key.
+        /// The key that was written.
         key: u32,
-        /// The value.
+        /// The discarded value.
         value: u32,
         /// The write's sequence number at its origin.
         number: u32,
@@ -387,16 +387,16 @@ pub enum Observed {
     },
     /// The delivery state of an event changed.
     Event {
-        /// The event.
+        /// The id of the published event.
         event: EventId,
-        /// The change.
+        /// The change in the event's delivery state.
         change: netsplit_machines::events::EventChange,
     },
     /// A ledger durably made, rejected or released a reservation for an order.
     Order {
-        /// The client request that placed the order.
+        /// The id of the client request that placed the order.
         order: u32,
-        /// The change.
+        /// Whether the reservation was made, rejected or released.
         change: netsplit_machines::events::Change,
     },
     /// An event store or one of its projections made progress.
@@ -405,7 +405,7 @@ pub enum Observed {
     Connections {
         /// Number of open connections.
         open: u32,
-        /// The change.
+        /// Whether the connection was opened, closed or refused.
         change: ConnectionChange,
     },
     /// A process reached another stage of its startup.
@@ -421,14 +421,14 @@ pub enum Observed {
     },
     /// A failure detector changed its view of a process. An observation about the process itself marks its actual crash or restart.
     Thinks {
-        /// Index of the other process.
+        /// Index of the monitored process.
         of: u32,
         /// The state that the detector assigns to the process.
         opinion: netsplit_machines::detection::Opinion,
     },
     /// A caller sent a request to a dead instance, because its endpoint list was stale.
     Misdirected {
-        /// Index of the other process.
+        /// Process index of the dead instance.
         callee: u32,
     },
     /// A replica's view of its group's membership changed.
@@ -437,14 +437,14 @@ pub enum Observed {
     Installed {
         /// The last index that the snapshot covers.
         index: u32,
-        /// The term of that entry.
+        /// The term of the last entry that the snapshot covers.
         term: u32,
     },
     /// A process durably stored a hint for an unreachable replica. It takes effect unless there is a newer hint for the key.
     Hinted {
-        /// The key.
+        /// The key that was written.
         key: u32,
-        /// The value.
+        /// The value that was written.
         value: u32,
         /// The version's timestamp, as in [`Self::Stored`].
         timestamp: u64,
@@ -455,18 +455,18 @@ pub enum Observed {
     },
     /// A hint was delivered to its replica and deleted.
     HandedOver {
-        /// The key.
+        /// The key of the hinted write.
         key: u32,
         /// Index of the replica that the hint is for.
         home: u8,
     },
     /// A consumer group rebalances the partitions of a topic.
     Group {
-        /// The topic.
+        /// The id of the topic whose partitions are rebalanced.
         topic: RequestKind,
-        /// The route from the broker to the subscriber.
+        /// Index of the route (caller-to-callee edge) from the broker to the subscriber.
         route: u16,
-        /// The change.
+        /// The progress of the rebalance.
         change: netsplit_machines::events::GroupChange,
     },
     /// The leader's set of in-sync replicas (ISR) changed.
@@ -476,34 +476,34 @@ pub enum Observed {
     },
     /// The write that a replica has just merged was an update of a counter or a set.
     Updated {
-        /// The key.
+        /// The key of the counter or set.
         key: u32,
-        /// The update.
+        /// The operation applied to the counter or set.
         update: netsplit_machines::replication::multi_leader::Update,
         /// The key's new content at this replica: a count, or one bit per set item.
         content: u32,
     },
-    /// A transaction of a router has read one of its two keys.
+    /// A shard router's two-key transaction has read one of its keys.
     Found {
-        /// The client request that started the transaction.
+        /// The id of the client request that started the transaction.
         request: u32,
-        /// The key.
+        /// The key that was read.
         key: u32,
         /// The value read; 0 if none.
         value: u32,
     },
     /// A router has committed a transaction that writes two keys.
     Paired {
-        /// The client request that started the transaction.
+        /// The id of the client request that started the transaction.
         request: u32,
-        /// The key of the request, and the second one.
+        /// The two keys written, starting with the request's own key.
         keys: [u32; 2],
         /// True if the keys are on different shards.
         apart: bool,
     },
     /// A process executed a forged request successfully.
     Forged {
-        /// The client's request.
+        /// The id of the client request.
         request: u32,
     },
     /// A caller's view of another process, given by its index, has changed.
@@ -512,10 +512,10 @@ pub enum Observed {
     Health {
         /// Index of the checked process.
         of: u32,
-        /// The change.
+        /// The change in the process's health state.
         change: HealthChange,
     },
-    /// A process crashed because of its requests, and will be restarted.
+    /// A process crashed by running out of memory or handling a poison message, and will be restarted.
     Killed(CrashCause),
     /// A deployment scales, rolls out a version, or creates or removes the process.
     Deployment(DeploymentChange),

@@ -23,16 +23,16 @@ const EXTRA_JOBS: usize = 3;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Job {
-    /// A coordinator's read. A full queue rejects it.
+    /// Serves a read for a quorum coordinator. The job is rejected if the thread pool's queue is full.
     Read,
-    /// A coordinator's write. A full queue rejects it.
+    /// Serves a write for a quorum coordinator. The job is rejected if the thread pool's queue is full.
     Write,
     /// Applies a replicated write. The queue limit does not apply.
     Apply,
 }
 
 impl Job {
-    /// The request type under which the node's handlers store the job's program.
+    /// The reserved request type that selects the handler for this job.
     pub const fn kind(self) -> RequestKind {
         match self {
             Self::Read => RequestKind::REPLICA_READ,
@@ -41,10 +41,10 @@ impl Job {
     }
 }
 
-/// The work that a message needs before the machine receives it.
+/// The thread pool work that an incoming message costs before it is delivered to the state machine.
 #[non_exhaustive]
 pub enum Incoming<M> {
-    /// No work.
+    /// The message costs no work and is delivered at once.
     Free(M),
     /// One job. The message is dropped if the job is rejected or shed.
     Request(Job, M),

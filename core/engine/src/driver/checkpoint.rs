@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-/// The records of an append-only log that still matter, by key.
+/// An incrementally compacted copy of an append-only log: the records `R` that recovery still needs, by key `K`.
 #[derive(Clone, Debug)]
 #[doc(hidden)]
 pub struct Checkpoint<K, R> {

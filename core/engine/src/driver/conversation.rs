@@ -9,11 +9,11 @@ use netsplit_machines::transactions::saga::Phase;
 /// the call that started the transaction.
 #[derive(Clone, Copy, Debug)]
 pub struct Conversation {
-    /// The random key of the call that started the conversation.
+    /// The key from which the messages' random numbers derive, inherited from the call that started the transaction.
     pub fortune: Fortune,
-    /// True if the conversation's messages are traced.
+    /// True if the transaction's messages are recorded in the trace.
     pub traced: bool,
-    /// Number of messages sent so far: to the participants, and back.
+    /// Number of messages sent so far, as `[to participants, from participants]`.
     pub letters: [u32; 2],
     /// The latest command: its step, and true for an action or false for a compensation.
     last: Option<(u32, bool)>,
@@ -24,7 +24,7 @@ pub struct Conversation {
 }
 
 impl Conversation {
-    /// Creates a conversation with no messages.
+    /// Creates the state of a transaction that has sent no messages yet.
     pub fn new(fortune: Fortune, traced: bool) -> Self {
         Self {
             fortune,
@@ -48,7 +48,8 @@ impl Conversation {
         is_later
     }
 
-    /// Counts a command. Returns its attempt number, from 1, which restarts when the step or direction changes.
+    /// Counts a send of a step's action (`forward`) or compensation. Returns the attempt number, which restarts at 1 when `step` or
+    /// `forward` changes.
     pub fn count_order(&mut self, step: u32, forward: bool) -> u16 {
         let again = self.last.replace((step, forward)) == Some((step, forward));
         self.attempt = if again {

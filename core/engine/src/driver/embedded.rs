@@ -25,11 +25,11 @@ const INTERNAL: u64 = 0xffff_ffff << 32;
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct StoreReply {
-    /// The task of the request.
+    /// The id of the task (request in progress) that this reply answers.
     pub task: TaskId,
-    /// The outcome.
+    /// How the request ended.
     pub outcome: Outcome,
-    /// The value that was read, or a hint to the leader.
+    /// The value that was read or, in a redirect, the leader hint.
     pub value: u32,
 }
 
@@ -74,7 +74,7 @@ impl EmbeddedStore {
         (data.into(), self.requests)
     }
 
-    /// Runs `act` on the store's driver. `label` translates the key and value of a log entry for observers.
+    /// Runs `act` on the store's driver. `label` maps the key and value of each log entry to those that are recorded for it.
     pub fn drive(
         &mut self,
         run: &mut dyn Runtime,
@@ -90,7 +90,7 @@ impl EmbeddedStore {
         act(&mut *self.driver, &mut inner);
     }
 
-    /// The next reply of the store.
+    /// Removes and returns the store's next pending reply, if any.
     pub fn next_reply(&mut self) -> Option<StoreReply> {
         self.replies.pop_front()
     }
@@ -100,7 +100,7 @@ impl EmbeddedStore {
         self.position
     }
 
-    /// The store's own key for a timer; `None` if the timer is the outer driver's.
+    /// Converts the key of an expired timer to the key that the embedded store set; `None` if the timer belongs to the outer driver.
     pub fn timer_key(key: TimerKey) -> Option<TimerKey> {
         let timer = key.timer.checked_sub(TIMER_OFFSET)?;
         Some(TimerKey { timer, ..key })

@@ -59,7 +59,7 @@ new_key_type! {
 /// Identifies a timer and its generation, so that a driver can ignore the expiry of a timer that it has since reset.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct TimerKey {
-    /// Number of the timer.
+    /// Identifies the timer among those of its driver.
     pub timer: u32,
     /// The generation, which changes each time the timer is set.
     pub setting: u32,
@@ -98,15 +98,15 @@ pub enum Reach {
 pub struct Errand {
     /// A correlation id, which is passed to [`Driver::called`] when the call ends.
     pub number: u32,
-    /// The route.
+    /// Index of the route (caller-to-callee edge) on which the call is made.
     pub route: u16,
-    /// The task that waits for the call, if any. The call inherits its random key and its deadline.
+    /// The task (request in progress) that waits for the call, if any. The call inherits the task's deadline and random-number key.
     pub task: Option<TaskId>,
     /// For a compare-and-set without a task: the client request whose value is written.
     pub writer: Option<u32>,
-    /// The operation.
+    /// The kind of operation, such as a read or a write.
     pub verb: Verb,
-    /// The key.
+    /// The data key that is read or written.
     pub key: u32,
     /// The value that is written, or that a compare-and-set expects; 0 if none. Other content is encoded as in [`Request::value`].
     pub value: u32,
@@ -120,16 +120,16 @@ pub trait Driver {
     /// Restores the driver from its disk when the process starts or restarts. `life` is the number of crashes so far.
     fn recover(&mut self, life: u32, run: &mut dyn Runtime);
 
-    /// The process serves requests again after a restart: right after [`Driver::recover`], or once its startup probe has passed.
+    /// Called when the process serves requests again after a restart: right after [`Driver::recover`], or once its startup probe has passed.
     fn ready(&mut self, _: &mut dyn Runtime) {}
 
-    /// A graceful shutdown starts. The process still accepts requests.
+    /// Called when a graceful shutdown starts. The process still accepts requests.
     fn deregister(&mut self, _: &mut dyn Runtime) {}
 
-    /// A graceful shutdown has drained the process; [`Driver::crash`] follows at once.
+    /// Called when a graceful shutdown has drained the process; [`Driver::crash`] follows at once.
     fn exit(&mut self, _: &mut dyn Runtime) {}
 
-    /// Handles a request after its service time. The driver may reply now or later.
+    /// Handles a request once its service time has elapsed. The driver responds with [`Runtime::reply`], now or later.
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime);
 
     /// Runs a cache operation for a handler, which resumes when the driver replies.
@@ -137,7 +137,7 @@ pub trait Driver {
         run.reply(task, Outcome::Error, 0);
     }
 
-    /// As [`Driver::act`], for a request that the process forwards to other nodes.
+    /// Like [`Driver::act`], for a request that the process forwards to other nodes.
     fn pass_on(&mut self, task: TaskId, _: Reach, request: &Request, run: &mut dyn Runtime) {
         self.act(task, request, run);
     }
@@ -145,7 +145,7 @@ pub trait Driver {
     /// Handles the result of a call made with [`Runtime::call`].
     fn called(&mut self, _number: u32, _: Outcome, _value: u32, _: &mut dyn Runtime) {}
 
-    /// Handles the result of a program run with [`Runtime::start`]. The value is that of its last response, or 0.
+    /// Handles the result of a background handler started with [`Runtime::start`]. The value is that of the handler's last response, or 0.
     fn finished(
         &mut self,
         _program: u16,
@@ -156,7 +156,7 @@ pub trait Driver {
     ) {
     }
 
-    /// A job that [`Runtime::start_job`] queued has ended. `done` is false if load shedding dropped it from the queue.
+    /// Called when a job queued by [`Runtime::start_job`] ends. `done` is false if load shedding dropped the job from the queue.
     fn job_ended(&mut self, _number: u32, _done: bool, _: &mut dyn Runtime) {}
 
     /// Drops all cached data.
@@ -174,7 +174,7 @@ pub trait Driver {
     /// Discards all volatile state, because the process has crashed.
     fn crash(&mut self, run: &mut dyn Runtime);
 
-    /// The disk is replaced by an empty one.
+    /// Replaces the process's disk with an empty one, losing all durable state.
     fn lose_disk(&mut self);
 
     /// Number of records on the process's disk.
@@ -202,25 +202,24 @@ pub trait Driver {
     /// Lets the driver react once new settings are in effect.
     fn configured(&mut self, _: &mut dyn Runtime) {}
 
-    /// Arrival times of the driver's in-flight work that holds no thread.
+    /// Arrival times of the in-flight operations that hold no thread, as counted by [`Runtime::entered`].
     #[doc(alias = "in_flight")]
     fn under_way(&self) -> Vec<Instant> {
         Vec::new()
     }
 
-    /// Client requests for which it has stored work to do later, such as the events in an outbox.
+    /// The ids of the client requests for which the driver still has deferred work, such as unpublished outbox events.
     fn deferred_requests(&self) -> Vec<u32> {
         Vec::new()
     }
 
-    /// The events in its storage, each as a route and an event number: those that a broker has yet to deliver, or that a projection
-    /// has applied.
+    /// The events that a broker has yet to deliver, or that a projection has applied, as `(route index, event number)` pairs.
     #[doc(hidden)]
     fn stored_events(&self) -> Vec<(u16, u32)> {
         Vec::new()
     }
 
-    /// For a broker: the number of events that the subscriber on a route has yet to process.
+    /// For a broker: the number of events that the subscriber on a route (caller-to-callee edge) has yet to process.
     #[doc(hidden)]
     fn consumer_lag(&self, _route: u16) -> Option<u64> {
         None
@@ -234,32 +233,31 @@ pub trait Driver {
 
 /// The services that the simulation offers a [`Driver`]: messages, timers, disk syncs, random draws and recording.
 pub trait Runtime {
-    /// The clock of the process's host.
+    /// The current time on the host's clock, including skew and drift.
     fn local_now(&self) -> Instant;
 
     /// The storage for the payloads of in-flight protocol messages.
     fn letters(&mut self) -> &mut Letters;
 
-    /// Sends a protocol message to the process with index `to` in the same node.
+    /// Sends a protocol message to replica `to` of the same node. `ordinal` is a sequence number, from which the message's random numbers derive.
     fn send(&mut self, to: u32, ordinal: u32, kind: MessageKind, letter: Letter);
 
-    /// Sends a message of a [`Conversation`] to another node. A message to a replicated store goes to all its replicas, and a reply leaves
-    /// from the replica that sends it.
+    /// Sends a message of a distributed transaction ([`Conversation`]) to another node. A message to a replicated store goes to all its replicas.
     fn converse(&mut self, conversation: u64, way: Way, kind: MessageKind, letter: Letter);
 
-    /// The state of a conversation; `None` if it has not started.
+    /// The message bookkeeping of the distributed transaction with this id; `None` if the transaction has not started.
     fn conversation(&mut self, conversation: u64) -> Option<&mut Conversation>;
 
-    /// Starts a conversation for a request. Does nothing if it has already started.
+    /// Starts the message bookkeeping ([`Conversation`]) for a request's distributed transaction. Does nothing if the id is already in use.
     fn begin_conversation(&mut self, conversation: u64, fortune: Fortune, traced: bool);
 
-    /// Starts a conversation that belongs to no request, with the process's own random key. Does nothing if it has already started.
+    /// Like [`Runtime::begin_conversation`], for messages that no request caused. Their random numbers derive from the process's name.
     fn begin_own_conversation(&mut self, conversation: u64);
 
     /// Sends the response to a request.
     fn reply(&mut self, task: TaskId, outcome: Outcome, value: u32);
 
-    /// Answers a discovery lookup. The response carries a handle to the list.
+    /// Responds to a service discovery lookup with a set of instances. The response's value is a handle to that set.
     fn reply_with_instances(&mut self, task: TaskId, _: InstanceSet) {
         self.reply(task, Outcome::Error, 0);
     }
@@ -273,7 +271,7 @@ pub trait Runtime {
     /// The newest version of the key that this node has returned to the task's user; 0 if none.
     fn version_seen(&self, task: TaskId) -> u64;
 
-    /// The sequence numbers of events, which are stored here because packets have no room for them.
+    /// The simulation-wide table of sequence numbers of published events. Packets have no room to carry them.
     fn sequences(&mut self) -> &mut Sequences;
 
     /// Releases the thread of a waiting task. The task continues without a thread.
@@ -285,13 +283,13 @@ pub trait Runtime {
     /// the verb and the callee: a write to a database with transactions is an [`Order`](crate::packet::Order).
     fn call(&mut self, errand: &Errand);
 
-    /// As [`Runtime::call`], with a payload in place of the value, to a named endpoint of the callee (0 for none).
+    /// Like [`Runtime::call`], with a payload in place of the value, to a named endpoint of the callee (0 for none).
     fn call_with(&mut self, errand: &Errand, payload: Payload, _endpoint: u16) {
         let (_, value) = payload.split();
         self.call(&Errand { value, ..*errand });
     }
 
-    /// As [`Runtime::call`], for a step of a saga. The callee's side records what it executes.
+    /// Like [`Runtime::call`], for the action or compensation of a saga step. The transactions that the call runs are attributed to that step.
     #[doc(hidden)]
     fn call_step(&mut self, number: u32, call: &StepCall) {
         self.call_with(&call.errand(number), call.payload(), call.target.endpoint);
@@ -303,8 +301,10 @@ pub trait Runtime {
         None
     }
 
-    /// A primary on this timeline of its log is about to run a transaction. Returns the response instead if the transaction belongs to
-    /// an idempotent saga step and must not run.
+    /// Idempotency check before a database primary runs a transaction. Returns the outcome to respond with if the transaction belongs
+    /// to an idempotent saga step and must be skipped.
+    ///
+    /// `timeline` is the primary's leadership epoch.
     #[doc(hidden)]
     fn check_saga_transaction(
         &mut self,
@@ -315,20 +315,20 @@ pub trait Runtime {
         None
     }
 
-    /// Reports that the commit with this number, made for a request, has become visible or was lost.
+    /// Reports that a request's database commit has become visible or, if `is_lost`, has been lost.
     #[doc(hidden)]
     fn note_commit(&mut self, _: &Request, _commit: u32, _is_lost: bool) {}
 
-    /// Reports that a new primary has started this timeline. Transactions on other timelines can no longer commit.
+    /// Reports that a new primary has started a timeline (leadership epoch). Transactions on other timelines can no longer commit.
     #[doc(hidden)]
     fn note_timeline(&mut self, _timeline: u32) {}
 
-    /// Runs one of the node's background programs for an internal request. [`Driver::finished`] receives the result.
+    /// Runs the node's background handler with index `program` for an internal request. [`Driver::finished`] receives the result.
     ///
     /// The value of a write is decoded by its callee, as for [`Runtime::call`]. The program is not part of the user's session.
     fn start(&mut self, program: u16, request: &Request);
 
-    /// As [`Runtime::start`], with a payload in place of the request's value.
+    /// Like [`Runtime::start`], with a payload in place of the request's value.
     fn start_with(&mut self, program: u16, request: &Request, payload: Payload) {
         self.start(program, &request.with_payload(payload));
     }
@@ -338,8 +338,9 @@ pub trait Runtime {
         0
     }
 
-    /// Queues a job for a thread of the process, like a request. [`Driver::job_ended`] follows, unless the process crashes first.
-    /// `number` must be new: it keys the job's random draws. Returns false if the queue is full.
+    /// Queues a job on the process's thread pool. Returns false if the queue is full.
+    ///
+    /// [`Driver::job_ended`] follows, unless the process crashes first. `number` must be unique, because the job's random numbers derive from it.
     fn start_job(&mut self, _number: u32, _: Job) -> bool {
         false
     }
@@ -353,19 +354,20 @@ pub trait Runtime {
     /// Starts a disk sync. [`Driver::synced`] follows, unless the process crashes first.
     fn sync(&mut self);
 
-    /// Records an observation for verdicts and views. Observations are exact, unlike the sampled trace.
+    /// Records a protocol event for correctness checks and views. Trace sampling does not apply to these events.
     fn observe(&mut self, what: Observed);
 
-    /// Reports state values for the inspector.
+    /// Records named state values, such as the current term, for display in the UI's inspector panel.
     fn report(&mut self, parts: &[(ReportName, u64)]);
 
-    /// Counts an attempt on a route that the driver makes itself. `original`: neither a retry nor caused by one.
+    /// Counts an attempt that the driver sends itself in the statistics of a route (caller-to-callee edge). `original` is true if the
+    /// attempt is neither a retry nor caused by one.
     fn attempt(&mut self, route: u16, original: bool);
 
     /// Records the outcome of an attempt counted with [`Runtime::attempt`].
     fn attempt_ended(&mut self, route: u16, outcome: Outcome);
 
-    /// Counts the arrival of work that holds no thread.
+    /// Adds an operation that holds no thread to the process's in-flight count. Call [`Runtime::left`] when the operation ends.
     fn entered(&mut self);
 
     /// Counts the completion of work that [`Runtime::entered`] counted at time `arrived`.
@@ -374,7 +376,7 @@ pub trait Runtime {
     /// Records the process's load. Call it after [`Runtime::entered`] or [`Runtime::left`].
     fn note_load(&mut self);
 
-    /// The simulation time, without clock skew. [`Runtime::left`] measures with it.
+    /// The current simulation time, without clock skew. Use it for the arrival time passed to [`Runtime::left`].
     fn now(&self) -> Instant;
 
     /// Draws a service time, including the process's current slowdown.
@@ -383,14 +385,14 @@ pub trait Runtime {
     /// Records that the driver works on a request for `duration`, so that a latency breakdown does not count it as waiting.
     fn note_work(&mut self, _task: TaskId, _request: u32, _duration: Span) {}
 
-    /// Notes for the request figure that a write is not executed, because its idempotency key is known.
+    /// Records that a write was skipped as a duplicate of an earlier idempotency key, so that the request's diagram can show it.
     #[doc(hidden)]
     fn note_deduplicated(&mut self, _task: TaskId) {}
 
-    /// True if an injected error fails the operation with this draw key.
+    /// True if error injection fails the operation. `key` selects the random number that decides.
     fn errs(&self, key: DrawKey) -> bool;
 
-    /// A random draw for this process.
+    /// A deterministic random number, derived from the seed, this process, `purpose` and `key`.
     fn draw(&self, purpose: Purpose, key: DrawKey) -> Draw;
 
     /// Like [`Runtime::draw`], but unaffected by reseeding. Use it for values that are recomputed and must never change.
@@ -401,13 +403,13 @@ pub trait Runtime {
         self.lasting_draw(purpose, key)
     }
 
-    /// The [`Runtime::shared_draw`] of the callee of a route.
+    /// The random number that [`Runtime::shared_draw`] returns at the callee of a route (caller-to-callee edge).
     #[doc(hidden)]
     fn callee_draw(&self, _route: u16, purpose: Purpose, key: DrawKey) -> Draw {
         self.shared_draw(purpose, key)
     }
 
-    /// The route on which a packet arrived.
+    /// Index of the route (caller-to-callee edge) on which a packet arrived.
     fn route_of(&self, packet: &Packet) -> u16;
 }
 
@@ -418,11 +420,11 @@ pub fn begin_sync<R, W>(disk: &mut Disk<R, W>, run: &mut dyn Runtime) {
     }
 }
 
-/// The address of a message between two nodes: its route, direction and calling process.
+/// The address of a message between two nodes: its route (caller-to-callee edge), direction and calling process.
 #[doc(alias = "Address")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Way {
-    /// Index of the route.
+    /// Index of the route (caller-to-callee edge).
     pub route: u16,
     /// True for a reply, from the callee to the caller.
     pub back: bool,
@@ -460,7 +462,7 @@ pub enum ReadPromise {
     Within(Span, Option<u32>),
 }
 
-/// The settings of a node's [`Driver`], which also create it. They may be replaced during a run.
+/// The configuration and factory of a node's [`Driver`] (its stateful part). The settings may be replaced during a run.
 pub trait MachineSettings: Any + Debug + Send + Sync {
     /// Creates the driver of process `number` in a node with `processes` processes.
     fn driver(&self, number: u32, processes: u32) -> Box<dyn Driver>;
@@ -478,7 +480,7 @@ pub trait MachineSettings: Any + Debug + Send + Sync {
         false
     }
 
-    /// False if a write request changes no stored value, so that repeating it is no duplicate write.
+    /// False if the write request changes no stored value, so that a repeat does not count as a duplicate write.
     fn changes_data(&self, _write: &Request) -> bool {
         true
     }
@@ -498,17 +500,17 @@ pub trait MachineSettings: Any + Debug + Send + Sync {
         "term"
     }
 
-    /// The settings of the store that it embeds, if any. Observers of that store's mode then apply to the node.
+    /// The settings of the store embedded in this driver, if any. The metrics and checks of that store's replication mode then apply to the node.
     fn embedded(&self) -> Option<&dyn MachineSettings> {
         None
     }
 
-    /// The payload of a write that a driver sends to this node with [`Runtime::call`], which gives only a value.
+    /// Decodes the raw `value` of a write sent to this node with [`Runtime::call`] into a typed payload.
     fn decode_write(&self, value: u32) -> Payload {
         Payload::Value(value)
     }
 
-    /// The columns that one of its transactions writes, in ascending order, each with the amount that it adds to a new row.
+    /// The columns that a database transaction writes, as ascending `(column, delta)` pairs. The delta is the change to a row in its initial state.
     #[doc(hidden)]
     fn column_changes(&self, _transaction: u32) -> Vec<(u32, i64)> {
         Vec::new()

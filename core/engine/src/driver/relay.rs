@@ -12,7 +12,7 @@ use crate::vocabulary::Outcome;
 /// An event that is to be published.
 #[derive(Clone, Copy, Debug)]
 pub struct Outgoing {
-    /// The background program that publishes the event.
+    /// Index of the node's background handler that publishes the event.
     pub program: u16,
     /// The request that caused the event.
     pub request: Request,
@@ -40,7 +40,7 @@ impl Relay {
         self.step(OutboxInput::Committed(number), poll, run);
     }
 
-    /// True if this request is the latest attempt to publish its oldest event.
+    /// True if `request` is the latest attempt to publish the oldest event in the outbox.
     pub fn is_publishing(&self, request: &Request) -> bool {
         self.events
             .values()

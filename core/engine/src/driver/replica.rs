@@ -53,7 +53,7 @@ pub trait Protocol: Sized {
     /// Converts a message from replica `from` to an input.
     fn received(from: u32, message: Self::Message) -> Self::Input;
 
-    /// The work that a message needs before the machine receives it.
+    /// Decides which thread pool work an incoming message costs before it is delivered to the state machine.
     fn incoming(&mut self, message: Self::Message, _: &dyn Runtime) -> Incoming<Self::Message> {
         Incoming::Free(message)
     }
@@ -63,10 +63,10 @@ pub trait Protocol: Sized {
         0..0
     }
 
-    /// Lets a follower apply only this many entries of its log.
+    /// Allows a follower to apply only the first `entries` entries of its log.
     fn limit_apply(&mut self, _entries: u64, _: &mut Vec<Effect<Self>>) {}
 
-    /// True if an unanswered request gives up its thread, because it waits for jobs that need a thread themselves.
+    /// True if the request releases its thread while it awaits the reply, because the replica jobs that it waits for need threads too.
     fn frees_thread(&self, _: &Request) -> bool {
         false
     }
@@ -86,7 +86,7 @@ pub trait Protocol: Sized {
     /// Converts a reply to the caller's outcome and value. The value is 0 if there is none.
     fn outcome(reply: &Self::Reply) -> (Outcome, u32);
 
-    /// The position in its log that later reads of the session must include after a reply; 0 if it does not matter.
+    /// The log position that the session's reads must reflect after this reply; 0 for no requirement.
     fn seen(&self, _: &Self::Reply) -> u32 {
         0
     }
@@ -116,7 +116,7 @@ pub trait Protocol: Sized {
     /// Records observations after more records have become durable.
     fn observe_durable(&mut self, _: &[Self::Record], _: &mut dyn Runtime) {}
 
-    /// Reports the state after a step, for the inspector.
+    /// Records the replica's state values after a step, for display in the UI's inspector panel.
     fn report(&mut self, run: &mut dyn Runtime);
 }
 

@@ -20,7 +20,7 @@ use crate::driver::{Driver, Effect, Protocol, Replica, Runtime, TaskId, TimerKey
 use crate::packet::Request;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReplicaRole, ReportName};
 
-/// The number of timers that the log uses. Its owner's timers have this number or a higher one.
+/// The number of timer ids that the log reserves, starting at 0. The driver that owns the log must use ids of `TIMERS` or above.
 pub const TIMERS: u32 = 3;
 
 /// The kinds of messages between the replicas.
@@ -43,13 +43,13 @@ pub struct ReplicatedLog<C: Clone + 'static, W> {
     serves: Option<u64>,
 }
 
-/// The position up to which an owner has read its log.
+/// A read position in a replicated log: the last committed entry that has been returned.
 #[doc(hidden)]
 #[derive(Clone, Copy, Default, Debug)]
 pub struct Cursor {
     pub(crate) index: Index,
     term: u64,
-    /// True if the last read started from the first entry, as it does after the loss of a disk has changed the log.
+    /// True if the last read started from the first entry, because the cursor was new or no longer matched the log (as after a disk loss).
     pub is_rewound: bool,
 }
 
@@ -75,7 +75,7 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
         &self.replica.protocol.raft
     }
 
-    /// The number of the last known leader, from 1; 0 if it is unknown.
+    /// The leader hint: the 1-based replica number of the last known leader, or 0 if it is unknown.
     pub fn hint(&self) -> u32 {
         self.raft().leader().map_or(0, |leader| leader + 1)
     }
@@ -117,7 +117,7 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
         ready.flatten().map(|(_, effect)| effect)
     }
 
-    /// The change of leadership since the last call. A leader serves once it knows all earlier decisions.
+    /// Polls for a leadership change since the last call. A new leader is reported only once it has committed an entry of its own term.
     pub fn turn(&mut self) -> Option<Turn<C>> {
         self.turn_from(&mut Cursor::default())
     }
@@ -184,7 +184,7 @@ impl<C> StateMachine<C> for Nothing {
     }
 }
 
-/// A member of the group, and its timers.
+/// One member of the Raft group that replicates the log, with its timers.
 pub struct Member<C> {
     raft: Raft<C, Nothing, TaskId>,
     timers: Timers<3>,

@@ -32,7 +32,7 @@ impl Clock {
             }
     }
 
-    /// Makes the clock jump by `jump` nanoseconds and run at `rate` from now on. It never shows less than zero.
+    /// Steps the clock by `jump` nanoseconds and sets its `rate` (1 means no drift). The local time never goes below zero.
     pub fn adjust(&mut self, now: Instant, jump: i64, rate: f64) {
         let shown = Instant(self.shows(now).0.saturating_add_signed(jump));
         *self = Self {

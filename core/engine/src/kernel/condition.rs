@@ -13,7 +13,7 @@ pub enum Effect {
     Pause,
     /// Caches drop all entries, once.
     Flush,
-    /// Work takes longer by a factor.
+    /// Service times are multiplied by this factor.
     Slow(f64),
     /// This fraction of requests fails with an error.
     Errors(f64),
@@ -27,7 +27,7 @@ pub enum Effect {
     /// A network partition: no message passes.
     #[doc(alias = "partition")]
     Cut,
-    /// Messages take longer.
+    /// This delay is added to the latency of each message.
     Latency(Span),
     /// Packet loss.
     Loss {
@@ -65,7 +65,7 @@ pub struct ProcessCondition {
     pub host_down: bool,
     /// The process is paused.
     pub paused: bool,
-    /// Factor by which work takes longer.
+    /// The multiplier for service times; 1 means no slowdown.
     pub slowness: f64,
     /// The fraction of requests that fail with an error.
     pub errors: f64,
@@ -80,20 +80,20 @@ pub struct ProcessCondition {
 pub struct LinkCondition {
     /// True if a network partition blocks the link.
     pub cut: bool,
-    /// Added to the latency.
+    /// The delay that faults add to the link's latency.
     pub extra: Span,
-    /// The minimum fraction of transmissions that are lost.
+    /// The packet loss rate that faults impose, from 0 to 1. The link's own loss rate applies if it is higher.
     pub loss: f64,
-    /// The end of the packet loss. Later retransmissions are unaffected by it.
+    /// The time at which the injected packet loss ends. Retransmissions after that time are unaffected.
     pub lossy_until: Instant,
 }
 
-/// Conditions of all processes and links.
+/// The combined effect of the active faults on every process and link.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Conditions {
-    /// The condition of each process, by index.
+    /// The fault state of each process, by process index.
     pub processes: Vec<ProcessCondition>,
-    /// The condition of each link, by index.
+    /// The fault state of each link, by link index.
     pub links: Vec<LinkCondition>,
 }
 
@@ -126,12 +126,12 @@ impl Default for ProcessCondition {
 }
 
 impl ProcessCondition {
-    /// True if the process exists: neither it nor its host is down.
+    /// True if the process has not crashed and its host is up. A paused process counts as running.
     pub fn is_running(&self) -> bool {
         !self.crashed && !self.host_down
     }
 
-    /// True if the process is running but paused.
+    /// True if the process is frozen by a pause fault. False if it has also crashed or its host is down.
     pub fn stands_still(&self) -> bool {
         self.paused && self.is_running()
     }
@@ -147,7 +147,7 @@ impl ProcessCondition {
 }
 
 impl Conditions {
-    /// Conditions without any fault.
+    /// Creates the fault-free state for the given numbers of processes and links.
     pub fn usual(processes: usize, links: usize) -> Self {
         Self {
             processes: vec![ProcessCondition::default(); processes],
@@ -201,7 +201,7 @@ impl ActiveEffects {
         }
     }
 
-    /// Condition of a process under all effects on it.
+    /// The combined effect of the active faults on a process.
     pub fn process(&self, process: u32) -> ProcessCondition {
         let mut condition = ProcessCondition::default();
         for (_, effect) in &self.processes[process as usize].0 {
@@ -210,7 +210,7 @@ impl ActiveEffects {
         condition
     }
 
-    /// Condition of a link under all effects on it.
+    /// The combined effect of the active faults on a link.
     pub fn link(&self, link: u32) -> LinkCondition {
         let mut condition = LinkCondition::default();
         for (_, effect) in &self.links[link as usize].0 {

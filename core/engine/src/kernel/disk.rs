@@ -36,7 +36,7 @@ impl<R, W> Disk<R, W> {
         self.log.push(record);
     }
 
-    /// Keeps `waiter` until every record so far is durable; returns it if all are durable already.
+    /// Queues `waiter` until all records appended so far are durable. Returns the waiter at once if they already are.
     pub fn wait(&mut self, waiter: W) -> Option<W> {
         if self.log.len() == self.durable {
             return Some(waiter);
@@ -62,7 +62,7 @@ impl<R, W> Disk<R, W> {
         self.synced as u64
     }
 
-    /// The next waiter whose records are durable.
+    /// Removes and returns the next waiter whose records are durable.
     pub fn next_ready(&mut self) -> Option<W> {
         let ready = self
             .waiting

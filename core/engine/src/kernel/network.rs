@@ -8,10 +8,10 @@ use netsplit_base::time::{Instant, SECOND, Span};
 
 use crate::kernel::LinkCondition;
 
-/// Properties of a link.
+/// The latency, loss and bandwidth settings of a network link.
 #[derive(Clone, Debug)]
 pub struct LinkProfile {
-    /// Latency, one way.
+    /// The distribution of the one-way latency.
     pub latency: Sampler,
     /// The fraction of transmissions that are lost.
     pub loss: f64,
@@ -25,7 +25,7 @@ pub struct LinkProfile {
     pub reorder_by: Span,
     /// Bytes per second; `None` means no limit.
     pub bandwidth: Option<u64>,
-    /// True for a stream, false for datagrams.
+    /// True for a TCP-like stream, which retransmits lost messages; false for UDP-like datagrams.
     pub stream: bool,
     /// First retransmission timeout of a stream.
     pub retransmit: Span,
@@ -38,7 +38,7 @@ pub enum Transit {
     Arrives(Instant, Option<Instant>),
     /// The message is lost and not retransmitted.
     Lost,
-    /// The link is partitioned, and the stream keeps the message until it heals.
+    /// The link is partitioned. The message is buffered for retransmission after the partition heals.
     Held,
 }
 
@@ -48,9 +48,9 @@ pub enum Transit {
 pub struct MessageLuck {
     /// The random number generator.
     pub luck: Luck,
-    /// The hashed name of the message's route.
+    /// The hashed name of the message's route (caller-to-callee edge).
     pub entity: Entity,
-    /// The random key of the call.
+    /// The key from which the call's random numbers derive.
     pub fortune: Fortune,
     /// The attempt number of the message's call.
     pub attempt: u16,
@@ -101,7 +101,7 @@ struct Held<M> {
 }
 
 impl MessageLuck {
-    /// The draw for a purpose; `try_number` distinguishes the draws of one message.
+    /// The message's random number for `purpose`. Each `try_number` gives an independent number, as for a retransmission.
     pub fn draw(self, purpose: Purpose, try_number: u32) -> netsplit_base::luck::Draw {
         let leg = (try_number << 1) as u16 | u16::from(self.answer);
         self.luck.draw(
@@ -113,7 +113,7 @@ impl MessageLuck {
 }
 
 impl<M> Network<M> {
-    /// Idle links, given the sending process of each.
+    /// Creates a network of idle links. `senders` holds the index of each link's sending process.
     pub fn new(senders: Vec<u32>) -> Self {
         Self {
             links: vec![Line::default(); senders.len()],
@@ -124,7 +124,7 @@ impl<M> Network<M> {
         }
     }
 
-    /// Sends a message on a link. `size` gives its bytes, and is called only if the link has a bandwidth limit.
+    /// Sends a message on a link. `size` returns the message's size in bytes, and is called only if the link has a bandwidth limit.
     #[inline]
     pub fn send(
         &mut self,
@@ -190,7 +190,7 @@ impl<M> Network<M> {
         self.links[link as usize].departure(now, profile.bandwidth, || size)
     }
 
-    /// Keeps a message of a stream until its link heals.
+    /// Buffers a stream message on a partitioned link until the partition heals.
     pub fn hold(&mut self, link: u32, sent: Instant, message: M) {
         let held = Held {
             number: self.ever_held,

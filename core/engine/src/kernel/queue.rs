@@ -8,7 +8,7 @@ use netsplit_base::time::{Instant, Span};
 
 use super::wheel::Wheel;
 
-/// Class of an event: decides which goes first at the same instant.
+/// The priority class of an event, which orders events scheduled for the same instant.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[repr(u8)]
 pub enum Class {
@@ -105,7 +105,7 @@ impl<E: Copy> Default for Queue<E> {
 }
 
 impl<E: Copy> Queue<E> {
-    /// A queue without events.
+    /// Creates an empty queue.
     pub fn new() -> Self {
         Self {
             soon: Vec::with_capacity(SOON),
@@ -118,7 +118,7 @@ impl<E: Copy> Queue<E> {
         }
     }
 
-    /// Schedules an event. One at [`Instant::NEVER`] never happens and is dropped.
+    /// Schedules an event. An event at [`Instant::NEVER`] is dropped.
     ///
     /// It is inlined so that the event is constructed in place.
     #[inline(always)]

@@ -17,7 +17,7 @@ use crate::recording::{ClientRequest, Observation, Recording, StoreCall};
 /// The evaluation context of a run: its plan, its recording and a cache of [`Derived`] data that all observers share.
 #[doc(alias = "EvaluationContext")]
 pub struct Facts<'a> {
-    /// The plan.
+    /// The resolved scenario that was simulated.
     pub plan: &'a Plan,
     /// The recording of the run.
     pub recording: &'a Recording,
@@ -68,27 +68,27 @@ impl<'a> Facts<'a> {
         Rc::clone(found).downcast().ok()
     }
 
-    /// The measured window. It ends with the run at the latest. In a truncated run, it excludes the last arrivals, whose outcomes could
-    /// not be observed.
+    /// The start and end of the measurement window, clamped to the end of the run. A truncated run excludes the last arrivals, whose
+    /// outcomes are unknown.
     pub fn window(&self) -> (Instant, Instant) {
         let (from, to) = self.plan.window;
         let to = to.min(self.recording.end).min(self.known_until);
         (from, to.max(from))
     }
 
-    /// Length of the measured window in seconds.
+    /// Length of the measurement window in seconds.
     pub fn seconds(&self) -> f64 {
         let (from, to) = self.window();
         (to - from).as_secs()
     }
 
-    /// Converts a count in the measured window to a rate per second; `None` if the window is empty.
+    /// Converts a count in the measurement window to a rate per second; `None` if the window is empty.
     pub fn rate(&self, count: u64) -> Option<f64> {
         let seconds = self.seconds();
         (seconds > 0.0).then(|| count as f64 / seconds)
     }
 
-    /// The requests that arrived in the measured window, in arrival order.
+    /// The requests that arrived in the measurement window, in arrival order.
     pub fn measured(&self) -> &'a [ClientRequest] {
         let operations = &self.recording.operations;
         let before = |moment| operations.partition_point(|operation| operation.arrived < moment);
@@ -96,7 +96,7 @@ impl<'a> Facts<'a> {
         &operations[before(from)..before(to)]
     }
 
-    /// Observations of the processes of a node, in the order in which they were made.
+    /// The protocol events that a node's processes recorded, in time order.
     pub fn observations_of(&self, node: &NodeShape) -> impl Iterator<Item = &'a Observation> {
         let recording = self.recording;
         let places = self.get::<ByNode>();
@@ -105,8 +105,9 @@ impl<'a> Facts<'a> {
             .map(move |place| &recording.observations[places.observations[index][place] as usize])
     }
 
-    /// One chart line per node: a gauge summed over its processes. `noted` pairs each observation with the new value of its process. Values
-    /// observed at time zero count as initial values.
+    /// Builds one chart line per node, by summing a gauge over the node's processes.
+    ///
+    /// `noted` pairs each observation with the gauge's new value at the observing process. Values at time zero count as initial values.
     pub fn levels(&self, noted: impl Iterator<Item = (&'a Observation, i64)>) -> Vec<Line> {
         let (shape, course) = (&self.plan.shape, Course::of(self.recording));
         let mut known = vec![0; shape.processes.len()];

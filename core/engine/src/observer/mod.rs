@@ -30,7 +30,7 @@ use crate::plan::Plan;
 use crate::recording::{Observation, Recording};
 use crate::vocabulary::written_by;
 
-/// The metrics, verdicts, charts, tables and log text that one pattern contributes.
+/// The metrics, correctness checks, charts, tables and log text that one design pattern, such as caching, contributes to a run's results.
 #[derive(Clone, Copy, Debug)]
 pub struct Observer {
     /// Metrics over the whole run.
@@ -43,7 +43,7 @@ pub struct Observer {
     pub curves: &'static [CurveDefinition],
     /// Analytical predictions for curves.
     pub expectations: &'static [ExpectationDefinition],
-    /// State timelines.
+    /// Timelines of discrete states, such as the states of a circuit breaker.
     pub timelines: &'static [TimelineDefinition],
     /// Detectors of lost acknowledged writes.
     pub losses: &'static [LossDefinition],
@@ -51,11 +51,11 @@ pub struct Observer {
     pub tables: &'static [TableMaker],
     /// Formatters that turn observations into log lines.
     pub tells: &'static [Tell],
-    /// Rows of a process in the inspector.
+    /// Functions that return the rows shown for a process in the UI's inspector panel.
     pub rows: &'static [fn(&Moment<'_>, u32) -> Vec<Row>],
-    /// Badges on processes in the diagram.
+    /// Functions that return the badge, if any, shown on a process in the diagram.
     pub marks: &'static [fn(&Moment<'_>, u32) -> Option<Mark>],
-    /// Badges on routes in the diagram.
+    /// Functions that return the badge, if any, shown on a route (caller-to-callee edge) in the diagram.
     pub route_marks: &'static [fn(&Moment<'_>, u32) -> Option<Mark>],
 }
 
@@ -84,25 +84,25 @@ pub struct Loss {
     pub at: Instant,
     /// A process that should have the write.
     pub process: u32,
-    /// The key.
+    /// The key of the lost write.
     pub key: u32,
-    /// The value.
+    /// The value of the lost write.
     pub value: u32,
 }
 
 impl Loss {
-    /// The client request that made the write, identified by its unique value.
+    /// The id of the client request that made the write, identified by its unique value.
     pub fn request(&self) -> Option<u32> {
         self.value.checked_sub(written_by(0))
     }
 }
 
-/// A pattern's detector of lost acknowledged writes.
+/// A detector of lost acknowledged writes.
 #[derive(Clone, Copy, Debug)]
 pub struct LossDefinition {
-    /// True for a scenario that has the pattern.
+    /// Tests whether the detector applies to a plan.
     pub applies: fn(&Plan) -> bool,
-    /// Finds the losses of a run.
+    /// Finds the acknowledged writes that a run lost.
     pub find: fn(&Facts<'_>) -> Vec<Loss>,
 }
 
@@ -131,7 +131,7 @@ pub enum Shown {
 /// A metric: its definition, and how it is measured.
 #[derive(Clone, Copy, Debug)]
 pub struct MetricDefinition {
-    /// Name in objectives and on the command line.
+    /// The identifier used in objectives (SLOs) and on the command line.
     pub id: &'static str,
     /// Name as displayed.
     pub name: &'static str,
@@ -149,7 +149,7 @@ pub struct MetricDefinition {
     pub applies: fn(&Plan) -> bool,
     /// Computes the value; `None` if there was nothing to measure.
     pub measure: fn(&Facts<'_>) -> Option<f64>,
-    /// Sentence on what the value includes or leaves out, if that matters.
+    /// Returns an optional one-sentence caveat on what the value includes or omits.
     pub note: fn(&Facts<'_>) -> Option<String>,
 }
 
@@ -177,21 +177,21 @@ impl MetricDefinition {
     }
 }
 
-/// The definition of a verdict: its name and its check.
+/// The definition of a verdict: a named pass/fail correctness check of a run.
 #[derive(Clone, Copy, Debug)]
 pub struct VerdictDefinition {
-    /// Name in objectives.
+    /// The identifier by which a scenario's objectives refer to this check.
     pub id: &'static str,
     /// Name as displayed.
     pub name: &'static str,
-    /// Tests whether the verdict applies to a plan.
+    /// Tests whether the verdict (correctness check) applies to a plan.
     pub applies: fn(&Plan) -> bool,
     /// Checks a run.
     pub check: fn(&Facts<'_>) -> Judgement,
 }
 
 impl VerdictDefinition {
-    /// The verdict on a run, if it applies.
+    /// Runs the check; `None` if it does not apply to the scenario.
     pub fn of(&self, facts: &Facts<'_>) -> Option<Verdict> {
         (self.applies)(facts.plan).then(|| {
             let Judgement {
@@ -254,7 +254,7 @@ pub struct CurveDefinition {
 }
 
 impl CurveDefinition {
-    /// The curve of a run, if it applies.
+    /// Computes the curve for a run; `None` if it does not apply.
     pub fn of(&self, facts: &Facts<'_>) -> Option<Curve> {
         (self.applies)(facts.plan).then(|| Curve {
             id: self.id.to_owned(),
@@ -284,7 +284,7 @@ pub struct ExpectationDefinition {
 }
 
 impl ExpectationDefinition {
-    /// Adds the model to its curve.
+    /// Adds the predicted line to `curve`, if the prediction applies to that curve and run.
     pub fn add_to(&self, curve: &mut Curve, facts: &Facts<'_>) {
         if curve.id == self.curve && (self.applies)(facts.plan) {
             let places: Vec<f64> = curve.points.iter().map(|(place, _)| *place).collect();

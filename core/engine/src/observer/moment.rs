@@ -14,13 +14,13 @@ use crate::vocabulary::{BreakerState, MessageKind, ReportName, Status};
 #[doc(alias = "Snapshot")]
 #[derive(Clone, Copy, Debug)]
 pub struct Moment<'a> {
-    /// The plan.
+    /// The resolved scenario that was simulated.
     pub plan: &'a Plan,
     /// The recording of the run.
     pub recording: &'a Recording,
     /// The instant. Events at exactly this time are included.
     pub at: Instant,
-    /// State of processes and routes at the moment.
+    /// State of processes and routes (caller-to-callee edges) at the moment.
     pub state: &'a State,
     /// The effects of the active faults.
     pub conditions: &'a Conditions,
@@ -28,12 +28,12 @@ pub struct Moment<'a> {
 
 /// A table of the data in a node's processes, which can be read at any instant of a recording.
 pub trait NodeTable: fmt::Debug + Send + Sync {
-    /// The table at a moment.
+    /// The contents of the table at the snapshot's instant.
     fn at(&self, moment: &Moment<'_>) -> StateTable;
 }
 
 impl Moment<'_> {
-    /// Status of a process.
+    /// The status of a process at this instant, such as up, paused or crashed.
     pub fn status(&self, process: u32) -> Status {
         self.state.processes[process as usize].status
     }
@@ -43,12 +43,12 @@ impl Moment<'_> {
         self.state.processes[process as usize].reports[name as usize]
     }
 
-    /// State of the breaker of a process for a route.
+    /// The state of the circuit breaker that a calling process has for a route (caller-to-callee edge).
     pub fn breaker(&self, process: u32, route: u16) -> BreakerState {
         self.state.breakers[self.plan.shape.load_balancer(process, route)]
     }
 
-    /// Condition of a process.
+    /// The combined effect of the active faults on a process at this instant.
     pub fn condition(&self, process: u32) -> &ProcessCondition {
         &self.conditions.processes[process as usize]
     }
@@ -62,7 +62,7 @@ impl Moment<'_> {
 /// The state of all processes, messages and faults after a prefix of the trace.
 #[derive(Clone, Debug)]
 pub struct State {
-    /// Entries applied so far.
+    /// Number of trace entries applied so far.
     pub applied: usize,
     /// The state of each process, by index.
     pub processes: Vec<ProcessState>,
@@ -89,11 +89,11 @@ pub struct ProcessState {
 /// A message in flight.
 #[derive(Clone, Copy, Debug)]
 pub struct FlightState {
-    /// The link that carries the message.
+    /// Index of the network link that carries the message.
     pub link: u32,
-    /// The client request that the message belongs to.
+    /// The id of the client request that the message belongs to.
     pub request: u32,
-    /// Attempt of the call.
+    /// The attempt number of the message's call.
     pub attempt: u16,
     /// The kind of message.
     pub kind: MessageKind,
@@ -119,7 +119,7 @@ impl State {
         }
     }
 
-    /// Applies a trace entry, for a snapshot at `at` or later. Messages that have arrived by then are skipped.
+    /// Applies a trace entry while building a snapshot for time `at` or later. Messages that arrive by `at` are not tracked as in flight.
     pub fn apply(&mut self, plan: &Plan, entry: &Entry, at: Instant) {
         self.applied += 1;
         match entry.what {

@@ -41,12 +41,12 @@ impl Course {
         }
     }
 
-    /// Length of the window: a second, but at least a bin and at most five.
+    /// The length of the sliding window: one second, clamped to between one and five time bins.
     pub fn window(&self) -> Span {
         Span(self.bin.0 * self.wide as u64)
     }
 
-    /// Number of bins of the run; at least one, even if a budget ended the run before time advanced.
+    /// Number of time bins in the run; at least one, even if the run was truncated at time zero.
     pub fn bins(&self) -> usize {
         self.bins
     }

@@ -16,7 +16,9 @@ pub struct DataPath {
 }
 
 impl DataPath {
-    /// Follows a request from these routes on. Services run the handler of its type; other nodes may take any of their routes.
+    /// Finds the caches and backends that a request can reach, starting from `routes` (caller-to-callee edges).
+    ///
+    /// A service follows its handler for `verb` and `kind`; other nodes may call any of their dependencies.
     #[doc(hidden)]
     pub fn new(
         shape: &Shape,
@@ -60,7 +62,7 @@ impl DataPath {
         ops.into_iter().filter(counts).flat_map(Op::routes).copied()
     }
 
-    /// True if a node on the path answers reads with the value of a write.
+    /// True if the path includes a node whose reads return previously written values, such as a store.
     #[doc(hidden)]
     pub fn has_values(&self) -> bool {
         self.has_values

@@ -25,30 +25,30 @@ pub struct DeploymentPlan {
     pub target_lag: Option<u32>,
     /// The preStop delay and the grace period. Without them, a removed replica is killed at once.
     pub shutdown: Option<(Span, Span)>,
-    /// Pairs of a fault and the number of replicas that it sets.
+    /// Scheduled scaling steps, as `(index of the triggering fault, new replica count)` pairs.
     pub scales: Vec<(u32, u32)>,
     /// The versions after the initial one, which is version 0.
     pub releases: Vec<Release>,
 }
 
-/// A new version of a node.
+/// A new software version that is rolled out to a node's replicas.
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Release {
-    /// The fault that starts its rollout.
+    /// Index of the fault (scheduled scenario event) that starts the rollout.
     pub fault: u32,
-    /// The strategy and its limits.
+    /// The rollout strategy and its limits.
     pub settings: RolloutSettings,
     /// Time from the creation of a replica to the start of its process, during the rollout and its rollback.
     pub boot: Span,
     /// The fraction of requests that the version fails.
     pub errors: f64,
-    /// The factor by which its work takes longer.
+    /// The multiplier for this version's service times; 1 means no slowdown.
     pub slowdown: f64,
 }
 
 impl Release {
-    /// A version without defects.
+    /// Creates a release with no added errors and no slowdown.
     pub fn new(fault: u32, settings: RolloutSettings, boot: Span) -> Self {
         Self {
             fault,

@@ -7,7 +7,7 @@ use super::shape::Shape;
 /// The resolved target is recorded, so views need not query the machines. Nothing before the fault depends on it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct DynamicTarget {
-    /// Leaders among the targets, in the order of the scenario.
+    /// The fault's `leader:` targets, in the order in which the scenario lists them.
     pub leaders: Vec<LeaderTarget>,
     #[doc(hidden)]
     pub hits: Hits,
@@ -16,13 +16,13 @@ pub struct DynamicTarget {
 /// A target that selects a store's leader, and optionally some of its other replicas.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LeaderTarget {
-    /// The target as it was written.
+    /// The target as written in the scenario, such as `leader:db`.
     pub text: String,
     /// Index of the store among the nodes.
     pub store: u16,
     /// Number of additional replicas: those after the leader in index order, wrapping around.
     pub beside: u32,
-    /// True if the target is on the second side of a link fault.
+    /// For a fault between two groups of processes, such as a partition: true if the target is in the second group.
     #[doc(hidden)]
     pub second: bool,
 }
@@ -52,13 +52,13 @@ pub struct Sides {
 /// Processes and links that a fault with a [`DynamicTarget`] hit when it began.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct ResolvedTarget {
-    /// Index of the fault in the scenario.
+    /// Index of the fault in the plan's `faults`.
     pub fault: u32,
     /// The processes selected by each leader target; empty if the store had no leader.
     pub found: Vec<Vec<u32>>,
-    /// The affected processes.
+    /// Indices of the affected processes.
     pub processes: Vec<u32>,
-    /// The affected links.
+    /// Indices of the affected network links.
     pub links: Vec<u32>,
 }
 
@@ -172,7 +172,7 @@ impl ResolvedTarget {
         label
     }
 
-    /// A notice for each leader target whose store had no leader.
+    /// A warning message for each `leader:` target whose store had no leader when the fault started.
     pub fn notices(&self, plan: &super::Plan) -> Vec<String> {
         let fault = &plan.faults[self.fault as usize];
         let targets = fault

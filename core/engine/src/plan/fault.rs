@@ -19,14 +19,14 @@ pub struct PlannedFault {
     pub from: Instant,
     /// End time; [`Instant::NEVER`] if the fault is permanent.
     pub to: Instant,
-    /// For a `set`: the time at which a later `set` replaces its value, or `from` if it only restores the initial value. Otherwise
-    /// [`Instant::NEVER`].
+    /// For a `set` fault (a settings change): when a later `set` overrides it, or `from` if it only restores the initial value.
+    /// Otherwise [`Instant::NEVER`].
     pub replaced: Instant,
     /// The fault's effect; `None` for a `set`, which changes settings instead.
     pub effect: Option<Effect>,
-    /// The affected processes.
+    /// Indices of the affected processes.
     pub processes: Vec<u32>,
-    /// The affected links.
+    /// Indices of the affected network links.
     pub links: Vec<u32>,
     /// The part of the target that is resolved only when the fault starts, such as a leader.
     pub dynamic_target: Option<DynamicTarget>,
@@ -60,7 +60,7 @@ pub struct Outages {
     pub mttf: Span,
     /// Mean time to repair.
     pub mttr: Span,
-    /// Index among the scenario's faults of this kind, so that several on one process get independent draws.
+    /// Index among the scenario's random-outage faults, so that several such faults on one process use independent random numbers.
     pub place: u32,
 }
 

@@ -7,14 +7,14 @@ use netsplit_base::summary::Holds;
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
 
-/// The metrics and verdicts that an objective may name.
+/// The metrics and verdicts (correctness checks) that an objective (SLO) may refer to.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Catalogue {
-    /// Metrics, each with its unit.
+    /// The id and unit of each metric.
     pub metrics: Vec<(&'static str, Unit)>,
     /// The metrics that are also available per request type: `p99 of search`.
     pub of_types: Vec<&'static str>,
-    /// The ids of the verdicts.
+    /// The ids of the verdicts (correctness checks).
     pub verdicts: Vec<&'static str>,
 }
 
@@ -49,16 +49,16 @@ pub enum Goal {
         /// The bound, in the base unit of the metric.
         bound: f64,
     },
-    /// A verdict that must pass.
+    /// A verdict (correctness check) that must pass.
     Verdict(String),
 }
 
 /// The comparison operator of an objective.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Comparison {
-    /// At least.
+    /// The value must be greater than or equal to the bound.
     AtLeast,
-    /// At most.
+    /// The value must be less than or equal to the bound.
     AtMost,
 }
 

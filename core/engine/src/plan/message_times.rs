@@ -5,7 +5,7 @@ use netsplit_base::luck::Sampler;
 use super::Extensions;
 use crate::vocabulary::MessageKind;
 
-/// The extra delay of each message kind on a route, on top of link latency.
+/// The extra delay of each message kind on a route (caller-to-callee edge), on top of link latency.
 #[derive(Clone, Debug, Default)]
 pub struct MessageTimes {
     times: Vec<(MessageKind, Sampler)>,

@@ -60,17 +60,17 @@ use crate::driver::Leadership;
 /// The input of a simulation: a validated scenario with names resolved to indices.
 #[derive(Clone, Debug)]
 pub struct Plan {
-    /// Nodes, processes, routes and links; fixed for the whole run.
+    /// Nodes, processes, routes (caller-to-callee edges) and links; fixed for the whole run.
     pub shape: Arc<Shape>,
     /// The successive versions of the settings that may change during a run. The first applies from the start.
     pub settings: Vec<Arc<Settings>>,
-    /// The resolved faults.
+    /// The faults to inject, with their times and targets resolved.
     pub faults: Vec<PlannedFault>,
-    /// Changes with their times, in order.
+    /// The schedule of fault starts, fault ends and settings changes, in time order.
     pub changes: Vec<(Instant, Change)>,
-    /// Length of the run.
+    /// The length of the run, in simulated time.
     pub duration: Span,
-    /// The measured window. A request is measured if its intended arrival time falls inside.
+    /// The measurement window. A request is measured if its intended arrival time falls inside.
     pub window: (Instant, Instant),
     /// The scenario's objectives (SLOs), each with its source text.
     pub goals: Vec<(String, Goal)>,
@@ -78,7 +78,7 @@ pub struct Plan {
     pub bin: Span,
     /// The trace sampling settings.
     pub tracing: Tracing,
-    /// Expected size of the run.
+    /// The estimated numbers of client requests and simulation events in the run.
     pub expected: Expected,
     /// Warnings about settings that have no effect.
     pub notices: Vec<Notice>,
@@ -113,7 +113,7 @@ pub struct Expected {
 }
 
 impl Plan {
-    /// True if an objective refers to this metric or verdict.
+    /// True if an objective refers to this metric or verdict (correctness check).
     pub fn wants(&self, name: &str) -> bool {
         let mut goals = self.goals.iter();
         goals.any(|(_, goal)| match goal {
@@ -143,7 +143,7 @@ impl Plan {
             .filter_map(move |(node, settings)| Some((node, leadership(settings)?)))
     }
 
-    /// Number of bins of the series.
+    /// Number of time bins in each time series of the run.
     pub fn bins(&self) -> usize {
         self.duration.0.div_ceil(self.bin.0) as usize
     }

@@ -21,7 +21,7 @@ const EMPTY_AREA: &str = ", but no instance is there, so the fault has no effect
 pub struct Notice {
     /// The dotted path of the setting.
     pub path: String,
-    /// The setting, and why it does nothing.
+    /// The warning text, which names the setting and explains the problem.
     pub problem: String,
     /// A suggested fix.
     pub advice: String,
@@ -70,7 +70,7 @@ impl Notice {
         )
     }
 
-    /// The notice of a zone or region that a node names, but has too few replicas to use.
+    /// Warns that a fault targets a zone or region with no instance, because the node has too few replicas to place one there.
     #[doc(hidden)]
     pub fn empty_area(path: &Path, target: &str) -> Self {
         let problem = format!("the fault targets {}{EMPTY_AREA}", shorten(target));

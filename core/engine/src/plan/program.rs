@@ -9,60 +9,60 @@ use netsplit_base::time::Span;
 use crate::driver::{Deed, Reach};
 use crate::vocabulary::{Outcome, RequestKind, Verb};
 
-/// One instruction of a handler.
+/// One instruction of a compiled request handler.
 #[derive(Clone, Debug)]
 pub enum Op {
     /// Keeps the thread busy for a sampled service time.
     Work(Sampler),
-    /// Calls these routes in parallel and waits for all responses.
+    /// Makes parallel calls on these routes (caller-to-callee edges) and waits for all responses.
     Calls(Vec<u16>),
-    /// Calls these routes without waiting for the responses.
+    /// Makes calls on these routes (caller-to-callee edges) without waiting for the responses.
     Async(Vec<u16>),
-    /// Reads on this route.
+    /// Sends a read of the request's key on this route (caller-to-callee edge).
     Read(u16),
-    /// Writes the key on this route if it still has the value that was read.
+    /// Sends a compare-and-set on this route (caller-to-callee edge): the write succeeds only if the key still has the value read earlier.
     CompareAndSet(u16),
     /// Runs a named transaction on a database.
     Transaction {
-        /// The route.
+        /// Index of the route (caller-to-callee edge) to the database.
         route: u16,
         /// Index of the transaction in the database's list.
         number: u32,
         /// A read if any replica may run the transaction; otherwise a write.
         verb: Verb,
     },
-    /// Acquires the key's lock from the lock service on this route.
+    /// Acquires the key's lock from the lock service on this route (caller-to-callee edge).
     Lock(u16),
     /// Releases the key's lock without waiting for a response.
     Unlock(u16),
     /// Fails with the outcome of the last failed instruction.
     Raise,
-    /// Puts a value into the cache on this route.
+    /// Puts a value into the cache on this route (caller-to-callee edge).
     Put {
-        /// The route.
+        /// Index of the route (caller-to-callee edge) to the cache.
         route: u16,
-        /// The value.
+        /// Which value to store, or an invalidation.
         what: Put,
         /// True if the handler waits for the cache's response.
         waits: bool,
     },
-    /// Publishes an event on this route.
+    /// Publishes an event on this route (caller-to-callee edge).
     Publish {
-        /// The route, to a broker.
+        /// Index of the route (caller-to-callee edge) to the broker.
         route: u16,
-        /// The topic.
+        /// The id of the topic to publish to.
         topic: RequestKind,
         /// True if the handler waits for the broker's acknowledgement.
         waits: bool,
     },
-    /// Publishes an event together with the acknowledgement of the event being handled.
+    /// Publishes an event to this topic, together with the acknowledgement of the event being handled.
     Enclose(RequestKind),
-    /// Forwards the request unchanged on this route.
+    /// Forwards the request unchanged on this route (caller-to-callee edge).
     #[doc(alias = "forward")]
     HandOn(u16),
-    /// Calls these routes in parallel and waits until enough have succeeded (scatter-gather).
+    /// Calls these routes (caller-to-callee edges) in parallel and waits until enough have succeeded (scatter-gather).
     Gather {
-        /// The routes.
+        /// Indices of the routes (caller-to-callee edges) to call.
         routes: Vec<u16>,
         /// The number of successful responses required.
         need: u16,
@@ -71,51 +71,51 @@ pub enum Op {
     },
     /// Fails at random.
     Fail(Failures),
-    /// Passes the request to the process's driver, which replies.
+    /// Passes the request to the process's driver (stateful component), which replies.
     Act,
-    /// Passes the request to the process's driver, which forwards it and replies.
+    /// Passes the request to the process's driver (stateful component), which forwards it and replies.
     Pass {
-        /// The candidate routes.
+        /// Indices of the routes (caller-to-callee edges) on which the request may be forwarded.
         routes: Vec<u16>,
-        /// How many of the routes the request is forwarded on.
+        /// The fan-out: one shard, two shards or all shards.
         reach: Reach,
     },
-    /// Runs a cache operation on the process's driver, then continues.
+    /// Runs a cache operation on the process's driver (stateful component), then continues.
     Consult(Deed),
     /// Jumps to another instruction.
     Jump(u16),
-    /// Calls a named endpoint on this route.
+    /// Calls a named endpoint on this route (caller-to-callee edge).
     Endpoint {
-        /// The route.
+        /// Index of the route (caller-to-callee edge) on which the call is made.
         route: u16,
-        /// The number of the endpoint: see [`super::Shape::endpoint`].
+        /// The id of the callee's API endpoint; see [`super::Shape::endpoint`].
         endpoint: u16,
     },
-    /// Takes time, like [`Self::Work`] with options.
+    /// Spends a sampled time like [`Self::Work`], but the time can be correlated within a request and need not use the CPU.
     Timed {
-        /// The duration.
+        /// The distribution of the duration.
         time: Sampler,
         /// Correlation with the other durations of the same client request, from 0 to 1.
         correlation: f64,
-        /// False if the thread only waits.
+        /// True if the time is CPU work; false if the thread only waits.
         uses_cpu: bool,
     },
     /// Jumps to a random arm. Each arm has its cumulative probability and its first instruction.
     Branch(Vec<(f64, u16)>),
     /// Ends an arm of a branch, and jumps to the instruction after the last arm.
     EndArm(u16),
-    /// Runs step lists as subtasks.
+    /// Starts the subtasks of a `repeat`, `parallel` or `async` step.
     Fork(Fork),
     /// Ends a subtask.
     EndSubtask,
-    /// Crashes the process for this ratio of client requests.
+    /// Treats this fraction of client requests as poison messages, which crash the process.
     Poison(f64),
 }
 
 /// The subtasks of a `repeat`, `parallel` or `async` step.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Fork {
-    /// The first instruction of each step list. The subtasks take the lists in turn.
+    /// Index of the first instruction of each subtask body. Subtask `i` runs body `i % bodies.len()`.
     pub bodies: Vec<u16>,
     /// Number of subtasks.
     pub count: u32,
@@ -123,7 +123,7 @@ pub struct Fork {
     pub concurrency: u32,
     /// False if the handler continues at once and ignores the results.
     pub waits: bool,
-    /// The instruction after the last list.
+    /// Index of the instruction at which the parent handler continues.
     pub next: u16,
 }
 
@@ -168,7 +168,7 @@ pub enum Put {
 }
 
 impl Op {
-    /// The endpoint that its call names, if any.
+    /// The id of the named API endpoint that this instruction calls, if any.
     pub fn endpoint(&self) -> Option<u16> {
         match self {
             Self::Endpoint { endpoint, .. } => Some(*endpoint),
@@ -176,7 +176,7 @@ impl Op {
         }
     }
 
-    /// The routes of its calls.
+    /// Indices of the routes (caller-to-callee edges) on which this instruction makes calls.
     pub fn routes(&self) -> &[u16] {
         match self {
             Self::Work(_)
@@ -338,7 +338,7 @@ impl Program {
         self.ops.iter().all(|op| op.routes().is_empty())
     }
 
-    /// The instructions.
+    /// The handler's instructions, in program order.
     pub fn ops(&self) -> &[Op] {
         &self.ops
     }
@@ -355,7 +355,7 @@ impl Program {
         }
     }
 
-    /// The same program with the usage of each instruction.
+    /// Attaches the per-request execution counts ([`Usage`]) of the instructions, in program order.
     #[doc(hidden)]
     #[must_use]
     pub fn with_usage(self, usage: Vec<Usage>) -> Self {
@@ -368,7 +368,7 @@ impl Program {
         self.usage.get(place).copied().unwrap_or_default()
     }
 
-    /// The instructions with their usage.
+    /// Iterates over the instructions, each with how often one request executes it.
     #[doc(hidden)]
     pub fn used_ops(&self) -> impl Iterator<Item = (&Op, Usage)> {
         let ops = self.ops.iter().enumerate();
@@ -376,11 +376,11 @@ impl Program {
     }
 }
 
-/// The programs of a node.
+/// The compiled request handlers of a node, selected by operation, request type or API endpoint.
 #[derive(Clone, Debug, Default)]
 pub struct Handlers {
     verbs: [Program; Verb::COUNT],
-    /// The programs that the node's driver starts itself, by index.
+    /// The background handlers, which the node's driver (stateful component) starts without an incoming request.
     pub background: Vec<Program>,
     /// The programs of the request types that have their own handler.
     types: BTreeMap<RequestKind, Program>,
@@ -392,7 +392,7 @@ pub struct Handlers {
 }
 
 impl Handlers {
-    /// Creates handlers by calling `of` for each verb.
+    /// Creates the default handlers by calling `of` for each operation (read, write and so on).
     pub fn each(of: impl FnMut(Verb) -> Program) -> Self {
         Self {
             verbs: Verb::ALL.map(of),
@@ -404,13 +404,13 @@ impl Handlers {
         }
     }
 
-    /// Sets the programs of specific request types.
+    /// Sets the handlers of specific request types, which override the default handlers.
     #[must_use]
     pub fn with_types(self, types: BTreeMap<RequestKind, Program>) -> Self {
         Self { types, ..self }
     }
 
-    /// Sets the read and write programs of named endpoints. Requests of a `rejected` type do not reach them.
+    /// Sets the `[read, write]` handlers of named API endpoints. A request whose type is in `rejected` runs its type's handler instead.
     #[must_use]
     pub fn with_endpoints(
         self,
@@ -424,7 +424,7 @@ impl Handlers {
         }
     }
 
-    /// The program for a request to an endpoint; 0 names none.
+    /// The handler for a request to a named API endpoint. Falls back to [`Self::of`] if `endpoint` is 0 or has no handler for the request.
     #[inline]
     pub fn at(&self, endpoint: u16, verb: Verb, kind: RequestKind) -> &Program {
         if endpoint == 0 {
@@ -453,31 +453,31 @@ impl Handlers {
         named.chain(others).chain(&self.background)
     }
 
-    /// The programs of all named endpoints for a verb.
+    /// The handler that each named API endpoint runs for the operation `verb`.
     #[doc(hidden)]
     pub fn endpoints(&self, verb: Verb) -> impl Iterator<Item = &Program> {
         let all = self.endpoints.values();
         all.map(move |programs| &programs[usize::from(verb.mutates())])
     }
 
-    /// Uses one program for every verb.
+    /// Makes `program` the default handler of every operation (read, write and so on).
     #[must_use]
     pub fn with_all_verbs(self, program: &Program) -> Self {
         let verbs = Verb::ALL.map(|_| program.clone());
         Self { verbs, ..self }
     }
 
-    /// Adds the program of a request type.
+    /// Sets the handler of a request type.
     pub fn add_type(&mut self, kind: RequestKind, program: Program) {
         self.types.insert(kind, program);
     }
 
-    /// The program of a request type, if the type has its own.
+    /// The handler specific to a request type, if there is one.
     pub fn of_type(&self, kind: RequestKind) -> Option<&Program> {
         self.types.get(&kind)
     }
 
-    /// The program for a request.
+    /// The handler for a request: the one specific to its type `kind`, or else the default handler for `verb`.
     #[inline]
     pub fn of(&self, verb: Verb, kind: RequestKind) -> &Program {
         let own = if self.types.is_empty() {
@@ -488,13 +488,13 @@ impl Handlers {
         own.unwrap_or(&self.verbs[verb as usize])
     }
 
-    /// True if a request may crash the process.
+    /// True if any handler has a poison-message instruction, which can crash the process.
     pub fn has_poison(&self) -> bool {
         let mut ops = self.all().flat_map(Program::ops);
         ops.any(|op| matches!(op, Op::Poison(_)))
     }
 
-    /// Every program.
+    /// Iterates over all handlers, including background and endpoint handlers.
     pub fn all(&self) -> impl Iterator<Item = &Program> {
         let own = self.verbs.iter().chain(self.types.values());
         own.chain(&self.background)

@@ -11,7 +11,7 @@ use super::health::HealthCheckSettings;
 use crate::gate::Gates;
 use crate::vocabulary::{Outcome, Verb};
 
-/// The policies of a call.
+/// The call policies of a route (caller-to-callee edge), such as timeouts, retries and load balancing.
 #[derive(Clone, Debug)]
 #[expect(
     clippy::struct_excessive_bools,
@@ -44,7 +44,7 @@ pub struct RouteSettings {
     pub eject_on: Outcomes,
     /// Additional outlier detection rules.
     pub eject_rules: EjectionRules,
-    /// Restrictions on the choice of a process, if load balancing alone does not decide.
+    /// Instance selection rules on top of load balancing, such as backup instances and the target of a retry.
     pub hosts: Option<HostRules>,
     /// The outlier detection settings.
     pub eject: Option<EjectionSettings>,
@@ -56,13 +56,13 @@ pub struct RouteSettings {
     pub dns_ttl: Option<Span>,
     /// True if the caller cancels abandoned attempts at the callee.
     pub cancels: bool,
-    /// The gates that every attempt must pass.
+    /// The admission control policies that every attempt must pass, such as a rate limiter or a circuit breaker.
     pub gates: Gates,
-    /// True if one of the gates is a connection pool.
+    /// True if calls go through a connection pool.
     pub has_pool: bool,
     /// True if the pool keeps separate connections for each process of the callee.
     pub pools_per_instance: bool,
-    /// True if a gate or the caller's driver may pick the callee instance.
+    /// True if an attempt may be pinned to a callee instance, by admission control (such as a connection pool) or by the caller's driver.
     pub binds: bool,
     /// True if the circuit breaker admits and counts a call once, with all its attempts.
     pub breaker_counts_calls: bool,
@@ -74,7 +74,7 @@ pub struct RouteSettings {
     pub fallback: bool,
     /// The load-balancing algorithm.
     pub policy: Policy,
-    /// An algorithm that takes the place of `policy`.
+    /// A weighted or hash-based load-balancing algorithm that overrides `policy`, if set.
     pub selection: Option<Selection>,
     /// Size of a request in bytes.
     pub request_size: u64,
@@ -82,7 +82,7 @@ pub struct RouteSettings {
     pub response_size: u64,
 }
 
-/// A load-balancing algorithm that needs more input than a [`Policy`] gets.
+/// A load-balancing algorithm that needs weights or the request's key, which a [`Policy`] does not receive.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Selection {
@@ -94,15 +94,15 @@ pub enum Selection {
     BoundedHash(u32),
 }
 
-/// Restrictions on the choice of a process of the callee.
+/// Rules for selecting a callee instance on top of load balancing, such as backup instances and the target of a retry.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct HostRules {
     /// The process that a retry goes to.
     pub retry: RetryHost,
-    /// Number of the callee's last processes that are chosen only if no other can be.
+    /// Number of backup instances. They are the callee's last instances, and are used only when no other is available.
     pub backups: u32,
-    /// Only every nth retry follows `retry`; the others go to the same process.
+    /// The redispatch interval: one retry in this many picks its instance by the `retry` rule, and the others stay on the same instance.
     pub redispatch: u32,
     /// The outcomes after which a retry waits for its backoff; all if `None`.
     pub backoff_on: Option<Outcomes>,
@@ -140,7 +140,7 @@ pub enum RetryHost {
 /// Service discovery: how a caller looks up the instances of its callee.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct DiscoverySettings {
-    /// The route to the registry.
+    /// Index of the route (caller-to-callee edge) to the registry.
     pub registry: u16,
     /// The interval between lookups.
     pub refresh: Span,
@@ -200,7 +200,7 @@ impl RouteSettings {
         !self.spreads_reads || verb.mutates()
     }
 
-    /// True if an attempt has a gate to pass.
+    /// True if the call has any admission control policy (gate), such as a circuit breaker or a bulkhead.
     pub fn has_gates(&self) -> bool {
         self.gates.iter().any(Option::is_some)
     }
@@ -210,7 +210,7 @@ impl RouteSettings {
         self.eject.is_some() || self.discovery.is_some()
     }
 
-    /// The settings of the gate of type `G`, if the call has one.
+    /// The settings of the call's admission control policy (gate) whose settings type is `G`, if there is one.
     pub fn gate_as<G: 'static>(&self) -> Option<&G> {
         let gates = self.gates.iter().flatten();
         let mut found = gates.filter_map(|gate| gate.as_any().downcast_ref());

@@ -25,11 +25,11 @@ use crate::vocabulary::{RequestKind, Verb};
 pub struct Settings {
     /// The settings of each node, by index.
     pub nodes: Vec<NodeSettings>,
-    /// The call policies of each route, by index.
+    /// The call policies of each route (caller-to-callee edge), by index.
     pub routes: Vec<RouteSettings>,
     /// The link properties for each entry of [`Shape::distances`].
     pub profiles: Vec<LinkProfile>,
-    /// The extra delays by message kind, for each route.
+    /// The extra delays by message kind, for each route (caller-to-callee edge).
     pub message_times: Vec<MessageTimes>,
     /// The priority of each request type, by index. The first entry is for untyped requests.
     pub priorities: Vec<u8>,
@@ -48,7 +48,7 @@ pub struct NodeSettings {
     pub handlers: Handlers,
     /// The workload, if the node is a client.
     pub workload: Option<WorkloadSettings>,
-    /// The settings of the node's driver, if it has one.
+    /// The settings of the node's driver (stateful component), if it has one.
     pub machine: Option<Arc<dyn MachineSettings>>,
     /// The duration of a disk sync, if the node has a disk.
     pub fsync: Option<Sampler>,
@@ -58,13 +58,14 @@ pub struct NodeSettings {
     pub startup: Option<StartupSettings>,
     /// The readiness probe, which adds a process to load balancing or removes it.
     pub readiness: Option<CheckSettings>,
-    /// The probe that restarts its processes.
+    /// The liveness probe, which restarts a process that fails it.
     pub liveness: Option<CheckSettings>,
-    /// A process crashes when it holds more requests than this.
+    /// The number of requests that a process can hold before it runs out of memory and crashes; unlimited if `None`.
     pub max_requests: Option<u32>,
     /// Probability that a request fails, independently of faults.
     pub error_rate: f64,
-    /// Forged request types, whose successful execution is recorded. Empty for nodes that only forward requests.
+    /// The request types that the scenario marks as `forged`. Executing one successfully is recorded as a violation. Empty for nodes
+    /// that only forward.
     pub forged: Vec<RequestKind>,
 }
 
@@ -82,34 +83,34 @@ pub struct StartupSettings {
 pub struct WorkloadSettings {
     /// The arrival model: open or closed loop.
     pub load: Load,
-    /// The mix of requests.
+    /// The proportions of reads and writes, or of request types, and their key distributions.
     pub mix: MixSettings,
     /// The lowest key that the client uses.
     pub first: u32,
 }
 
-/// Mix of a client's requests.
+/// The request mix of a client: which operations it sends, in which proportions and on which keys.
 #[derive(Clone, Debug)]
 pub enum MixSettings {
-    /// Reads and writes.
+    /// Untyped reads and writes in a given ratio.
     Plain {
         /// The fraction of requests that are reads.
         reads: f64,
         /// Distribution of the keys.
         keys: Zipf,
     },
-    /// Requests of the scenario's types.
+    /// A weighted mix of the request types that the scenario declares.
     Types(Vec<TypeSettings>),
 }
 
 /// One request type in a client's mix.
 #[derive(Clone, Debug)]
 pub struct TypeSettings {
-    /// Number of the type.
+    /// The id of the request type.
     pub kind: RequestKind,
     /// The cumulative probability of this type and all earlier ones.
     pub up_to: f64,
-    /// The operation.
+    /// The kind of operation, such as a read or a write.
     pub verb: Verb,
     /// Distribution of the keys.
     pub keys: Zipf,
@@ -155,7 +156,7 @@ impl Settings {
             .as_deref()
     }
 
-    /// True if a call may be made more than once.
+    /// True if any operation may execute more than once, through retries, hedging or a node's own protocol.
     pub fn may_repeat(&self) -> bool {
         let mut routes = self.routes.iter();
         let mut machines = self.nodes.iter().filter_map(|node| node.machine.as_ref());
@@ -163,20 +164,20 @@ impl Settings {
             || machines.any(|machine| machine.repeats())
     }
 
-    /// See [`MachineSettings::deduplicates_attempts`].
+    /// True if the node deduplicates the retries of one call; see [`MachineSettings::deduplicates_attempts`].
     #[doc(hidden)]
     pub fn deduplicates_attempts(&self, node: usize) -> bool {
         let machine = self.nodes[node].machine.as_ref();
         machine.is_some_and(|machine| machine.deduplicates_attempts())
     }
 
-    /// True if any route hedges with tied requests.
+    /// True if any route (caller-to-callee edge) hedges with tied requests.
     pub fn may_tie(&self) -> bool {
         let mut hedges = self.routes.iter().filter_map(|route| route.hedge);
         hedges.any(|hedge| hedge.tied)
     }
 
-    /// Estimates the size of a run without faults.
+    /// Estimates the numbers of client requests and simulation events in a fault-free run that lasts until `end`.
     #[doc(hidden)]
     pub fn expected(&self, shape: &Shape, end: Instant) -> Expected {
         let mut known = BTreeMap::new();
@@ -248,7 +249,7 @@ impl NodeSettings {
         own.or_else(|| machine.embedded()?.as_any().downcast_ref())
     }
 
-    /// The same program for every verb.
+    /// Creates handlers that run `program` for every operation (read, write and so on).
     pub fn handled_by(program: &Program) -> Handlers {
         Handlers::each(|_| program.clone())
     }

@@ -7,37 +7,39 @@ use netsplit_base::topology::Topology;
 
 use crate::vocabulary::RequestKind;
 
-/// The part of a plan that never changes during a run: nodes, processes, routes and links.
+/// The part of a plan that never changes during a run: nodes, processes, routes (caller-to-callee edges) and links.
 #[derive(Clone, Debug)]
 pub struct Shape {
     /// The topology that diagrams show.
     pub topology: Topology,
     /// The capabilities of each node.
     pub traits: Vec<Traits>,
-    /// The hashed name of each node, which keys its random draws.
+    /// The hashed name of each node, from which its random numbers derive.
     pub entities: Vec<Entity>,
-    /// Processes, in the order of the topology.
+    /// All processes (node instances), in the same order as in `topology`.
     pub processes: Vec<ProcessPlan>,
-    /// Routes, in the order of the topology.
+    /// All routes (caller-to-callee edges), in the same order as in `topology`.
     pub routes: Vec<RoutePlan>,
-    /// For each link, which of [`Shape::distances`] it spans.
+    /// For each network link, the index of its entry in [`Shape::distances`].
     pub link_profiles: Vec<u16>,
-    /// Every combination of route and distance that a link has.
+    /// The distinct `(route index, distance)` pairs among the network links. Links with the same pair share their latency and loss settings.
     pub distances: Vec<(u16, Distance)>,
-    /// The outgoing routes of each node.
+    /// The outgoing routes (caller-to-callee edges) of each node.
     pub routes_of: Vec<Vec<u16>>,
-    /// The route of each client node; `None` for other nodes.
+    /// The route (caller-to-callee edge) of each client node; `None` for other nodes.
     pub client_routes: Vec<Option<u16>>,
     /// The route between each node's own replicas; `None` if they exchange no messages.
     pub peer_routes: Vec<Option<u16>>,
-    /// The names of the event topics. Their numbers follow those of the request types.
+    /// The names of the event topics. Topics and request types share one id space, in which the topics come last.
     pub topics: Vec<String>,
     /// The handler names that calls give as their `endpoint`, sorted.
     pub endpoints: Vec<String>,
     /// Number of request types.
     pub request_types: u8,
-    /// Failover monitors that span the zones of their replicas, in ascending order. Each stands for a quorum with a member in
-    /// every such zone, as Redis Sentinel, etcd and Kafka's controllers are deployed, so it is lost only with a majority of them.
+    /// Process indices of the failover monitors that span their replicas' zones, in ascending order.
+    ///
+    /// Each models a quorum with one member per zone, as Redis Sentinel, etcd and Kafka's controllers are deployed. It fails only when
+    /// a majority of those zones fail.
     pub multi_zone_monitors: Vec<u32>,
 }
 
@@ -96,41 +98,41 @@ pub struct Traits {
 /// One process (instance) of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ProcessPlan {
-    /// Index of its node.
+    /// Index of the node that the process belongs to.
     pub node: u16,
     /// Index of the process within its node, from 0.
     pub replica: u32,
-    /// The hashed name of the process, which keys its random draws.
+    /// The hashed name of the process, from which its random numbers derive.
     pub entity: Entity,
 }
 
-/// A call from one node to another.
+/// A route: a directed edge from a calling node to a called node, with a pair of network links for each pair of their processes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct RoutePlan {
     /// Index of the calling node.
     pub from: u16,
     /// Index of the called node.
     pub to: u16,
-    /// The hashed name of the route, which keys its random draws.
+    /// The hashed name of the route (caller-to-callee edge), from which its random numbers derive.
     pub entity: Entity,
-    /// Index of its first link.
+    /// Index of the first network link between the two nodes. The other links follow consecutively.
     pub first_link: u32,
     /// Number of processes of the called node.
     pub callees: u32,
     /// The half-open index range of the callee's processes that accept calls.
     pub endpoints: (u32, u32),
-    /// Index of the load balancer of its first caller; each calling process has one.
+    /// Index of the first calling process's client-side load balancer. Those of the other calling processes follow consecutively.
     pub first_load_balancer: u32,
 }
 
 /// How far apart two processes are.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Distance {
-    /// In one zone.
+    /// Both processes are in the same availability zone.
     Zone,
-    /// In two zones of a region.
+    /// The processes are in different zones of the same region.
     Region,
-    /// In two regions, in the order of their names.
+    /// The processes are in these two different regions, sorted by name.
     Wide(String, String),
 }
 
@@ -143,7 +145,8 @@ impl RoutePlan {
 }
 
 impl Shape {
-    /// True if a route carries a protocol between the processes of one node. A service that calls itself has an ordinary route.
+    /// True if a route (caller-to-callee edge) carries a protocol between the processes of one node. A service that calls itself has
+    /// an ordinary route.
     pub fn is_between_peers(&self, route: u16) -> bool {
         let from = self.routes[route as usize].from;
         self.peer_routes[from as usize] == Some(route)
@@ -159,7 +162,8 @@ impl Shape {
         self.topology.nodes[node as usize].replicas
     }
 
-    /// The replicas of the callee that take calls, for each calling process of each route.
+    /// For each client-side load balancer, the index range of the callee instances that it balances over. Each calling process has one
+    /// per route (caller-to-callee edge).
     pub fn load_balancers(&self) -> impl Iterator<Item = Range<u32>> {
         let each = |route: &RoutePlan| {
             let endpoints = route.endpoints.0..route.endpoints.1;
@@ -168,8 +172,10 @@ impl Shape {
         self.routes.iter().flat_map(each)
     }
 
-    /// The distance from a caller to each instance of a route's callee: same zone, same region or remote. For an in-process cache, only the
-    /// caller's own instance is near.
+    /// The distance from a caller to each callee instance of a route (caller-to-callee edge): 0 for the same zone, 1 for the same
+    /// region, 2 for another region.
+    ///
+    /// For an in-process cache, it is 0 for the caller's own instance and 1 for the others.
     pub fn distances(&self, route: u16, caller: u32) -> Vec<u8> {
         let plan = &self.routes[route as usize];
         let distance = |callee| {
@@ -186,18 +192,18 @@ impl Shape {
         (plan.endpoints.0..plan.endpoints.1).map(distance).collect()
     }
 
-    /// True if a route leads to an in-process cache, and so uses no network.
+    /// True if a route (caller-to-callee edge) leads to an in-process cache, and so uses no network.
     pub fn is_in_process(&self, route: u16) -> bool {
         self.traits[self.routes[route as usize].to as usize].is_in_process
     }
 
-    /// The number of the load balancer of a calling process for a route of its node.
+    /// Index of the client-side load balancer that `process` uses for an outgoing route (caller-to-callee edge).
     pub fn load_balancer(&self, process: u32, route: u16) -> usize {
         let caller = self.processes[process as usize].replica;
         (self.routes[route as usize].first_load_balancer + caller) as usize
     }
 
-    /// The number of an endpoint, from 1, if a call names it.
+    /// Looks up the 1-based id of a named API endpoint; `None` if no call uses that name.
     pub fn endpoint(&self, name: &str) -> Option<u16> {
         let place = self
             .endpoints
@@ -205,13 +211,13 @@ impl Shape {
         u16::try_from(place.ok()? + 1).ok()
     }
 
-    /// The number of a topic.
+    /// Looks up a topic's id by its name.
     pub fn topic(&self, name: &str) -> RequestKind {
         let place = self.topics.iter().take_while(|known| *known != name);
         RequestKind(self.request_types + 1 + place.count() as u8)
     }
 
-    /// Looks up a topic's name by its number.
+    /// Looks up a topic's name by its id; empty if the id is unknown.
     pub fn topic_name(&self, topic: RequestKind) -> &str {
         let place = topic.0.checked_sub(self.request_types + 1);
         let name = place.and_then(|place| self.topics.get(place as usize));
@@ -226,7 +232,7 @@ impl Shape {
             .map(|node| node as u16)
     }
 
-    /// The route from node `from` to the node named `callee`.
+    /// Index of the route (caller-to-callee edge) from node `from` to the node named `callee`.
     pub fn route(&self, from: u16, callee: &str) -> Option<u16> {
         let to = self.node(callee)?;
         self.routes

@@ -26,7 +26,7 @@ impl GateSettings for BreakerSettings {
 }
 
 impl Plan {
-    /// True if a route has a breaker at any time of the run.
+    /// True if a route (caller-to-callee edge) has a breaker at any time of the run.
     pub fn has_breaker(&self, route: usize) -> bool {
         let mut settings = self.settings.iter();
         settings.any(|settings| {

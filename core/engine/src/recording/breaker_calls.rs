@@ -10,9 +10,9 @@ use crate::vocabulary::Feedback;
 pub struct Asked {
     /// The calling process.
     pub process: u32,
-    /// Index of the route.
+    /// Index of the route (caller-to-callee edge).
     pub route: u16,
-    /// The client request that caused the call.
+    /// The id of the client request that caused the call.
     pub request: u32,
     /// The time of the decision.
     pub at: Instant,

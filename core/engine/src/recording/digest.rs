@@ -13,7 +13,7 @@ use netsplit_base::luck::mixed;
 pub struct Digest(u64);
 
 impl Digest {
-    /// Adds a value.
+    /// Mixes a value into the hash.
     pub fn add(&mut self, value: &impl Hash) {
         value.hash(self);
     }

@@ -9,7 +9,7 @@ use crate::vocabulary::{BreakerState, MessageKind, Outcome, ReportName, Status};
 pub struct Entry {
     /// The time of the event.
     pub at: Instant,
-    /// The event.
+    /// The kind of event and its details.
     pub what: What,
 }
 
@@ -19,9 +19,9 @@ pub struct Entry {
 pub enum What {
     /// A message left its sender.
     Sent {
-        /// The link that carries the message.
+        /// Index of the network link that carries the message.
         link: u32,
-        /// The client request that the message belongs to.
+        /// The id of the client request that the message belongs to.
         request: u32,
         /// The arrival time, as expected when the message was sent.
         arrives: Instant,
@@ -32,9 +32,9 @@ pub enum What {
     },
     /// A message reached its receiver.
     Received {
-        /// The link it travelled on.
+        /// Index of the network link on which the message arrived.
         link: u32,
-        /// The client request that the message belongs to.
+        /// The id of the client request that the message belongs to.
         request: u32,
         /// The kind of message.
         kind: MessageKind,
@@ -43,9 +43,9 @@ pub enum What {
     },
     /// A transmission was lost. A stream will retransmit it.
     Lost {
-        /// The link it was lost on.
+        /// Index of the network link on which the message was lost.
         link: u32,
-        /// The client request that the message belongs to.
+        /// The id of the client request that the message belongs to.
         request: u32,
         /// The kind of message.
         kind: MessageKind,
@@ -54,7 +54,7 @@ pub enum What {
     },
     /// The load of a process changed.
     Load {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
         /// Number of requests that hold a thread.
         busy: u32,
@@ -63,44 +63,44 @@ pub enum What {
     },
     /// The status of a process changed.
     Status {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
         /// The new status.
         status: Status,
     },
-    /// A driver reported a state value.
+    /// A driver (stateful component) reported a state value.
     Report {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
         /// The name of the value.
         name: ReportName,
         /// The new value.
         value: u64,
     },
-    /// A breaker of a process changed its state.
+    /// A circuit breaker of a calling process changed state.
     Breaker {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
-        /// Index of the route that the breaker guards.
+        /// Index of the route (caller-to-callee edge) that the breaker guards.
         route: u16,
-        /// The state from now on.
+        /// The breaker's new state.
         state: BreakerState,
     },
     /// A fault began or ended.
     Fault {
-        /// Index of the fault in the scenario.
+        /// Index of the fault in the plan's `faults`.
         fault: u32,
         /// True if the fault started, false if it ended.
         begins: bool,
     },
     /// A client sent a request for the first time.
     Invoked {
-        /// The request.
+        /// The id of the client request.
         request: u32,
     },
     /// A client's request ended.
     Completed {
-        /// The request.
+        /// The id of the client request.
         request: u32,
         /// The request's outcome.
         outcome: Outcome,

@@ -9,13 +9,13 @@ use crate::vocabulary::MessageKind;
 /// The fields that identify a message in the trace.
 #[derive(Clone, Copy, Debug)]
 pub struct MessageNote {
-    /// The link that carries the message.
+    /// Index of the network link that carries the message.
     pub link: u32,
-    /// The client request that the message belongs to.
+    /// The id of the client request that the message belongs to.
     pub request: u32,
     /// The kind of message.
     pub kind: MessageKind,
-    /// Attempt of the call.
+    /// The attempt number of the message's call.
     pub attempt: u16,
 }
 

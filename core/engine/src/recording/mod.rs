@@ -44,7 +44,7 @@ use crate::vocabulary::{RequestKind, Verb};
 #[doc(hidden)]
 pub use crate::vocabulary::Outcome;
 
-/// The output of a run, from which every metric, verdict and view is computed.
+/// The output of a run, from which every metric, verdict (correctness check) and view is computed.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Recording {
     /// When the run ended.
@@ -55,17 +55,17 @@ pub struct Recording {
     pub events: u64,
     /// The width of a time series bin.
     pub bin: Span,
-    /// Every request of every client, in the order of arrival. Its index is its number.
+    /// Every client request, in arrival order. Unless the run is sampled, a request's id is its index in this list.
     pub operations: Vec<ClientRequest>,
-    /// The sampling factor: one request in this many was kept; 0 if all were. Not part of the digest.
+    /// The sampling factor: one request in this many was kept; 0 if all were. Excluded from the recording's digest (hash).
     pub sampled: u32,
     /// The type of each request in `operations`, if the scenario declares request types.
     pub kinds: Vec<RequestKind>,
     /// Every call to a store, in the order in which they began.
     pub store_calls: Vec<StoreCall>,
-    /// The observations of all drivers, in time order.
+    /// The protocol events, such as elections and commits, that all processes recorded, in time order.
     pub observations: Vec<Observation>,
-    /// The dynamic fault targets, in the order in which they were resolved.
+    /// The fault targets that were resolved during the run, such as `leader:db`, in the order of resolution.
     pub resolved_targets: Vec<ResolvedTarget>,
     /// Every call that a circuit breaker admitted or rejected, in order.
     pub guarded: Vec<Guarded>,
@@ -73,32 +73,32 @@ pub struct Recording {
     pub in_flight: u64,
     /// The load series of each process, by index.
     pub processes: Vec<ProcessSeries>,
-    /// The totals of each node, by index.
+    /// The request counts and time totals of each node over the whole run, by node index.
     pub nodes: Vec<NodeTotals>,
-    /// The totals of each node in the measured window, by index. Not part of the digest.
+    /// The totals of each node in the measurement window, by index. Excluded from the recording's digest (hash).
     pub windows: Vec<NodeWindow>,
-    /// The attempt series of each route, by index.
+    /// The time series of attempt counts for each route (caller-to-callee edge), by route index.
     pub routes: Vec<RouteSeries>,
-    /// CPU usage by index of the node, for nodes with `cpu` settings. Not part of the digest.
+    /// CPU usage by index of the node, for nodes with `cpu` settings. Excluded from the recording's digest (hash).
     pub cpus: BTreeMap<u16, CpuSeries>,
-    /// The trace.
+    /// The trace: the messages, load changes and state changes from which the run is replayed.
     pub entries: Vec<Entry>,
-    /// The steps of the requests that were followed. Not part of the digest.
+    /// The events of the requests that were selected for detailed tracing. Excluded from the recording's digest (hash).
     pub steps: Vec<Step>,
-    /// Work that was unfinished at the end. Not part of the digest.
+    /// Work that was unfinished at the end. Excluded from the recording's digest (hash).
     pub unfinished: Unfinished,
 }
 
 /// The level of detail of a recording.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum Level {
-    /// Everything, so the run can be replayed.
+    /// Records everything, including the trace, so the run can be replayed.
     #[default]
     Full,
-    /// Everything but the trace. Metrics and verdicts are the same, but the run cannot be replayed.
+    /// Everything but the trace. Metrics and verdicts (correctness checks) are the same, but the run cannot be replayed.
     Totals,
-    /// One in this many client requests, plus totals, to save memory. Metrics are estimated from the sample. Verdicts need every request,
-    /// so there are none.
+    /// Records one in this many client requests, plus totals, to save memory. Metrics are estimated from the sample, and correctness
+    /// checks are skipped.
     Sample(u32),
 }
 
@@ -113,7 +113,7 @@ pub enum Budget {
     Time,
 }
 
-/// A request of a client.
+/// The record of one client request: its operation, timing and outcome.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ClientRequest {
     /// The intended send time, from which latency is measured.
@@ -124,9 +124,9 @@ pub struct ClientRequest {
     pub client: u16,
     /// Index of the sending user within the client.
     pub user: u32,
-    /// The operation.
+    /// The kind of operation, such as a read or a write.
     pub kind: Verb,
-    /// The key.
+    /// The data key that is read or written.
     pub key: u32,
     /// The value written or read; 0 if none. Every write has a unique value.
     pub value: u32,
@@ -141,13 +141,13 @@ pub struct ClientRequest {
 pub struct StoreCall {
     /// Index of the store among the nodes.
     pub store: u16,
-    /// Attempts that were made.
+    /// Number of attempts that the call made.
     pub attempts: u16,
-    /// The client request that caused the call.
+    /// The id of the client request that caused the call.
     pub request: u32,
-    /// The operation.
+    /// The kind of operation, such as a read or a write.
     pub kind: Verb,
-    /// The key.
+    /// The data key that is read or written.
     pub key: u32,
     /// The value written or read; 0 if none.
     pub value: u32,
@@ -198,12 +198,12 @@ impl Recording {
         u64::from(self.sampled.max(1))
     }
 
-    /// The digest of the whole recording. The same scenario and seed give the same digest on every platform.
+    /// A hash of the recording, for determinism checks. The same scenario and seed give the same digest on every platform.
     pub fn digest(&self) -> Digest {
         self.digest_before(Instant::NEVER)
     }
 
-    /// The digest of the recording before `moment`. An intervention at or after that time must not change it.
+    /// A hash of the part of the recording before `moment`. A fault or settings change at or after that time must not change the hash.
     pub fn digest_before(&self, moment: Instant) -> Digest {
         let mut digest = Digest::default();
         digest.add_all(self.entries.iter().take_while(|entry| entry.at < moment));

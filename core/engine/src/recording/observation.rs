@@ -11,7 +11,7 @@ pub struct Observation {
     pub at: Instant,
     /// The process that recorded the event.
     pub process: u32,
-    /// The event.
+    /// The kind of event and its details.
     pub what: Observed,
 }
 

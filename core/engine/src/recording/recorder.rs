@@ -70,7 +70,7 @@ struct Load {
 }
 
 impl Recorder {
-    /// A recorder for a run of that plan.
+    /// Creates a recorder for a run of `plan`, at the given level of detail.
     pub fn new(plan: &Plan, level: Level) -> Self {
         let (bins, shape) = (plan.bins(), &plan.shape);
         let entries = match level {
@@ -111,12 +111,12 @@ impl Recorder {
         }
     }
 
-    /// True if every request is recorded, as verdicts require.
+    /// True if every request is recorded, as verdicts (correctness checks) require.
     pub fn keeps_all(&self) -> bool {
         self.recording.sampled == 0
     }
 
-    /// Records the arrival of a client request of type `of`. Returns its number.
+    /// Records the arrival of a client request of type `of`. Returns the request's id.
     pub fn invoke(
         &mut self,
         now: Instant,
@@ -244,7 +244,7 @@ impl Recorder {
             })
     }
 
-    /// Writes to the trace.
+    /// Appends an event to the trace, if the recording level is [`Level::Full`].
     #[inline]
     pub fn trace(&mut self, now: Instant, what: What) {
         match self.level {
@@ -269,7 +269,7 @@ impl Recorder {
         &self.recording.resolved_targets
     }
 
-    /// Records an observation. A sampled run keeps only those of deployments.
+    /// Records a protocol event. At [`Level::Sample`], only deployment events are kept.
     pub fn observe(&mut self, at: Instant, process: u32, what: Observed) {
         // Cost and utilisation need the replica counts, even in a sampled run.
         if self.keeps_all() || matches!(what, Observed::Deployment(_)) {
@@ -512,7 +512,7 @@ impl Recorder {
         }
     }
 
-    /// Counts an attempt that the caller's own gates rejected without sending it.
+    /// Counts an attempt that client-side admission control, such as a circuit breaker, rejected before it was sent.
     pub fn refused(&mut self, now: Instant, route: u16, original: bool) {
         let bin = self.bins.at(now);
         let series = &mut self.recording.routes[route as usize];
@@ -537,7 +537,7 @@ impl Recorder {
         self.recording.memory() + self.untraced * ENTRY + self.passing.count() as u64 * OPERATION
     }
 
-    /// Ends the recording.
+    /// Closes the time series at `end` and returns the finished recording.
     pub fn close(
         mut self,
         end: Instant,

@@ -7,19 +7,19 @@ use netsplit_base::time::{Instant, Span};
 use super::Digest;
 use crate::vocabulary::Outcome;
 
-/// The load of one process, bin by bin.
+/// The time series of one process's load.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct ProcessSeries {
     /// The load in each time bin.
     pub bins: Vec<ProcessBin>,
 }
 
-/// The load of one process in one bin.
+/// The load of one process in one time bin.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct ProcessBin {
     /// The time integral of requests in progress, with or without a thread, in request-nanoseconds.
     pub busy_area: u64,
-    /// Busy thread-nanoseconds. Lock waiters and a broker's backlog hold no thread. Not part of the digest.
+    /// Busy thread-nanoseconds. Lock waiters and a broker's backlog hold no thread. Excluded from the recording's digest (hash).
     pub slot_area: u64,
     /// The time integral of the queue length, in request-nanoseconds.
     pub queue_area: u64,
@@ -27,20 +27,21 @@ pub struct ProcessBin {
     pub queue_max: u32,
 }
 
-/// The attempt counts of one route, per time bin.
+/// The attempt counts of one route (caller-to-callee edge), per time bin.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct RouteSeries {
-    /// Attempts that began.
+    /// Number of attempts started in each time bin.
     pub attempts: Vec<u32>,
-    /// Attempts that ended in failure.
+    /// Number of attempts that failed in each time bin.
     pub failures: Vec<u32>,
-    /// Attempts that ended with any outcome. Not part of the digest.
+    /// Number of attempts that ended in each time bin, with any outcome. Excluded from the recording's digest (hash).
     pub ended: Vec<u32>,
-    /// Attempts that began and were never sent, because a gate of the caller refused them. Not part of the digest.
+    /// Number of attempts in each time bin that client-side admission control rejected before they were sent. Excluded from the
+    /// recording's digest (hash).
     pub refused: Vec<u32>,
-    /// Attempts of the measured window that were sent. Not part of the digest.
+    /// The counts of attempts sent in the measurement window. Excluded from the recording's digest (hash).
     pub window: RouteWindow,
-    /// Attempts of the whole run that neither were retries nor came from one.
+    /// Number of attempts in the whole run that were neither retries nor caused by one.
     pub originals: u64,
     /// The number of attempts with each outcome over the whole run, in the order of [`Outcome::ALL`].
     pub outcomes: [u64; Outcome::ALL.len()],
@@ -49,21 +50,21 @@ pub struct RouteSeries {
 /// Outcomes that every digest covers.
 const FIRST_OUTCOMES: usize = 12;
 
-/// Attempts of a route that began in the measured window.
+/// The counts of attempts that started on a route (caller-to-callee edge) in the measurement window.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct RouteWindow {
-    /// Number of attempts, or of messages on a protocol route.
+    /// Number of attempts or, for traffic between replicas, of protocol messages.
     pub attempts: u64,
     /// Number of attempts that were neither retries nor caused by one.
     pub originals: u64,
 }
 
-/// The totals of a node in the measured window. They are derived data, so not part of the digest.
+/// The load and residence-time totals of a node in the measurement window. Excluded from the recording's digest (hash).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct NodeWindow {
     /// The time integral of requests in progress, with or without a thread, in request-nanoseconds.
     pub busy_area: u128,
-    /// Busy thread-nanoseconds.
+    /// The time integral of busy threads, in thread-nanoseconds.
     pub slot_area: u128,
     /// The time integral of the queue length, in request-nanoseconds.
     pub queue_area: u128,
@@ -98,20 +99,20 @@ impl NodeWindow {
     }
 }
 
-/// Totals of a node over the whole run.
+/// The request counts and time totals of a node over the whole run.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct NodeTotals {
     /// Number of admitted requests.
     pub arrived: u64,
-    /// Requests that left, answered or dropped in a crash.
+    /// Number of requests that left the node, either with a response or by being dropped in a crash.
     pub left: u64,
     /// The total residence time of all requests, including unfinished ones, in nanoseconds.
     pub time_inside: u128,
     /// The total service time, in nanoseconds.
     pub worked: u128,
-    /// Wasted work: the part of `worked` that finished after its caller had given up.
+    /// Wasted work, in nanoseconds: the part of `worked` that finished after its caller had given up.
     pub wasted: u128,
-    /// The time integral of requests in the node. By Little's law it equals `time_inside`.
+    /// The time integral of requests in the node, in request-nanoseconds. By Little's law it equals `time_inside`.
     pub area: u128,
 }
 
@@ -239,7 +240,7 @@ impl ProcessSeries {
 }
 
 impl RouteSeries {
-    /// True if the route carried any attempt or message.
+    /// True if the route (caller-to-callee edge) carried any attempt or message.
     #[doc(hidden)]
     pub fn was_used(&self) -> bool {
         self.attempts.iter().any(|count| *count > 0)
@@ -255,7 +256,7 @@ impl RouteSeries {
         }
     }
 
-    /// Attempts of the whole run.
+    /// The total number of attempts in the whole run.
     pub fn total(&self) -> u64 {
         self.attempts.iter().map(|count| u64::from(*count)).sum()
     }

@@ -8,12 +8,12 @@ use crate::driver::TaskId;
 use crate::packet::CallId;
 use crate::vocabulary::Outcome;
 
-/// One step of a request that was selected with [`Recorder::follow`].
+/// One event in the life of a request that was selected for detailed tracing with [`Recorder::follow`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Step {
     /// The time of the step.
     pub at: Instant,
-    /// The request.
+    /// The id of the client request.
     pub request: u32,
     /// The event in one of the request's calls or tasks.
     pub what: Stepped,
@@ -25,30 +25,30 @@ pub struct Step {
 pub enum Stepped {
     /// A call begins.
     Called {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
-        /// The task that waits for the call, if any.
+        /// The task (request in progress) that waits for the call, if any.
         by: Option<TaskId>,
-        /// Index of the route.
+        /// Index of the route (caller-to-callee edge).
         route: u16,
     },
-    /// An attempt reaches its caller's gates.
+    /// An attempt is ready to be sent, and enters client-side admission control.
     Due {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
     },
     /// An attempt is sent.
     Sent {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
         /// The attempt number, from 1.
         attempt: u16,
         /// Index of the receiving instance within the callee.
         callee: u32,
     },
-    /// An attempt ends at its caller. If a gate rejected it, it was never sent.
+    /// An attempt ends at its caller. This includes attempts that admission control rejected before they were sent.
     Over {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
         /// The attempt number, from 1.
         attempt: u16,
@@ -57,46 +57,46 @@ pub enum Stepped {
     },
     /// A call has ended.
     Ended {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
     },
     /// A process admits an attempt.
     Entered {
-        /// The task that serves the attempt.
+        /// The task (request in progress) that serves the attempt.
         task: TaskId,
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
         /// The attempt number, from 1.
         attempt: u16,
     },
-    /// A task gets a thread.
+    /// A task (request in progress) gets a thread.
     Begun {
-        /// The task.
+        /// The id of the task (a request in progress inside a process).
         task: TaskId,
     },
-    /// A task begins a piece of work.
+    /// A task (request in progress) begins a piece of work.
     Works {
-        /// The task.
+        /// The id of the task (a request in progress inside a process).
         task: TaskId,
         /// The time at which the work finishes.
         until: Instant,
     },
-    /// A task sends its response.
+    /// A task (request in progress) sends its response.
     Left {
-        /// The task.
+        /// The id of the task (a request in progress inside a process).
         task: TaskId,
     },
-    /// A task starts a subtask and waits for it.
+    /// A task (request in progress) starts a subtask and waits for it.
     Forked {
-        /// The subtask.
+        /// The id of the new subtask.
         task: TaskId,
-        /// The task that waits.
+        /// The task (request in progress) that waits.
         parent: TaskId,
     },
 }
 
 impl Recorder {
-    /// Selects the requests whose steps are recorded.
+    /// Selects client requests, by id, for detailed tracing: each of their [`Step`]s is recorded.
     pub fn follow(&mut self, requests: &[u32]) {
         for request in requests {
             let count = self.followed.len().max(*request as usize + 1);
@@ -105,7 +105,7 @@ impl Recorder {
         }
     }
 
-    /// Records a step if its request is followed.
+    /// Records an event of a request, if [`Self::follow`] has selected that request.
     #[inline]
     pub fn step(&mut self, at: Instant, request: u32, what: Stepped) {
         if self.follows(request) {

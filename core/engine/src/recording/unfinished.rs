@@ -31,11 +31,11 @@ pub struct Unfinished {
 pub struct RetriedWrite {
     /// Index of the store's node.
     pub store: u16,
-    /// The client's request.
+    /// The id of the client request.
     pub request: u32,
-    /// The request's distinct writes to the store.
+    /// Number of distinct writes that the request made to the store, not counting retries.
     pub intended: u32,
-    /// The maximum number of executions that their attempts can have caused.
+    /// The maximum number of times that the request's writes can have executed, counting retries.
     pub submitted: u32,
 }
 
@@ -68,20 +68,20 @@ impl Unfinished {
         &self.retried_writes
     }
 
-    /// True if any node has work for the request.
+    /// True if any node still had work for the client request when the run ended.
     #[doc(hidden)]
     pub fn has(&self, request: u32) -> bool {
         let mut work = self.work.range((request, 0)..=(request, u16::MAX));
         work.next().is_some()
     }
 
-    /// True if the node has work for the request.
+    /// True if `node` still had work for the client request when the run ended.
     #[doc(hidden)]
     pub fn has_at(&self, request: u32, node: u16) -> bool {
         self.work.contains(&(request, node))
     }
 
-    /// True if the process is down or still restoring its state.
+    /// True if the process was down or still recovering when the run ended.
     #[doc(hidden)]
     pub fn is_unready(&self, process: u32) -> bool {
         self.unready.contains(&process)

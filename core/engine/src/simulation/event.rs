@@ -12,18 +12,18 @@ use crate::vocabulary::{CrashCause, Outcome};
 #[derive(Clone, Copy, Debug)]
 #[repr(u32)]
 pub enum Event {
-    /// The next request of an open loop arrives.
+    /// The next request of an open-loop client arrives.
     Arrival {
-        /// The client.
+        /// Node index of the client.
         client: u16,
-        /// Number of the request, from 0.
+        /// The request's sequence number at its client, from 0.
         ordinal: u32,
     },
     /// The think time of a closed-loop user ends.
     Thought {
-        /// The client.
+        /// Node index of the client.
         client: u16,
-        /// The user.
+        /// Index of the user within the client.
         user: u32,
         /// Number of the user's next request, from 0.
         ordinal: u32,
@@ -34,107 +34,107 @@ pub enum Event {
     Deliver(Packet),
     /// A scatter-gather step stops waiting for all responses, and accepts the required minimum.
     WaitedForAll {
-        /// The task.
+        /// The id of the task (a request in progress inside a process).
         task: TaskId,
         /// Index of the scatter-gather instruction.
         place: u16,
     },
-    /// A task finishes a work step.
+    /// A task (request in progress) finishes a work step.
     Worked(TaskId),
     /// An attempt times out.
     TimedOut {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
-        /// The attempt.
+        /// The attempt number within the call.
         attempt: u16,
     },
-    /// A call was refused by a gate of its caller.
+    /// Client-side admission control, such as a circuit breaker, rejected a call.
     FailedFast {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
         /// The outcome of the attempt.
         outcome: Outcome,
     },
-    /// A gate admits a queued call.
+    /// Client-side admission control, such as a bulkhead, admits a queued call.
     Admitted {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
     },
-    /// An attempt times out in a gate's queue.
+    /// An attempt times out while it is queued in client-side admission control.
     WaitedEnough {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
         /// Number of earlier attempts.
         attempt: u16,
     },
     /// The backoff before a retry ends.
     Retry {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
     },
     /// The hedge delay of an attempt ends.
     Hedge {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
-        /// The attempt.
+        /// The attempt number within the call.
         attempt: u16,
     },
     /// A disk has finished a sync.
     Synced {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
         /// The incarnation of the process that started the sync.
         life: u32,
     },
     /// A driver's timer expires.
     Timer {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
         /// The timer and its generation.
         key: TimerKey,
     },
-    /// A timer expires on a clock whose rate may change.
+    /// A timer expires on a process's local clock, whose drift rate may change while the timer runs.
     Local {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
-        /// The number of the timer.
+        /// The id of the timer.
         number: u32,
         /// The number of clock rate changes at scheduling time. A later change makes the event stale.
         version: u32,
     },
-    /// A gate's timer expires.
+    /// The timer of a gate (admission control policy) expires.
     WakeGate {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
-        /// The route.
+        /// Index of the route (caller-to-callee edge).
         route: u16,
-        /// The gate.
+        /// Index of the gate (admission control policy) among those of the call.
         gate: u8,
-        /// The gate's own id for the timer.
+        /// The timer id that the gate (admission control policy) chose.
         number: u32,
     },
     /// A process finishes booting.
     Booted {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
         /// The process's count of starts and stops at scheduling time, to detect a stale event.
         starts: u32,
     },
     /// A startup probe is due.
     Probe {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
         /// The process's count of starts and stops at scheduling time, to detect a stale event.
         starts: u32,
     },
     /// A process that was stopped is started again.
     Restart {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
         /// The process's count of starts and stops at scheduling time, to detect a stale event.
         starts: u32,
     },
-    /// Never scheduled: rollouts use [`Event::Deployment`].
+    /// Unused: rollouts schedule [`Event::Deployment`] instead.
     RollOn {
         /// Index of the rollout fault.
         fault: u32,
@@ -143,33 +143,33 @@ pub enum Event {
     Change(Change),
     /// A random outage of a process starts or ends.
     Outage(Outage),
-    /// The CPU of a process may have finished some work, run out of quota or begun a period.
+    /// A process's CPU scheduler wakes up, because work may have finished, the quota may have run out, or a new quota period begins.
     WakeCpu {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
     },
-    /// The deadline of a task expires, perhaps while it is on a CPU.
+    /// The deadline of a task (request in progress) expires, possibly while the task is running on a CPU.
     CpuDeadline(TaskId),
-    /// The health check with this number is due.
+    /// An active health check is due. The second field is its sequence number, from 0.
     HealthCheck(HealthCheck, u32),
-    /// A readiness or liveness probe reaches a stage.
+    /// A readiness or liveness probe starts, reaches its process, passes or fails.
     Kubelet(ProbeId, ProbeStage),
-    /// A process crashes because of its requests.
+    /// A process crashes by running out of memory or handling a poison message.
     Crash {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
         /// The process's count of starts and stops at scheduling time, to detect a stale event.
         starts: u32,
-        /// The cause.
+        /// Why the process crashes.
         cause: CrashCause,
     },
-    /// A timer of a controller or a replica.
+    /// A timer of a deployment controller or of a replica's lifecycle expires.
     Deployment(DeploymentEvent),
-    /// The first timer of a list expires.
+    /// The earliest timer in a [`TimerList`] expires.
     FirstTimer(TimerList),
 }
 
-/// Timers whose state is kept outside the event queue.
+/// Identifies a group of timers that is kept outside the event queue: attempt timeouts, hedge delays or retransmission timers.
 #[derive(Clone, Copy, Debug)]
 pub struct TimerList(pub(super) TimerOwner);
 
@@ -238,7 +238,7 @@ pub(crate) enum ProbeKind {
     Liveness,
 }
 
-/// The stages of a check.
+/// The stages of one readiness or liveness check.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ProbeStage {
     /// The check starts.
@@ -251,29 +251,29 @@ pub enum ProbeStage {
     Failed,
 }
 
-/// A timer of a lifecycle machine.
+/// The expiry of a timer of a deployment controller or of a replica's lifecycle.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub enum DeploymentEvent {
-    /// A timer of the controller with this index.
+    /// A timer of the deployment controller with this index.
     Controller(u32, ControllerTimer),
-    /// A timer of the replica of this process.
+    /// A lifecycle timer of the replica with this process index.
     Replica(u32, ReplicaTimer),
 }
 
-/// The timers of a controller.
+/// The timers of a deployment controller.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub enum ControllerTimer {
-    /// The controller compares the replicas with its goal.
+    /// The controller reconciles the actual replicas with the desired state.
     Reconcile,
     /// The autoscaler evaluates its metric.
     Autoscale,
-    /// The analysis of a rollout checks this version.
+    /// Rollout analysis (an error-rate test) checks the version with this number.
     Analyse(u32),
 }
 
-/// The timers of a replica. A number is the generation that set the timer.
+/// The lifecycle timers of a replica. A `u32` field is the replica's generation when the timer was set, to detect stale timers.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub enum ReplicaTimer {
@@ -281,18 +281,18 @@ pub enum ReplicaTimer {
     Launch(u32),
     /// A terminating replica checks whether it has drained its requests.
     Drain(u32),
-    /// The removal of its endpoint reaches the callers.
+    /// The replica's removal from load balancing has propagated to its callers.
     Unlist,
 }
 
 /// The start or end of a random outage of one process.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Outage {
-    /// The fault.
+    /// Index of the fault that causes the outages.
     pub fault: u32,
-    /// The process.
+    /// Index of the process, among all processes of the simulation.
     pub process: u32,
-    /// Number of changes by this fault so far; after an even number the process is up.
+    /// Number of up/down transitions that this fault has caused in the process so far. After an even number, the process is up.
     pub number: u32,
 }
 

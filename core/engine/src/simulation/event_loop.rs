@@ -107,7 +107,7 @@ impl Simulation {
         self
     }
 
-    /// Records every step of these requests.
+    /// Selects client requests, by id, for detailed tracing: the recording's `steps` will list their calls, attempts and work.
     #[must_use]
     pub fn following(mut self, requests: &[u32]) -> Self {
         self.recorder.follow(requests);
@@ -155,7 +155,10 @@ impl Simulation {
         recorder.close(self.now, self.events, 0, Some(Budget::Time))
     }
 
-    /// Stops the run at its current point and returns the recording.
+    /// Returns the recording without simulating any more events.
+    ///
+    /// The recording ends at the planned end of the run, or at the current time if the run was truncated. To stop early, call
+    /// [`Self::cut_short`] first.
     pub fn finish(mut self) -> Recording {
         let end = if self.truncated.is_some() {
             self.now

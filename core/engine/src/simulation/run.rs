@@ -23,7 +23,7 @@ use crate::kernel::Queue;
 use crate::plan::{Plan, Settings, Shape};
 use crate::recording::{Budget, Recorder};
 
-/// A run in progress.
+/// A discrete-event simulation in progress: it executes a plan and produces a recording.
 pub struct Simulation {
     pub(super) plan: Arc<Plan>,
     pub(super) shape: Arc<Shape>,

@@ -1,6 +1,6 @@
 //! Paxos observations. A *decree* is one Paxos instance, which chooses the value of one log entry.
 
-/// A ballot: its round, and the number of its proposer among the processes of its node.
+/// A Paxos ballot number, which packs a round and the index of the proposer within its node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct BallotId(pub u32);
 
@@ -13,12 +13,12 @@ impl BallotId {
         Self(round << Self::BITS | proposer & ((1 << Self::BITS) - 1))
     }
 
-    /// The round, from 1; 0 is no ballot.
+    /// The ballot's round, from 1; 0 means that there is no ballot.
     pub const fn round(self) -> u32 {
         self.0 >> Self::BITS
     }
 
-    /// The number of the proposer, from 0.
+    /// Index of the proposer within its node, from 0.
     pub const fn proposer(self) -> u32 {
         self.0 & ((1 << Self::BITS) - 1)
     }
@@ -29,7 +29,7 @@ impl BallotId {
 pub struct DecreeValue {
     /// The ballot in which the value was first proposed, which identifies it.
     pub proposed: BallotId,
-    /// The first value that the proposal writes to a key; 0 if it has no write.
+    /// The value of the proposal's first write; 0 if the proposal has no write.
     pub writes: u32,
 }
 

@@ -1,6 +1,6 @@
 //! Observations of deployment controllers.
 
-/// A step of a deployment. A step that concerns no single replica is recorded at the node's first process.
+/// A scaling, rollout or replica lifecycle event. An event that concerns no single replica is recorded at the node's first process.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[non_exhaustive]
 pub enum DeploymentChange {
@@ -33,13 +33,13 @@ pub enum DeploymentChange {
         /// The new version.
         version: u32,
     },
-    /// The analysis of a rollout has checked the new version.
+    /// Rollout analysis (an error-rate test) has checked the new version.
     Checked {
         /// Requests since the last check.
         requests: u32,
         /// Failed requests since the last check.
         failures: u32,
-        /// False if the rollback starts.
+        /// True if the version passed the check; false if a rollback starts.
         passed: bool,
     },
     /// A rollout or its rollback is complete.
@@ -52,7 +52,7 @@ pub enum DeploymentChange {
         /// Number of in-flight requests that were aborted.
         aborted: u32,
     },
-    /// A replica cannot be created yet, because terminating replicas hold all instance names.
+    /// The creation of a replica is postponed, because terminating replicas still occupy the node's remaining process slots.
     Postponed,
 }
 

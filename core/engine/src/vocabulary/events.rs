@@ -15,7 +15,7 @@ impl EventId {
         Self((topic.0 as u32) << Self::BITS | number & ((1 << Self::BITS) - 1))
     }
 
-    /// The event's topic. Topic numbers follow those of the request types.
+    /// The id of the event's topic. Topics and request types share one id space, in which the topics come last.
     pub const fn topic(self) -> RequestKind {
         RequestKind((self.0 >> Self::BITS) as u8)
     }

@@ -3,7 +3,7 @@
 /// The membership of a consensus group, as bit sets in which bit 0 is the first replica.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct GroupMembers {
-    /// The voting members.
+    /// The voting members, as a bit set of replica indices.
     pub members: u16,
     /// During joint consensus, the old members, whose majority is also required; otherwise 0.
     pub outgoing: u16,

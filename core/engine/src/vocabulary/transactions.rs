@@ -19,7 +19,7 @@ pub enum LeaseChange {
     Expired,
 }
 
-/// A step of a transaction of a database.
+/// A read, a write or the outcome of a database transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum TransactionChange {
     /// The transaction read an item that it had not written itself.
@@ -31,9 +31,9 @@ pub enum TransactionChange {
     },
     /// The transaction wrote an item.
     Wrote {
-        /// The item.
+        /// The item written: one column of one row.
         item: u32,
-        /// The value.
+        /// The value that was written.
         value: i64,
     },
     /// The transaction committed.
@@ -43,7 +43,7 @@ pub enum TransactionChange {
     },
     /// The transaction was aborted and rolled back.
     Aborted(Abort),
-    /// The row that it writes was last written by this commit. Observed only where a failover can undo commits.
+    /// The transaction overwrites a row that `commit` last wrote. Recorded only if a failover can undo commits.
     Follows {
         /// The number of the commit; 0 for the initial state.
         commit: u32,
@@ -84,10 +84,10 @@ pub enum CommitmentChange {
     Routed {
         /// Index of the branch, from 0.
         part: u16,
-        /// The route to the shard.
+        /// Index of the route (caller-to-callee edge) to the shard.
         route: u16,
     },
-    /// A participant's store lost a record of a branch. The branch's remaining records are observed again.
+    /// A participant's store lost a log record of a transaction branch. The branch's surviving records are then reported again.
     Lost {
         /// The incarnation of the coordinator that started the transaction.
         life: u16,
@@ -105,11 +105,11 @@ pub enum SagaChange {
     GivenUp,
     /// A participant logged the result of a command.
     Step {
-        /// The step.
+        /// Index of the step within the saga.
         step: u32,
-        /// The effect.
+        /// The effect that the command had at the participant.
         effect: Effect,
-        /// Change of the balance, in dollars: a million at most.
+        /// The change in the account's balance, in dollars; at most one million.
         change: i32,
     },
 }

@@ -7,7 +7,7 @@ use super::{MessageKind, Verb};
 /// The properties of a [`Verb`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct VerbTraits {
-    /// The verb's form in a sentence: `reads`.
+    /// The operation's name as used in a sentence, such as `reads`.
     pub says: &'static str,
     /// True if the verb modifies data.
     pub mutates: bool,

@@ -15,7 +15,7 @@ pub struct Alarms<K> {
 }
 
 impl<K: Copy + Ord> Alarms<K> {
-    /// Creates an empty set that uses the driver's timer number `timer`.
+    /// Creates an empty set of timers. Every [`TimerKey`] that it issues has the timer id `timer`.
     pub fn new(timer: u32) -> Self {
         Self {
             timer,

@@ -10,7 +10,7 @@ use crate::packet::Order;
 use crate::payload::Payload;
 use crate::vocabulary::{Outcome, Verb, written_by};
 
-/// A step that calls other nodes.
+/// A saga step whose action and compensation are calls to other nodes.
 ///
 /// An action is one call, whose policies decide on timeouts and retries. If the call fails, the action may have taken effect, so it is
 /// compensated unless the callee has rejected it. A compensation is called again until it succeeds or the saga is abandoned.
@@ -18,7 +18,7 @@ use crate::vocabulary::{Outcome, Verb, written_by};
 pub struct CallStep {
     /// The call that performs the step.
     pub action: CallTarget,
-    /// The call that undoes it, if there is one.
+    /// The compensating call that undoes the step, if there is one.
     pub compensation: Option<CallTarget>,
     /// True if the callee deduplicates by the step's idempotency key.
     pub idempotent: bool,
@@ -27,9 +27,9 @@ pub struct CallStep {
 /// The destination of an action or a compensation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct CallTarget {
-    /// The route to the callee.
+    /// Index of the route (caller-to-callee edge) to the callee.
     pub route: u16,
-    /// The callee's endpoint; 0 if the step names none.
+    /// The id of the callee's named API endpoint; 0 for none.
     pub endpoint: u16,
     /// The index of the transaction, if the callee is a database.
     pub transaction: Option<u32>,
@@ -43,9 +43,9 @@ pub struct CallTarget {
 pub struct StepCall {
     /// The idempotency key of the step.
     pub key: Key,
-    /// The step.
+    /// The definition of the saga step that the call belongs to.
     pub step: CallStep,
-    /// The destination.
+    /// The destination of this call: that of the step's action, or of its compensation.
     pub target: CallTarget,
     /// True for a compensation.
     pub compensates: bool,

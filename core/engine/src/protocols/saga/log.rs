@@ -26,20 +26,20 @@ enum Storage<P: Clone + 'static, O> {
     Group(Box<ReplicatedLog<P, Waiting<O>>>),
 }
 
-/// A change of a log that its owner must act on.
+/// A leadership or durability event that the orchestrator or coordinator using the log must handle.
 pub enum LogEvent<P, O> {
-    /// This process now leads, in this incarnation or term, and resumes from these records.
+    /// This process has become the leader. Holds its term (its incarnation, if unreplicated) and the records to recover from.
     Leading(u32, Vec<P>),
     /// This process is no longer the leader.
     Deposed,
-    /// The record that this observation reports is durable.
+    /// A log record has become durable, so this observation of it can now be recorded.
     Durable(Observed),
     /// The records that this output waited for are durable.
     Ready(O),
 }
 
 impl<P: Clone + 'static, O> TransactionLog<P, O> {
-    /// The log of process `number` among `replicas`.
+    /// Creates the log of the process with index `number`, in a node of `replicas` processes.
     pub fn new(number: u32, replicas: u32) -> Self {
         Self(if replicas > 1 {
             Storage::Group(Box::new(ReplicatedLog::new(number, replicas)))
@@ -56,12 +56,12 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         matches!(self.0, Storage::Group(_))
     }
 
-    /// The first timer number that the log leaves to its owner.
+    /// The lowest timer id that the log does not reserve. The driver that owns the log may use this id and higher ones.
     pub fn first_free_timer(&self) -> u32 {
         if self.is_replicated() { TIMERS } else { 0 }
     }
 
-    /// If this process is not in charge: the leader's number from 1, or 0 if it is unknown.
+    /// The leader hint for a redirect: the leader's 1-based replica number, or 0 if it is unknown. `None` if this process serves requests itself.
     pub fn redirect(&self) -> Option<u32> {
         match &self.0 {
             Storage::Disk { .. } => None,
@@ -69,7 +69,7 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         }
     }
 
-    /// Takes the next change. Call it until it returns `None` after every input.
+    /// Polls for the next log event. After every input, call this method until it returns `None`.
     pub fn next_event(&mut self, run: &mut dyn Runtime) -> Option<LogEvent<P, O>> {
         self.next_event_from(&mut Cursor::default(), run)
     }
@@ -108,14 +108,14 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         }
     }
 
-    /// Starts writing new records to the local disk. A replicated log does that itself.
+    /// Starts a disk sync of the new records. Does nothing for a replicated log, which syncs on its own.
     pub fn begin_sync(&mut self, run: &mut dyn Runtime) {
         if let Storage::Disk { disk, .. } = &mut self.0 {
             begin_sync(disk, run);
         }
     }
 
-    /// See [`Driver::recover`].
+    /// Restores the log when the process starts or restarts; see [`Driver::recover`].
     pub fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
         match &mut self.0 {
             Storage::Disk { started, .. } => *started = Some(life),
@@ -123,14 +123,14 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         }
     }
 
-    /// Takes a message from another replica of the log.
+    /// Handles a message from another replica of the log.
     pub fn receive(&mut self, from: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
         if let Storage::Group(log) = &mut self.0 {
             log.replica.receive(from, packet, letter, run);
         }
     }
 
-    /// Takes an expired timer. Returns false if it belongs to the owner.
+    /// Handles an expired timer. Returns false if the timer is not one of the log's, so the caller must handle it.
     pub fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) -> bool {
         let is_own = key.timer < self.first_free_timer();
         if is_own && let Storage::Group(log) = &mut self.0 {
@@ -139,7 +139,7 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         is_own
     }
 
-    /// See [`Driver::synced`].
+    /// Handles the completion of a disk sync; see [`Driver::synced`].
     pub fn synced(&mut self, run: &mut dyn Runtime) {
         match &mut self.0 {
             Storage::Disk { disk, .. } => {
@@ -149,7 +149,7 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         }
     }
 
-    /// See [`Driver::crash`].
+    /// Discards the log's volatile state after a crash; see [`Driver::crash`].
     pub fn crash(&mut self, run: &mut dyn Runtime) {
         match &mut self.0 {
             Storage::Disk { disk, .. } => disk.crash(),
@@ -157,7 +157,7 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         }
     }
 
-    /// See [`Driver::lose_disk`].
+    /// Replaces the disk with an empty one; see [`Driver::lose_disk`].
     pub fn lose_disk(&mut self) {
         match &mut self.0 {
             Storage::Disk { disk, .. } => *disk = Disk::default(),
@@ -165,7 +165,7 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         }
     }
 
-    /// See [`Driver::records`].
+    /// Number of records on this process's disk; see [`Driver::records`].
     pub fn records(&self) -> u64 {
         match &self.0 {
             Storage::Disk { disk, .. } => disk.records(),
@@ -173,7 +173,7 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         }
     }
 
-    /// See [`Driver::leads`].
+    /// The term in which this process is the leader, or `None`; see [`Driver::leads`].
     pub fn leads(&self) -> Option<u64> {
         match &self.0 {
             Storage::Disk { .. } => Some(0),
@@ -183,7 +183,9 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
 }
 
 impl<M, P: Clone + 'static, T, R, V> TransactionLog<P, Output<M, P, T, R, V>> {
-    /// Appends the records among `outputs`, and holds back `fact` and the outputs that must wait for them. Returns the rest.
+    /// Appends the `Persist` records in `outputs` to the log, and returns the outputs to execute now.
+    ///
+    /// The observation `fact`, and any messages and replies that follow a record, are held back until that record is durable.
     pub fn append(
         &mut self,
         outputs: Vec<Output<M, P, T, R, V>>,
@@ -215,7 +217,7 @@ impl<M, P: Clone + 'static, T, R, V> TransactionLog<P, Output<M, P, T, R, V>> {
     }
 }
 
-/// The records that earlier recoveries have read, by transaction. It lets a recovery skip the transactions that had ended by then.
+/// An index, by transaction, of the log records that earlier recoveries have read. It lets the next recovery skip finished transactions.
 #[doc(hidden)]
 pub struct Archive<P> {
     pub cursor: Cursor,
@@ -238,7 +240,7 @@ impl<P> Default for Archive<P> {
 }
 
 impl<P: Clone> Archive<P> {
-    /// Adds new records. Returns all records of their transactions and of the unfinished ones.
+    /// Indexes the `new` records. Returns the records to replay: all those of each transaction that is unfinished or appears in `new`.
     pub fn catch_up(&mut self, new: Vec<P>, transaction_of: fn(&P) -> u64) -> Vec<P> {
         if self.cursor.is_rewound {
             self.records.clear();

@@ -25,11 +25,11 @@ pub struct OrchestratorSettings {
     pub limit: Option<Span>,
     /// True if all steps run in parallel.
     pub at_once: bool,
-    /// Steps of a saga.
+    /// The steps that each saga executes, in order.
     pub steps: Vec<OrderPlan>,
     /// The amount that each step debits or credits.
     pub amount: u32,
-    /// The calls of each step; `None` for a command to a participant.
+    /// For each step, its action and compensation calls; `None` if the step sends a command to a participant node instead.
     pub calls: Vec<Option<CallStep>>,
     /// Number of processes that replicate the orchestrator's log.
     pub replicas: u32,
@@ -39,7 +39,7 @@ pub struct OrchestratorSettings {
 #[doc(alias = "StepPlan")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct OrderPlan {
-    /// The route to the participant, by which both sides identify each other.
+    /// Index of the route (caller-to-callee edge) from the orchestrator to the step's participant.
     pub route: u16,
     /// The step's effect on the account.
     pub moves: Moves,
@@ -95,7 +95,7 @@ pub struct ParticipantSettings {
 }
 
 impl OrchestratorSettings {
-    /// The calls of a step, unless it is a command to a participant.
+    /// The action and compensation calls of a step; `None` if the step sends a command to a participant node instead.
     pub fn call(&self, step: u32) -> Option<CallStep> {
         self.calls.get(step as usize).copied().flatten()
     }

@@ -19,7 +19,7 @@ use crate::kernel::Disk;
 use crate::payload::Payload;
 use crate::vocabulary::{Outcome, Verb, written_by};
 
-/// The number of the timer that retries a failed call.
+/// The id of the timer that retries a failed call to the store.
 pub const AGAIN: u32 = 2;
 
 /// Numbers of calls to the store are above this one, and the participant's other calls below.
@@ -28,7 +28,7 @@ const FIRST_CALL: u32 = 1 << 31;
 /// Segments that are read at once.
 const READS: usize = 16;
 
-/// A log in a store, and the calls that write and read it.
+/// A participant's log that is kept in a remote store, with the in-flight calls that write and read it.
 #[derive(Default)]
 #[non_exhaustive]
 pub struct StoredLog {
@@ -56,14 +56,14 @@ struct Segment {
 #[derive(PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Completed {
-    /// The segment is durable.
+    /// The store has acknowledged a log segment (a batch of records), which is now durable.
     Write,
-    /// All segments have been read.
+    /// Recovery has read all log segments from the store.
     Reading,
 }
 
 impl StoredLog {
-    /// An empty log in the store at the end of a route.
+    /// Creates an empty log in the store that is called on this route (caller-to-callee edge).
     pub fn new(route: u16) -> Self {
         Self {
             route,
@@ -71,7 +71,7 @@ impl StoredLog {
         }
     }
 
-    /// Writes the records that are not durable, on behalf of a client request.
+    /// Writes the unsynced records of `disk` to the store as one segment, on behalf of the client request `request`.
     pub fn write<R, W>(&mut self, disk: &Disk<R, W>, request: u32, run: &mut dyn Runtime) {
         self.writing = disk.durable().len()..disk.records() as usize;
         self.call(Verb::Write, self.made, written_by(request), run);

@@ -9,7 +9,7 @@ use crate::simulation::state::listings::{Unlisted, restrict};
 use crate::vocabulary::Outcome;
 
 impl Simulation {
-    /// Clears (`listed`) or sets one reason to keep a process out of its node's endpoints.
+    /// Removes a process from load balancing for `reason`, or clears that reason if `listed` is true. The process returns once no reason remains.
     #[doc(hidden)]
     pub fn set_listed(&mut self, process: u32, reason: Unlisted, listed: bool) {
         let plan = self.shape.processes[process as usize];

@@ -193,7 +193,7 @@ impl Faults {
 }
 
 impl ProcessCondition {
-    /// The [`Status`] that summarises this condition.
+    /// The process [`Status`] that results from these fault effects.
     pub fn status(&self) -> Status {
         match (self.host_down, self.crashed, self.paused) {
             (true, _, _) => Status::HostDown,
@@ -205,8 +205,9 @@ impl ProcessCondition {
 }
 
 impl Plan {
-    /// The conditions of all processes and links under the active faults, given the resolved dynamic targets. Random outages and rollouts
-    /// are excluded, because their state is known only during the run.
+    /// The combined effect of the active faults on every process and link, given the fault targets that were resolved during the run.
+    ///
+    /// Random outages and rollouts are excluded, because their state is known only during the run.
     pub fn conditions(
         &self,
         is_active: impl Fn(usize) -> bool,
