@@ -24,6 +24,7 @@ original design, and lists the most beneficial fixes first.
 
 Exit codes: 0 if every setting has an effect, 1 if a setting has no effect, 2 if the scenario is invalid. A failed SLO does not change the exit code:
 use `netsplit run` to gate a build on SLOs.")]
+#[expect(clippy::struct_excessive_bools, reason = "each is an independent flag")]
 pub(crate) struct Lint {
     #[arg(value_name = "FILE|-", help = SOURCES)]
     pub(crate) source: String,

@@ -61,8 +61,7 @@ fn a_listing_of_several_megabytes_is_read() {
             "spec": { "template": { "spec": { "containers": [{ "name": "web", "image": "web" }] } } },
         })
     };
-    let list =
-        json!({ "apiVersion": "v1", "kind": "List", "items": Vec::from_iter((0..10).map(item)) });
+    let list = json!({ "apiVersion": "v1", "kind": "List", "items": (0..10).map(item).collect::<Vec<_>>() });
     let model = import_files(&[("all.json", &list.to_string())]).unwrap();
     assert_eq!(model.report.workloads.len(), 10);
 }

@@ -109,7 +109,7 @@ pub(super) struct Tags(Vec<(Key, String)>);
 impl Tags {
     fn add(&mut self, key: Key, mut value: String) {
         if key == Key::Url {
-            value = url_host(&value).unwrap_or_default().to_owned();
+            value = url_host(&value).map(str::to_owned).unwrap_or_default();
         }
         // An empty name must not hide the tag that would be used without it.
         let is_set = !value.is_empty() || matches!(key, Key::Error | Key::Query);
