@@ -2,25 +2,25 @@
 
 use crate::steps;
 
-/// A point.
+/// A 2D point in pixels, with the origin at the top left.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Point {
-    /// Distance from the left.
+    /// Distance from the left edge, in pixels.
     pub x: f64,
-    /// Distance from the top.
+    /// Distance from the top edge, in pixels.
     pub y: f64,
 }
 
 /// An axis-aligned rectangle.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Rect {
-    /// Left side.
+    /// The x coordinate of the left edge, in pixels.
     pub x: f64,
-    /// Top side.
+    /// The y coordinate of the top edge, in pixels.
     pub y: f64,
-    /// Width.
+    /// Width in pixels.
     pub width: f64,
-    /// Height.
+    /// Height in pixels.
     pub height: f64,
 }
 
@@ -30,7 +30,7 @@ impl Point {
         Self { x, y }
     }
 
-    /// This point, moved.
+    /// Returns this point translated by `(dx, dy)`.
     #[must_use]
     pub fn shifted(self, dx: f64, dy: f64) -> Self {
         Self::new(self.x + dx, self.y + dy)
@@ -69,22 +69,22 @@ impl Rect {
         )
     }
 
-    /// Right side.
+    /// The x coordinate of the right edge.
     pub fn right(&self) -> f64 {
         self.x + self.width
     }
 
-    /// Bottom side.
+    /// The y coordinate of the bottom edge.
     pub fn bottom(&self) -> f64 {
         self.y + self.height
     }
 
-    /// The point in the middle.
+    /// The centre of the rectangle.
     pub fn center(&self) -> Point {
         Point::new(self.x + self.width / 2.0, self.y + self.height / 2.0)
     }
 
-    /// This rectangle, moved.
+    /// Returns this rectangle translated by `(dx, dy)`.
     #[must_use]
     pub fn shifted(&self, dx: f64, dy: f64) -> Self {
         Self {
@@ -99,7 +99,7 @@ impl Rect {
         Self::new(self.y, self.x, self.height, self.width)
     }
 
-    /// This rectangle, larger by a margin on each side.
+    /// Returns this rectangle expanded by `margin` on each side.
     #[must_use]
     pub fn grown(self, margin: f64) -> Self {
         Self::new(

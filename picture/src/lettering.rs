@@ -5,7 +5,7 @@
 
 use std::borrow::Cow;
 
-/// Characters of a name that are shown; a longer one ends in an ellipsis.
+/// The maximum number of characters shown for a name. A longer name is truncated with an ellipsis.
 pub const NAME_LIMIT: usize = 40;
 
 /// Size and weight of a line of text.
@@ -15,7 +15,7 @@ pub enum Face {
     Title,
     /// Name of a node.
     Name,
-    /// Other diagram text.
+    /// Diagram text other than titles and node names, such as a node's subtitle.
     Detail,
     /// An emphasised label on a span or call.
     Notice,
@@ -36,7 +36,7 @@ impl Face {
         }
     }
 
-    /// Its CSS class, which gives its weight.
+    /// The CSS class of this text style, which sets the font weight.
     pub fn class(self) -> &'static str {
         match self {
             Self::Title => "p-title",
@@ -62,7 +62,7 @@ impl Face {
         f64::from(units) * self.size() * self.stretch() / 1000.0
     }
 
-    /// The text, or as much of it as fits into a width, with an ellipsis.
+    /// Returns `text`, truncated with an ellipsis if it is wider than `width` pixels in this style.
     pub fn fit(self, text: &str, width: f64) -> Cow<'_, str> {
         if self.width(text) <= width {
             return Cow::Borrowed(text);

@@ -26,13 +26,13 @@ const THIN: f64 = 4.0;
 /// The operations to highlight.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Highlight<'a> {
-    /// The requests that are evidence for a verdict. All others are dimmed.
+    /// Ids of the requests that demonstrate a check's result, such as a consistency violation. All others are dimmed.
     pub evidence: &'a [u32],
     /// The selected request.
     pub chosen: Option<u32>,
 }
 
-/// Operations in lanes; the scene is as high as its lanes need.
+/// Draws an operation timeline, with one bar per operation. The height depends on the number of rows.
 pub fn draw(
     operations: &Operations,
     highlight: Highlight<'_>,

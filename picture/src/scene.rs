@@ -27,12 +27,12 @@ pub struct Scene {
     pub elements: Vec<Element>,
 }
 
-/// A shape with its classes.
+/// An element of a scene: a shape with its CSS classes.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Element {
     /// CSS classes.
     pub class: Cow<'static, str>,
-    /// Identity from frame to frame, for a virtual DOM.
+    /// A key that identifies the element across animation frames, for virtual DOM diffing.
     pub key: Option<String>,
     /// The tooltip text.
     pub title: Option<String>,
@@ -47,28 +47,28 @@ pub enum Shape {
     Rect {
         /// The position and size.
         rect: Rect,
-        /// Radius of its corners.
+        /// The corner radius, in pixels.
         radius: f64,
     },
     /// A circle.
     Circle {
         /// The centre.
         center: Point,
-        /// Its radius.
+        /// The radius, in pixels.
         radius: f64,
     },
     /// A straight line.
     Line {
-        /// One end.
+        /// The start point.
         from: Point,
-        /// The other end.
+        /// The end point.
         to: Point,
     },
     /// An SVG path.
     Path {
         /// SVG path data.
         data: String,
-        /// The stroke width, if it encodes a value.
+        /// An explicit stroke width in pixels; `None` to use the width from the CSS class.
         stroke: Option<f64>,
     },
     /// One line of text.
@@ -77,9 +77,9 @@ pub enum Shape {
         at: Point,
         /// The alignment relative to `at`.
         anchor: Anchor,
-        /// Size and weight.
+        /// The font size and weight.
         face: Face,
-        /// Text.
+        /// The text to display.
         content: String,
     },
     /// A group of elements.
@@ -103,17 +103,17 @@ pub enum Anchor {
 pub struct Group {
     /// A data attribute that identifies the group, such as `("data-node", "app")`.
     pub data: Option<(&'static str, String)>,
-    /// Role for assistive technology: `button`.
+    /// The ARIA role, such as `button`.
     pub role: Option<&'static str>,
-    /// Description in a sentence, for assistive technology.
+    /// The `aria-label`: a one-sentence description for assistive technology.
     pub label: Option<String>,
     /// The `tabindex`: `Some(0)` for a tab stop, or `Some(-1)` for programmatic focus only.
     pub tabindex: Option<i32>,
-    /// True for a pressed button: the selected one.
+    /// The `aria-pressed` state of a button, which is true if the group is selected.
     pub pressed: Option<bool>,
     /// True if the group is hidden from assistive technology.
     pub hidden: bool,
-    /// Its elements, from back to front.
+    /// The child elements, from back to front.
     pub children: Vec<Element>,
 }
 
@@ -142,7 +142,7 @@ impl Scene {
         ]
     }
 
-    /// Puts an element in front of all others.
+    /// Appends an element, which is drawn on top of all earlier ones.
     pub fn push(&mut self, element: Element) {
         self.elements.push(element);
     }
@@ -184,7 +184,7 @@ impl Element {
         Self::new(class, Shape::Path { data, stroke })
     }
 
-    /// A line of text; its face adds a class of its own.
+    /// Creates a single-line text element. The CSS class of `face` is added to `class`.
     pub fn words(
         class: impl Into<Cow<'static, str>>,
         face: Face,
@@ -204,19 +204,19 @@ impl Element {
         )
     }
 
-    /// A group.
+    /// Creates an element that renders `group` as an SVG `g` element.
     pub fn group(class: impl Into<Cow<'static, str>>, group: Group) -> Self {
         Self::new(class, Shape::Group(group))
     }
 
-    /// This element, with a key that identifies it from frame to frame.
+    /// Sets the key that identifies this element across animation frames, for virtual DOM diffing.
     #[must_use]
     pub fn keyed(mut self, key: impl Into<String>) -> Self {
         self.key = Some(key.into());
         self
     }
 
-    /// This element, with a title.
+    /// Sets this element's tooltip text.
     #[must_use]
     pub fn titled(mut self, title: impl Into<String>) -> Self {
         self.title = Some(title.into());
@@ -235,7 +235,7 @@ impl Element {
         }
     }
 
-    /// Every attribute that an element of its tag may have, so that two elements can be compared attribute by attribute.
+    /// The names of all attributes that an element with this SVG tag can have, for diffing two elements.
     pub fn names(&self) -> &'static [&'static str] {
         match self.shape {
             Shape::Rect { .. } => &["class", "x", "y", "width", "height", "rx"],
@@ -263,7 +263,7 @@ impl Element {
         }
     }
 
-    /// Its attributes in SVG, with its classes, without its key and title.
+    /// The element's SVG attributes as `(name, value)` pairs. They include `class`, but not the key or the tooltip.
     pub fn attributes(&self) -> Vec<(&'static str, String)> {
         let mut all = vec![("class", self.classes())];
         all.retain(|(_, value)| !value.is_empty());

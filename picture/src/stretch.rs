@@ -21,11 +21,11 @@ pub struct StretchOptions<'a> {
     pub from: f64,
     /// End of the time range, in seconds.
     pub to: f64,
-    /// The cursor time in seconds. During playback, overlay [`cursor`] instead.
+    /// The cursor time in seconds. During playback, pass `None` and draw [`cursor`] as an overlay instead.
     pub cursor: Option<f64>,
     /// Time span of each fault.
     pub faults: &'a [FaultSpan],
-    /// True if parts are selectable.
+    /// True if the user can select elements of the picture.
     pub interactive: bool,
 }
 

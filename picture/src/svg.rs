@@ -7,7 +7,7 @@ use crate::number::print;
 use crate::scene::{Element, Scene};
 use crate::theme::{self, Theme};
 
-/// The scene as an `svg` element that takes its look from the style sheet of the page.
+/// Renders the scene as an inline `svg` element, which relies on the host page's style sheet.
 pub fn to_text(scene: &Scene) -> String {
     written(scene, 1.0, |out| shapes(out, scene))
 }

@@ -7,17 +7,17 @@ use crate::lettering::Face;
 use crate::number::trimmed;
 use crate::scene::{Anchor, Element};
 
-/// The left margin of every time-based picture, which holds a chart's y-axis labels.
+/// The left margin of a picture with a time axis, in pixels. It holds a chart's y-axis labels.
 pub const LEFT: f64 = 50.0;
-/// The right margin.
+/// The right margin of a picture with a time axis, in pixels.
 pub const RIGHT: f64 = 18.0;
 
 /// A linear mapping between time and x coordinates.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct TimeAxis {
-    /// Its left end, in pixels.
+    /// The x coordinate of the axis's left end, in pixels.
     pub left: f64,
-    /// Its right end, in pixels.
+    /// The x coordinate of the axis's right end, in pixels.
     pub right: f64,
     /// The start time in seconds; 0 if the whole run is shown.
     pub from: f64,

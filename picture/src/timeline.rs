@@ -16,7 +16,7 @@ const BELOW: f64 = 24.0;
 /// More faults than this share one row of labels.
 const MANY: usize = 3;
 
-/// Content of a timeline.
+/// The size and content of a run's playback timeline.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct TimelineOptions<'a> {
     /// Width in pixels.
@@ -29,15 +29,15 @@ pub struct TimelineOptions<'a> {
     pub cursor: f64,
     /// Time span of each fault.
     pub faults: &'a [FaultSpan],
-    /// The story's cues, each with its time in seconds and its text.
+    /// The notable events to mark on the timeline, as `(seconds, caption)` pairs.
     pub cues: &'a [(f64, String)],
-    /// The times of a verdict's evidence, in seconds.
+    /// The times to mark as violations found by a check, in seconds.
     pub evidence: &'a [f64],
     /// The window in which requests are measured, in seconds.
     pub window: (f64, f64),
 }
 
-/// The timeline of a run.
+/// Draws a run's playback timeline, with its faults, notable events and playhead.
 pub fn draw(options: &TimelineOptions<'_>) -> Scene {
     let axis = TimeAxis::new(options.width, options.duration);
     let top = (options.height - BELOW - BAR).max(BAR);

@@ -43,17 +43,20 @@ declare! {
     }
 }
 
-/// Every policy of every product.
+/// The default call policies, such as retries, of all known third-party products.
 pub fn policies() -> Vec<Policy> {
     read(POLICIES).unwrap_or_default()
 }
 
-/// Every node setting of every product.
+/// The default node settings of all known third-party products.
 pub fn node_defaults() -> Vec<NodeDefault> {
     read(NODE_DEFAULTS).unwrap_or_default()
 }
 
-/// Like [`change`], but a value from [`node_defaults`], even with other numbers, sets only the fields that it lists.
+/// Like [`change`], but a value that matches an entry of [`node_defaults`] is merged into its group of settings
+/// instead of replacing the group.
+///
+/// A value matches if it equals the entry, or has the same three or more keys.
 /// Products have no default for sizes such as `replicas`, so replacing the whole group would reset them.
 ///
 /// # Errors
@@ -115,7 +118,7 @@ fn read<T: Field>(json: &[u8]) -> Result<Vec<T>, Issues> {
 }
 
 impl NodeDefault {
-    /// The paths that this default applies to within a node, which is given as JSON. A node of another kind has none.
+    /// The paths within `node` (a node's JSON) that this default applies to; empty if the default is for another kind of node.
     pub fn paths(&self, node: &Value) -> Vec<String> {
         if node["kind"] != self.kind.as_str() {
             return Vec::new();
@@ -129,7 +132,7 @@ impl NodeDefault {
 }
 
 impl Policy {
-    /// The policy as the text of a setting, with omitted fields filled in from their defaults.
+    /// The policy formatted as a value for `--set`, with omitted fields filled in from their defaults.
     pub fn text(&self) -> String {
         let groups = self.part.rsplit('.');
         let call = groups.fold(self.value.clone(), |value, name| {

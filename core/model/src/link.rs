@@ -23,17 +23,17 @@ pub use view::{LONGEST_NAME, VIEW_NAMES};
 /// A parsed shareable link: a scenario, a seed and view settings, plus any problems found.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Link {
-    /// The id of the lab that the link is based on, if any.
+    /// The id of the lab (built-in example scenario) that the link is based on, if any.
     pub lab: Option<String>,
-    /// The scenario without changes, to which "reset" returns.
+    /// The base scenario, without the link's overrides. The playground's reset action restores it.
     pub original: Document,
-    /// The scenario.
+    /// The scenario to run, with the link's overrides applied.
     pub document: Document,
-    /// The seed.
+    /// The random seed of the run.
     pub seed: u32,
     /// The playback position, in seconds.
     pub at: Option<f64>,
-    /// Settings of the view: `embed`, `view`, `theme`, and so on, as written.
+    /// The URL parameters that control presentation, such as `embed` and `theme`, as unparsed `(name, value)` pairs.
     pub view: Vec<(String, String)>,
     /// The errors in the link. Its valid parts are still loaded.
     pub problems: Vec<Issue>,
@@ -45,13 +45,13 @@ type Changes = (Vec<(String, String)>, Vec<Value>);
 /// The seed to use if a link does not specify one.
 pub const DEFAULT_SEED: u32 = 1;
 
-/// The first lab that a newcomer sees.
+/// The id of the introductory lab (built-in example scenario), which opens by default.
 pub const DEFAULT_LAB: &str = "start";
 
-/// Reserved link parameters, which cannot be control names.
+/// URL parameters that links reserve. A lab's controls (sliders and switches) cannot have these names.
 pub const RESERVED_NAMES: [&str; 5] = ["lab", "seed", "t", "e", "x"];
 
-/// True if no control may have this name.
+/// True if `name` is a reserved URL parameter, which a lab's controls (sliders and switches) cannot use as a name.
 #[doc(hidden)]
 pub fn is_reserved(name: &str) -> bool {
     view::is_reserved(name) || RESERVED_NAMES.contains(&name)
@@ -135,8 +135,8 @@ impl Link {
             || text.contains("#s1=")
     }
 
-    /// Opens a whole link, with or without the address of the page. The page loads the valid parts of a broken link; a program
-    /// that requests one run must not get another.
+    /// Parses a full URL, or just its query and fragment. Unlike [`Self::open`], it fails if any part is invalid, so the
+    /// caller never gets a different run from the one requested.
     ///
     /// A link from an older engine opens, with [notices](Self::notices). A link from a newer engine is refused: it stores
     /// differences from a lab that this release may not have.
@@ -186,7 +186,7 @@ impl Link {
         (query, fragment)
     }
 
-    /// The name of the lab that a link starts from, if it starts from one.
+    /// The id of the lab (built-in example scenario) that a URL's query and fragment refer to, if any.
     pub fn lab_of(query: &str, fragment: &str) -> Option<String> {
         if fragment.trim_start_matches('#').starts_with("s1=") {
             return None;

@@ -16,7 +16,7 @@ const TOP: f64 = 20.0;
 /// Space below the plot for the axis labels.
 const BOTTOM: f64 = 20.0;
 
-/// Latency histogram on a logarithmic axis, with the outline of another run, and marks such as p50 and p99 in seconds.
+/// Draws a latency histogram on a logarithmic axis. `other` adds a second run as an outline. `marks` are `(label, seconds)` markers, such as p99.
 pub fn histogram(
     data: &Histogram,
     other: Option<&Histogram>,
@@ -77,7 +77,7 @@ fn baseline(run: Vec<Point>) -> Element {
     Element::path("p-trace p-baseline p-stroke-1", trace::outline(&[run]))
 }
 
-/// Cumulative distribution of latencies on a logarithmic axis, beside that of another run, with marks in seconds.
+/// Draws a latency CDF on a logarithmic axis, optionally with a second run for comparison. `marks` are `(label, seconds)` markers, such as p99.
 pub fn cdf(
     data: &Histogram,
     other: Option<&Histogram>,

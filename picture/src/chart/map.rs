@@ -20,17 +20,17 @@ const STEPS: f64 = 4.0;
 pub struct Map<'a> {
     /// Name of the metric.
     pub metric: &'a str,
-    /// Its unit.
+    /// The metric's unit.
     pub unit: Unit,
     /// The column labels, from left to right.
     pub across: &'a [String],
     /// The row labels, from bottom to top.
     pub up: &'a [String],
-    /// The mean at each pair, row by row from the bottom, where it is known.
+    /// The metric's mean for each cell, row by row from the bottom; `None` where it is unknown.
     pub means: &'a [Option<Estimate>],
     /// The SLO thresholds of the metric.
     pub limits: &'a [Limit],
-    /// The column and row of the current settings.
+    /// The `(column, row)` position of the scenario's current settings in the grid, where known.
     pub here: (Option<f64>, Option<f64>),
 }
 

@@ -144,7 +144,7 @@ fn sketch(chart: &Chart, options: &ChartOptions<'_>, top: f64) -> Scene {
     scene
 }
 
-/// The value of each line at a moment, for the legend; `None` where there was nothing to measure.
+/// The value of each series at time `seconds`, for the legend; `None` for a series without data at that time.
 pub fn values_at(chart: &Chart, seconds: f64) -> Vec<Option<f64>> {
     let place = chart.place(seconds);
     let value = |values: &Vec<f64>| values.get(place?).copied();
@@ -155,7 +155,8 @@ pub fn values_at(chart: &Chart, seconds: f64) -> Vec<Option<f64>> {
         .collect()
 }
 
-/// The number in the CSS classes `p-stroke-N` and `p-fill-N` of a line. Green and red are reserved for outcomes.
+/// The palette index `N` of the series `line`, as in the CSS classes `p-stroke-N` and `p-fill-N`. Green and red are reserved
+/// for success and failure.
 pub fn color(chart: &Chart, line: usize) -> usize {
     match chart.lines.get(line).map(|line| line.name.as_str()) {
         Some("success") => GREEN,

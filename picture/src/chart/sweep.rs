@@ -24,11 +24,11 @@ const DECADES: f64 = 50.0;
 pub struct Sweep<'a> {
     /// Name of the metric.
     pub metric: &'a str,
-    /// Its unit.
+    /// The metric's unit.
     pub unit: Unit,
     /// The setting's values, formatted for display.
     pub values: &'a [String],
-    /// The mean at each value, where it is known.
+    /// The metric's mean for each entry of `values`; `None` where it is unknown.
     pub means: &'a [Option<Estimate>],
     /// The SLO thresholds of the metric.
     pub limits: &'a [Limit],

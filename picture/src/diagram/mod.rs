@@ -27,22 +27,22 @@ pub use words::describe;
 /// The selection, highlights and interactivity of a diagram.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Marks {
-    /// Selected part.
+    /// The selected node, process or call, if any.
     pub selected: Option<Selected>,
-    /// Processes to highlight as evidence of a failed verdict.
+    /// Indices of the processes to highlight because they are involved in a failed check.
     pub evidence_processes: Vec<u32>,
-    /// True if its parts are buttons; otherwise the diagram is one image.
+    /// True if nodes, processes and calls are rendered as buttons; false if the diagram is a single image.
     pub interactive: bool,
 }
 
 /// Selected part of a diagram.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Selected {
-    /// The node of that name.
+    /// A node, identified by its name.
     Node(String),
-    /// The process of that index.
+    /// A process, identified by its index in the topology.
     Process(u32),
-    /// The route of that name.
+    /// A route (caller-to-callee edge), identified by its name.
     Route(String),
 }
 
@@ -60,7 +60,7 @@ impl Marks {
     }
 }
 
-/// The diagram of a frame.
+/// Draws the architecture diagram for `frame`, the state of the system at one instant.
 pub fn draw(topology: &Topology, layout: &Layout, frame: &Frame, marks: &Marks) -> Scene {
     let view = View {
         topology,

@@ -59,7 +59,7 @@ impl Layout {
         })
     }
 
-    /// The layout for a static picture: that of [`Self::for_canvas`] if there are positions, and of [`Self::of`] otherwise.
+    /// Lays out a static picture: like [`Self::for_canvas`] if any node has an explicit position, and like [`Self::of`] otherwise.
     pub fn with_positions(
         topology: &Topology,
         direction: Direction,

@@ -84,23 +84,23 @@ const FOOT: f64 = 15.0;
 /// Space above a box for the label of the zone frame around it.
 pub(crate) const ZONE_HEADING: f64 = 12.0;
 
-/// Layout of a topology.
+/// The geometry of an architecture diagram: a box for each node and a curve for each edge.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Layout {
     /// Total width in pixels.
     pub width: f64,
     /// Total height in pixels.
     pub height: f64,
-    /// Direction of the requests.
+    /// The direction in which requests flow through the diagram.
     pub direction: Direction,
     /// The box of each node, in the order of the topology.
     pub boxes: Vec<NodeBox>,
-    /// The curve of each route, in topology order. `None` if an endpoint does not exist, or for peer traffic that is drawn inside a node's
-    /// box.
+    /// The curve of each route (caller-to-callee edge), in topology order. `None` if an endpoint does not exist, or for peer
+    /// traffic that is drawn inside a node's box.
     pub wires: Vec<Option<Wire>>,
 }
 
-/// The box of a node.
+/// The box that represents a node in the architecture diagram.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct NodeBox {
     /// The bounding rectangle.
@@ -109,9 +109,9 @@ pub struct NodeBox {
     pub label: String,
     /// The detail lines below the label, truncated to fit. Empty only in the compact nodes of [`Layout::for_canvas`].
     pub details: Vec<String>,
-    /// The maximum width of a line of text.
+    /// The maximum width of a line of text, in pixels.
     pub text_width: f64,
-    /// Its processes.
+    /// The arrangement of the node's processes within the box.
     pub crowd: Crowd,
 }
 
@@ -120,11 +120,11 @@ pub struct NodeBox {
 pub struct Crowd {
     /// How the processes are drawn.
     pub form: Form,
-    /// The bounds of the peer traffic label, if the processes are drawn as a ring.
+    /// The bounds of the label for messages between the node's own processes, if the processes are drawn as a ring.
     pub told: Option<Rect>,
     /// The position of each process, in topology order.
     pub seats: Vec<Seat>,
-    /// Backgrounds of the zones, where there are several.
+    /// A background box for each availability zone, if the node spans several.
     pub zones: Vec<ZoneBox>,
     /// The summary bar, used if there are too many processes to draw individually.
     pub bar: Rect,
@@ -147,13 +147,13 @@ pub enum Form {
 pub struct Seat {
     /// Index of the process in the topology.
     pub process: u32,
-    /// Its number in the node, from 1.
+    /// The process's number within its node, starting at 1.
     pub number: u32,
-    /// The centre.
+    /// The centre of the process's symbol.
     pub center: Point,
 }
 
-/// Background of the processes of a node that are in one zone.
+/// The background box that groups a node's processes in one availability zone.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ZoneBox {
     /// The bounding rectangle.
@@ -164,7 +164,7 @@ pub struct ZoneBox {
     pub at: Point,
 }
 
-/// The curve of a route, from the caller to the callee.
+/// The curve that represents a route (caller-to-callee edge) in the diagram.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Wire {
     /// The curve.

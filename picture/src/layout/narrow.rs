@@ -49,7 +49,7 @@ impl Layout {
         Self::framed(self.boxes, wires, self.direction, ZONE_HEADING)
     }
 
-    /// Removes empty space on both sides, down to `width`.
+    /// Trims empty space from the left and right of the layout, but not below a total of `width` pixels.
     #[must_use]
     pub fn cropped(mut self, width: f64) -> Self {
         let content = extent(&self.boxes, &self.wires).width + MARGIN;

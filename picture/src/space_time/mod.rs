@@ -24,7 +24,8 @@ use lines::Lines;
 /// Height of the legend.
 const LEGEND: f64 = 20.0;
 
-/// Draws a space-time diagram, and highlights a verdict's evidence if given. The height depends on the number of process lines.
+/// Draws a space-time (Lamport) diagram, optionally highlighting the parts involved in a check's violation. The height
+/// depends on the number of processes.
 pub fn draw(
     topology: &Topology,
     diagram: &SpaceTime,
@@ -69,7 +70,7 @@ pub fn draw(
     scene
 }
 
-/// The height that the legend takes below the axis.
+/// The height of the legend below the time axis, in pixels.
 pub fn legend_height(diagram: &SpaceTime, width: f64) -> f64 {
     legend::legend(diagram, width, 0.0).1 as f64 * LEGEND
 }

@@ -17,10 +17,10 @@ use super::{catalogue, plan, record};
 /// Seed on which a violation must show, because a reader sees it first.
 const DEFAULT_SEED: u32 = netsplit_model::link::DEFAULT_SEED;
 
-/// The result of testing a claim on all its seeds.
+/// The result of testing a claim (a statement about a lab's expected behaviour) on all its seeds.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ClaimResult {
-    /// The claim in words.
+    /// The claim as a plain-language sentence.
     pub says: String,
     /// The fraction of seeds on which the claim was true.
     pub share: f64,
@@ -68,11 +68,11 @@ enum Statement {
 /// The result of one claim on one seed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ClaimRun {
-    /// The index of the claim in the lab.
+    /// The index of the claim in the scenario's list of claims.
     pub claim: usize,
     /// Seed of the run.
     pub seed: u32,
-    /// The outcome of the claim's SLO. It is not inverted for a `violates` claim.
+    /// Whether the claim's SLO passed in this run, even for a `violates` claim, which expects the SLO to fail.
     pub holds: Holds,
 }
 
@@ -107,7 +107,7 @@ impl ClaimGroup {
         Ok(groups)
     }
 
-    /// The seeds on which any of its claims is tested.
+    /// The seeds on which at least one claim of this group is tested.
     pub fn seeds(&self) -> impl Iterator<Item = u32> + use<> {
         1..=self.members.iter().map(|one| one.seeds).max().unwrap_or(0)
     }
@@ -133,7 +133,7 @@ impl ClaimGroup {
             .collect()
     }
 
-    /// The reasons why an `improves` claim failed in a run. Empty for other claims, and for those of other groups.
+    /// The reasons why an `improves` claim failed in `run`. Empty if the claim is of another kind or is not in this group.
     pub fn shortfalls(&self, run: &ClaimRun) -> Vec<String> {
         let member = self.members.iter().find(|member| member.claim == run.claim);
         let Some(Statement::Improvement(improvement)) = member.map(|member| &member.statement)

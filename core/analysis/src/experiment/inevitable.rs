@@ -29,16 +29,16 @@ const LIKELY: f64 = 0.75;
 /// The minimum rise in failure probability that counts as a jump and is bisected further.
 const RISE: f64 = 0.2;
 
-/// The options of an [`Inquest`].
+/// The options of a causality analysis ([`Inquest`]).
 #[doc(alias = "Options")]
 #[derive(Clone, PartialEq, Debug)]
 pub struct Extent {
-    /// The maximum number of branch points.
+    /// The maximum number of branch points: instants from which the failed run is continued with new seeds.
     pub moments: u32,
-    /// The number of reseeded runs per branch point, at least one.
+    /// The number of new seeds to try from each branch point (instant of reseeding); at least 1.
     #[doc(alias = "seeds")]
     pub lucks: u32,
-    /// The failed SLO, verdict or [`RequestGoal`] to analyse. Defaults to the first check that fails.
+    /// The failed check to analyse: an SLO, a verdict id or a [`RequestGoal`]. Defaults to the first check that fails.
     pub want: Option<String>,
 }
 
@@ -46,7 +46,7 @@ pub struct Extent {
 #[doc(alias = "BranchPoint")]
 #[derive(Clone, PartialEq, Debug)]
 pub struct Turn {
-    /// The instant of reseeding.
+    /// The simulated time at which the runs switch to new seeds.
     pub at: Instant,
     /// The result for each new seed; `None` while its run is in flight. Every branch point uses the same seeds.
     results: Vec<Option<TrialResult>>,
@@ -162,12 +162,12 @@ impl Inquest {
         }
     }
 
-    /// The objective or the verdict that is violated.
+    /// The failed check that is being analysed, such as an SLO or a verdict id.
     pub fn want(&self) -> &str {
         &self.want
     }
 
-    /// The completed branch points, in time order.
+    /// The branch points (instants of reseeding) whose runs have finished, in time order.
     pub fn turns(&self) -> &[Turn] {
         &self.turns
     }
@@ -259,7 +259,7 @@ impl Inquest {
         })
     }
 
-    /// The original run's events during the [jump](Self::jump); empty if there is no jump.
+    /// The original run's log lines in the interval where the failure probability rises most ([`Self::jump`]); empty if there is no such interval.
     pub fn events(&self) -> Vec<LogLine> {
         let Some((one, other)) = self.jump() else {
             return Vec::new();

@@ -10,7 +10,8 @@ use serde_json::{Value, json};
 
 use super::plan;
 
-/// Lists the faults that can target a node, a process or a call. Each is JSON with default settings, and starts at 0 s.
+/// Lists the faults that can be injected into `part`, which names a node, a process or a call. Each fault is scenario JSON
+/// with default settings and a start time of 0 s.
 #[doc(alias = "applicable_faults")]
 pub fn mishaps(document: &Document, part: &str) -> Vec<Value> {
     let mut all = candidates(document, part);

@@ -7,7 +7,7 @@ use netsplit_engine::recording::{ClientRequest, Recording};
 /// A goal for one request: `request 42` requires success, and `request 42 <= 80ms` requires success within that time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RequestGoal {
-    /// Number of the request.
+    /// The id (sequence number) of the client request within the run.
     pub request: u32,
     /// The latency limit, if any.
     pub within: Option<Span>,

@@ -17,7 +17,7 @@ use super::backlog::{self, Backlog};
 use super::plan;
 use super::violated::bounded_metric;
 
-/// A planned scenario that can run on many seeds. A run returns only its metrics and check outcomes.
+/// A validated, compiled scenario that can run on many seeds. A run returns only its metrics and check outcomes.
 #[derive(Clone, Debug)]
 pub struct Design(Arc<Plan>);
 
@@ -31,14 +31,14 @@ const FAULTS_HIT: &str = "Fault injection";
 #[doc(alias = "RunResults")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Answers {
-    /// Its metrics. They have no values if the run was truncated.
+    /// The run's metrics. They have no values if the run was truncated.
     pub metrics: Vec<Metric>,
-    /// The name and outcome of each SLO and verdict.
+    /// The name and outcome of each SLO and verdict (built-in check).
     pub holds: Vec<(String, Holds)>,
 }
 
 impl Design {
-    /// Plans a scenario.
+    /// Validates and compiles a scenario.
     ///
     /// # Errors
     /// Every validation error.
@@ -46,7 +46,7 @@ impl Design {
         Ok(Self(Arc::new(plan(document)?)))
     }
 
-    /// Plans a scenario after applying settings, each a name and a value as for `--set`.
+    /// Applies `settings`, each a name and a value as for `--set`, then validates and compiles the scenario.
     ///
     /// # Errors
     /// Every invalid setting, or every validation error in the scenario.
@@ -56,18 +56,18 @@ impl Design {
         Self::new(&document)
     }
 
-    /// Its plan.
+    /// The compiled scenario that each run executes.
     pub fn plan(&self) -> &Plan {
         &self.0
     }
 
-    /// Runs it on a seed.
+    /// Simulates the scenario with `seed`, and returns its metrics and check outcomes.
     pub fn run(&self, seed: u32) -> Answers {
         self.answer(seed, None)
     }
 
-    /// Runs it on a seed, and computes only these metrics and those of its objectives. Verdicts that no objective requires are
-    /// checked only if no objective failed.
+    /// Like [`Self::run`], but computes only `metrics` and the metrics that SLOs need. Verdicts (built-in checks) that no
+    /// SLO requires are skipped if an SLO failed.
     pub fn run_for(&self, seed: u32, metrics: &[&str]) -> Answers {
         self.answer(seed, Some(&self.with_bounded(metrics)))
     }
@@ -148,12 +148,12 @@ impl Design {
 }
 
 impl Answers {
-    /// True if the run reached a limit before its end.
+    /// True if the run reached a resource limit and ended early.
     pub fn is_truncated(&self) -> bool {
         self.outcome(COMPLETES).is_some()
     }
 
-    /// True if no target of some fault existed while that fault was active.
+    /// True if some fault had no effect because none of its target instances existed while it was active.
     pub fn missed_a_fault(&self) -> bool {
         self.outcome(FAULTS_HIT).is_some()
     }
@@ -206,7 +206,7 @@ pub struct Estimate {
 pub enum Domain {
     /// Any value.
     Unbounded,
-    /// From 0 up.
+    /// Zero or greater.
     NonNegative,
     /// From 0 to 100 %.
     Ratio,
@@ -215,7 +215,7 @@ pub enum Domain {
 }
 
 impl Domain {
-    /// The domain of a metric. Only percentages are limited.
+    /// The range of values of the metric `id`. Only percentage metrics are bounded.
     pub fn of(id: &str, unit: Unit) -> Self {
         match (id, unit) {
             // An error budget can be overspent.
@@ -266,7 +266,7 @@ impl Estimate {
         })
     }
 
-    /// The mean of a metric over runs that measured it. There is none if any run was truncated: the others are a biased sample.
+    /// The mean of the metric `id` over the runs that measured it. `None` if any run was truncated, because the remaining runs are a biased sample.
     pub fn of_metric<'a>(id: &str, answers: impl IntoIterator<Item = &'a Answers>) -> Option<Self> {
         let mut values = Vec::new();
         for answers in answers {
@@ -284,7 +284,7 @@ impl Estimate {
         Some(((self.mean - margin).max(min), (self.mean + margin).min(max)))
     }
 
-    /// The interval if the domain shortens it, so that "mean plus or minus margin" would include impossible values.
+    /// The confidence interval clamped to `domain`, if `mean ± margin` would include impossible values; otherwise `None`.
     pub fn clipped(&self, domain: Domain) -> Option<(f64, f64)> {
         let interval = self.interval(domain);
         interval.filter(|_| interval != self.interval(Domain::Unbounded))
@@ -327,15 +327,15 @@ fn students_t(freedom: u32) -> f64 {
 pub struct Compared {
     /// The metric id, as used in SLOs.
     pub id: String,
-    /// Name as displayed.
+    /// The metric's display name.
     pub name: String,
     /// Unit of the values.
     pub unit: Unit,
-    /// Direction in which it improves.
+    /// Whether higher or lower values of the metric are better.
     pub better: Better,
-    /// The first design.
+    /// The metric's mean and confidence interval for the first design (A).
     pub a: Estimate,
-    /// The second design.
+    /// The metric's mean and confidence interval for the second design (B).
     pub b: Estimate,
     /// The paired difference, B minus A.
     pub difference: Estimate,

@@ -25,9 +25,9 @@ const SAMPLES: f64 = 10.0;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Axis {
-    /// Name of a control, or a path.
+    /// The parameter to vary: the name of a control (a lab's slider or switch), or a dotted path in the scenario.
     pub name: String,
-    /// The values as typed, in order.
+    /// The values to try, in order, as text such as `100ms`.
     pub values: Vec<String>,
 }
 
@@ -148,7 +148,7 @@ pub fn label(settings: &[(String, String)]) -> String {
     settings.collect::<Vec<_>>().join(", ")
 }
 
-/// Every combination of the values of some axes. Designs are numbered from 0, and the last axis varies fastest.
+/// A parameter grid: the Cartesian product of some axes. Each combination (design) has a zero-based index, and the last axis varies fastest.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Space {
     axes: Vec<Axis>,
@@ -229,17 +229,17 @@ impl Space {
         Ok(())
     }
 
-    /// The axes.
+    /// The varied parameters, each with its values.
     pub fn axes(&self) -> &[Axis] {
         &self.axes
     }
 
-    /// Number of designs.
+    /// Number of designs (combinations of parameter values).
     pub fn size(&self) -> u32 {
         self.size
     }
 
-    /// The name and value of each axis in a design.
+    /// The `(name, value)` of each parameter in the combination with index `design`.
     pub fn settings(&self, design: u32) -> Vec<(String, String)> {
         let mut stride = self.size as usize;
         let setting = |axis: &Axis| {

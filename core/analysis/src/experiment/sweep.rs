@@ -17,9 +17,9 @@ use super::seeds::{Answers, Estimate};
 #[doc(alias = "Threshold")]
 #[derive(Clone, PartialEq, Debug)]
 pub struct Limit {
-    /// The objective as written.
+    /// The SLO as written in the scenario.
     pub want: String,
-    /// The bound, in the base unit of the metric.
+    /// The threshold, in the metric's base unit, such as seconds for a latency.
     pub bound: f64,
     comparison: Comparison,
 }

@@ -19,11 +19,11 @@ pub struct Trial {
     /// The scenario, which is serialised as JSON text.
     #[serde(with = "text")]
     pub document: Document,
-    /// The seed.
+    /// The random seed of the run.
     pub seed: u32,
     /// An optional change of seed during the run.
     pub other_luck: Option<OtherLuck>,
-    /// The SLOs and verdicts to evaluate.
+    /// The SLOs and verdicts (built-in checks) to evaluate.
     pub wants: Vec<String>,
 }
 
@@ -49,7 +49,7 @@ pub(super) mod text {
 pub struct OtherLuck {
     /// The instant at which the new seed takes over.
     pub from: Instant,
-    /// Selects the new seed, counting from 1.
+    /// The number of this alternative continuation, starting at 1. Each number gives a different new seed.
     pub number: u32,
 }
 
@@ -57,9 +57,9 @@ pub struct OtherLuck {
 #[doc(alias = "TrialId")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub struct TrialNumber {
-    /// Round of the experiment.
+    /// The round (batch of trials) that the trial belongs to.
     pub round: u32,
-    /// The index within the round.
+    /// The trial's index within its round.
     pub place: u32,
 }
 
@@ -67,9 +67,9 @@ pub struct TrialNumber {
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct TrialResult {
-    /// Objectives and verdicts that failed.
+    /// The SLOs and verdicts (built-in checks) that failed.
     pub violated: Vec<String>,
-    /// Why the run, or single objectives and verdicts, are inconclusive.
+    /// The reasons why the whole run, or individual checks, neither passed nor failed.
     pub inconclusive: Vec<Inconclusive>,
 }
 
@@ -82,7 +82,7 @@ impl TrialResult {
         }
     }
 
-    /// The outcome of one of the trial's objectives or verdicts.
+    /// The outcome of the SLO or verdict (built-in check) named `want`.
     pub fn holds(&self, want: &str) -> Holds {
         let concerns = |reason: &Inconclusive| reason.want.as_deref().is_none_or(|own| own == want);
         if self.violated.iter().any(|violated| violated == want) {
@@ -124,7 +124,7 @@ impl Trial {
         self.evaluate().violated
     }
 
-    /// Runs it and reports which objectives and verdicts failed, and which are inconclusive.
+    /// Runs the trial, and reports which checks failed and which are inconclusive.
     pub fn evaluate(&self) -> TrialResult {
         let plan = match plan(&self.document) {
             Ok(plan) => Arc::new(plan),

@@ -6,7 +6,8 @@ use netsplit_model::scenario::{Document, Shown, Try, changed};
 
 use super::{catalogue, plan};
 
-/// Validates each step (try) of the story: its settings give a valid scenario, its time is within the run, and its `shows` entries exist.
+/// Validates a lab's suggested experiments (`story.tries`): the settings of each must give a valid scenario, its time must
+/// be within the run, and its `shows` entries must exist.
 ///
 /// # Errors
 /// All problems, with the path of the try.

@@ -10,7 +10,7 @@ use netsplit_engine::simulation::{Progress, Simulation};
 use super::Run;
 use crate::views::{Explanation, Groups, Viewer, WantedRequests, Waterfall, Why};
 
-/// A rerun that traces selected requests. It can advance in slices.
+/// A rerun of a simulation that traces selected requests to explain their latency. It can be advanced incrementally.
 #[doc(alias = "TracedRerun")]
 pub struct Inquiry {
     groups: Groups,
@@ -57,7 +57,7 @@ pub fn why(run: &Run, seed: u32) -> Why {
     explain(run, seed).latency
 }
 
-/// Says where the time of slow requests went, where requests failed, and where events were delayed.
+/// Repeats the run to break down the latency of slow requests, the causes of failures and the delays of events. `seed` must be the run's seed.
 pub fn explain(run: &Run, seed: u32) -> Explanation {
     let mut inquiry = Inquiry::new(&run.plan, &run.recording, seed, WantedRequests::Slowest);
     while inquiry.advance(u32::MAX) == Progress::Running {}

@@ -11,9 +11,9 @@ use serde_json::{Value, json};
 #[doc(alias = "Quantity")]
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Magnitude {
-    /// Number in the base unit.
+    /// The value in the base unit, such as seconds for a duration.
     pub value: f64,
-    /// Unit.
+    /// The unit of `value`.
     pub unit: Unit,
 }
 

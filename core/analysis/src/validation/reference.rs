@@ -73,7 +73,7 @@ declare! {
 }
 
 impl Topic {
-    /// Parses a topic from JSON.
+    /// Parses a validation topic (a group of reference results and their scenarios) from JSON.
     ///
     /// # Errors
     /// Every validation error, with its path.
@@ -85,7 +85,7 @@ impl Topic {
         topic.filter(|_| issues.is_empty()).ok_or(issues)
     }
 
-    /// The scenario for one run of a reference. Runs count from 1.
+    /// The scenario that reproduces `reference` (a published result) in run number `run`, starting at 1.
     ///
     /// # Errors
     /// If the reference names an unknown scenario, or has an invalid setting.
@@ -111,7 +111,7 @@ impl Topic {
         Ok(document)
     }
 
-    /// Simulates one run, and returns a sample for each figure of the reference.
+    /// Simulates one run, and returns one measured value for each of the reference's expected values (`figures`).
     ///
     /// # Errors
     /// If the scenario is refused, or lacks a measurement.
@@ -150,7 +150,7 @@ impl Topic {
 }
 
 impl Reference {
-    /// Compares each figure with its expected value. `samples` has one entry per run.
+    /// Compares each measured quantity with its expected value. `samples` has one entry per run, with one value per quantity.
     ///
     /// # Panics
     /// If `samples` is empty, or a run does not have one sample per figure.
@@ -162,7 +162,7 @@ impl Reference {
         self.figures.iter().enumerate().map(row).collect()
     }
 
-    /// Title of a figure, with its reference.
+    /// The display title of a measured quantity: `<reference name>: <figure name>`.
     pub fn title(&self, figure: &Figure) -> String {
         format!("{}: {}", self.name, figure.name)
     }

@@ -32,7 +32,7 @@ impl Tolerance {
         }
     }
 
-    /// The tolerance in words, before the standard error is known.
+    /// Describes the tolerance for display, without needing a measured standard error.
     pub fn says(self) -> String {
         match self {
             Self::Errors(errors) => format!("{errors} standard errors"),

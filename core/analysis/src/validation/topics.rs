@@ -1,6 +1,6 @@
 //! The built-in validation topics. The page fetches the same files instead of embedding them.
 
-/// The JSON file of a built-in topic.
+/// The JSON file of a built-in validation topic: a group of published results and the scenarios that reproduce them.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Source {
     /// The file name without its extension.
@@ -19,7 +19,7 @@ macro_rules! topics {
     };
 }
 
-/// Every topic, in the order of `references/index.json`.
+/// Every built-in validation topic (group of published results to reproduce), in the order of `references/index.json`.
 pub const TOPICS: &[Source] = topics![
     "queues",
     "calls",

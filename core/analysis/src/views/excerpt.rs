@@ -27,14 +27,14 @@ const LINES: usize = 4;
 /// Times are ranks in the order of events, so the time axis is not to scale.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Excerpt {
-    /// One lane per process, starting with the processes in the dependency cycle.
+    /// One row of operations per process, starting with the processes in the dependency cycle.
     pub lanes: Vec<Lane>,
-    /// The number of ranks on the time axis.
+    /// The number of positions on the time axis, which shows the order of events rather than elapsed time.
     pub places: u32,
     /// The operations that prove the violation.
     #[doc(alias = "evidence")]
     pub proof: Vec<u32>,
-    /// The operation that cannot be ordered with the rest of the evidence.
+    /// The operation that cannot be ordered consistently with the other operations in `proof`, if any.
     pub last: Option<u32>,
     /// The edges of the dependency cycle, if there is a cycle.
     #[doc(alias = "cycle")]
@@ -47,9 +47,9 @@ pub struct Excerpt {
 #[doc(alias = "Dependency", alias = "Edge")]
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Because {
-    /// The transaction that comes before.
+    /// The source of the edge: the transaction that must be ordered first.
     pub from: u32,
-    /// The transaction that comes after.
+    /// The target of the edge: the transaction that must be ordered second.
     pub to: u32,
     /// The dependency type, such as `ww`, `wr` or `rw`.
     pub code: String,

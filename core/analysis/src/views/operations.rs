@@ -23,11 +23,11 @@ pub struct WantedOperations {
     pub store: Option<u32>,
     /// Only operations on this key.
     pub key: Option<u32>,
-    /// Only operations on the key of this request; [`WantedOperations::key`] wins.
+    /// Shows only operations on the key that this request accessed. Ignored if [`WantedOperations::key`] is set.
     pub key_of: Option<u32>,
-    /// Requests that are shown even if the limits omit others.
+    /// Ids of requests whose operations take priority when the `bars` or `rows` limit is reached.
     pub marked: Vec<u32>,
-    /// The maximum number of bars.
+    /// The maximum number of operations (one bar each) to return.
     pub bars: u32,
     /// The maximum number of rows.
     pub rows: u32,
@@ -40,13 +40,13 @@ pub struct Operations {
     pub from: f64,
     /// End of the time range, in seconds.
     pub to: f64,
-    /// The rows.
+    /// The rows of the timeline, each with operations that do not overlap in time.
     pub lanes: Vec<Lane>,
     /// The key that the operations are filtered by, if any.
     pub key: Option<u32>,
     /// The node index of the called store; `None` for client requests.
     pub store: Option<u32>,
-    /// Every source of operations that this run has.
+    /// The sets of operations that can be shown for this run: the client requests, and the calls to each store.
     pub sources: Vec<Source>,
     /// The number of operations in the time range, including those not shown.
     pub total: u64,
@@ -57,41 +57,41 @@ pub struct Operations {
 /// Source of operations: the requests of all clients, or the calls to one store.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Source {
-    /// Index of a store among the nodes; none for the requests of clients.
+    /// The node index of the store; `None` for client requests.
     pub store: Option<u32>,
-    /// Its name: `Requests`, `Calls to db`.
+    /// The display label, such as `Requests` or `Calls to db`.
     pub label: String,
 }
 
-/// One row of bars that do not overlap.
+/// One row of an operation timeline. Its operations do not overlap in time.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Lane {
-    /// The name of the node that issued the operations.
+    /// The display label of the node that issued the operations.
     pub node: String,
-    /// The user's number in a closed loop, from 1; `None` in an open loop.
+    /// The number of the closed-loop user, starting at 1; `None` for open-loop requests and for calls to a store.
     pub user: Option<u32>,
-    /// The bars, in the order in which they begin.
+    /// The row's operations, in order of invocation.
     pub bars: Vec<Bar>,
 }
 
-/// One operation.
+/// One operation, such as a read or a write, drawn as a bar from invocation to completion.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Bar {
     /// The client request that the operation belongs to.
     pub request: u32,
-    /// The key that it reads or writes.
+    /// The key that the operation reads or writes.
     pub key: u32,
-    /// Moment of its invocation, in seconds.
+    /// The invocation time, in seconds.
     pub from: f64,
-    /// Moment of its completion, in seconds; none if it did not complete.
+    /// The completion time, in seconds; `None` if the operation did not complete.
     pub to: Option<f64>,
     /// True if the outcome is indeterminate: the operation may or may not take effect.
     pub open: bool,
     /// A short label, such as `w k3=41` or `r k3: 40`.
     pub label: String,
-    /// Description in one sentence.
+    /// A one-sentence description of the operation and its outcome.
     pub says: String,
-    /// `Plain` if it succeeded, `Bad` if it failed, `Busy` while it is in flight.
+    /// The display style: `Plain` if the operation succeeded, `Bad` if it failed, `Busy` if it was still in flight when the run ended.
     pub tone: Tone,
 }
 

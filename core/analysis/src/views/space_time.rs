@@ -18,7 +18,7 @@ use super::{Stretch, Viewer};
 pub struct WantedSpaceTime {
     /// The time range.
     pub stretch: Stretch,
-    /// The number of the event or message whose causes and effects to highlight.
+    /// The id of the event or message whose causes and effects to highlight.
     pub chosen: Option<u32>,
     /// The maximum number of messages.
     pub messages: u32,
@@ -34,15 +34,15 @@ pub struct SpaceTime {
     pub from: f64,
     /// End of the time range, in seconds.
     pub to: f64,
-    /// Messages, in the order of their sending.
+    /// The messages to draw, in order of send time.
     pub messages: Vec<Arrow>,
     /// A histogram of the messages sent over the time range; empty if all messages are drawn.
     pub traffic: Vec<u32>,
-    /// Events on the lines.
+    /// The events to draw on the process lines.
     pub events: Vec<Happening>,
-    /// Times when processes were not up.
+    /// The intervals in which a process was down or paused.
     pub statuses: Vec<StatusSpan>,
-    /// Chosen event or message.
+    /// The selected event or message, if any.
     pub chosen: Option<Chosen>,
     /// Notes on omitted and untraced messages or events.
     pub notes: Vec<String>,
@@ -52,23 +52,23 @@ pub struct SpaceTime {
 #[doc(alias = "Message")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Arrow {
-    /// Its number in the run.
+    /// The message's id within the run.
     pub number: u32,
     /// Index of the sending process.
     pub from: u32,
     /// Index of the receiving process.
     pub to: u32,
-    /// Moment of sending, in seconds.
+    /// The send time, in seconds.
     pub sent: f64,
     /// The delivery outcome.
     pub fate: Fate,
-    /// Kind: `read`, `write`, `success`, `failure`, `vote`.
+    /// The message type, such as `read`, `write`, `success`, `failure` or `vote`.
     pub kind: String,
     /// The client request that the message belongs to.
     pub request: Option<u32>,
     /// A one-sentence description.
     pub says: String,
-    /// Relation to the chosen event or message.
+    /// The message's causal relation to the selected event or message.
     pub tie: Tie,
 }
 
@@ -77,38 +77,38 @@ pub struct Arrow {
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Fate {
-    /// It arrived.
+    /// The message was delivered.
     Received {
-        /// Moment, in seconds.
+        /// The arrival time, in seconds.
         at: f64,
     },
     /// The message was lost. If it never left the sender, the time is its send time.
     Lost {
-        /// Moment, in seconds.
+        /// The time at which the message was lost, in seconds.
         at: f64,
     },
-    /// It is in flight when the run ends.
+    /// The message was still in flight when the run ended.
     Flying {
-        /// Moment at which it would have arrived, in seconds.
+        /// The time at which the message would have arrived, in seconds.
         until: f64,
     },
 }
 
-/// An event on a process's line.
+/// An event at one process in a space-time diagram.
 #[doc(alias = "Event")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Happening {
-    /// Its number in the run.
+    /// The event's id within the run.
     pub number: u32,
-    /// Moment, in seconds.
+    /// The time of the event, in seconds.
     pub at: f64,
     /// Index of the process.
     pub process: u32,
-    /// Description in a few words.
+    /// A short description of the event.
     pub says: String,
-    /// The display tone, which highlights state machine events and failures.
+    /// The display style, which highlights state machine events and failures.
     pub tone: Tone,
-    /// Relation to the chosen event or message.
+    /// The event's causal relation to the selected event or message.
     pub tie: Tie,
 }
 
@@ -128,7 +128,7 @@ pub enum Tie {
     Future,
 }
 
-/// Span during which a process was not up.
+/// An interval in which a process was down or paused.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct StatusSpan {
     /// Index of the process.
@@ -137,7 +137,7 @@ pub struct StatusSpan {
     pub from: f64,
     /// End, in seconds.
     pub to: f64,
-    /// `crashed`, `paused`, `host down`.
+    /// The process's status, such as `crashed`, `paused` or `host down`.
     pub status: String,
 }
 
@@ -145,13 +145,13 @@ pub struct StatusSpan {
 #[doc(alias = "Selection")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Chosen {
-    /// Its number.
+    /// The id of the selected event or message.
     pub number: u32,
-    /// Moment at which it happened or was sent, in seconds.
+    /// The time of the event, or the send time of the message, in seconds.
     pub at: f64,
-    /// Description in one sentence.
+    /// A one-sentence description of the selected event or message.
     pub says: String,
-    /// Causes and effects in one sentence.
+    /// A one-sentence summary of the selection's causes and effects.
     pub ties: String,
 }
 

@@ -13,21 +13,21 @@ const SHORTEST: Span = Span(1_000);
 pub enum Stretch {
     /// An explicit range, in seconds.
     Between {
-        /// Its start.
+        /// The start of the range, in seconds.
         from: f64,
-        /// Its end.
+        /// The end of the range, in seconds.
         to: f64,
     },
     /// A range around an instant, sized by the number of operations or messages that start in it.
     Around {
-        /// The moment, in seconds.
+        /// The time around which the range extends, in seconds.
         at: f64,
-        /// The approximate number of operations or messages.
+        /// The approximate number of operations or messages that the range should contain.
         about: u32,
     },
     /// The range that covers these requests, with a margin on both sides.
     Of {
-        /// The requests.
+        /// Ids of the client requests that the range must cover.
         requests: Vec<u32>,
     },
 }

@@ -26,27 +26,27 @@ use netsplit_model::scenario::{Call, Document, RetryHost};
 
 use policies::Policies;
 
-/// A product, and the form of its configuration.
+/// The proxy or resilience library whose configuration format is used for call policies.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Format {
-    /// Envoy: a whole file with listeners and clusters.
+    /// A complete Envoy configuration file, with listeners and clusters.
     Envoy,
-    /// Istio: resources of Kubernetes.
+    /// Istio's Kubernetes resources.
     Istio,
     /// gRPC: a service config for each channel.
     Grpc,
-    /// resilience4j: properties of Spring Boot.
+    /// Spring Boot properties for resilience4j.
     Resilience4j,
-    /// Polly: C# that builds pipelines.
+    /// C# code that builds Polly resilience pipelines.
     Polly,
 }
 
-/// Configuration of a product.
+/// Call policies exported as configuration for a proxy or library, such as Envoy.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Export {
-    /// The file.
+    /// The contents of the configuration file.
     pub text: String,
-    /// Remarks on it, where its format has no comments.
+    /// Notes on the export, for formats that cannot hold them as comments in `text`.
     pub notes: Vec<String>,
 }
 
@@ -145,7 +145,7 @@ const OVERRIDES: [&str; 4] = ["balance", "bulkhead", "deadline", "retry"];
 
 const NOTHING: &str = "This scenario has no policies on its calls (timeouts, retries, limits or circuit breakers), so there is nothing to export.";
 
-/// The policies of all calls of a scenario, for a product. Policies that an import only assumed are left out.
+/// Exports the policies (timeouts, retries and so on) of all of a scenario's calls in `format`. Policies that the importer guessed are omitted.
 ///
 /// # Errors
 /// Everything that is wrong with the scenario.
@@ -154,7 +154,7 @@ pub fn export(document: &Document, format: Format) -> Result<Export, Issues> {
     export_selected(document, format, &|_| true)
 }
 
-/// Like [`export`], for the calls whose names are selected.
+/// Like [`export`], but exports only the calls selected by name.
 ///
 /// # Errors
 /// If the scenario cannot be read.
@@ -177,7 +177,7 @@ pub fn export_selected(
     Ok(format.product().written(&all, omitted))
 }
 
-/// The policies of one call, for a product.
+/// Exports the policies (timeouts, retries and so on) of one call in `format`.
 pub fn export_call(called: &str, call: &Call, format: Format) -> Export {
     format
         .product()
@@ -185,7 +185,7 @@ pub fn export_call(called: &str, call: &Call, format: Format) -> Export {
 }
 
 impl Format {
-    /// Every product, with the name that people type.
+    /// Every format, with its command-line name.
     pub const ALL: [(&str, Self); 5] = [
         ("envoy", Self::Envoy),
         ("istio", Self::Istio),
@@ -194,7 +194,7 @@ impl Format {
         ("polly", Self::Polly),
     ];
 
-    /// Its name as the product writes it.
+    /// The product's display name, such as `Envoy`.
     pub fn name(self) -> &'static str {
         match self {
             Self::Envoy => "Envoy",

@@ -11,13 +11,13 @@ use crate::input::Refusal;
 /// The maximum of `connections.size`.
 const MAX_POOL_SIZE: u64 = 10_000;
 
-/// The changes that merge an import into a call.
+/// The scenario changes that merge imported policies into a call's existing policies.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Merge {
     /// Paths and values for [`netsplit_model::scenario::change`].
     pub settings: Vec<(String, String)>,
-    /// How the import was adapted to the call, then the values that the call keeps.
+    /// Notes for the user: how the imported policies were adapted to the call, then which existing values were kept.
     pub notes: Vec<String>,
 }
 

@@ -47,21 +47,21 @@ pub struct Import {
 /// Maximum size of the input, in bytes.
 const MAX_BYTES: usize = 2_000_000;
 
-/// The choices that settle an ambiguous configuration.
+/// Options that select what to import from an ambiguous configuration file.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 #[non_exhaustive]
 pub struct ImportOptions {
-    /// The product. Without it, the format is detected.
+    /// The configuration format; `None` to detect it.
     pub format: Option<ImportFormat>,
     /// The Envoy or Istio route, nginx upstream or location, HAProxy backend, resilience4j instance or Polly pipeline.
     pub route: Option<String>,
-    /// The gRPC method.
+    /// The gRPC method whose policies to import.
     pub method: Option<String>,
     /// The active Spring profiles, separated by commas.
     pub profile: Option<String>,
 }
 
-/// Reads the configuration of a product.
+/// Imports call policies (timeouts, retries and so on) from configuration text in `format`.
 ///
 /// # Errors
 /// If the text cannot be read or has no policies.
@@ -73,7 +73,7 @@ pub fn import(text: &str, format: Format) -> Result<Import, String> {
     import_with(text, &options).map_err(|refusal| refusal.to_string())
 }
 
-/// Reads a configuration with the given choices.
+/// Like [`import`], with options that select the format and the part of the configuration to import.
 ///
 /// # Errors
 /// If the text cannot be read, has no policies, or is ambiguous.
@@ -127,7 +127,7 @@ fn read_policies(
     Ok(Import { policies, notes })
 }
 
-/// Detects the product that a configuration is for.
+/// Detects the format of a configuration file, such as Envoy or nginx.
 ///
 /// # Errors
 /// If the text matches no product, or several; the refusal then offers them as values for the option `as`.

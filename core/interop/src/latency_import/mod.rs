@@ -52,16 +52,16 @@ use request::Request;
 use stream::Input;
 use table::Layout;
 
-/// Latencies that were measured.
+/// An empirical latency distribution, imported from measurements.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Measured {
-    /// Points of (probability, span), both rising, as the data has them.
+    /// The `(cumulative probability, latency)` points from the data, in ascending order of both.
     pub points: Vec<(f64, Span)>,
-    /// Sentences on assumptions and on the limits of the data.
+    /// Notes for the user on the importer's assumptions and the limitations of the data.
     pub notes: Vec<String>,
 }
 
-/// Choices between the readings of a file. By default, the usual reading is taken.
+/// Options that select which latencies to read from a file, and their unit. Unset options are inferred from the file.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct LatencyOptions {
@@ -73,11 +73,11 @@ pub struct LatencyOptions {
     pub series: Option<String>,
 }
 
-/// The latencies of a file, and how they were read.
+/// The result of a latency import: the distribution, and a summary of how the file was interpreted.
 #[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Reading {
-    /// The latencies.
+    /// The imported latency distribution.
     pub measured: Measured,
     /// One sentence with the format, the column or series, the unit, and the rows used and skipped.
     pub summary: String,
@@ -139,7 +139,7 @@ fn unknown(text: &str) -> Refusal {
 }
 
 impl Measured {
-    /// Reads latencies as [`read`] does by default. Plain numbers count in `unit` unless the text states their unit.
+    /// Like [`read`] with default options. Numbers without a unit are multiples of `unit`, unless the text states their unit.
     ///
     /// # Errors
     /// One sentence: what was found and what is allowed.

@@ -3,8 +3,8 @@
 use netsplit_base::sort;
 use netsplit_base::summary::{Better, Metric, Summary};
 
-/// The notable events of a run as `(seconds, sentence)` pairs in time order: faults, evidence of failed verdicts, and the worst
-/// availability and p99 latency.
+/// The notable events of a run as `(seconds, sentence)` pairs in time order: faults, violations found by checks, and the
+/// worst availability and p99 latency.
 pub fn account(summary: &Summary) -> Vec<(f64, String)> {
     let faults = summary.faults.iter().filter(|fault| fault.is_ever_active());
     let faults = faults.flat_map(|fault| {

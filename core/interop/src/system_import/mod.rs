@@ -48,17 +48,17 @@ use manifests::{Manifests, Top};
 pub use report::{EntryFit, FileRead, FitReport, QuantileFit, WorkloadRead};
 use traces::{Forest, Spans, Visits};
 
-/// A scenario that was built from a system's files.
+/// A scenario generated from a real system's traces and Kubernetes manifests, with a report on its accuracy.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Model {
-    /// The scenario.
+    /// The generated scenario.
     pub document: Document,
-    /// What was read, and how closely the scenario matches it.
+    /// A report on the imported data, and on how closely the scenario matches it.
     pub report: FitReport,
 }
 
-/// Collects files, and then builds a [`Model`].
+/// Collects distributed traces and Kubernetes manifests, and builds a simulation [`Model`] from them.
 #[derive(Default, Debug)]
 pub struct Importer {
     spans: Spans,
@@ -166,7 +166,7 @@ impl Importer {
         Ok(format!("{}, {spans}", self.spans.format))
     }
 
-    /// Fits a scenario, and simulates it for the report.
+    /// Fits a scenario to the added files, then simulates it to report how closely it matches the traces.
     ///
     /// # Errors
     /// If no trace is complete, a trace is not a tree, or the system exceeds the limits of a scenario.

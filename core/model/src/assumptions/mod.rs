@@ -22,17 +22,19 @@ const UNCONFIRMED: &str = "The result depends on assumed capacity:";
 /// The end of the text of an SLO that the importer chose.
 const ASSUMED_SLO: &str = " This SLO is assumed; replace it with your own.";
 
-/// The assumptions of a plan. Each text consists of full sentences, and says how to replace the guess.
+/// Warnings about guessed inputs that a scenario's results depend on, such as default prices. Each warning is display text
+/// that says how to replace the guess.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct Assumptions {
-    /// Set if the model did not match its traces.
+    /// A warning that the imported scenario did not match the traces that it was fitted to, if so.
     pub fit: Option<String>,
-    /// Set if a node with assumed capacity gets clearly more than its recorded load. No metric then passes an SLO.
+    /// A warning that a node with guessed capacity receives clearly more load than was recorded. While it is set, metric
+    /// SLOs that would pass are inconclusive.
     pub capacity: Option<String>,
-    /// Set if the importer chose some SLOs.
+    /// A warning that lists the SLOs chosen by the importer rather than by the user, if any.
     pub slos: Option<String>,
-    /// Set if the cost includes default prices.
+    /// A warning that the cost includes default prices, if it does.
     pub prices: Option<String>,
     assumed_slos: Vec<String>,
     /// A lab describes no real system, so its cost metrics keep their names.
@@ -40,7 +42,7 @@ pub struct Assumptions {
 }
 
 impl Assumptions {
-    /// The assumptions of a plan; none if it was planned without its document.
+    /// The assumptions recorded in `plan`. All fields are `None` if the plan was not built from a `Document`.
     pub fn of(plan: &Plan) -> &Self {
         static NONE: Assumptions = Assumptions {
             fit: None,
@@ -55,12 +57,12 @@ impl Assumptions {
         own.unwrap_or(&NONE)
     }
 
-    /// True if the importer chose this SLO.
+    /// True if the SLO `want` was chosen by the importer rather than by the user.
     pub fn is_assumed_slo(&self, want: &str) -> bool {
         self.assumed_slos.iter().any(|own| own == want)
     }
 
-    /// The texts that go with any answer about SLOs. An answer about cost also needs [`Self::prices`].
+    /// The warnings to show with any SLO result. For a cost result, also show [`Self::prices`].
     pub fn caveats(&self) -> Vec<String> {
         let all = [&self.fit, &self.capacity, &self.slos];
         all.into_iter().flatten().cloned().collect()

@@ -7,7 +7,7 @@ use netsplit_engine::plan::{Notice, Plan, PlannedFault};
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 
-/// A notice for each fault that hit no instance in this run. Chaos counts as one fault.
+/// A warning for each fault that affected no instance in this run. All random faults of a `chaos` entry count as one.
 pub fn missed_faults(plan: &Plan, recording: &Recording) -> Vec<Notice> {
     if plan.deployments.is_empty() || recording.truncated.is_some() {
         return Vec::new();

@@ -50,7 +50,7 @@ const PRICES: &[Observer] = &[cost::COST, deployments::DEPLOYMENTS];
 /// Observers that need no more of a run than a sample of its requests.
 const OF_SAMPLES: [&[Observer]; 2] = [REQUESTS, PRICES];
 
-/// Every observer, in display order.
+/// Every observer (a set of metric, check and chart definitions), in groups and in display order.
 #[doc(hidden)]
 pub const ALL: [&[Observer]; 8] = [
     REQUESTS,
@@ -68,7 +68,7 @@ pub const ALL: [&[Observer]; 8] = [
     ],
 ];
 
-/// Every observer, in display order.
+/// Iterates over every observer (a set of metric, check and chart definitions), in display order.
 pub fn all() -> impl Iterator<Item = &'static Observer> + Clone {
     ALL.iter().copied().flatten()
 }
@@ -99,7 +99,7 @@ pub fn metrics() -> impl Iterator<Item = &'static MetricDefinition> {
     metrics_of(all())
 }
 
-/// Every verdict definition, in display order.
+/// The definition of every verdict (built-in check, such as linearizability), in display order.
 pub fn verdicts() -> impl Iterator<Item = &'static VerdictDefinition> {
     all().flat_map(|observer| observer.verdicts)
 }
@@ -128,12 +128,12 @@ pub fn measure_only(facts: &Facts<'_>, ids: Option<&[&str]>) -> Vec<Metric> {
     metrics
 }
 
-/// The verdicts on a run.
+/// Evaluates the built-in checks that apply to a run, and returns their results.
 pub fn check(facts: &Facts<'_>) -> Vec<Verdict> {
     check_only(facts, &|_| true)
 }
 
-/// The verdicts whose ids are selected.
+/// Like [`check`], but evaluates only the checks whose id satisfies `is_asked`.
 #[doc(hidden)]
 pub fn check_only(facts: &Facts<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Verdict> {
     let verdicts = of(facts.recording).flat_map(|observer| observer.verdicts);
@@ -141,12 +141,12 @@ pub fn check_only(facts: &Facts<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Ver
     asked.filter_map(|verdict| verdict.of(facts)).collect()
 }
 
-/// The charts of a run.
+/// Computes the time series charts of a run.
 pub fn charts(facts: &Facts<'_>) -> Vec<Chart> {
     charts_only(facts, &|_| true)
 }
 
-/// The charts whose ids are selected.
+/// Like [`charts`], but computes only the charts whose id satisfies `is_asked`.
 #[doc(hidden)]
 pub fn charts_only(facts: &Facts<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Chart> {
     let charts = of(facts.recording).flat_map(|observer| observer.charts);
@@ -163,7 +163,7 @@ pub fn charts_only(facts: &Facts<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Ch
     chart.collect()
 }
 
-/// The curves of a run.
+/// Computes the curves of a run: plots whose x axis is not simulated time, such as read freshness.
 pub fn curves(facts: &Facts<'_>) -> Vec<Curve> {
     let curves = of(facts.recording).flat_map(|observer| observer.curves);
     let mut curves: Vec<Curve> = curves.filter_map(|curve| curve.of(facts)).collect();

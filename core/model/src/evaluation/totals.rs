@@ -44,7 +44,7 @@ fn node_summary(
     }
 }
 
-/// A summary of each route over the whole run.
+/// A summary of each route (caller-to-callee edge) over the whole run.
 pub fn route_summaries(facts: &Facts<'_>) -> Vec<RouteSummary> {
     let routes = facts.plan.shape.topology.routes.iter();
     let each = routes.zip(&facts.recording.routes).enumerate();

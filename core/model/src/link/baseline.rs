@@ -7,7 +7,7 @@ use super::{DEFAULT_SEED, Link, pack};
 use crate::scenario::Document;
 
 impl Link {
-    /// Adds the run that the link compares with.
+    /// Adds a baseline run, given by its scenario and seed, for the playground to compare this link's run with.
     #[must_use]
     pub fn compared_with(mut self, document: &Document, seed: u32) -> Self {
         let other = Self {
@@ -27,7 +27,7 @@ impl Link {
         self
     }
 
-    /// Scenario and seed of the run that the link compares with, if it names one.
+    /// The scenario and seed of the baseline run for comparison, if the link has one.
     pub fn baseline(&self) -> Option<(Document, u32)> {
         self.other(self.shown("baseline")?).ok()
     }

@@ -14,7 +14,7 @@ const LARGEST: usize = 1_000_000;
 
 const BROKEN: &str = "this part of the link is damaged or truncated; copy the whole link again";
 
-/// JSON, deflated, in base64url.
+/// Encodes a JSON value for use in a URL: compressed with DEFLATE, then encoded as base64url.
 pub fn pack(value: &Value) -> String {
     BASE64.encode(miniz_oxide::deflate::compress_to_vec(
         value.to_string().as_bytes(),

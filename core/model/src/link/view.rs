@@ -8,10 +8,11 @@ use crate::planner::deployments::hosting;
 use crate::planner::story::unknown_figure;
 use crate::scenario::{Tab, apply, control_names};
 
-/// The maximum length of a compared run's name, in characters.
+/// The maximum length, in characters, of the names (`name-a`, `name-b`) that a link gives to the two runs of a comparison.
 pub const LONGEST_NAME: usize = 40;
 
-/// The link parameters that control presentation. No lab control may use these names.
+/// The URL parameters that control presentation, except `figure`. The first nine are reserved: a lab's controls (sliders and
+/// switches) cannot have those names.
 pub const VIEW_NAMES: [&str; 17] = [
     "embed", "view", "controls", "theme", "autoplay", "from", "to", "tab", "select", "stretch",
     "proof", "chart", "baseline", "name-a", "name-b", "tiles", "step",
@@ -57,7 +58,7 @@ impl Link {
         self.check_window();
     }
 
-    /// The raw value of a view setting.
+    /// The unparsed value of the presentation parameter `name`, such as `theme`, if the link sets it.
     pub fn shown(&self, name: &str) -> Option<&str> {
         let found = self.view.iter().find(|(key, _)| key == name);
         found.map(|(_, value)| value.as_str())

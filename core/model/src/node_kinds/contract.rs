@@ -19,7 +19,7 @@ use crate::scenario::{Accepts, Call, FaultKind, Node, Order, Queueing, Scenario,
 #[doc(alias = "NodeContext")]
 #[derive(Clone, Copy)]
 pub struct Site<'a> {
-    /// The scenario.
+    /// The scenario that contains the node.
     pub scenario: &'a Scenario,
     /// The name of the node.
     pub name: &'a str,
@@ -70,7 +70,7 @@ impl<'a> Site<'a> {
         node.is_some_and(|node| (self.of)(node).registers_at() == Some(registry))
     }
 
-    /// True if a node publishes to the topic, now or under some option of a control.
+    /// True if some node publishes to `topic`, either in the current scenario or under any option of a lab control.
     pub fn is_published(&self, topic: &str) -> bool {
         let nodes = self.scenario.nodes.values();
         let mut topics = nodes.flat_map(|node| (self.of)(node).publishes());
@@ -147,7 +147,7 @@ impl<'a> Site<'a> {
         issues.add(&path.child(field), problem);
     }
 
-    /// The node that declares the transactions of a step: the node that the step names, or that router's first shard.
+    /// The database that declares the transactions sent to the node `name`: its first shard if it is a shard router, and otherwise `name` itself.
     pub fn database_behind<'n>(&self, name: &'n str) -> &'n str
     where
         'a: 'n,
@@ -238,13 +238,13 @@ impl<'a> Site<'a> {
     }
 }
 
-/// The context for resolving a node's parameters to its settings.
+/// The context for converting a node's scenario parameters to the settings that the engine runs with.
 pub struct Resolver<'a> {
     /// The node's validation context.
     pub site: Site<'a>,
-    /// The scenario.
+    /// The scenario that contains the node.
     pub scenario: &'a Scenario,
-    /// The fixed part of the plan.
+    /// The system's structure (nodes, processes and edges), which does not change during a run.
     pub shape: &'a Shape,
     /// Tables of keys, shared by all nodes.
     pub(crate) tables: &'a mut Tables,
@@ -289,7 +289,7 @@ pub enum Promise {
     InOrder,
     /// Durability: every acknowledged write survives the crash of any process.
     Kept,
-    /// The node tolerates as many failures as its replica count allows.
+    /// Every replica adds fault tolerance. A majority quorum with an even replica count lacks this property.
     Spare,
 }
 
@@ -298,9 +298,9 @@ pub enum Promise {
 pub struct Weakness {
     /// The missing guarantee.
     pub promise: Promise,
-    /// The reason, as a sentence without a full stop.
+    /// Why the guarantee is missing, as a sentence without a full stop.
     pub why: String,
-    /// The settings that fix it, each with its path relative to the node.
+    /// The `(path, value)` settings that would provide the guarantee. Paths are relative to the node.
     pub fix: Vec<(String, Value)>,
 }
 
@@ -364,18 +364,18 @@ pub trait NodeKind: SharedFields {
     /// The node's process counts, zones and price.
     fn hosting(&self) -> Hosting<'_>;
 
-    /// The price of its initial instances, in dollars a month. A failover monitor is free.
+    /// The cost of the node's initial instances, in dollars per month. A failover monitor is not charged.
     fn monthly_cost(&self) -> f64 {
         let hosting = self.hosting();
         hosting.price.0 * f64::from(hosting.processes() - u32::from(self.has_failover_monitor()))
     }
 
-    /// True if its last process is a monitor or controller that decides on failover.
+    /// True if the node's highest-numbered process is a monitor or controller that triggers failover.
     fn has_failover_monitor(&self) -> bool {
         false
     }
 
-    /// True if each of its processes owns some keys, so that callers pick the process by consistent hashing.
+    /// True if keys are partitioned among the node's processes, so that callers pick a process by consistent hashing.
     fn shards_by_key(&self) -> bool {
         false
     }
@@ -398,7 +398,7 @@ pub trait NodeKind: SharedFields {
         Vec::new()
     }
 
-    /// The callees and endpoints that it names outside of handlers.
+    /// The `(callee, endpoint)` pairs that the node's settings refer to, excluding those in handler steps.
     fn endpoint_calls(&self) -> Vec<(&String, &String)> {
         Vec::new()
     }
@@ -440,7 +440,7 @@ pub trait NodeKind: SharedFields {
         events.map(|event| event.publish.as_str()).collect()
     }
 
-    /// The message kinds on routes from other nodes to this one.
+    /// The kinds of message that other nodes exchange with this node.
     fn messages(&self) -> &'static [MessageKind] {
         CALL
     }
@@ -450,7 +450,7 @@ pub trait NodeKind: SharedFields {
         &[]
     }
 
-    /// True if its processes exchange datagrams by default, as gossip protocols do.
+    /// True if the node's processes exchange datagrams by default, as gossip protocols do.
     fn gossips(&self) -> bool {
         false
     }

@@ -44,7 +44,7 @@ use crate::scenario::{Kind, Node};
 /// The handler names that stand for operations, not for request types, topics or endpoints.
 pub(crate) const OPERATIONS: [&str; 3] = ["read", "write", "any"];
 
-/// The observers of all node kinds.
+/// The observers (metric, check and chart definitions) of all node kinds.
 pub const OBSERVERS: &[Observer] = &[
     saga::observer::SAGAS,
     cache::CACHES,
@@ -67,7 +67,7 @@ pub const OBSERVERS: &[Observer] = &[
     registry::REGISTRIES,
 ];
 
-/// The kind of a node.
+/// Returns the [`NodeKind`] implementation for `node`.
 pub fn of(node: &Node) -> &dyn NodeKind {
     match &node.kind {
         Kind::Client(node) => node,

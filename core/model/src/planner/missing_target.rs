@@ -8,7 +8,7 @@ use crate::scenario::Fault;
 
 struct MissingTarget(Notice);
 
-/// The notice of the first enabled fault that targets an instance, zone or region that the design does not use.
+/// The warning for the first enabled fault that targets an instance, zone or region that the scenario does not use, if any.
 #[doc(hidden)]
 pub fn missing_target(plan: &Plan) -> Option<&Notice> {
     recorded(&plan.settings[0])

@@ -49,7 +49,7 @@ const FULL_TRACE_EVENTS: f64 = 400_000.0;
 /// The maximum number of time bins in a run.
 const BINS: u64 = 150;
 
-/// Validates a scenario and compiles it to a plan. `catalogue` lists the metrics and verdicts that objectives may name.
+/// Validates a scenario and compiles it to an executable plan. `catalogue` lists the metrics and built-in checks that SLOs may refer to.
 ///
 /// # Errors
 /// All validation errors, each with its path and the expected and found values.

@@ -58,7 +58,8 @@ const BEGINNING: u32 = 7;
 const ALIKE_WORD: u32 = 4;
 const SLIP: u32 = 3;
 
-/// The labs that match most words of the query, best first, and whether they match only approximately, as for a typo.
+/// Searches `all` for the labs that match the most words of the query `wanted`, best first. The flag is true if the matches
+/// are only approximate, as after a typo.
 pub fn search<'a>(all: &'a [Listed], wanted: &str) -> (Vec<&'a Listed>, bool) {
     search_with_keywords(all, &[], wanted)
 }

@@ -49,7 +49,7 @@ fn request_of(entry: &Entry) -> Option<u32> {
 }
 
 impl Replay {
-    /// The log around a moment, as sentences: up to `lines` lines before it and as many after.
+    /// The run's human-readable event log around `at`: up to `lines` lines before that time, and as many after.
     pub fn log(&self, at: Instant, lines: usize) -> Vec<LogLine> {
         self.log_of(at, lines, &Sought::default())
     }
@@ -93,7 +93,7 @@ impl Replay {
         log
     }
 
-    /// Summarises an instant: its first log line, and the number of further lines.
+    /// A summary of the events at `at`: the first log line, and the number of further lines.
     pub fn told(&self, at: Instant) -> Option<String> {
         const FEW: usize = 20;
         let mut lines = self.log(at, FEW);

@@ -80,7 +80,7 @@ impl Replay {
         }
     }
 
-    /// The frame at one moment, for callers that need no other: the recording is read only up to that moment.
+    /// The system's state at `at`, without building a seekable replay. It reads the recording only up to `at`, so use it when one frame is enough.
     pub fn first_frame(plan: &Arc<Plan>, recording: &Arc<Recording>, at: Instant) -> Frame {
         Self::without_keyframes(plan, recording).frame(at)
     }
@@ -120,22 +120,23 @@ impl Replay {
         })
     }
 
-    /// The figures that this run offers, the most specific first.
+    /// The figures (visualisations of mechanisms) that are available for this run, the most specific first.
     pub fn figures(&self) -> Vec<FigureName> {
         self.figures.names()
     }
 
-    /// A figure at an instant. `id` is the id of a figure, or the name of a family for its first figure.
+    /// The data of a figure at `at`. `id` is a full id such as `consensus:db`, or a family such as `consensus`, which
+    /// selects that family's first figure.
     pub fn figure(&self, id: &str, at: Instant) -> Option<Figure> {
         self.look(at, |moment| self.figures.at(id, moment))
     }
 
-    /// The recording.
+    /// The recording that is being replayed.
     pub fn recording(&self) -> &Recording {
         &self.recording
     }
 
-    /// The frame at `at`, including events at exactly that time.
+    /// The state of the whole system at `at`, including the effects of events at exactly that time.
     pub fn frame(&self, at: Instant) -> Frame {
         self.look(at, |moment| self.frame_of(moment))
     }

@@ -13,7 +13,7 @@ use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 use crate::assumptions::Assumptions;
 use crate::evaluation::{self, requests::Latencies};
 
-/// Evaluates a recording: computes its metrics, charts, verdicts and objectives.
+/// Evaluates a recording: computes its metrics, charts, verdicts (built-in checks) and SLO results.
 #[doc(alias = "evaluate")]
 pub fn judge(plan: &Plan, recording: &Recording) -> Summary {
     let facts = Facts::new(plan, recording);
@@ -145,7 +145,7 @@ fn fault_spans(plan: &Plan, recording: &Recording) -> Vec<FaultSpan> {
     plan.faults.iter().enumerate().map(span).collect()
 }
 
-/// Result of an objective in a run. It takes the plan's [`Assumptions`] into account.
+/// Evaluates one SLO on a run. A pass that depends on guessed capacity is reported as inconclusive; see [`Assumptions`].
 pub fn objective_of(
     facts: &Facts<'_>,
     want: &str,
@@ -194,7 +194,8 @@ fn require_evidence(
     }
 }
 
-/// Compares an objective with metrics and verdicts. [`judge`] also takes into account whether the run was truncated.
+/// Evaluates the SLO `goal`, whose text is `want`, against computed metrics and check results. Unlike [`judge`], it ignores
+/// whether the run was truncated.
 pub fn objective(
     want: &str,
     goal: &Goal,

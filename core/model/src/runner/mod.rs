@@ -23,18 +23,18 @@ use netsplit_engine::simulation::Simulation;
 use crate::evaluation;
 use crate::scenario::Document;
 
-/// A run that has ended.
+/// A finished simulation run, with its recording and results.
 #[derive(Clone, Debug)]
 pub struct Run {
-    /// Plan of the run.
+    /// The compiled scenario that was simulated.
     pub plan: Arc<Plan>,
     /// The recording of the run.
     pub recording: Arc<Recording>,
-    /// Metrics, charts and verdicts.
+    /// The run's results: metrics, charts and the outcomes of checks.
     pub summary: Summary,
 }
 
-/// Names that an objective may use.
+/// The ids of all metrics and verdicts (built-in checks) that an SLO may refer to.
 pub fn catalogue() -> Catalogue {
     Catalogue {
         metrics: evaluation::metrics()
@@ -70,7 +70,7 @@ pub fn run(document: &Document, seed: u32) -> Result<Run, Issues> {
     run_sampled(document, seed, None)
 }
 
-/// Like [`run`], but records only one request in `sample`, if given.
+/// Like [`run`], but with `sample` set to `Some(n)` it records only one in `n` requests.
 ///
 /// # Errors
 /// All problems of the scenario.
@@ -85,7 +85,7 @@ pub fn run_sampled(document: &Document, seed: u32, sample: Option<u32>) -> Resul
     })
 }
 
-/// Creates the simulation of a plan. With `sample`, it records one request in that many and has no event limit.
+/// Creates a simulation of `plan`. With `sample` set to `Some(n)`, it records one in `n` requests and has no event limit.
 pub fn simulation(plan: &Arc<Plan>, seed: u32, sample: Option<u32>) -> Simulation {
     let (plan, seed) = (Arc::clone(plan), Seed(u64::from(seed)));
     match sample {
@@ -102,7 +102,7 @@ pub fn summarise(document: &Document, seed: u32) -> Result<Summary, Issues> {
     Ok(summarise_plan(&Arc::new(plan(document)?), seed))
 }
 
-/// Runs a plan for its summary alone. After planning, nothing can fail.
+/// Runs an already validated plan, and returns only its summary.
 pub fn summarise_plan(plan: &Arc<Plan>, seed: u32) -> Summary {
     judge(plan, &record(plan, seed, Level::Totals))
 }

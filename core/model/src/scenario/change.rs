@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::{Document, apply};
 
-/// Returns a copy of the document with the settings of a claim or a suggested experiment applied.
+/// Returns a copy of `document` with the values in `set` applied. Each key is a control's name or a parameter's dotted path.
 ///
 /// # Errors
 /// Everything that is wrong with the scenario, or each setting that is refused.
@@ -28,8 +28,8 @@ pub(super) fn typed(value: &Value) -> String {
         .map_or_else(|| value.to_string(), str::to_owned)
 }
 
-/// Applies pairs of a name and a value text, in order. A rejected setting is tried again after the others, because one control may bound
-/// another.
+/// Applies `(name, value)` settings in order, as `--set` does. A rejected setting is retried after the others, because its
+/// valid range may depend on them.
 ///
 /// # Errors
 /// Everything that is wrong with the scenario, or each setting that is refused.

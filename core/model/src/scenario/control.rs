@@ -14,12 +14,12 @@ use super::parameter::{self, find, read, write};
 use super::typed::{parse, print, within};
 use super::{Control, Document, Scenario, StandardSlider, labels};
 
-/// The current state of a control or parameter, for display in a form.
+/// The current state of a form field: a control (a slider or switch that a lab declares) or a scenario parameter.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct ControlState {
-    /// Name in links; for a plain parameter its path.
+    /// The URL parameter name: a control's name, or a scenario parameter's dotted path.
     pub name: String,
-    /// Title above the slider.
+    /// The display label of the input widget.
     pub label: String,
     /// One sentence about the control's effect.
     pub help: String,
@@ -29,11 +29,11 @@ pub struct ControlState {
     pub text: String,
     /// The value in the original scenario, as text.
     pub original: String,
-    /// The value may be `none`.
+    /// True if the value can be unset, which is written `none`.
     pub optional: bool,
-    /// The value may change in the middle of a run.
+    /// True if the value can be changed during a run.
     pub live: bool,
-    /// The standard slider that this control replaces.
+    /// The standard slider (latency, packet loss, error rate or load) that this control represents or replaces, if any.
     pub standard: Option<StandardSlider>,
     /// Display labels for special values such as `none`, as (value, label).
     pub labels: Vec<(String, String)>,
@@ -53,7 +53,7 @@ pub enum Editor {
         max: f64,
         /// The current value; `None` if it is unset.
         magnitude: Option<f64>,
-        /// The slider moves in equal ratios rather than equal steps.
+        /// True if the slider has a logarithmic scale.
         logarithmic: bool,
         /// The step size, if the lab sets one; otherwise the slider snaps to round numbers.
         step: Option<f64>,
@@ -70,7 +70,7 @@ pub enum Editor {
     },
     /// A boolean switch.
     Flag,
-    /// Text, such as a distribution.
+    /// A free-text field, used for values such as latency distributions.
     Text,
     /// The header of a parameter group, whose members follow it in the list. Its value is `none` if the group is unset.
     Part,
@@ -83,13 +83,13 @@ impl ControlState {
         found.map_or(value, |(_, label)| label)
     }
 
-    /// True if the value differs from the original's.
+    /// True if the current value differs from the value in the original scenario.
     pub fn is_changed(&self) -> bool {
         self.text != self.original
     }
 }
 
-/// The controls of a document, with their current and original values.
+/// The controls (sliders and switches) that `document` declares, with their current values and their values in `original`.
 ///
 /// The list is empty unless both documents are valid scenarios.
 pub fn controls(document: &Document, original: &Document) -> Vec<ControlState> {
@@ -120,11 +120,12 @@ pub(crate) fn unmet_condition(control: &Control, full: &Value) -> Option<String>
     })
 }
 
-/// Applies a typed value to a control, or to any parameter by its path. What is left out on the way there is added.
-/// In an imported scenario, the value is then declared instead of assumed or measured.
+/// Parses `text` and assigns it to `name`, which is a control's name or a parameter's dotted path. Missing parent objects are created.
+///
+/// In an imported scenario, the value's provenance becomes "declared" instead of "assumed" or "measured".
 ///
 /// # Errors
-/// If there is no such control or path, or the value is not allowed: what was found, what is allowed.
+/// If there is no such control or path, or the value is invalid. The error gives the expected and found values.
 pub fn apply(document: &mut Document, name: &str, text: &str) -> Result<(), Issue> {
     let scenario = read(document)?;
     let named = |control: &&Control| control.name == name;

@@ -55,7 +55,7 @@ impl Document {
         Self::from_value(value?)
     }
 
-    /// Takes a JSON value, migrating older versions.
+    /// Creates a document from a JSON value, migrating older versions of the scenario format.
     ///
     /// # Errors
     /// If it is not an object, or of a version that this engine does not know.
@@ -108,13 +108,13 @@ impl Document {
         }
     }
 
-    /// The same scenario with other limits for its runs.
+    /// Sets the resource limits that apply when this scenario is simulated.
     #[must_use]
     pub fn with_limits(self, limits: RunLimits) -> Self {
         Self { limits, ..self }
     }
 
-    /// The limits of its runs.
+    /// The resource limits that apply when this scenario is simulated.
     pub fn limits(&self) -> RunLimits {
         self.limits
     }
@@ -215,7 +215,7 @@ impl Document {
         named.join(".")
     }
 
-    /// Adds a fault at the end of `faults`: an intervention.
+    /// Appends `fault` to the scenario's `faults` list.
     pub fn intervene(&mut self, mut fault: Value) {
         aliases::normalize(&self.value, "faults.*", &mut fault);
         aliases::normalize_targets(&self.value, &mut fault);

@@ -307,12 +307,12 @@ declare! {
 }
 
 impl Fault {
-    /// Start time.
+    /// The fault's start time, relative to the start of the run.
     pub fn at(&self) -> Span {
         self.occasion.at
     }
 
-    /// False if it is switched off or lasts for no time. Such a fault has no effect.
+    /// False if the fault is disabled or has zero duration. Such a fault has no effect.
     pub fn is_enabled(&self) -> bool {
         let lasts = match &self.kind {
             FaultKind::Chaos(chaos) => chaos.lasts,
@@ -321,7 +321,7 @@ impl Fault {
         self.occasion.enabled && lasts != Some(Span::ZERO)
     }
 
-    /// Duration; `None` for the rest of the run.
+    /// The fault's duration; `None` if it lasts until the end of the run.
     pub fn lasts(&self) -> Option<Span> {
         match &self.kind {
             FaultKind::Crash(fault) => fault.lasts,

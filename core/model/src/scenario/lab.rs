@@ -126,7 +126,8 @@ declare! {
 }
 
 impl Scenario {
-    /// The instant that is shown first, in seconds: the story's choice, or half a second after the first cue.
+    /// The initial playback position, in seconds: `story.opens_at` if set, else half a second after the first event in
+    /// `story.cues`, else 40 % of the run.
     pub fn first_moment(&self) -> f64 {
         let duration = self.duration.as_secs();
         if let Some(at) = self.story.opens_at {
@@ -206,13 +207,13 @@ declare! {
 /// The page element that a suggested experiment ([`Try`]) opens or highlights.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Shown {
-    /// The tile of a metric.
+    /// The tile that displays the metric with this id.
     Metric(String),
-    /// The badge of a verdict, with its evidence.
+    /// The pass/fail badge of the built-in check with this id, and the details of any violation.
     Verdict(String),
     /// A tab below the diagram.
     Tab(Tab),
-    /// A node, a process or a call, in the inspector.
+    /// The inspector panel for the named node, process or call.
     Select(String),
 }
 

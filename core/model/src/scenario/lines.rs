@@ -9,8 +9,8 @@ pub fn line_of(text: &str, path: &str) -> usize {
     position_of(text, path).0
 }
 
-/// The issues of a JSON text, each with its line and column, and with its path as the text spells it. Syntax errors have no path
-/// and name their position already.
+/// Adds to each error its line and column in the JSON `text`, and rewrites its path with the key aliases that `text` uses.
+/// Syntax errors already have a position.
 pub fn located(text: &str, mut issues: Issues) -> Issues {
     let source = source(text);
     for issue in issues.0.iter_mut().filter(|issue| !issue.path.is_empty()) {
@@ -21,7 +21,7 @@ pub fn located(text: &str, mut issues: Issues) -> Issues {
     issues
 }
 
-/// The line of [`line_of`], and the column in characters, both counted from 1.
+/// The 1-based `(line, column)` of `path` in a JSON text, located as in [`line_of`]. Columns count characters.
 ///
 /// A comment `/*@12:5*/` directly before a key or an item overrides its position. JSON converted from YAML has these comments.
 pub fn position_of(text: &str, path: &str) -> (usize, usize) {

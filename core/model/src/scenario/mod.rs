@@ -147,7 +147,7 @@ declare! {
     }
 }
 
-/// The JSON Schema of scenarios. It accepts aliases.
+/// The JSON Schema of the scenario format. It also accepts aliases (alternative spellings of keys and options).
 pub fn schema() -> Value {
     let mut schema = annotated_schema();
     aliases::expand(&mut schema);

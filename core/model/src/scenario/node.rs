@@ -84,7 +84,7 @@ declare! {
     }
 }
 
-/// A node of the diagram.
+/// A component of the simulated system, such as a client, service or database.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Node {
     /// The fields that all nodes share, such as the label.

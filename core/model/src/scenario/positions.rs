@@ -12,7 +12,7 @@ use serde_json::{Map, Value, json};
 
 use super::{Document, parameter, read_json};
 
-/// The top-level key of node positions, and their name in links and settings.
+/// The scenario's top-level key for the positions of nodes in the diagram. URL parameters and `--set` use the same name.
 pub const POSITIONS: &str = "positions";
 
 /// The largest magnitude of a coordinate, in pixels.

@@ -40,10 +40,10 @@ impl Document {
         self.marks().is_some()
     }
 
-    /// The source of the value at a path; `None` if the scenario records no provenance.
+    /// Whether the value at `path` was measured, declared or assumed; `None` if the scenario records no provenance.
     ///
-    /// A default is assumed, unless its own path is marked. A stated value has the mark of its longest marked prefix; without one, the
-    /// user declared it.
+    /// An omitted value counts as assumed, unless a provenance entry has its exact path. An explicit value takes the entry with the
+    /// longest matching path prefix, and counts as declared if there is none.
     pub fn provenance(&self, path: &str) -> Option<Provenance> {
         let marks = self.marks()?;
         if !marks.contains_key(path) && self.get(path).is_none() {
@@ -57,12 +57,12 @@ impl Document {
         }
     }
 
-    /// True if the scenario was imported, and neither its files nor the user gave the value at a path.
+    /// True if the value at `path` is a guess: the scenario was imported, and neither the imported files nor the user supplied the value.
     pub fn is_assumed(&self, path: &str) -> bool {
         self.provenance(path) == Some(Provenance::Assumed)
     }
 
-    /// The stated scalars at or below a path that are assumed, with their paths.
+    /// The `(path, value)` of each scalar at or below `path` that is written in the scenario but marked as the importer's guess.
     #[doc(hidden)]
     pub fn assumed_values(&self, path: &str) -> Vec<(String, &Value)> {
         let keys: Vec<_> = match self.get(path) {

@@ -14,7 +14,7 @@ pub use flow::{
 };
 use flow::{has_correlation, has_lists};
 
-/// One step of a handler.
+/// One step of a service's request handler, such as processing or a downstream call.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Step {
     /// Work that keeps the thread busy for a sampled time.
@@ -37,7 +37,7 @@ pub enum Step {
     FanOut(FanOut),
     /// Runs a named transaction on a database.
     Transaction(Transaction),
-    /// Steps that are done while a lock is held.
+    /// Steps that run while holding a distributed lock.
     Locked(Locked),
     /// Fails the handler at random, with a probability for each HTTP status.
     Fail(BTreeMap<String, Share>),
@@ -47,9 +47,9 @@ pub enum Step {
     Endpoint(EndpointCall),
     /// A wait that holds the thread and uses no CPU.
     Wait(Distribution),
-    /// Work with a correlated duration.
+    /// Processing whose duration is correlated with other steps of the same client request.
     CorrelatedWork(CorrelatedWork),
-    /// A wait with a correlated duration.
+    /// A wait whose duration is correlated with other steps of the same client request.
     CorrelatedWait(CorrelatedWait),
     /// One of several step lists, chosen at random by weight.
     Branch(Vec<Arm>),
@@ -59,7 +59,7 @@ pub enum Step {
     ParallelSteps(ParallelSteps),
     /// Step lists that run in the background.
     AsyncSteps(AsyncSteps),
-    /// A crash of the replica, for this percentage of client requests.
+    /// Poison requests: this percentage of client requests crashes the replica that handles them.
     Poison(Share),
 }
 
@@ -234,7 +234,7 @@ impl Step {
         }
     }
 
-    /// The step lists within it, each with its dotted path below this step.
+    /// The step lists nested directly in this step, each with its dotted path relative to this step.
     pub fn bodies(&self) -> Vec<(String, &[Self])> {
         fn numbered<'a>(field: &str, lists: &'a StepLists) -> Vec<(String, &'a [Step])> {
             let lists = lists.0.iter().enumerate();

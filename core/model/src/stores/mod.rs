@@ -29,7 +29,7 @@ use serde_json::json;
 use crate::node_kinds::contract::{Promise, Weakness};
 use crate::scenario::Replication;
 
-/// Observers of all modes.
+/// The observers (metric, check and chart definitions) of all replication modes.
 pub const OBSERVERS: &[Observer] = &[
     leadership::LEADERSHIP,
     raft::observer::RAFT,
@@ -39,7 +39,7 @@ pub const OBSERVERS: &[Observer] = &[
     multi_leader::observer::MULTI_LEADER,
 ];
 
-/// The mode of a store.
+/// Returns the [`StoreMode`] implementation for a store's replication settings.
 pub fn of(replication: &Replication) -> &dyn StoreMode {
     match replication {
         Replication::Single(mode) => mode,

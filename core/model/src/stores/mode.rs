@@ -14,7 +14,7 @@ use crate::node_kinds::contract::Weakness;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum ReplicaWork {
-    /// No work that takes time.
+    /// The other replicas spend no processing time on the request.
     None,
     /// Every other replica applies each write.
     Apply,
@@ -32,7 +32,7 @@ pub trait StoreMode {
         Auxiliaries::default()
     }
 
-    /// True if its last process is a monitor that decides on failover.
+    /// True if the store's highest-numbered process is a monitor that triggers failover.
     fn has_failover_monitor(&self) -> bool {
         false
     }
@@ -57,7 +57,7 @@ pub trait StoreMode {
         false
     }
 
-    /// The work that its replicas do for each other.
+    /// The work that each replica does for a request that another process received.
     fn replica_work(&self) -> ReplicaWork {
         if self.spreads_reads() {
             ReplicaWork::Apply
@@ -82,7 +82,7 @@ pub trait StoreMode {
     /// Reports parameters that conflict with the store's zones, which are assigned round robin.
     fn check_zones(&self, _: &[String], _: &Path, _: &mut Issues) {}
 
-    /// The driver settings of the store's processes.
+    /// The settings from which the engine creates the protocol state machine of each of the store's processes.
     fn machine(&self) -> Arc<dyn MachineSettings>;
 
     /// Like [`Self::machine`], for modes that depend on the zones of their processes.

@@ -16,16 +16,16 @@ use crate::experiment::{Chance, catalogue, space};
 /// Confidence level of [`Confirmation::min_pass_rate`].
 const CONFIDENCE: f64 = 0.95;
 
-/// The state of a design after its runs.
+/// The optimizer's conclusion about one candidate design.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Status {
-    /// It passed on the shared seeds and on the fresh seeds.
+    /// The design passed both screening and confirmation on previously unused seeds.
     Confirmed,
-    /// It has not failed, but costs at least as much as the winner and did not run on every seed.
+    /// The design has not failed, but did not run on every seed because it costs at least as much as the winner.
     Unconfirmed,
-    /// Too many runs failed.
+    /// The design missed its SLOs in too many runs to reach the required pass rate.
     Failed,
     /// Too many runs were truncated or left an SLO undecided.
     Inconclusive,
@@ -33,33 +33,33 @@ pub enum Status {
     Invalid,
 }
 
-/// A design and its measurements.
+/// A candidate design (one combination of parameter values) and its measurements.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct DesignResult {
     /// The name and value of each varied parameter, as `--set` takes them.
     pub settings: Vec<(String, String)>,
-    /// Its state.
+    /// The optimizer's conclusion about this design, such as confirmed or failed.
     pub status: Status,
-    /// Mean of the minimized metric over its runs on the shared seeds.
+    /// Mean of the minimized metric over the design's screening runs.
     pub cost: Option<f64>,
-    /// Mean of the latency metric over the same runs.
+    /// Mean of the latency metric over the design's screening runs.
     pub latency: Option<f64>,
-    /// Number of runs, on shared and fresh seeds.
+    /// Number of runs of this design, in screening and confirmation together.
     pub runs: u32,
     /// Number of runs that passed.
     pub passed: u32,
-    /// Why it is invalid, or the seed and reasons of its first run that did not pass.
+    /// Why the design is invalid, or else the seed and failure reasons of its first run that did not pass.
     pub reason: Option<String>,
 }
 
-/// The winner's runs on fresh seeds.
+/// The results of rerunning the winning design on seeds that were not used to select it.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Confirmation {
-    /// The first fresh seed; the others follow it.
+    /// The first of the consecutive confirmation seeds.
     pub first_seed: u32,
-    /// Number of runs.
+    /// Number of confirmation runs.
     pub runs: u32,
     /// Number of runs that passed.
     pub passed: u32,
@@ -69,21 +69,21 @@ pub struct Confirmation {
     pub min_pass_rate: f64,
     /// Confidence level of that bound: 0.95.
     pub confidence: f64,
-    /// Verdicts that failed in some run of the winner. Only those that are SLOs affect the search.
+    /// Verdicts (built-in checks) that failed in some run of the winning design. A verdict affects the search only if it is listed as an SLO.
     pub failed_verdicts: Vec<String>,
 }
 
-/// Numbers of runs.
+/// The number of simulation runs that an optimization used, by phase.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct RunCounts {
-    /// Runs on the shared seeds.
+    /// Number of runs on the screening seeds, which all designs share.
     pub screening: u32,
-    /// Runs on fresh seeds.
+    /// Number of runs on the confirmation seeds.
     pub confirmation: u32,
-    /// Both together.
+    /// The sum of `screening` and `confirmation`.
     pub total: u32,
-    /// Runs of an exhaustive search: every valid design on every shared seed, without confirmation.
+    /// For comparison, the number of runs that an exhaustive search would need: every valid design on every screening seed.
     pub exhaustive: u32,
 }
 
@@ -94,9 +94,9 @@ pub struct Outcome {
     /// Passed if there is a winner, failed if every design failed. Inconclusive if the search is unfinished, or if an
     /// inconclusive design might be cheaper than the winner or the only one that passes.
     pub holds: Holds,
-    /// The cheapest confirmed design. Among designs of equal cost, the first in the space wins.
+    /// The cheapest confirmed design. Ties go to the design that comes first in the parameter space.
     pub winner: Option<DesignResult>,
-    /// The evidence for the winner.
+    /// The winning design's results on the confirmation seeds; `None` if there is no winner.
     pub confirmation: Option<Confirmation>,
     /// If there is no winner, the design that came closest to its SLOs.
     pub closest: Option<DesignResult>,
@@ -105,13 +105,13 @@ pub struct Outcome {
     /// The Pareto frontier of cost and latency, cheapest first. Rejected designs appear only below the cost of the
     /// cheapest surviving design, because failing fast can look like low latency.
     pub frontier: Vec<DesignResult>,
-    /// Every design that has a result, in the order of the space.
+    /// Every design that has a result, in the enumeration order of the parameter space.
     pub designs: Vec<DesignResult>,
     /// Id and unit of the minimized metric.
     pub cost_metric: (String, Unit),
     /// Id and unit of the latency metric.
     pub latency_metric: (String, Unit),
-    /// Numbers of runs.
+    /// The number of simulation runs used, by phase.
     pub runs: RunCounts,
     /// The guesses that the result depends on, such as placeholder prices or assumed capacity, in sentences.
     #[serde(default)]
@@ -119,7 +119,7 @@ pub struct Outcome {
 }
 
 impl Status {
-    /// The status as a word.
+    /// The lower-case name of the status, such as `confirmed`.
     pub fn word(self) -> &'static str {
         match self {
             Self::Confirmed => "confirmed",
@@ -142,7 +142,7 @@ impl DesignResult {
         space::label(&self.settings)
     }
 
-    /// Its cost and latency, if both were measured.
+    /// The design's `(cost, latency)`, if both were measured.
     pub fn point(&self) -> Option<(f64, f64)> {
         self.cost.zip(self.latency)
     }
@@ -168,7 +168,7 @@ impl Outcome {
 }
 
 impl Confirmation {
-    /// The evidence in two sentences.
+    /// Two sentences for display: how many confirmation runs passed, and the lower confidence bound on the pass rate.
     pub fn says(&self) -> String {
         format!(
             "The design passed on {} of {} fresh seeds. With {:.0} % confidence, the design's true pass rate is at least {} %.",
@@ -181,7 +181,7 @@ impl Confirmation {
 }
 
 impl Optimizer {
-    /// The result. Before the search is over it covers the finished rounds, and has no winner.
+    /// The result of the optimization. While the search is still running, it covers only completed batches of runs and has no winner.
     pub fn outcome(&self) -> Outcome {
         let winner = self.leader().filter(|_| self.is_over());
         let result = |candidate: &Candidate| self.result(candidate, winner);

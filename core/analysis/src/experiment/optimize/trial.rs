@@ -46,7 +46,7 @@ pub(super) struct Sample {
 }
 
 impl DesignTrial {
-    /// Plans and runs the design.
+    /// Validates and simulates the design, and returns its measurements.
     pub fn evaluate(&self) -> Measurement {
         let design = Design::with(&self.document, &self.settings).and_then(facing_its_faults);
         let sample = design.map(|design| self.sample(&design));

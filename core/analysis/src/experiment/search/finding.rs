@@ -15,37 +15,37 @@ use super::faults;
 #[doc(alias = "Counterexample")]
 #[derive(Clone, PartialEq, Debug)]
 pub struct Finding {
-    /// The objective or the verdict that is violated.
+    /// The SLO or verdict (built-in check) that failed.
     pub want: String,
-    /// The scenario, with its seed.
+    /// The failing scenario and its seed, as a shareable link.
     pub link: Link,
-    /// The number of leading faults that belong to the lab, which the search left unchanged.
+    /// The number of faults at the start of the fault list that come from the original lab and are exempt from shrinking.
     pub spared: usize,
-    /// The number of other faults before shrinking.
+    /// The number of faults before shrinking, excluding those counted in `spared`.
     pub faults_at_first: usize,
     /// The number of runs spent on shrinking.
     pub runs: u32,
 }
 
-/// The report of a [`Finding`].
+/// A human-readable report of a counterexample ([`Finding`]).
 #[doc(alias = "Report")]
 #[derive(Clone, PartialEq, Debug, Serialize)]
 pub struct Told {
-    /// The objective or the verdict that is violated.
+    /// The SLO or verdict (built-in check) that failed.
     pub violated: String,
     /// The result of the failed check, as a sentence.
     pub says: String,
-    /// The verdict's evidence, unless `says` already includes it.
+    /// A description of the specific violation that the check found; `None` if there is none or `says` already includes it.
     pub evidence: Option<String>,
-    /// The check's result on the same seed without `faults`; `None` if there are no such faults.
+    /// The check's result in a control run with the same seed but without `faults`; `None` if `faults` is empty.
     pub without: Option<String>,
-    /// The time of the evidence, or else the middle of the first fault, in seconds.
+    /// The simulated time of the violation, or else the midpoint of the first fault, in seconds.
     pub at: f64,
     /// The faults needed to reproduce the failure, one sentence each.
     pub faults: Vec<String>,
     /// Seed of the run.
     pub seed: u32,
-    /// Link that opens the run at its evidence.
+    /// Playground link that opens the failing run at the time of the violation.
     pub link: String,
 }
 

@@ -41,7 +41,7 @@ pub struct Bounds {
     pub runs: u32,
     /// The minimum and maximum number of faults to add to a run.
     pub faults: (u32, u32),
-    /// The SLO or verdict to break. Defaults to any check that the unchanged scenario does not fail.
+    /// The SLO or verdict (built-in check) to find a violation of. Defaults to any check that the unchanged scenario does not fail.
     pub want: Option<String>,
 }
 
@@ -154,7 +154,7 @@ impl Search {
         self.tried
     }
 
-    /// The SLOs and verdicts that the search tries to break.
+    /// The SLOs and verdicts (built-in checks) that the search tries to violate.
     pub fn wants(&self) -> &[String] {
         &self.wants
     }
@@ -164,8 +164,10 @@ impl Search {
         &self.violated_before
     }
 
-    /// The outcome: failed if there is a finding or the unchanged scenario violates one of its objectives, passed if the search is over with
-    /// runs that passed and none that was inconclusive, and undecided otherwise.
+    /// The overall outcome of the search.
+    ///
+    /// It is failed if a counterexample was found or the unchanged scenario violates an SLO. It is passed if the search is
+    /// over, some runs passed and none was inconclusive. Otherwise it is inconclusive.
     pub fn outcome(&self) -> Holds {
         if self.finding().is_some() || self.fails_unchanged {
             Holds::No
@@ -181,18 +183,18 @@ impl Search {
         self.tally.passed
     }
 
-    /// The number of runs in which this SLO or verdict passed.
+    /// The number of runs in which the SLO or verdict (built-in check) named `want` passed.
     pub fn passed_for(&self, want: &str) -> u32 {
         self.tally.checked.get(want).copied().unwrap_or_default()
     }
 
-    /// Runs that were truncated, could not be planned, or did not decide an objective that was asked for.
+    /// The runs that were truncated, had an invalid scenario, or left a requested check undecided.
     pub fn inconclusive(&self) -> &InconclusiveRuns {
         &self.tally.inconclusive
     }
 
-    /// The bound on the chance of a violation in a run of [`Self::coverage`], from the runs that passed. `None` if no run passed, or if a
-    /// violation was found.
+    /// The estimate "0 violations in all passing runs", whose confidence interval bounds the probability of a violation.
+    /// `None` if no run passed or a violation was found.
     pub fn bound(&self) -> Option<Chance> {
         let runs = self.tally.passed;
         (runs > 0 && !self.shrinks() && self.finding().is_none())

@@ -31,19 +31,19 @@ const MAX_TYPICAL: usize = 400;
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct EventDelays {
-    /// Events that were handled.
+    /// Number of events that a subscriber finished handling.
     pub handled: u32,
-    /// Events that still wait at the end of the run. Each counts with its delay so far.
+    /// Number of events still unhandled at the end of the run. Their delay up to that time is included in the statistics.
     pub pending: u32,
-    /// Events that were lost, expired or dead-lettered. They have no delay.
+    /// Number of events that were lost, expired or dead-lettered. They are excluded from the delay statistics.
     pub dropped: u32,
-    /// Mean delay of the slowest 1 %, in seconds.
+    /// Mean delay of the slowest 1 % of events, in seconds.
     pub slow: f64,
-    /// Mean delay of those around the median, in seconds.
+    /// Mean delay of typical events (those around the median), in seconds.
     pub usual: f64,
-    /// The components of both mean delays, in stage order.
+    /// The breakdown of the `slow` and `usual` delays, in order of delivery stage.
     pub parts: Vec<EventPart>,
-    /// The counts, the delays and the largest part, in words.
+    /// A text summary of the counts, the delays and the largest delay component.
     pub says: String,
 }
 
@@ -51,13 +51,13 @@ pub struct EventDelays {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct EventPart {
-    /// The stage that it belongs to.
+    /// The delivery stage in which this delay occurs.
     pub stage: EventStage,
-    /// Description in a few words: `backlog of mail`.
+    /// A short label, such as `backlog of mail` for the subscriber `mail`.
     pub says: String,
-    /// Mean time of the slow events, in seconds.
+    /// Mean time that the slowest 1 % of events spent in this component, in seconds.
     pub slow: f64,
-    /// Mean time of the typical events, in seconds.
+    /// Mean time that events around the median spent in this component, in seconds.
     pub usual: f64,
 }
 
@@ -66,13 +66,13 @@ pub struct EventPart {
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum EventStage {
-    /// From the publish call until the broker has stored the event, and later downtime of a broker without replicas.
+    /// Time from the publish call until the broker has stored the event, plus any later downtime of an unreplicated broker.
     Broker,
-    /// Until the first delivery (consumer lag).
+    /// Time that the stored event waits for its first delivery (consumer lag).
     Backlog,
-    /// Deliveries that failed, and the pauses after them.
+    /// Time spent on failed deliveries and on waiting to redeliver.
     Redelivery,
-    /// The delivery that succeeded: network, queue, work and calls of the handler.
+    /// Time spent on the successful delivery: network transit, queueing, and the handler's processing and calls.
     Handler,
 }
 

@@ -22,11 +22,11 @@ use super::{Place, Spent};
 /// The maximum number of failed requests to trace.
 const MAX_FOLLOWED: usize = 1000;
 
-/// The failed requests of the measured window, including those that never ended.
+/// A root-cause breakdown of the requests that failed or never completed in the measurement window.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Failures {
-    /// Requests in the measured window.
+    /// Total number of requests in the measurement window.
     pub requests: u32,
     /// The number of failed requests.
     pub failed: u32,
@@ -44,13 +44,13 @@ pub struct Failures {
 pub struct FailureCause {
     /// Name of the node where the failure began, or of the call (`app->db`) that timed out or was stopped by a policy.
     pub at: String,
-    /// The outcome there, such as `timeout` or `rejected`; `unfinished` if the run ended first.
+    /// The outcome at the failing node or call, such as `timeout` or `rejected`; `unfinished` if the run ended first.
     pub outcome: String,
-    /// Share of the failed requests, from 0 to 1.
+    /// The fraction of failed requests that have this cause, from 0 to 1.
     pub share: f64,
     /// Description in a few words: `rejected at db`.
     pub says: String,
-    /// Number of one such request.
+    /// The id of one request that failed with this cause.
     pub example: u32,
 }
 

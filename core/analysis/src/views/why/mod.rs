@@ -31,11 +31,11 @@ use netsplit_model::figures::request::spent::{Place, REST};
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Explanation {
-    /// Where the time of slow requests went.
+    /// The latency breakdown of slow requests, compared with typical requests.
     pub latency: Why,
-    /// Where requests failed.
+    /// The failed requests, grouped by root cause.
     pub failures: Failures,
-    /// Where events were delayed; `None` if none was published in the measured window.
+    /// The breakdown of event delivery delay; `None` if no event was published in the measurement window.
     pub events: Option<EventDelays>,
 }
 
@@ -49,7 +49,7 @@ pub struct Why {
     pub usual: Group,
     /// The latency components, ordered by their time in slow requests. Each group's times add up to its mean latency.
     pub parts: Vec<Part>,
-    /// The largest difference, in a sentence.
+    /// A sentence that names the largest difference between slow and typical requests.
     pub says: String,
     /// A heading for `shown`, such as `The slowest requests`.
     pub shows: String,
@@ -74,7 +74,7 @@ pub enum WantedRequests {
     },
     /// The slowest requests in flight at this time, in seconds.
     At(f64),
-    /// The request with this number.
+    /// The client request with this id.
     One(u32),
 }
 
@@ -101,7 +101,7 @@ pub struct Group {
     pub requests: u32,
     /// The group's minimum latency, in seconds. For the slow group, this is about p99.
     pub from: f64,
-    /// Their mean latency, in seconds.
+    /// The group's mean latency, in seconds.
     pub mean: f64,
 }
 
@@ -111,28 +111,28 @@ pub struct Group {
 pub struct Part {
     /// The activity that took the time.
     pub spent: Spent,
-    /// Description in a few words: `waiting for a slot at db`.
+    /// A short label, such as `queueing for a thread at db`.
     pub says: String,
-    /// The mean time in slow requests, in seconds.
+    /// Mean time that the slowest 1 % of requests spent in this component, in seconds.
     pub slow: f64,
-    /// The mean time in typical requests, in seconds.
+    /// Mean time that requests around the median spent in this component, in seconds.
     pub usual: f64,
 }
 
 /// The trace of one request: its attempts, waits and work as nested rows.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Waterfall {
-    /// Its number.
+    /// The id of the client request.
     pub request: u32,
-    /// Start, in seconds.
+    /// The request's start time, in seconds.
     pub from: f64,
     /// The completion time in seconds, or the end of the run for an unfinished request.
     pub to: f64,
     /// True if the request failed or did not finish.
     pub failed: bool,
-    /// Description in a sentence.
+    /// A one-sentence summary of the request.
     pub says: String,
-    /// The rows, each after its parent.
+    /// The rows (trace spans). Each row comes after the row that it is nested in.
     pub rows: Vec<Row>,
     /// Number of rows that are left out.
     pub more: u32,
@@ -146,9 +146,9 @@ pub struct Row {
     pub depth: u32,
     /// Start, in seconds.
     pub from: f64,
-    /// End, in seconds; none if it did not end.
+    /// The end time, in seconds; `None` if the activity did not end.
     pub to: Option<f64>,
-    /// Description in a few words: `db/2, attempt 3`, `waits for a slot`.
+    /// A short label, such as `queued for a thread`.
     pub says: String,
     /// The activity that took the time; `None` for the row of a whole attempt.
     pub spent: Option<Spent>,
@@ -159,7 +159,7 @@ pub struct Row {
 }
 
 impl Waterfall {
-    /// Seconds from its start to a moment.
+    /// The seconds elapsed from the request's start to `moment`, a simulated time in seconds.
     pub fn since(&self, moment: f64) -> f64 {
         between(self.from, moment)
     }

@@ -8,7 +8,7 @@ use netsplit_engine::recording::ClientRequest;
 
 use super::counts::Counts;
 
-/// Latencies of the measured window.
+/// The request latencies in the measurement window.
 pub struct Latencies {
     /// Latencies of all requests. An unfinished request counts with its age.
     pub(super) all: Spread,

@@ -31,7 +31,8 @@ impl Derived for Judged {
     }
 }
 
-/// The operations of the store that decides the verdict `linearizable`; if no store was read, those of the first that was called.
+/// The history of the store that determined the result of the `linearizable` check. If no store was read, the history of the
+/// first store that was called.
 #[doc(hidden)]
 pub fn deciding_history(facts: &Facts<'_>) -> Option<Vec<StoreCall>> {
     let first_called = facts.recording.store_calls.first()?.store;

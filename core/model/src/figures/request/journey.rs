@@ -31,7 +31,7 @@ pub struct Journey {
 #[derive(Clone, Debug)]
 pub struct Call {
     pub route: u16,
-    /// True if a task of the request waited for it.
+    /// True if a handler of the request waited for this call; false for a background call.
     pub is_awaited: bool,
     /// The process of that task.
     caller: Option<u32>,
@@ -57,7 +57,7 @@ pub struct Wait {
 #[derive(Clone, Copy, Debug)]
 pub struct Attempt {
     pub number: u16,
-    /// The process that it went to; none if a gate refused it.
+    /// The index of the target process; `None` if admission control, such as a circuit breaker, rejected the attempt.
     pub to: Option<u32>,
     pub sent: Instant,
     /// The end time; [`Instant::NEVER`] if the attempt did not end.
@@ -79,7 +79,7 @@ pub struct Task {
     /// When the task responded; [`Instant::NEVER`] if it never did.
     pub left: Instant,
     pub works: Vec<(Instant, Instant)>,
-    /// The calls that it waited for.
+    /// Indices of the calls that the task waited for.
     pub calls: Vec<usize>,
     // The remaining fields come from annotations.
     pub(super) mutates: bool,
@@ -301,7 +301,7 @@ impl Call {
             .any(|other| other.number < attempt.number && attempt.sent < other.over)
     }
 
-    /// The attempt that decided its outcome: the last to end, or one that is still in flight.
+    /// The attempt that decided the call's outcome: the last to end, or one that is still in flight.
     pub fn decisive(&self) -> Option<&Attempt> {
         let attempts = self.attempts.iter();
         attempts
@@ -388,7 +388,7 @@ impl Task {
         began.max_by_key(|call| (call.to.min(before), call.to <= before))
     }
 
-    /// The call that made it fail: the first to fail among those of its last step. `None` if it failed by itself.
+    /// The call that made this task fail: the first to fail in the task's last step. `None` if no call caused the failure.
     pub fn failed_call<'a>(&self, journey: &'a Journey) -> Option<&'a Call> {
         let calls = self.calls.iter().map(|place| &journey.calls[*place]);
         let began = calls.clone().next_back()?.from;
@@ -407,7 +407,7 @@ impl Task {
     }
 }
 
-/// Time during which a process did not run.
+/// An interval in which a process was down or paused.
 #[derive(Clone, Copy, Debug)]
 pub struct Outage {
     pub from: Instant,

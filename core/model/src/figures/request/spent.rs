@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 pub enum Spent {
     /// Queueing for a thread.
     Queue,
-    /// Processing.
+    /// Processing (service time) in a handler.
     Work,
     /// Waiting inside a process for its disk, locks or replicas.
     Inside,
@@ -20,7 +20,7 @@ pub enum Spent {
     Gate,
     /// Backoff before a retry.
     Backoff,
-    /// A wasted attempt: it is followed by another, or reaches no process.
+    /// Time spent on a wasted attempt: one that was followed by another attempt, or that reached no process.
     InVain,
     /// Waiting for a paused or crashed process.
     Standstill,
@@ -31,13 +31,13 @@ pub enum Spent {
 /// The process or call to which a part of the latency is attributed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Place {
-    /// A process.
+    /// A process, identified by its index.
     Process(u32),
-    /// A call, by its route.
+    /// A call, identified by the index of its route (caller-to-callee edge).
     Call(u16),
 }
 
-/// Description of the parts that are too small to be listed.
+/// The label for the latency components that are too small to list individually.
 pub const REST: &str = "other";
 
 impl Spent {

@@ -144,7 +144,7 @@ choices! {
 }
 
 impl Protocol {
-    /// True if participants talk to each other.
+    /// True if participants exchange messages directly with each other in this protocol.
     pub fn has_peers(self) -> bool {
         matches!(self, Self::ThreePhase | Self::Cooperative)
     }
@@ -153,9 +153,9 @@ impl Protocol {
 /// One step of a saga. A debit is compensated by a credit, and vice versa.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum SagaStep {
-    /// Takes the amount from an account of this participant.
+    /// Debits the transfer amount from an account at the named participant.
     Debit(String),
-    /// Gives the amount to an account of this participant.
+    /// Credits the transfer amount to an account at the named participant.
     Credit(String),
     /// Runs an action at this participant that moves no money, such as a reservation. Its compensation undoes it.
     Action(String),
@@ -175,7 +175,7 @@ impl SagaStep {
         }
     }
 
-    /// The step's effect on the account.
+    /// Whether the step debits the account, credits it, or moves no money.
     pub fn moves(&self) -> Moves {
         match self {
             Self::Debit(_) => Moves::Debit,

@@ -136,7 +136,8 @@ impl Field for Scenario {
 }
 
 impl Call {
-    /// Reads a call outside a scenario. Also returns the paths of the extension keys that it sets, which a `Call` cannot hold.
+    /// Parses call policies from JSON that is not part of a scenario. Also returns the paths of any extension keys: valid
+    /// settings for which `Call` has no field.
     #[doc(hidden)]
     pub fn read_extended(value: &Value, issues: &mut Issues) -> Option<(Self, Vec<String>)> {
         let relative = |path: &str| path.trim_start_matches("calls.call.").to_owned();

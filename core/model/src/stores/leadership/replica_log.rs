@@ -5,7 +5,7 @@ use netsplit_engine::protocols::LogEntry;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, ReplicaRole};
 
-/// A replica's log and role, rebuilt from its observations.
+/// A replica's log and role, rebuilt from the events (observations) recorded during a run.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct ReplicaLog {
     /// The log entries; the first has index 1.
@@ -35,12 +35,12 @@ impl ReplicaLog {
         }
     }
 
-    /// The last index.
+    /// The index of the last log entry, which equals the number of entries.
     pub fn length(&self) -> u32 {
         self.entries.len() as u32
     }
 
-    /// The entry at an index, from 1.
+    /// The log entry at the 1-based `index`, if there is one.
     pub fn get(&self, index: u32) -> Option<LogEntry> {
         self.entries.get((index as usize).checked_sub(1)?).copied()
     }
@@ -72,7 +72,7 @@ impl ReplicaLogs {
         &self.logs
     }
 
-    /// Applies the next observation. Returns the index of its replica, or `None` if it comes from another process.
+    /// Applies the next recorded event. Returns the index of the affected replica, or `None` if the event is not from one of this store's replicas.
     pub fn take(&mut self, seen: &Observation) -> Option<usize> {
         let replica = seen.process.wrapping_sub(self.first) as usize;
         self.logs.get_mut(replica)?.take(&seen.what);

@@ -16,7 +16,7 @@ use crate::node_kinds::saga::params::Moves;
 pub struct Saga {
     /// The saga's id.
     pub number: u64,
-    /// The process of its orchestrator.
+    /// The process index of the saga's orchestrator.
     pub process: u32,
     /// Start time.
     pub begun: Instant,
@@ -37,7 +37,7 @@ pub struct Saga {
 pub struct SagaStep {
     /// The process that executes the step.
     pub participant: u32,
-    /// The step's effect on the account.
+    /// Whether the step debits the account, credits it, or moves no money.
     pub moves: Moves,
     /// The step's effect and its time, if it has had one.
     pub effect: Option<(Effect, Instant)>,

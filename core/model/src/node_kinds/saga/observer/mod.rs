@@ -21,7 +21,7 @@ use netsplit_engine::observer::{
 use netsplit_engine::plan::Plan;
 use netsplit_machines::transactions::saga::SagaOutcome;
 
-/// The observer of sagas.
+/// The observer (metric, check and chart definitions) for sagas.
 pub const SAGAS: Observer = Observer {
     metrics: &METRICS,
     verdicts: &guarantees::VERDICTS,
