@@ -96,11 +96,8 @@ impl Document {
             marks.insert(own.to_owned(), Provenance::Declared.write());
         }
         // Without `recorded.rate`, the workload is the only record of the imported load.
-        if section == "workload"
-            && self.get("recorded.rate").is_none()
-            && let Some(rate) = before.recorded().rate
-        {
-            self.set("recorded.rate", rate.write())?;
+        if section == "workload" && self.get("recorded.rate").is_none() {
+            self.set("recorded", before.recorded().write())?;
         }
         self.set(KEY, marks.into())
     }
