@@ -11,6 +11,9 @@ const BUSY: f64 = 0.5;
 /// Resources within this ratio of the busiest are equally busy.
 const TIE: f64 = 0.85;
 
+/// Utilisation from which a callee is the bottleneck, however busy its callers are.
+const FULL: f64 = 0.93;
+
 /// The utilisation that a bottleneck must have without any waiting for other resources.
 const MIN_DEMAND: f64 = 0.4;
 
@@ -53,6 +56,18 @@ impl Resource {
                 system.call(route).name
             }
         }
+    }
+
+    /// True if a request holds this resource while it waits for the threads or CPU of another node.
+    fn waits_for(self, other: Self, system: &System<'_>) -> bool {
+        let (Self::Threads(caller), Self::Threads(callee) | Self::Cpu(callee)) = (self, other)
+        else {
+            return false;
+        };
+        let mut calls = system
+            .forward_calls()
+            .filter(|call| call.from == caller && system.is_waited_for(call.route));
+        caller != callee && calls.any(|call| system.downstream(&call).any(|own| own.to == callee))
     }
 
     pub(super) fn name(self, system: &System<'_>) -> String {
@@ -206,7 +221,12 @@ pub(in crate::guidance) fn bottleneck(
     let pairs = pairs.filter(|(_, light)| light.mean * ratio >= MIN_DEMAND);
     let highest = pairs.clone().map(|(own, _)| own.peak).fold(0.0, f64::max);
     let saturated = pairs.filter(|(own, _)| own.peak >= BUSY.max(TIE * highest));
-    let (usage, _) = saturated.max_by(|one, other| one.1.mean.total_cmp(&other.1.mean))?;
+    let is_blocked = |own: &Usage| {
+        let mut full = saturated.clone().filter(|(other, _)| other.peak >= FULL);
+        full.any(|(other, _)| own.resource.waits_for(other.resource, &system))
+    };
+    let roots = saturated.clone().filter(|(own, _)| !is_blocked(own));
+    let (usage, _) = roots.max_by(|one, other| one.1.mean.total_cmp(&other.1.mean))?;
     let resource = usage.resource;
     Some(Bottleneck {
         resource,
