@@ -92,7 +92,7 @@ impl Harm {
                 _ if old.holds != Holds::Yes && !is_unconfirmed_pass(old) => {}
                 Holds::No => harm.broken.push(new.want.clone()),
                 Holds::Undecided if !is_unconfirmed_pass(new) => {
-                    harm.undecided.push(new.want.clone())
+                    harm.undecided.push(new.want.clone());
                 }
                 Holds::Undecided | Holds::Yes => {}
             }
