@@ -97,7 +97,7 @@ pub enum Body {
     Letter(Letter),
 }
 
-/// A transaction call: it invokes one of a database's named transactions.
+/// A request to execute one of a database's predefined transactions, like a stored procedure call.
 #[doc(alias = "TransactionCall")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Order {

@@ -33,7 +33,7 @@ pub enum Rating {
 }
 
 impl Rating {
-    /// True if the change was measured to be no worse.
+    /// True if simulation found no regression against the original scenario.
     pub fn is_safe(self) -> bool {
         self <= Self::Neutral
     }

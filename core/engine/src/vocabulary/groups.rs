@@ -7,7 +7,7 @@ pub struct GroupMembers {
     pub members: u16,
     /// During joint consensus, the old members, whose majority is also required; otherwise 0.
     pub outgoing: u16,
-    /// The learners: joining replicas without a vote. Only the leader tracks them.
+    /// The learners (non-voting replicas that are catching up), as a bit set of replica indices. Only the leader tracks them.
     pub learners: u16,
 }
 

@@ -107,7 +107,7 @@ impl RateCurve {
         piece.map_or(0.0, |piece| piece.rate_at(at))
     }
 
-    /// The moment by which `count` further arrivals are expected, counted from `now`.
+    /// The time at which the expected number of arrivals since `now` reaches `count`; [`Instant::NEVER`] if it never does.
     pub fn after(&self, now: Instant, count: f64) -> Instant {
         let mut left = count;
         let start = now.as_secs();

@@ -90,7 +90,10 @@ impl Handovers {
         is_last.then_some(*next)
     }
 
-    /// Handles the timeout of migration `number`. Returns its key if a router has not drained yet; the caller must then abort the migration.
+    /// Handles the drain timeout of the migration with ID `number`.
+    ///
+    /// Returns the migrating key if a router has not confirmed that its requests have drained. The caller must then abort the migration with
+    /// [`Self::end`].
     pub fn timed_out(&mut self, number: u32) -> Option<u32> {
         let (next, waiting) = self.open.get(&number)?;
         self.is_probing |= !waiting.is_empty();

@@ -379,8 +379,9 @@ impl Advice {
 /// The maximum number of fixes to apply in sequence. Each fix may expose another mistake.
 const CHANGES: usize = 200;
 
-/// Applies suggested fixes until none is left. Nothing is measured, so the result may be worse than the original: [`super::fix`] applies
-/// only fixes that do no harm.
+/// Applies the advisor's fixes one at a time, up to 200.
+///
+/// Their effect is not simulated, so the result may perform worse. [`super::fix`] applies only fixes with no measured regression.
 ///
 /// # Errors
 /// Every validation error in the scenario.

@@ -83,8 +83,10 @@ impl Options {
 }
 
 impl Model {
-    /// The simplest model that supports all of a history's operations. A read of an empty string that was never written implies the
-    /// key-value model, even without appends.
+    /// Infers the model from a history.
+    ///
+    /// The first match wins: `Mutex` for an acquire or release; `KeyValue` for an append; `CasRegister` for a compare-and-set; `KeyValue` if a
+    /// read returns `""` that no operation writes; otherwise `Register`.
     pub fn of(history: &History) -> Self {
         let has = |wanted: fn(&Call) -> bool| {
             history

@@ -99,7 +99,8 @@ pub struct QuorumSettings {
     pub write_back: bool,
     /// Makes a write fetch the newest version from R replicas first, instead of trusting the clock. Default: no.
     pub read_before_write: bool,
-    /// Enables session guarantees: a client sends the last version that it saw with each request. Default: no.
+    /// Asks the driver for session guarantees: it passes each client's last seen version as `seen`. [`Quorum`] itself does not read this flag.
+    /// Default: no.
     pub sessions: bool,
     /// Extends a session to the causal dependencies of the writes that it has read. Default: no.
     pub dependencies: bool,

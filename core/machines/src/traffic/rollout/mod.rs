@@ -253,7 +253,7 @@ impl Deployment {
         });
     }
 
-    /// True if replicas of `version` may receive traffic. Only the idle side of a blue-green rollout may not.
+    /// True if replicas of `version` may receive traffic. False only for the idle environment of a blue-green rollout.
     pub fn is_active(&self, version: u32) -> bool {
         self.progress.is_none_or(|own| {
             own.settings.strategy != Strategy::BlueGreen
