@@ -283,3 +283,14 @@ fn the_layouts_of_kubectl_top_are_read_or_refused() {
         "expected traces and manifests",
     );
 }
+
+#[test]
+fn a_guess_that_is_edited_in_the_text_is_no_longer_assumed() {
+    let mut model = shortened(&import("edited", &json!({}), ""));
+    model["nodes"]["app"]["concurrency"] = json!(16);
+    model["objectives"] = json!([{ "want": "p50 <= 1s" }, { "want": "availability >= 99%" }]);
+    let said = on(&model, "run --set global.load=3");
+    assert_says(&said, 0, "This SLO is assumed");
+    let mut own = said.out.lines().filter(|line| line.contains("p50 <= 1s"));
+    assert!(own.all(|line| !line.contains("assumed")), "{}", said.out);
+}

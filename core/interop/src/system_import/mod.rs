@@ -183,6 +183,7 @@ impl Importer {
             )
         };
         model.report.notes.extend(skipped.iter().map(note));
+        recorded::add_guesses(&mut model.document)?;
         if model.report.has_failed() {
             model.document.set("recorded.fit", "failed".into())?;
         }

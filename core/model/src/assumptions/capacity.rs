@@ -47,7 +47,7 @@ pub(super) fn caveat(
     let first = paths.first()?;
     Some(format!(
         "A pass is inconclusive, because the load per replica is up to {highest:.1} times the imported load and capacity is assumed: {}. \
-         Set the real values, as in `--set {first}=VALUE`; if you edit the file, also mark them `declared` in `provenance`. \
+         Set the real values, as in `--set {first}=VALUE`, or mark them `declared` in `provenance` if they are right. \
          Or import the traces with manifests and `kubectl top pods` output, or with a recording at a higher load.",
         paths.join(", ")
     ))

@@ -43,11 +43,14 @@ impl Document {
     /// Whether the value at `path` was measured, declared or assumed; `None` if the scenario records no provenance.
     ///
     /// An omitted value counts as assumed, unless a provenance entry has its exact path. An explicit value takes the entry with the
-    /// longest matching path prefix, and counts as declared if there is none.
+    /// longest matching path prefix, and counts as declared if there is none, or if it has replaced a guess listed in `recorded`.
     pub fn provenance(&self, path: &str) -> Option<Provenance> {
         let marks = self.marks()?;
         if !marks.contains_key(path) && self.get(path).is_none() {
             return Some(Provenance::Assumed);
+        }
+        if self.replaces_guess(path) {
+            return Some(Provenance::Declared);
         }
         let prefixes = path.rmatch_indices('.').map(|(end, _)| &path[..end]);
         let mut paths = std::iter::once(path).chain(prefixes);

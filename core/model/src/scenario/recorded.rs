@@ -29,6 +29,10 @@ declare! {
         replicas: BTreeMap<String, u32> = BTreeMap::new(), @fixed;
         /// Whether the model reproduced the latency of its traces when it was imported.
         fit: Option<Fit> = None, @fixed;
+        /// The thread, core and replica counts that the importer assumed, keyed by parameter path. Any other count is no longer assumed.
+        assumed_counts: BTreeMap<String, u32> = BTreeMap::new(), @fixed;
+        /// The SLOs that the importer chose. Any other SLO is not assumed.
+        assumed_slos: Vec<String> = Vec::new(), @fixed;
     }
 }
 
@@ -53,6 +57,19 @@ pub(super) fn describe(schema: &mut Value) {
 }
 
 impl Document {
+    /// True if the value at `path` differs from the importer's guess. An edit of the text leaves the provenance as it was.
+    pub(super) fn replaces_guess(&self, path: &str) -> bool {
+        let (recorded, Some(value)) = (&self.value()[KEY], self.get(path)) else {
+            return false;
+        };
+        if path.starts_with("objectives.") && value.is_string() {
+            let slos = recorded["assumed_slos"].as_array();
+            return slos.is_some_and(|slos| !slos.is_empty() && !slos.contains(value));
+        }
+        let guess = recorded["assumed_counts"][path].as_f64();
+        guess.is_some() && guess != value.as_f64()
+    }
+
     /// The section with its defaults. It has no rate only if none is stated and a workload is a closed loop.
     pub(crate) fn recorded(&self) -> Recorded {
         let stated = self.value().get(KEY).and_then(|own| params::read(own).ok());

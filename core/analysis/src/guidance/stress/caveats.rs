@@ -57,7 +57,7 @@ pub(super) fn untested(
         _ if !nodes.clone().any(is_reached) => {
             Some("No simulated request reaches the target during the fault. Raise the duration or the request rate.")
         }
-Weakness::SlowDependency => None,
+        Weakness::SlowDependency => None,
         _ => nodes.any(is_traced_cache).then_some(
             "The model assumes that callers ignore a failed cache, and sends no extra misses to the database. Use a `cached` step to test this.",
         ),
