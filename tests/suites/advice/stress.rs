@@ -206,3 +206,29 @@ fn a_fix_passes_only_if_every_broken_slo_does() {
         "some fixes are complete, and some partial"
     );
 }
+
+#[test]
+fn a_traced_operation_gets_a_fallback_only_if_its_name_says_that_it_reads() {
+    for (operation, is_read) in [("shop-cart-getcart", true), ("shop-cart-emptycart", false)] {
+        let mut scenario = shop();
+        scenario["duration"] = json!("4s");
+        scenario["provenance"] = json!({ "nodes.db": "measured" });
+        scenario["workload"]["users"]["mix"] = json!({ "reads": "100%" });
+        scenario["nodes"]["web"]["handlers"] =
+            json!({ "any": [{ "call": "db", "endpoint": operation }] });
+        scenario["nodes"]["db"] = json!({ "kind": "service", "replicas": 2, "handlers": { operation: [{ "work": "10ms" }] } });
+        with(scenario, |report, simulator| {
+            let outages = targets(&report, Weakness::HardDependency);
+            let outage = outages
+                .iter()
+                .find(|own| own.target == "db")
+                .expect("db is required");
+            let changes = outage.fix(simulator).map(|(fix, _)| fix.advice.fix);
+            assert_eq!(
+                format!("{changes:?}").contains("fallback"),
+                is_read,
+                "{changes:?}"
+            );
+        });
+    }
+}

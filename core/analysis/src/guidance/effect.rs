@@ -7,6 +7,7 @@ use netsplit_base::summary::{Better, Holds, Metric};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Goal;
 use netsplit_model::assumptions::Assumptions;
+use netsplit_model::scenario::Provenance;
 
 use super::simulator::Sample;
 use crate::experiment::seeds::{Answers, Estimate};
@@ -119,7 +120,13 @@ impl Effect {
             return Self::unknown("a run was truncated".to_owned());
         }
         let goals = &before.plan.goals;
-        let mut effect = Self::between(&before.answers(), &after.answers(), goals, first);
+        let mut answers = [before, after].map(Sample::answers);
+        if replicates_traced_database(after) {
+            for run in answers.iter_mut().flatten() {
+                run.metrics.retain(|metric| metric.id != "stale_answers");
+            }
+        }
+        let mut effect = Self::between(&answers[0], &answers[1], goals, first);
         let assumptions = Assumptions::of(&before.plan);
         for text in [
             &mut effect.better,
@@ -274,6 +281,15 @@ impl Effect {
         }
         self.worse.push(text);
     }
+}
+
+/// True if a database from traces is replicated. Its transactions store no data, so every read of a written key would count as stale.
+fn replicates_traced_database(sample: &Sample) -> bool {
+    let mut nodes = sample.plan.shape.topology.nodes.iter();
+    nodes.any(|node| {
+        let path = format!("nodes.{}.transactions", node.name);
+        node.members() > 1 && sample.document.provenance(&path) == Some(Provenance::Measured)
+    })
 }
 
 fn distinct<'a>(names: impl Iterator<Item = &'a str>) -> Vec<&'a str> {

@@ -163,7 +163,8 @@ pub(super) fn retry_twice(system: &System<'_>) -> Vec<Finding> {
 pub(super) fn allows_fallback(system: &System<'_>, call: &Call<'_>) -> bool {
     let callee = system.node(call.to);
     let changes_data = |own: Call<'_>| system.writes(&own) || system.traits(own.to).calls_later;
-    !system.downstream(call).any(changes_data)
+    !system.may_write(call)
+        && !system.downstream(call).any(changes_data)
         && !system.traits(call.to).grants_locks
         && [&callee.name, &callee.label]
             .iter()

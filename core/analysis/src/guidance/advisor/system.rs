@@ -11,10 +11,11 @@ use netsplit_engine::plan::{Load, MixSettings, Op, Plan, Program, RouteSettings,
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 use netsplit_model::node_kinds;
 use netsplit_model::node_kinds::contract::{NodeKind, Site};
-use netsplit_model::scenario::{Deed, Document, Scenario, Step};
+use netsplit_model::scenario::{Deed, Document, Provenance, Scenario, Step};
 use serde_json::{Value, json};
 
 use super::steps::{self, Operation};
+use super::words::only_reads;
 use crate::experiment;
 
 /// A scenario with its plan.
@@ -240,6 +241,19 @@ impl<'a> System<'a> {
                     }
             })
         })
+    }
+
+    /// As [`Self::writes`], but also true if that is unknown: traces do not show whether an operation changes data.
+    pub(super) fn may_write(&self, call: &Call<'_>) -> bool {
+        let is_unknown = |own: Call<'_>| {
+            ["handlers", "transactions"].iter().any(|key| {
+                let path = format!("nodes.{}.{key}", self.node(own.to).name);
+                let operations = self.document.get(&path).and_then(Value::as_object);
+                self.document.provenance(&path) == Some(Provenance::Measured)
+                    && operations.is_some_and(|all| !all.keys().all(|name| only_reads(name)))
+            })
+        };
+        self.writes(call) || self.downstream(call).any(is_unknown)
     }
 
     /// The calls that a call causes while its caller waits, itself included.

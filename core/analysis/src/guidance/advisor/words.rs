@@ -59,6 +59,18 @@ pub(super) fn listens(text: &str) -> bool {
     words(text).any(|word| LISTENERS.contains(&word.as_str()))
 }
 
+/// True if the name of a traced operation says that it only reads, as `get-items` or `select` do.
+pub(super) fn only_reads(name: &str) -> bool {
+    const READS: [&str; 6] = ["get", "head", "list", "select", "find", "search"];
+    const WRITES: [&str; 4] = ["post", "put", "patch", "delete"];
+    let words: Vec<_> = words(name).filter(|word| !word.is_empty()).collect();
+    // An HTTP method precedes its route, and an RPC method follows its service.
+    let has_method = words.iter().take(2).any(|word| word == "get");
+    let is_read = |word: &String| READS.iter().any(|verb| word.starts_with(verb));
+    (has_method || words.last().is_some_and(is_read))
+        && !words.iter().any(|word| WRITES.contains(&word.as_str()))
+}
+
 /// True if a text names a database.
 pub(super) fn is_database(text: &str) -> bool {
     words(text).any(|word| DATABASES.contains(&word.as_str()))

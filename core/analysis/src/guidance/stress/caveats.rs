@@ -7,11 +7,19 @@ use super::Weakness;
 use super::experiments::Experiment;
 use crate::guidance::simulator::Sample;
 
+/// The node that the importer adds to a topic without a traced consumer.
+const UNTRACED_CONSUMERS: &str = "untraced_consumers";
+
 /// Why an experiment cannot prove anything, if that is known without running it.
 pub(super) fn untestable(experiment: &Experiment, baseline: &Sample) -> Option<&'static str> {
     if !has_traffic(experiment, baseline) {
         return Some(
             "No simulated request reaches the target. Add the calls to it, or import traces that show them.",
+        );
+    }
+    if experiment.target == UNTRACED_CONSUMERS && is_assumed(experiment, baseline) {
+        return Some(
+            "The traces show no consumer, so this node is a placeholder. Import the consumers' traces.",
         );
     }
     (experiment.weakness == Weakness::SlowDependency && is_assumed(experiment, baseline))
@@ -158,7 +166,8 @@ pub(super) fn of_baseline(baseline: &Sample) -> Vec<String> {
     }
     let mut clients = topology.nodes.iter().filter(|node| node.kind == "client");
     if clients.any(|own| {
-        document.provenance(&format!("workload.{}", own.name)) == Some(Provenance::Assumed)
+        let rate = format!("workload.{}.rate", own.name);
+        document.get(&rate).is_some() && document.is_assumed(&rate)
     }) {
         notes.push("The request rate is assumed. Set the real rate under `workload`.".to_owned());
     }

@@ -107,7 +107,9 @@ impl Finding {
                 .filter(|own| harm.broken.contains(&own.want));
             evidence.extend(broken.map(|own| own.says.clone()));
         }
-        if !harm.broken.is_empty() {
+        // Without any server, latency only shows how long the simulated clients wait.
+        let is_total = experiment.weakness == Weakness::Zone && caveats::has_one_zone(baseline);
+        if !harm.broken.is_empty() && !is_total {
             let [available, p99] =
                 [(Unit::Share, available), (Unit::Seconds, p99)].map(|(unit, [old, new])| {
                     format!("{} (baseline: {})", unit.print(new), unit.print(old))
@@ -147,6 +149,11 @@ impl Finding {
             .zip(&baseline.routes)
             .filter(|(route, usual)| ratio(route) > 1.1 * ratio(usual))
             .map(|(route, _)| route)
+            .filter(|own| {
+                !self
+                    .baseline
+                    .is_assumed(&format!("calls.{}.retry", own.route))
+            })
             .max_by(|one, other| ratio(one).total_cmp(&ratio(other)));
         if let Some(route) = worst.filter(|route| ratio(route) >= AMPLIFIED) {
             let (name, ratio) = (&route.route, ratio(route));

@@ -20,6 +20,9 @@ const THREADS: f64 = 200.0;
 /// The most replicas that are taken from the names of instances.
 pub(super) const MAX_REPLICAS: usize = 50;
 
+/// Fewer requests may all reach one of several replicas by chance.
+const MIN_REQUESTS: usize = 10;
+
 /// The number of visits that one run simulates, if it then has a reasonable number of requests.
 const VISITS: f64 = 40_000.0;
 
@@ -195,7 +198,9 @@ impl<'a> Fit<'a> {
         draft.set(&path, value, Measured);
         self.limits(draft, node, endpoints);
         if node.role == Role::Service {
-            let known = if node.instances > 0 {
+            let known = if node.instances > 1
+                || node.instances == 1 && self.requests_to(endpoints) >= MIN_REQUESTS
+            {
                 Measured
             } else {
                 Assumed
@@ -213,6 +218,12 @@ impl<'a> Fit<'a> {
                 json!({ "fault": "errors", "at": "0s", "target": node.id, "share": share });
             draft.push("faults", errors, Measured);
         }
+    }
+
+    /// The number of traced requests that reach these endpoints.
+    fn requests_to(self, endpoints: &'a [EndpointId]) -> usize {
+        let roots = self.visits_of(endpoints).map(|visit| visit.root);
+        roots.collect::<BTreeSet<_>>().len()
     }
 
     /// One client for each service that has entry points.

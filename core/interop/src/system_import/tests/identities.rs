@@ -156,3 +156,17 @@ fn a_failed_fit_is_recorded() {
         );
     }
 }
+
+#[test]
+fn a_post_is_a_write_even_if_the_span_name_omits_the_method() {
+    let model = model(&tagged(30, |trace| {
+        let method = if trace % 2 == 0 { "GET" } else { "POST" };
+        vec![(
+            (1, 0, "a", "SERVER", 0, 30),
+            json!({ "http.method": method }),
+        )]
+    }));
+    let requests = model.document.value()["requests"].as_object().unwrap();
+    let writes = requests.values().filter(|own| own["does"] == "write");
+    assert_eq!((requests.len(), writes.count()), (2, 1));
+}

@@ -269,11 +269,30 @@ impl Tags {
                 let method = self.get(Key::Method).unwrap_or_default();
                 template(&format!("{method} {route}"))
             }
-            (_, Some(_)) => template(name),
+            (_, Some(_)) => template(&self.with_write_method(name)),
             _ => without_owners(&match self.get(Key::Topic).zip(self.topic()) {
                 Some((own, shared)) => template(&name.replacen(own, shared, 1)),
-                None => template(name),
+                None => template(&self.with_write_method(name)),
             }),
+        }
+    }
+
+    /// Prefixes a span name that omits its HTTP method, if that method changes data. Reads and writes of one route then stay apart.
+    fn with_write_method(&self, name: &str) -> String {
+        let is_named = |method| {
+            name.split(' ')
+                .any(|word| word.eq_ignore_ascii_case(method))
+        };
+        match self.get(Key::Method) {
+            // gRPC sends every call as a POST.
+            Some(method @ ("POST" | "PUT" | "PATCH" | "DELETE"))
+                if !is_named(method)
+                    && !is_rpc_method(name)
+                    && self.get(Key::RpcMethod).is_none() =>
+            {
+                format!("{method} {name}")
+            }
+            _ => name.to_owned(),
         }
     }
 }

@@ -165,5 +165,16 @@ pub(in crate::guidance) fn remedy(
         }
         fix.rating = Rating::TradeOff;
     }
+    if let Some((_, difference)) = fix.trials.first_mut().filter(|_| found.passes) {
+        if difference.better.is_empty() {
+            difference.better.push("the harm ends".to_owned());
+        }
+        if fix.rating == Rating::TradeOff && !difference.worse.is_empty() {
+            fix.warning = Some(format!(
+                "it is a trade-off: {}",
+                difference.worse.join(", ")
+            ));
+        }
+    }
     Some((fix, found.passes))
 }

@@ -214,7 +214,7 @@ fn backoff(call: &Call<'_>, more: u32, base: &str) -> (u32, Vec<(&'static str, V
 
 /// True if a second attempt may apply a write twice.
 fn may_duplicate(system: &System<'_>, call: &Call<'_>) -> bool {
-    system.writes(call) && !call.settings.knows_repetitions
+    system.may_write(call) && !call.settings.knows_repetitions
 }
 
 /// Restricts the retries of a cure to those that cannot apply a write twice.
