@@ -201,7 +201,12 @@ fn tip(
     series: &[Vec<(String, String)>],
     groups: &Groups<'_>,
 ) -> String {
-    let means = series.iter().map(|one| mean(metric, one, groups));
+    let confirmed = |settings: &Settings| {
+        let mut runs = groups.get(settings)?.iter();
+        let is_open = runs.any(|run| limit.is_inconclusive(&run.answers));
+        mean(metric, settings, groups).filter(|own| !(is_open && limit.holds(own.mean)))
+    };
+    let means = series.iter().map(|one| confirmed(one));
     let values = series.iter().filter_map(|one| Some(one.last()?.1.clone()));
     let says = limit.says(&values.collect::<Vec<_>>(), &means.collect::<Vec<_>>());
     let constant = series.first().and_then(|one| one.split_last());

@@ -98,6 +98,11 @@ fn a_pass_above_the_recorded_load_needs_a_known_capacity() {
         "for global.load=4: A pass is inconclusive",
     );
     assert_says(
+        &on(&model, "sweep --over global.load=1,4 --seeds 1"),
+        3,
+        "The SLO is inconclusive at 4.",
+    );
+    assert_says(
         &on(&model, "run --set global.load=3 --set global.errors=50%"),
         1,
         "failed",
@@ -261,6 +266,8 @@ fn the_layouts_of_kubectl_top_are_read_or_refused() {
             0,
             read,
         ),
+        (top(50) + "app-backup-q8z2m 9m 9Mi\n", 0, read),
+        (top(50) + "app-debug 9m 9Mi\n", 0, read),
         (containers.to_owned(), 0, read),
         (
             format!("{containers}test app-0 app 1m 9Mi\n"),
@@ -293,4 +300,25 @@ fn a_guess_that_is_edited_in_the_text_is_no_longer_assumed() {
     assert_says(&said, 0, "This SLO is assumed");
     let mut own = said.out.lines().filter(|line| line.contains("p50 <= 1s"));
     assert!(own.all(|line| !line.contains("assumed")), "{}", said.out);
+}
+
+#[test]
+fn workers_just_short_of_the_load_are_not_confirmed() {
+    // Four workers handle 4 / 105 ms = 38.1 jobs/s.
+    let design = json!({
+        "v": 1, "duration": "18s",
+        "nodes": {
+            "u": { "kind": "client" },
+            "api": { "kind": "service", "handlers": { "any": [{ "publish": "j", "to": "mq" }] } },
+            "mq": { "kind": "broker", "topics": { "j": { "to": ["ocr"], "parallel": 16 } } },
+            "ocr": { "kind": "service", "concurrency": 1, "handlers": { "any": [{ "work": "105ms" }] } },
+        },
+        "workload": { "u": { "loop": "open", "to": "api", "rate": "40/s" } },
+        "objectives": [{ "want": "availability >= 99%" }],
+    });
+    let said = on(
+        &design,
+        "optimize --over nodes.ocr.replicas=3..6 --seeds 3 --confirm 3",
+    );
+    assert_says(&said, 0, "design: nodes.ocr.replicas=5");
 }

@@ -232,3 +232,13 @@ fn a_traced_operation_gets_a_fallback_only_if_its_name_says_that_it_reads() {
         });
     }
 }
+
+#[test]
+fn an_overload_behind_a_bounded_queue_ranks_first() {
+    let mut scenario = shop();
+    scenario["nodes"]["db"]["handlers"]["any"] = json!([{ "work": "80ms" }]);
+    scenario["nodes"]["db"]["queue"] = json!(1);
+    with(scenario, |report, _| {
+        assert_eq!(report.findings[0].title, "The present load is too high");
+    });
+}

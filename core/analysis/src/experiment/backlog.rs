@@ -5,8 +5,11 @@ use std::fmt;
 use netsplit_base::summary::{Chart, Line};
 use netsplit_base::unit::Unit;
 
-/// The charts that show backlogs: consumer lag, and the queues of nodes.
-pub(crate) const CHARTS: [&str; 2] = ["backlog", "queue"];
+/// The charts that show backlogs: consumer lag, the queues of nodes, and their thread utilisation.
+pub(crate) const CHARTS: [&str; 3] = ["backlog", "queue", "utilisation"];
+
+/// A node with this mean utilisation in the second half of a run has no capacity left to catch up.
+const SATURATED: f64 = 0.99;
 
 /// The line of the consumer lag chart that sums the others.
 const TOTAL: &str = "all";
@@ -47,14 +50,21 @@ impl fmt::Display for Backlog {
 
 /// The backlog that grows fastest, if any is still growing at the end.
 pub(crate) fn growing(charts: &[Chart]) -> Option<Backlog> {
-    let charts = charts.iter().filter(|chart| CHARTS.contains(&&*chart.id));
+    let utilisation = charts.iter().filter(|chart| chart.id == CHARTS[2]);
+    let is_saturated = utilisation.flat_map(|chart| &chart.lines).any(|line| {
+        let late = &line.values[line.values.len() / 2..];
+        late.iter().sum::<f64>() > SATURATED * late.len() as f64
+    });
+    let charts = charts
+        .iter()
+        .filter(|chart| CHARTS[..2].contains(&&*chart.id));
     let all = charts.flat_map(|chart| {
         let is_consumer_lag = chart.id == CHARTS[0];
         let has_total = is_consumer_lag && chart.lines.len() > 1;
         let lines = chart.lines.iter().skip(usize::from(has_total));
         lines.filter_map(move |line| {
             Some(Backlog {
-                growth: growth(chart, line)?,
+                growth: growth(chart, line, is_consumer_lag && is_saturated)?,
                 name: line.name.clone(),
                 is_consumer_lag,
             })
@@ -64,7 +74,8 @@ pub(crate) fn growing(charts: &[Chart]) -> Option<Backlog> {
 }
 
 /// The growth of a line per second, if it exceeds the drift of a random walk with the same steps, and has not stopped.
-fn growth(chart: &Chart, line: &Line) -> Option<f64> {
+/// Behind a saturated node, slower growth counts too.
+fn growth(chart: &Chart, line: &Line, is_saturated: bool) -> Option<f64> {
     let values: Vec<_> = line.values.iter().map(|value| value.max(0.0)).collect();
     let length = Some(values.len() / 4).filter(|length| *length > 1)?;
     let mut means = values
@@ -81,6 +92,8 @@ fn growth(chart: &Chart, line: &Line) -> Option<f64> {
     let (last, peak) = (*values.last()?, values.iter().copied().fold(0.0, f64::max));
     let increase = last - first.min(second);
     let has_stopped = fourth - third < 0.1 * increase || last < fourth || last < DRAINING * peak;
-    (increase > drift + MIN_INCREASE && !has_stopped)
+    let is_stuck =
+        is_saturated && increase > MIN_INCREASE && fourth > third && last >= DRAINING * peak;
+    (is_stuck || increase > drift + MIN_INCREASE && !has_stopped)
         .then(|| (fourth - third) / (length as f64 * chart.bin))
 }

@@ -44,6 +44,12 @@ impl Limit {
         judged.filter_map(|(want, _)| read(want)).collect()
     }
 
+    /// True if the SLO is inconclusive in a run, such as one that depends on assumed capacity.
+    pub fn is_inconclusive(&self, answers: &Answers) -> bool {
+        let mut judged = answers.holds.iter();
+        judged.any(|(want, holds)| *want == self.want && *holds == Holds::Undecided)
+    }
+
     /// True if this mean meets the SLO.
     pub fn holds(&self, mean: f64) -> bool {
         self.comparison.holds(mean, self.bound) == Holds::Yes

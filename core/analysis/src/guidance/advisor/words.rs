@@ -62,13 +62,18 @@ pub(super) fn listens(text: &str) -> bool {
 /// True if the name of a traced operation says that it only reads, as `get-items` or `select` do.
 pub(super) fn only_reads(name: &str) -> bool {
     const READS: [&str; 6] = ["get", "head", "list", "select", "find", "search"];
-    const WRITES: [&str; 4] = ["post", "put", "patch", "delete"];
+    const WRITES: [&str; 7] = ["post", "put", "patch", "add", "set", "save", "new"];
+    // These also count inside a word, as in `findandmodify` or `getorcreatecart`.
+    const STEMS: [&str; 7] = [
+        "create", "insert", "update", "modify", "replace", "remove", "delete",
+    ];
     let words: Vec<_> = words(name).filter(|word| !word.is_empty()).collect();
     // An HTTP method precedes its route, and an RPC method follows its service.
     let has_method = words.iter().take(2).any(|word| word == "get");
     let is_read = |word: &String| READS.iter().any(|verb| word.starts_with(verb));
     (has_method || words.last().is_some_and(is_read))
         && !words.iter().any(|word| WRITES.contains(&word.as_str()))
+        && !STEMS.iter().any(|stem| name.contains(stem))
 }
 
 /// True if a text names a database.
@@ -79,4 +84,15 @@ pub(super) fn is_database(text: &str) -> bool {
 fn words(text: &str) -> impl Iterator<Item = String> {
     let words = text.split(|letter: char| !letter.is_alphabetic());
     words.map(str::to_lowercase)
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_write_verb_outweighs_a_read_verb() {
+        for name in ["findandmodify", "create-listing", "save-search"] {
+            assert!(!super::only_reads(name), "{name}");
+        }
+        assert!(super::only_reads("get-settings"));
+    }
 }

@@ -22,6 +22,9 @@ const AMPLIFIED: f64 = 1.5;
 /// A bottleneck below this multiple of the load ranks above zone outages and slow dependencies.
 const NEAR: f64 = 4.0;
 
+/// A fault lasts a third of the run. A change that keeps less of the baseline's goodput also degrades responses without the fault.
+const MIN_GOODPUT: f64 = 0.55;
+
 /// What a finding shows.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
 #[serde(rename_all = "kebab-case")]
@@ -221,9 +224,11 @@ impl Finding {
             }
             own => own,
         };
+        let [usual, faulty] = [&baseline, &sample].map(|own| own.runs[0].value("goodput"));
+        let min_goodput = (MIN_GOODPUT * usual).min(0.9 * faulty);
         let gap = |run: &Run| {
             let harm = compare(comparison, run);
-            if run.truncated.is_some() {
+            if run.truncated.is_some() || run.value("goodput") < min_goodput {
                 f64::MAX
             } else {
                 harm.size + 0.01 * harm.undecided.len() as f64

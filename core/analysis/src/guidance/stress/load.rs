@@ -17,6 +17,10 @@ const BISECTIONS: usize = 3;
 /// A load is light if it is at most this ratio of one that saturates the design.
 const LIGHT: f64 = 0.25;
 
+/// A design sheds load if its availability is below the first ratio while a resource's utilisation reaches the second.
+const SHEDDING: f64 = 0.95;
+const FULL: f64 = 0.9;
+
 /// The lowest load that does harm, or the highest that was tried.
 pub(super) fn raise(baseline: &Sample, simulator: &Simulator<'_>) -> Option<Outcome> {
     let search = LoadSearch {
@@ -76,7 +80,14 @@ impl LoadSearch<'_> {
     /// A design that cannot keep up with its own load is compared with a light load.
     fn present_overload(&self) -> Option<Outcome> {
         let run = &self.baseline.runs[0];
-        run.measurements.whole.backlog.as_ref()?;
+        // A bounded queue sheds load instead of growing.
+        let sheds_load = || {
+            run.value("availability") < SHEDDING
+                && (self.saturated(self.baseline, 1.0)).is_some_and(|own| own.utilisation >= FULL)
+        };
+        if run.measurements.whole.backlog.is_none() && !sheds_load() {
+            return None;
+        }
         let (_, light) = self.at(LIGHT)?;
         let mut experiment = experiments::load(self.baseline, 1.0)?;
         "The present load is too high".clone_into(&mut experiment.title);

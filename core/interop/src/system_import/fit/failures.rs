@@ -199,6 +199,7 @@ fn is_optional(requests: &[&[VisitId]], timeout: Option<u64>, visits: &Visits) -
     };
     let outages = requests.iter().filter(|calls| calls.iter().all(is_outage));
     let callers = outages.filter_map(|calls| visits[calls[0]].caller);
-    let (failed, survived): (Vec<_>, Vec<_>) = callers.partition(|id| visits[*id].is_error);
+    let (failed, survived): (Vec<_>, Vec<_>) =
+        callers.partition(|id| visits[*id].is_error || visits[*id].has_error_status);
     survived.len() > failed.len()
 }

@@ -135,11 +135,18 @@ impl Row {
         let has_name = match rest.split('-').collect::<Vec<_>>()[..] {
             [""] => true,
             ["", ordinal] if ordinal.parse::<u32>().is_ok() => true,
-            ["", suffix] | ["", _, suffix] => suffix.len() == SUFFIX,
+            ["", suffix] => suffix.len() == SUFFIX && is_generated(suffix),
+            ["", hash, suffix] => suffix.len() == SUFFIX && is_generated(hash),
             _ => false,
         };
         has_name && workload.id.is_in(self.namespace.as_deref())
     }
+}
+
+/// Whether part of a pod's name is a hash or a random suffix, and not a word such as `backup`. Kubernetes generates no vowels.
+fn is_generated(part: &str) -> bool {
+    let has_digit = part.bytes().any(|byte| byte.is_ascii_digit());
+    part.len() >= SUFFIX && (has_digit || !part.contains(['a', 'e', 'i', 'o', 'u']))
 }
 
 impl System {

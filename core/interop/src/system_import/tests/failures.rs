@@ -183,3 +183,16 @@ fn errors_do_not_lower_the_assumed_slo() {
         assert!(model.document.is_assumed("objectives"));
     }
 }
+
+#[test]
+fn a_failure_that_becomes_a_4xx_response_is_no_fallback() {
+    let model = model(&tagged(50, |trace| {
+        if trace % 10 > 0 {
+            return calls("o");
+        }
+        let mut spans = calls("e");
+        spans.last_mut().unwrap().1 = json!({ "http.status_code": 424 });
+        spans
+    }));
+    assert_availability(&model, Some("b"), 0.0);
+}

@@ -61,6 +61,11 @@ fn per_user_topics_are_one_topic() {
         (&["annika"][..], "order.{user}", &["order-user"][..]),
         (&["annika", "bodo", "cem", "dora"], "", &["order-id"]),
         (
+            &["annika.cem", "bodo_dora", "cem", "dora"],
+            "",
+            &["order-id"],
+        ),
+        (
             &["added", "created", "deleted", "updated"],
             "",
             &[

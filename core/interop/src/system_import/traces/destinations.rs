@@ -18,7 +18,7 @@ const MAX_SEGMENTS: usize = 8;
 const MAX_HOSTS: usize = 24;
 
 impl Forest {
-    /// Merges topics that have the same consumers and differ in one unknown word. The names that remain are trusted.
+    /// Merges topics that have the same consumers and differ only in unknown words. The names that remain are trusted.
     pub(super) fn merge_topics(&mut self) {
         let is_publish = |span: &Span| span.peer.role == Role::Broker;
         let mut consumers: BTreeMap<Name, BTreeSet<Name>> = BTreeMap::new();
@@ -39,6 +39,9 @@ impl Forest {
             }
         }
         siblings.retain(|_, topics| topics.len() >= SIBLINGS);
+        // The template that covers the most topics wins, because `chat.ann.{id}` still names a user.
+        let mut siblings = Vec::from_iter(siblings);
+        siblings.sort_by_key(|(_, topics)| topics.len());
         let mut merged = BTreeMap::new();
         for ((template, _), topics) in siblings {
             let template = self.names.intern(&template);
@@ -68,16 +71,25 @@ impl Forest {
     }
 }
 
-/// The topic with `{id}` in place of each unknown word in turn. The first word names the family, and stays.
-fn templates(topic: &str, vocabulary: &Vocabulary) -> Vec<String> {
-    let template = |(place, _): (usize, &str)| {
+/// The topic with `{id}` in place of each unknown word in turn, and of all at once. The first word names the family, and stays.
+fn templates(topic: &str, vocabulary: &Vocabulary) -> BTreeSet<String> {
+    let mut templates = BTreeSet::new();
+    let mut masked = topic[..topic.find(SEPARATORS).unwrap_or(topic.len())].to_owned();
+    for (place, separator) in topic.match_indices(SEPARATORS).take(MAX_SEGMENTS) {
         let (before, rest) = topic.split_at(place + 1);
         let (word, after) = rest.split_at(rest.find(SEPARATORS).unwrap_or(rest.len()));
         // Events are named in the past tense, as in `order.created`.
         let stems = [Some(word), word.strip_suffix('d'), word.strip_suffix("ed")];
         let is_known = |stem: &str| vocabulary.redact(stem) == stem;
-        (!stems.into_iter().flatten().any(is_known)).then(|| format!("{before}{{id}}{after}"))
-    };
-    let separators = topic.match_indices(SEPARATORS).take(MAX_SEGMENTS);
-    separators.filter_map(template).collect()
+        if stems.into_iter().flatten().any(is_known) {
+            masked.extend([separator, word]);
+            continue;
+        }
+        templates.insert(format!("{before}{{id}}{after}"));
+        if !masked.ends_with("{id}") {
+            masked.extend([separator, "{id}"]);
+        }
+    }
+    templates.insert(masked);
+    templates
 }

@@ -26,6 +26,8 @@ pub(crate) struct Visit {
     pub(crate) duration: u64,
     /// True if its span or its caller's client span failed.
     pub(crate) is_error: bool,
+    /// True if its HTTP status is 400 or above. Tracers do not mark a server span as failed for a 4xx status.
+    pub(crate) has_error_status: bool,
     /// True if the client span failed, and nothing shows that it got a response.
     pub(crate) is_unanswered: bool,
     /// True if a timeout of the model ends the call.
@@ -99,6 +101,7 @@ impl Visit {
             operation: span.operation,
             duration: span.length(),
             is_error: span.is_error,
+            has_error_status: span.status >= 400,
             is_unanswered: false,
             timed_out: false,
             start: span.start,
