@@ -31,7 +31,7 @@ const LETTERS: usize = 34;
 /// Maximum width of the process names.
 const NAMES: f64 = 110.0;
 
-/// Draws a history excerpt. The scene exceeds `width` if its labels need more space.
+/// Draws an excerpt of an operation history. The scene is wider than `width` pixels if its labels need more space.
 pub fn draw(excerpt: &Excerpt, width: f64) -> Scene {
     let names = excerpt
         .lanes

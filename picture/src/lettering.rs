@@ -17,7 +17,7 @@ pub enum Face {
     Name,
     /// Diagram text other than titles and node names, such as a node's subtitle.
     Detail,
-    /// An emphasised label on a span or call.
+    /// The style of an emphasised label, such as one on a time range or on a diagram edge.
     Notice,
     /// An axis label.
     Small,

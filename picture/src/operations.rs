@@ -28,7 +28,7 @@ const THIN: f64 = 4.0;
 pub struct Highlight<'a> {
     /// Ids of the requests that demonstrate a check's result, such as a consistency violation. All others are dimmed.
     pub evidence: &'a [u32],
-    /// The selected request.
+    /// The id of the request that the user has selected, if any.
     pub chosen: Option<u32>,
 }
 

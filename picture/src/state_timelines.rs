@@ -18,7 +18,7 @@ const ROOM: f64 = 10.0;
 /// Space below the rows for the axis labels.
 const FOOT: f64 = 18.0;
 
-/// Draws a state timeline. The height depends on the number of rows.
+/// Draws a state timeline: rows of coloured intervals that show states over time. The height depends on the number of rows.
 pub fn draw(
     state_timelines: &StateTimeline,
     width: f64,

@@ -30,7 +30,7 @@ pub struct StretchOptions<'a> {
 }
 
 impl StretchOptions<'_> {
-    /// The time axis, with a left margin for row names that is narrower on a phone.
+    /// The time axis for this range. It leaves a left margin for row labels, which is smaller in narrow pictures.
     pub fn axis(&self) -> TimeAxis {
         let left = (self.width * 0.16).clamp(62.0, 132.0);
         TimeAxis::between(self.width, left, self.from, self.to)

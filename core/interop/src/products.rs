@@ -53,11 +53,11 @@ pub fn node_defaults() -> Vec<NodeDefault> {
     read(NODE_DEFAULTS).unwrap_or_default()
 }
 
-/// Like [`change`], but a value that matches an entry of [`node_defaults`] is merged into its group of settings
-/// instead of replacing the group.
+/// Applies `(path, value)` settings like [`change`], except that a third-party product's defaults are merged into the existing object
+/// instead of replacing it.
 ///
-/// A value matches if it equals the entry, or has the same three or more keys.
-/// Products have no default for sizes such as `replicas`, so replacing the whole group would reset them.
+/// A value counts as product defaults if it equals an entry of [`node_defaults`], or has the same keys as an entry with at least three
+/// keys. Merging preserves fields for which products have no default, such as `replicas`.
 ///
 /// # Errors
 /// Those of [`change`].

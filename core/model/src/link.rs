@@ -64,8 +64,10 @@ impl Link {
         Self::open_with_revisions(query, fragment, preset, &revisions)
     }
 
-    /// Like [`Self::open`], with a custom lab source: `find` returns a lab's scenario, or an error for an unknown name. Such labs have no
-    /// revisions; see [`Self::open_with_revisions`].
+    /// Like [`Self::open`], but loads labs (example scenarios) through `find`, which maps a lab id to its scenario or to an error
+    /// message.
+    ///
+    /// To support archived versions of a lab, use [`Self::open_with_revisions`].
     pub fn open_with(
         query: &str,
         fragment: &str,
@@ -135,14 +137,13 @@ impl Link {
             || text.contains("#s1=")
     }
 
-    /// Parses a full URL, or just its query and fragment. Unlike [`Self::open`], it fails if any part is invalid, so the
-    /// caller never gets a different run from the one requested.
+    /// Parses a full URL, or just its query and fragment. Unlike [`Self::open`], this fails if any part is invalid.
     ///
-    /// A link from an older engine opens, with [notices](Self::notices). A link from a newer engine is refused: it stores
-    /// differences from a lab that this release may not have.
+    /// A link created by an older engine version opens with [warnings](Self::notices). A link from a newer version is rejected,
+    /// because it stores only the differences from a lab (example scenario) that this release may not have.
     ///
     /// # Errors
-    /// All problems of the link.
+    /// Returns an error for each invalid part of the link.
     pub fn follow(text: &str) -> Result<Self, Issues> {
         Self::strictly(text, Self::open)
     }
@@ -150,7 +151,7 @@ impl Link {
     /// Like [`Self::follow`], with a custom lab source as for [`Self::open_with`].
     ///
     /// # Errors
-    /// All problems of the link.
+    /// Returns an error for each invalid part of the link.
     pub fn follow_with(
         text: &str,
         find: impl FnOnce(&str) -> Result<Document, String>,

@@ -171,7 +171,7 @@ pub fn find(id: &str) -> Option<Preset> {
 /// Like [`find`], but returns an error for an unknown id.
 ///
 /// # Errors
-/// If there is none; the error gives the nearest match.
+/// If `id` is unknown. The error suggests the closest match.
 pub fn named(id: &str) -> Result<Preset, Issues> {
     find(id).ok_or_else(|| {
         let known = PRESETS.iter().map(|preset| preset.id);

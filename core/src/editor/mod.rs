@@ -33,15 +33,17 @@ use serde_json::{Map, Value, json};
 /// An edit of the diagram. Nodes are identified by name, and calls as `caller->callee`.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Edit {
-    /// Adds a node from a template. If `at` names a call, the new node is inserted between caller and callee. If `at` names a node, the new node
-    /// becomes its callee or, failing that, its caller.
+    /// Adds a node from a template.
+    ///
+    /// If `at` names a call, the new node is inserted on that edge. If `at` names a node, the new node is connected downstream of that
+    /// node if possible, and otherwise upstream.
     Add {
         /// The node kind.
         kind: String,
         /// The selected node or call, if any.
         at: Option<String>,
     },
-    /// Adds a call. A caller that can have only one callee is redirected instead.
+    /// Adds a call (an edge) between two nodes. If `from` supports only one outgoing call, that call is redirected to `to`.
     Connect {
         /// Name of the calling node.
         from: String,
@@ -56,7 +58,7 @@ pub enum Edit {
     Remove(String),
     /// Clears all manual node positions, so that the layout is automatic.
     Tidy,
-    /// Adds a zone to a node's zones, or removes it if the node already has it.
+    /// Toggles whether a node is deployed in an availability zone.
     Zone {
         /// Name of the node.
         node: String,

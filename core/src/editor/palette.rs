@@ -55,7 +55,7 @@ declare! {
     }
 }
 
-/// The built-in palette.
+/// The diagram editor's built-in palette: the templates for the nodes that a user can add.
 ///
 /// # Panics
 /// If the built-in JSON is invalid, which a test rules out.

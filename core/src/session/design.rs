@@ -22,7 +22,8 @@ pub struct Design {
     pub outline: Arc<Outline>,
     /// The scenario's UI controls, such as sliders, with their current and original values.
     pub controls: Vec<ControlState>,
-    /// The standard sliders for global settings. A scenario control that replaces one appears both here and in `controls`.
+    /// The sliders for latency, packet loss, error rate and load. If the scenario defines its own control for one of these, that
+    /// control is listed both here and in `controls`.
     pub standard: Vec<ControlState>,
     /// The sliders of all `global` settings, the replaced ones included.
     global: Vec<ControlState>,
@@ -89,7 +90,7 @@ impl Design {
         all.find(|control| control.name == name)
     }
 
-    /// The centres of the positioned nodes in diagram pixels, sorted by name.
+    /// The `(name, [x, y])` centre of each manually positioned node, in diagram pixels, sorted by name.
     pub fn positions(&self) -> &[(String, [f64; 2])] {
         &self.positions
     }

@@ -58,7 +58,7 @@ pub use crate::deprecated::session::*;
 pub struct Reply {
     /// The response message, without chart values.
     pub answer: Response,
-    /// Values of the charts, for [`netsplit_base::summary::Summary::attach`]; empty for most answers.
+    /// The chart values, to be restored with [`netsplit_base::summary::Summary::attach`]; empty if the response has no charts.
     pub bulk: Vec<f64>,
 }
 
@@ -73,11 +73,11 @@ impl From<Response> for Reply {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize)]
 #[non_exhaustive]
 pub struct Counters {
-    /// Run requests that the cache answered.
+    /// The number of run requests served from the cache.
     pub hits: u32,
-    /// Valid run requests that missed the cache.
+    /// The number of valid run requests that missed the cache.
     pub misses: u32,
-    /// Results that were cached speculatively.
+    /// The number of results that were computed and cached before being requested.
     pub prefetched: u32,
 }
 
@@ -152,7 +152,8 @@ impl Session {
 
     /// Submits a request. A new run request cancels any unfinished run.
     ///
-    /// [`Response::Ran`] cancels the unanswered requests about earlier runs, and later requests about those runs may be ignored.
+    /// Once a run finishes with [`Response::Ran`], pending queries about older runs are dropped, and new queries about them may get no
+    /// response.
     pub fn ask(&mut self, request: Request) {
         if let Request::Figure { id, .. } = &request {
             self.view.figure.clone_from(id);
@@ -320,10 +321,16 @@ impl Session {
         });
     }
 
-    /// Returns a pending reply, or else simulates about `events` events. Returns `None` if no reply is ready after that.
+    /// Returns a pending reply if there is one. Otherwise simulates roughly `events` events, and returns a reply if one has become
+    /// ready.
     ///
-    /// The order of priority is: the next run, a recording that requests wait for, an explanation, prefetching, and a recording that
-    /// no request needs yet.
+    /// Work is done in this order of priority:
+    ///
+    /// 1. Simulating the next run.
+    /// 2. Rebuilding a cached run's event recording that a request is waiting for.
+    /// 3. Computing a latency or failure breakdown.
+    /// 4. Prefetching.
+    /// 5. Rebuilding a recording that no request needs yet.
     pub fn work(&mut self, events: u32) -> Option<Reply> {
         if let Some(reply) = self.next_reply() {
             return Some(reply);
@@ -424,7 +431,8 @@ impl Session {
         self.running.as_ref().map(|running| running.run)
     }
 
-    /// Truncates the run in progress. The session has no clock, so the caller enforces the time limit.
+    /// Stops the run in progress early, so that its result is truncated. Call this to enforce a wall-clock time limit; the session has
+    /// no clock of its own.
     pub fn cut_short(&mut self) {
         if let Some(running) = &mut self.running {
             running.job.cut_short();

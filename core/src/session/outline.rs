@@ -20,7 +20,8 @@ pub struct Outline {
     pub tries: Vec<Offer>,
     /// Column titles of the table that compares simulated results with the source publication; empty if there is no table.
     pub columns: Vec<String>,
-    /// The rows of the comparison table: a name, and for each column the source's statement and the measured value.
+    /// The rows of the table that compares results with the source publication. Each is a row name and one
+    /// `(published claim, simulated value)` pair per column.
     pub rows: Vec<(String, Vec<(String, String)>)>,
     /// Text that tells the user what to watch during playback.
     pub watch: String,

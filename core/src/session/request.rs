@@ -80,7 +80,7 @@ pub enum Request {
         /// Selects the messages and events to include.
         wanted: WantedSpaceTime,
     },
-    /// Requests the latency breakdown of slow requests. This repeats the simulation, and a newer run cancels it.
+    /// Requests the latency breakdown of slow requests. Computing it repeats the simulation; a new run request cancels that work.
     Why {
         /// ID of the run to query, as given in [`Request::Run`].
         run: u32,
@@ -96,7 +96,7 @@ pub enum Request {
     },
     /// A request that needs no simulation: editing a scenario or building a URL.
     Read(Reading),
-    /// The same as [`Self::Why`], with the causes of failed requests and the delays of events.
+    /// Like [`Self::Why`], but also requests the causes of request failures and of event delivery delays.
     Explain {
         /// ID of the run to query, as given in [`Request::Run`].
         run: u32,
@@ -275,7 +275,7 @@ pub enum Response {
     Explained {
         /// ID of the run that this response refers to.
         run: u32,
-        /// Slow requests, failed requests and late events.
+        /// The analysis of why requests were slow or failed, and why events were delivered late.
         explanation: Box<Explanation>,
     },
     /// The answer to [`Request::Figure`].

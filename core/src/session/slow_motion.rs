@@ -47,8 +47,10 @@ impl SpeedProfile {
         Self::new(outline.duration, &outline.cues, &outline.slow_motion)
     }
 
-    /// Builds a profile that slows down around `cues`, the `(time, description)` timeline annotations. `events` has the `(start, duration)` of
-    /// cues that span an interval. Times are in seconds.
+    /// Builds the playback speed profile for a run of length `duration`. All times are in seconds.
+    ///
+    /// Playback slows down around `cues`, the `(time, description)` timeline annotations. `events` gives the `(start, duration)` of
+    /// the cues that span an interval.
     pub fn new(duration: f64, cues: &[(f64, String)], events: &[(f64, f64)]) -> Self {
         let normal = Self::default_speed(duration);
         let mut zones = Vec::new();
@@ -94,8 +96,8 @@ impl SpeedProfile {
         self.segment(at).0 < 1.0
     }
 
-    /// The inclusive time range, in seconds, of the slow-motion event that contains `at`, including its lead-in. If events overlap, returns the
-    /// last.
+    /// The inclusive `(start, end)`, in seconds, of the slow-motion range around the event playing at time `at`; `None` if there is no
+    /// such event. If several overlap, returns the last.
     pub fn event(&self, at: f64) -> Option<(f64, f64)> {
         let is_here = |zone: &&Zone| zone.is_event && zone.from <= at && at <= zone.to;
         let zone = self.0.iter().rfind(is_here)?;

@@ -46,7 +46,7 @@ pub struct ChartOptions<'a> {
     pub width: f64,
     /// Height in pixels.
     pub height: f64,
-    /// The cursor time in seconds.
+    /// The simulated time at which to draw the playback cursor, in seconds; `None` for no cursor.
     pub cursor: Option<f64>,
     /// Length of the run in seconds.
     pub duration: f64,
@@ -93,12 +93,12 @@ impl Default for ChartOptions<'_> {
     }
 }
 
-/// Draws a time series chart without a legend. The page builds its own from [`values_at`].
+/// Draws a time series chart without a legend. To build a separate legend, use [`values_at`].
 pub fn draw(chart: &Chart, options: &ChartOptions<'_>) -> Scene {
     sketch(chart, options, TOP)
 }
 
-/// Draws a standalone chart with its title and legend, which add to the height in `options`.
+/// Draws a standalone chart with its title and legend. The scene is taller than `options.height`, to make room for them.
 pub fn figure(chart: &Chart, options: &ChartOptions<'_>) -> Scene {
     let (head, height) = legend::head(chart, options);
     let taller = ChartOptions {

@@ -32,11 +32,12 @@ pub struct Sweep<'a> {
     pub means: &'a [Option<Estimate>],
     /// The SLO thresholds of the metric.
     pub limits: &'a [Limit],
-    /// The current value as a fractional index: 1.5 is halfway between the second and third values.
+    /// The position of the setting's current value, as a fractional index into `values`: 1.5 is halfway between the second and third
+    /// entries.
     pub here: Option<f64>,
 }
 
-/// Draws a sweep chart with selectable values.
+/// Plots a parameter sweep: a metric's mean against the values of one setting. The user can select each value.
 pub fn sweep(data: &Sweep<'_>, width: f64, height: f64) -> Scene {
     let sheet = Sheet::new(data, width, height);
     let mut scene = Scene::new("p-chart", width, height);

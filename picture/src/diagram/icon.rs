@@ -101,7 +101,7 @@ pub(super) fn icon(kind: &str, middle: Point) -> Option<Element> {
     outline(kind, middle).map(|path| Element::path("p-icon", path))
 }
 
-/// SVG path data of a node kind's icon, 12 by 12 pixels and centred on `middle`.
+/// SVG path data of a node kind's icon, 12 by 12 pixels and centred on `middle`; `None` if the kind has no icon.
 pub fn outline(kind: &str, middle: Point) -> Option<String> {
     let strokes = match kind {
         "client" => CLIENT,

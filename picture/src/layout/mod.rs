@@ -120,7 +120,8 @@ pub struct NodeBox {
 pub struct Crowd {
     /// How the processes are drawn.
     pub form: Form,
-    /// The bounds of the label for messages between the node's own processes, if the processes are drawn as a ring.
+    /// The area for the label that describes messages between the node's own processes; `None` unless the processes are drawn as a
+    /// ring.
     pub told: Option<Rect>,
     /// The position of each process, in topology order.
     pub seats: Vec<Seat>,
@@ -169,7 +170,7 @@ pub struct ZoneBox {
 pub struct Wire {
     /// The curve.
     pub(crate) curve: Curve,
-    /// The area reserved for the call's label, if one fits.
+    /// The area reserved for the edge's text label; `None` if there is no room for a label.
     pub tag: Option<Tag>,
 }
 
@@ -355,7 +356,8 @@ fn dot(point: Point) -> Rect {
 }
 
 impl Crowd {
-    /// The node's process if it has exactly one, which is drawn beside the text.
+    /// The position of the node's only process, which is drawn beside the node's label; `None` unless there is exactly one process and
+    /// no zone box.
     pub fn lone(&self) -> Option<&Seat> {
         match self.seats.as_slice() {
             [seat] if self.zones.is_empty() => Some(seat),

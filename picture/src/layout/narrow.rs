@@ -13,7 +13,8 @@ use crate::geometry::Rect;
 const MAX_PRESSURE: u32 = 6;
 
 impl Layout {
-    /// A top-down layout that is as tall as necessary to fit `width` without scaling, or else the narrowest one.
+    /// Lays out a topology from top to bottom, growing in height until it fits `width` pixels without scaling. If no layout fits,
+    /// returns the narrowest one found.
     pub fn column(topology: &Topology, width: f64) -> Self {
         let calls = rank::calls(topology);
         let mut narrowest = Self::within(topology, Direction::Down, width).cropped(width);

@@ -23,7 +23,7 @@ const SHARES: [f64; 13] = [
     0.5, 0.44, 0.56, 0.38, 0.62, 0.3, 0.7, 0.24, 0.78, 0.16, 0.84, 0.1, 0.9,
 ];
 
-/// The area reserved for a call's label.
+/// The area reserved for the text label of an edge in the architecture diagram.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Tag {
     /// The bounding rectangle.

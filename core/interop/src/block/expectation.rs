@@ -12,7 +12,8 @@ use serde_json::{Value, json};
 use super::keys::check_length;
 use super::text::Text;
 
-/// A test case from a `netsplit` Markdown block: the scenario of the block or of one of its steps, with its `expect` assertions.
+/// A test case from a `netsplit` Markdown block: a scenario and its `expect` assertions. A block has one case for its initial state
+/// and one per walkthrough step.
 #[derive(Clone, Debug)]
 pub struct Case {
     /// The number of the block's step that this case tests, starting at 1; `None` for the block's initial scenario.

@@ -43,7 +43,7 @@ pub struct Block {
 pub enum Source {
     /// The scenario is written in the block itself.
     Inline,
-    /// The lab with this id, which consists of lower-case letters, digits and hyphens.
+    /// The lab (built-in example scenario) with this id. An id consists of lower-case letters, digits and hyphens.
     Lab(String),
     /// The scenario file at this path, relative to the Markdown or HTML document that contains the block.
     File(String),
@@ -53,7 +53,7 @@ pub enum Source {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Resolved {
-    /// The scenario with the block's settings, steps and embed options.
+    /// A shareable link that holds the scenario with the block's settings, walkthrough steps and embed options applied.
     pub link: Link,
     /// The block's title, or else the scenario's.
     pub title: String,

@@ -148,7 +148,7 @@ const NOTHING: &str = "This scenario has no policies on its calls (timeouts, ret
 /// Exports the policies (timeouts, retries and so on) of all of a scenario's calls in `format`. Policies that the importer guessed are omitted.
 ///
 /// # Errors
-/// Everything that is wrong with the scenario.
+/// Returns all validation errors if the scenario is invalid.
 pub fn export(document: &Document, format: Format) -> Result<Export, Issues> {
     experiment::plan(document)?;
     export_selected(document, format, &|_| true)

@@ -15,17 +15,18 @@ const MAX_POOL_SIZE: u64 = 10_000;
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Merge {
-    /// Paths and values for [`netsplit_model::scenario::change`].
+    /// The `(path, value)` assignments that perform the merge. Apply them with [`netsplit_model::scenario::change`].
     pub settings: Vec<(String, String)>,
     /// Notes for the user: how the imported policies were adapted to the call, then which existing values were kept.
     pub notes: Vec<String>,
 }
 
 impl Import {
-    /// Merges this import of a `format` file into the call named `call`, whose policies are `existing`.
+    /// Computes the changes that merge the imported policies into `existing`, the current policies of the call named `call`. `format`
+    /// is the imported file's format.
     ///
     /// # Errors
-    /// If several different policies could apply. The refusal offers their names as values for `route` or `method`.
+    /// If several different policies could apply. The error lists their names as values for `route` or `method`.
     pub fn merge(
         &self,
         format: ImportFormat,

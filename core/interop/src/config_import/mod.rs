@@ -40,7 +40,8 @@ pub use merge::Merge;
 pub struct Import {
     /// The policies, keyed by their names in the configuration. Each value has the format of an entry in a scenario's `calls`.
     pub policies: BTreeMap<String, Value>,
-    /// Settings that were not imported, each with its path and the reason, then the product defaults that were applied.
+    /// Notes for the user: first each setting that was not imported, with its path and the reason; then the proxy's or library's
+    /// defaults that were applied.
     pub notes: Vec<String>,
 }
 
@@ -53,7 +54,8 @@ const MAX_BYTES: usize = 2_000_000;
 pub struct ImportOptions {
     /// The configuration format; `None` to detect it.
     pub format: Option<ImportFormat>,
-    /// The Envoy or Istio route, nginx upstream or location, HAProxy backend, resilience4j instance or Polly pipeline.
+    /// The name of the section to import: an Envoy or Istio route, nginx upstream or location, HAProxy backend, resilience4j instance
+    /// or Polly pipeline.
     pub route: Option<String>,
     /// The gRPC method whose policies to import.
     pub method: Option<String>,
@@ -223,9 +225,11 @@ fn remove(value: &mut Value, path: &str) -> bool {
 }
 
 impl Import {
-    /// The settings for [`netsplit_model::scenario::change`] that apply this import to a call. It uses the policies named after the call,
-    /// else those named after its callee, else the only ones. Each setting replaces a whole policy, such as `retry`; [`Self::merge`] merges
-    /// instead.
+    /// Returns the assignments that apply the imported policies to `call`. Pass them to [`netsplit_model::scenario::change`].
+    ///
+    /// The entry of `policies` is looked up by the call's name, then by the callee's name. If neither matches and there is only one
+    /// entry, that entry is used. Each assignment replaces a whole policy, such as `retry`; to keep existing values, use
+    /// [`Self::merge`].
     ///
     /// # Errors
     /// If there are several policies and none matches this call.
@@ -243,7 +247,7 @@ impl Import {
     /// Like [`Self::settings`], but with one setting per value, so that the call keeps the values that the configuration does not set.
     ///
     /// # Errors
-    /// If several different policies could apply. The refusal offers their names as values for `route` or `method`.
+    /// If several different policies could apply. The error lists their names as values for `route` or `method`.
     pub fn settings_for(&self, call: &str) -> Result<Vec<(String, String)>, Refusal> {
         let policies = names::for_call(&self.policies, call)?.clone();
         Ok(value_settings(call, policies))

@@ -69,7 +69,7 @@ pub struct LatencyOptions {
     pub column: Option<String>,
     /// The unit of plain numbers. It overrides the unit in a header or metric name.
     pub unit: Option<Span>,
-    /// The metric, request name or run to read.
+    /// The name of the metric, request or benchmark run to read, if the file contains several.
     pub series: Option<String>,
 }
 
@@ -142,7 +142,7 @@ impl Measured {
     /// Like [`read`] with default options. Numbers without a unit are multiples of `unit`, unless the text states their unit.
     ///
     /// # Errors
-    /// One sentence: what was found and what is allowed.
+    /// If the text cannot be imported. The message says what was expected and what was found.
     pub fn read(text: &str, unit: Span) -> Result<Self, String> {
         let request = Request::with_default_unit(unit);
         let reading = read_request(&mut text.as_bytes(), &request);
@@ -151,7 +151,8 @@ impl Measured {
             .map_err(|refusal| refusal.to_string())
     }
 
-    /// The distribution through these points. A missing minimum or maximum is estimated from its neighbours.
+    /// Converts `points` to a distribution that the simulator can sample. If the data lacks a minimum or maximum, it is extrapolated
+    /// from the nearest points.
     pub fn distribution(&self) -> Distribution {
         let mut points = self.points.clone();
         let (first, last) = (points[0], points[points.len() - 1]);

@@ -56,7 +56,7 @@ impl Format {
     /// Exports a run in this format.
     ///
     /// # Errors
-    /// If the run has nothing that the format could hold.
+    /// If the run recorded no data of the kind that this format exports.
     pub fn write(self, run: &Run) -> Result<String, Issue> {
         match self {
             Self::Edn => jepsen::history(run, jepsen::edn),

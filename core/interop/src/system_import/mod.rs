@@ -87,7 +87,7 @@ impl Importer {
     /// Sets the sampling probability of traces that do not state one. The default is 1.
     ///
     /// # Errors
-    /// If it is not above 0 and at most 1.
+    /// If `probability` is outside the range `(0, 1]`.
     pub fn set_sampling(&mut self, probability: f64) -> Result<(), Issues> {
         if !(1e-9..=1.0).contains(&probability) {
             let problem = format!(

@@ -18,7 +18,7 @@ pub struct FitReport {
     pub covered_traces: u64,
     /// Number of spans that were read, including duplicates.
     pub spans: u64,
-    /// The original names of the services that emitted spans or, if no traces were imported, of the Kubernetes Services.
+    /// The service names as they appear in the traces. If no traces were imported, the names of the Kubernetes Services.
     pub services: Vec<String>,
     /// Number of calls between traced services, keyed by `caller -> callee`. If no traces were imported, it holds each entry
     /// of `addresses` with a count of 0.
@@ -36,7 +36,8 @@ pub struct FitReport {
     pub addresses: Vec<String>,
     /// In-cluster addresses in a workload's configuration that match no Kubernetes Service, as `workload -> host`.
     pub unknown_addresses: Vec<String>,
-    /// Mistakes in the manifests, which start with `Mistake:`; then assumptions, and data that was left out.
+    /// Notes for the user. Errors in the manifests come first, prefixed with `Mistake:`, followed by the importer's assumptions and
+    /// the data that it omitted.
     pub notes: Vec<String>,
 }
 
@@ -133,7 +134,7 @@ impl QuantileFit {
         ]
     }
 
-    /// The relative error of the simulated quantile.
+    /// The signed relative error, `simulated / observed - 1`; `None` if there is no simulated value or `observed` is 0.
     pub fn error(&self) -> Option<f64> {
         let simulated = self.simulated.filter(|_| self.observed > 0.0)?;
         Some(simulated / self.observed - 1.0)

@@ -27,14 +27,15 @@ const ASSUMED_SLO: &str = " This SLO is assumed; replace it with your own.";
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct Assumptions {
-    /// A warning that the imported scenario did not match the traces that it was fitted to, if so.
+    /// A warning that the imported scenario did not match the traces it was fitted to; `None` if no mismatch is recorded.
     pub fit: Option<String>,
-    /// A warning that a node with guessed capacity receives clearly more load than was recorded. While it is set, metric
-    /// SLOs that would pass are inconclusive.
+    /// A warning that a node whose capacity the importer guessed receives clearly more load than in the imported traces.
+    ///
+    /// If this is `Some`, metric SLOs that would otherwise pass are reported as inconclusive.
     pub capacity: Option<String>,
     /// A warning that lists the SLOs chosen by the importer rather than by the user, if any.
     pub slos: Option<String>,
-    /// A warning that the cost includes default prices, if it does.
+    /// A warning that the cost estimate uses default prices; `None` if it uses none.
     pub prices: Option<String>,
     assumed_slos: Vec<String>,
     /// A lab describes no real system, so its cost metrics keep their names.
@@ -57,7 +58,7 @@ impl Assumptions {
         own.unwrap_or(&NONE)
     }
 
-    /// True if the SLO `want` was chosen by the importer rather than by the user.
+    /// True if the SLO with the text `want` was chosen by the importer rather than by the user.
     pub fn is_assumed_slo(&self, want: &str) -> bool {
         self.assumed_slos.iter().any(|own| own == want)
     }

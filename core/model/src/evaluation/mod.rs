@@ -104,12 +104,13 @@ pub fn verdicts() -> impl Iterator<Item = &'static VerdictDefinition> {
     all().flat_map(|observer| observer.verdicts)
 }
 
-/// Computes the metrics of a run. Those with an objective come first, then the other overall metrics, then those per request type.
+/// Computes the metrics of a run. Metrics that an SLO refers to come first, then the other overall metrics, then the metrics per
+/// request type.
 pub fn measure(facts: &Facts<'_>) -> Vec<Metric> {
     measure_only(facts, None)
 }
 
-/// As [`measure`]. If `ids` are given, it computes only those metrics.
+/// Like [`measure`], but if `ids` is `Some`, computes only the metrics with those ids.
 #[doc(hidden)]
 pub fn measure_only(facts: &Facts<'_>, ids: Option<&[&str]>) -> Vec<Metric> {
     let is_asked = |id: &str| ids.is_none_or(|ids| ids.contains(&id));
@@ -175,7 +176,7 @@ pub fn curves(facts: &Facts<'_>) -> Vec<Curve> {
     curves
 }
 
-/// The state timelines of a run.
+/// Computes a run's state timelines, which show how the states of components change over time.
 pub fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     let all = of(facts.recording).flat_map(|observer| observer.timelines);
     let all = all.filter(|timelines| (timelines.applies)(facts.plan));

@@ -46,7 +46,7 @@ pub struct FigureName {
     pub title: String,
 }
 
-/// The state that a figure shows, by family.
+/// The state that a figure shows, with one variant per type of figure.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 #[allow(

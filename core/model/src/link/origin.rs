@@ -28,7 +28,7 @@ impl Link {
         self.original.origin.older_engine
     }
 
-    /// If the link opened an archived revision of its lab instead of the current one, the engine version of that revision.
+    /// The engine version of the archived lab (example scenario) that this link opened; `None` if no archived version was used.
     pub fn revision(&self) -> Option<u32> {
         self.original.origin.revision
     }
@@ -57,8 +57,9 @@ impl Link {
         candidates(query, own, |revision| revision.engine)
     }
 
-    /// Like [`Self::open_with`], for a lab with archived revisions. Each revision is the last engine version that shipped it
-    /// and its scenario; their order does not matter.
+    /// Like [`Self::open_with`], but also takes archived versions of the lab (example scenario), for links created by older releases.
+    ///
+    /// Each revision is a pair of the last engine version that shipped it and its scenario. Revisions may be in any order.
     pub fn open_with_revisions(
         query: &str,
         fragment: &str,
@@ -88,7 +89,7 @@ impl Link {
     /// Like [`Self::follow_with`], with revisions as for [`Self::open_with_revisions`].
     ///
     /// # Errors
-    /// All problems of the link.
+    /// Returns an error for each invalid part of the link.
     pub fn follow_with_revisions(
         text: &str,
         find: impl FnOnce(&str) -> Result<Document, String>,

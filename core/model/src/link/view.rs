@@ -11,8 +11,9 @@ use crate::scenario::{Tab, apply, control_names};
 /// The maximum length, in characters, of the names (`name-a`, `name-b`) that a link gives to the two runs of a comparison.
 pub const LONGEST_NAME: usize = 40;
 
-/// The URL parameters that control presentation, except `figure`. The first nine are reserved: a lab's controls (sliders and
-/// switches) cannot have those names.
+/// The names of URL parameters that control presentation, such as `theme`. The `figure` parameter is not listed.
+///
+/// The first nine names are reserved: a scenario's controls (sliders and switches) cannot use them.
 pub const VIEW_NAMES: [&str; 17] = [
     "embed", "view", "controls", "theme", "autoplay", "from", "to", "tab", "select", "stretch",
     "proof", "chart", "baseline", "name-a", "name-b", "tiles", "step",

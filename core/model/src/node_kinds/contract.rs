@@ -40,7 +40,7 @@ fn publishes(value: &Value, topic: &str) -> bool {
 }
 
 impl<'a> Site<'a> {
-    /// Creates the context of the node `name`. `of` returns the kind of a node.
+    /// Creates the validation context of the node `name`. The function `of` maps any node to its [`NodeKind`] implementation.
     pub fn new(scenario: &'a Scenario, name: &'a str, of: fn(&Node) -> &dyn NodeKind) -> Self {
         Self { scenario, name, of }
     }
@@ -64,7 +64,7 @@ impl<'a> Site<'a> {
         node.map_or_else(Vec::new, |node| (self.of)(node).topics())
     }
 
-    /// True if the node `name` registers with `registry`.
+    /// True if the node `name` registers its instances with the service registry node `registry`.
     pub fn registers(&self, name: &str, registry: &str) -> bool {
         let node = self.scenario.nodes.get(name);
         node.is_some_and(|node| (self.of)(node).registers_at() == Some(registry))
@@ -147,7 +147,8 @@ impl<'a> Site<'a> {
         issues.add(&path.child(field), problem);
     }
 
-    /// The database that declares the transactions sent to the node `name`: its first shard if it is a shard router, and otherwise `name` itself.
+    /// The name of the database node that defines the transactions sent to node `name`. For a shard router this is the first shard;
+    /// for any other node it is `name`.
     pub fn database_behind<'n>(&self, name: &'n str) -> &'n str
     where
         'a: 'n,
@@ -156,7 +157,7 @@ impl<'a> Site<'a> {
         shard.map_or(name, String::as_str)
     }
 
-    /// The number of `transaction` steps in all handlers that name this node, and the number of other steps that call it.
+    /// Counts the request handler steps in the scenario that call this node, as `(transaction steps, other steps)`.
     pub fn steps_calling(&self) -> (usize, usize) {
         fn transactions(step: &Step, name: &str) -> usize {
             let own = matches!(step, Step::Transaction(own) if own.at == name);
@@ -187,7 +188,10 @@ impl<'a> Site<'a> {
         }
     }
 
-    /// Reports call policies on a route that carries protocol messages, where they would be ignored.
+    /// Adds an error to `issues` if calls from this node to `callee` have policies such as retries, or a fault sets one. Message sizes
+    /// are allowed.
+    ///
+    /// Use this for edges that carry protocol messages, which ignore call policies. `why` is appended to the error message.
     pub fn check_no_policies(&self, callee: &str, why: &str, issues: &mut Issues) {
         let route = format!("{}->{callee}", self.name);
         let says = |found: &str| {
@@ -263,7 +267,7 @@ impl Resolver<'_> {
         kind.map_or(0, |kind| kind.hosting().processes())
     }
 
-    /// Looks up a request type by name. An unknown name gives the untyped kind.
+    /// Looks up a request type by name. Returns `RequestKind(0)`, which means "no type", for an unknown name.
     pub fn kind_of(&self, name: &str) -> RequestKind {
         let mut names = self.scenario.requests.keys();
         let place = names.position(|known| known == name);
@@ -289,7 +293,8 @@ pub enum Promise {
     InOrder,
     /// Durability: every acknowledged write survives the crash of any process.
     Kept,
-    /// Every replica adds fault tolerance. A majority quorum with an even replica count lacks this property.
+    /// No replica is wasted: the node tolerates more failures than it would with one replica fewer. This is false for a majority
+    /// quorum with an even replica count.
     Spare,
 }
 
@@ -351,12 +356,12 @@ impl<'a> Hosting<'a> {
     }
 }
 
-/// The interface through which the planner validates and resolves a kind of node.
+/// The behaviour of one kind of node, such as a cache: validates the node's parameters and converts them to simulation settings.
 pub trait NodeKind: SharedFields {
-    /// The node's capabilities.
+    /// The node's capability flags, such as whether it is a data store.
     fn traits(&self) -> Traits;
 
-    /// The node's capabilities in this scenario, which may omit unused ones.
+    /// Like [`Self::traits`], but may clear the flags of capabilities that the given scenario does not use.
     fn traits_in(&self, _: Site<'_>) -> Traits {
         self.traits()
     }
@@ -390,7 +395,7 @@ pub trait NodeKind: SharedFields {
         self.connection_limit()
     }
 
-    /// The subtitle in the diagram. `processes` is a prefix such as `3 replicas, `, or empty.
+    /// The node's subtitle in the diagram. `processes` is the text to start it with, such as `3 replicas, `, and may be empty.
     fn detail(&self, processes: &str) -> String;
 
     /// The nodes that this node calls.
@@ -418,7 +423,7 @@ pub trait NodeKind: SharedFields {
         &[]
     }
 
-    /// The registry that the node's processes register with, if any.
+    /// The name of the service registry that the node's processes register with, if any.
     fn registers_at(&self) -> Option<&str> {
         None
     }
@@ -463,7 +468,8 @@ pub trait NodeKind: SharedFields {
         Vec::new()
     }
 
-    /// The guarantees that this configuration does not provide. They feed advice and are not errors.
+    /// The guarantees, such as durability, that this configuration does not provide. They are used for design advice and are not
+    /// validation errors.
     fn weaknesses(&self) -> Vec<Weakness> {
         Vec::new()
     }

@@ -1,6 +1,6 @@
 //! Learning paths: short sequences of labs in which each lab builds on the one before.
 
-/// A sequence of labs on one topic.
+/// A recommended sequence of labs (built-in example scenarios) on one topic.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct LearningPath {

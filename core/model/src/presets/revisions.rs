@@ -7,7 +7,7 @@
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Revision {
-    /// Id of the lab.
+    /// The id of the lab (built-in example scenario) of which this is an archived version.
     pub lab: &'static str,
     /// The last engine version that shipped this revision.
     pub engine: u32,
@@ -34,7 +34,7 @@ const REVISIONS: &[Revision] = revisions![
     "rolling-deployment" @ 1,
 ];
 
-/// Every earlier revision of every lab.
+/// All archived versions of the labs (built-in example scenarios). They are kept so that older links still open.
 pub fn revisions() -> &'static [Revision] {
     REVISIONS
 }

@@ -6,7 +6,7 @@ use netsplit_base::sort;
 
 use super::Listed;
 
-/// Common questions, each with the lab that answers it.
+/// Common user questions, each paired with the id of the lab (built-in example scenario) that answers it.
 pub const QUESTIONS: [(&str, &str); 12] = [
     (
         "Should I retry three times or use a retry budget?",
@@ -64,7 +64,7 @@ pub fn search<'a>(all: &'a [Listed], wanted: &str) -> (Vec<&'a Listed>, bool) {
     search_with_keywords(all, &[], wanted)
 }
 
-/// The same as [`search`], with the `story.keywords` of each lab in the order of `all`.
+/// Like [`search`], but also matches each lab's `story.keywords`. Pass the keywords in the same order as the labs in `all`.
 pub fn search_with_keywords<'a>(
     all: &'a [Listed],
     keywords: &[Vec<String>],

@@ -93,7 +93,8 @@ impl Replay {
         log
     }
 
-    /// A summary of the events at `at`: the first log line, and the number of further lines.
+    /// A one-line summary of the events logged at exactly `at`: the first event, and a count of the others. `None` if nothing was
+    /// logged at that time.
     pub fn told(&self, at: Instant) -> Option<String> {
         const FEW: usize = 20;
         let mut lines = self.log(at, FEW);

@@ -109,7 +109,8 @@ impl Replay {
         }
     }
 
-    /// The state tables of a node at `at`, including events at exactly that time.
+    /// Tables of the internal state, such as replica logs, of the node with index `node` at time `at`. Events at exactly `at` are
+    /// already applied.
     pub fn state_tables(&self, at: Instant, node: u32) -> Vec<StateTable> {
         let all = self
             .tables
@@ -259,7 +260,8 @@ impl Replay {
         }
     }
 
-    /// The time of the next trace entry after `at`, or of the previous one if `forward` is false.
+    /// The time of the next trace entry after `at`, or of the previous entry if `forward` is false. If there is none, returns the end
+    /// or the start of the run, respectively.
     pub fn step(&self, at: Instant, forward: bool) -> Instant {
         let entries = &self.recording.entries;
         if forward {

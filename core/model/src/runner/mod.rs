@@ -65,7 +65,7 @@ pub fn plan(document: &Document) -> Result<Plan, Issues> {
 /// Runs a scenario to its end.
 ///
 /// # Errors
-/// All problems of the scenario.
+/// Returns all validation errors if the scenario is invalid.
 pub fn run(document: &Document, seed: u32) -> Result<Run, Issues> {
     run_sampled(document, seed, None)
 }
@@ -73,7 +73,7 @@ pub fn run(document: &Document, seed: u32) -> Result<Run, Issues> {
 /// Like [`run`], but with `sample` set to `Some(n)` it records only one in `n` requests.
 ///
 /// # Errors
-/// All problems of the scenario.
+/// Returns all validation errors if the scenario is invalid.
 pub fn run_sampled(document: &Document, seed: u32, sample: Option<u32>) -> Result<Run, Issues> {
     let plan = Arc::new(plan(document)?);
     let recording = simulation(&plan, seed, sample).run();
@@ -97,7 +97,7 @@ pub fn simulation(plan: &Arc<Plan>, seed: u32, sample: Option<u32>) -> Simulatio
 /// Runs a scenario without a trace and returns only its summary.
 ///
 /// # Errors
-/// All problems of the scenario.
+/// Returns all validation errors if the scenario is invalid.
 pub fn summarise(document: &Document, seed: u32) -> Result<Summary, Issues> {
     Ok(summarise_plan(&Arc::new(plan(document)?), seed))
 }

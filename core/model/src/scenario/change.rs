@@ -10,7 +10,7 @@ use super::{Document, apply};
 /// Returns a copy of `document` with the values in `set` applied. Each key is a control's name or a parameter's dotted path.
 ///
 /// # Errors
-/// Everything that is wrong with the scenario, or each setting that is refused.
+/// Returns the scenario's validation errors if it is invalid, and otherwise an error for each rejected setting.
 pub fn changed(document: &Document, set: &BTreeMap<String, Value>) -> Result<Document, Issues> {
     let settings: Vec<_> = set
         .iter()
@@ -32,7 +32,7 @@ pub(super) fn typed(value: &Value) -> String {
 /// valid range may depend on them.
 ///
 /// # Errors
-/// Everything that is wrong with the scenario, or each setting that is refused.
+/// Returns the scenario's validation errors if it is invalid, and otherwise an error for each rejected setting.
 pub fn change(document: &mut Document, settings: &[(String, String)]) -> Result<(), Issues> {
     document.scenario()?;
     let mut pending: Vec<_> = settings.iter().collect();

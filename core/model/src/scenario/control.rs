@@ -33,7 +33,7 @@ pub struct ControlState {
     pub optional: bool,
     /// True if the value can be changed during a run.
     pub live: bool,
-    /// The standard slider (latency, packet loss, error rate or load) that this control represents or replaces, if any.
+    /// The global slider (latency, packet loss, error rate or load) that this control acts as; `None` for any other control.
     pub standard: Option<StandardSlider>,
     /// Display labels for special values such as `none`, as (value, label).
     pub labels: Vec<(String, String)>,
@@ -72,7 +72,8 @@ pub enum Editor {
     Flag,
     /// A free-text field, used for values such as latency distributions.
     Text,
-    /// The header of a parameter group, whose members follow it in the list. Its value is `none` if the group is unset.
+    /// A heading for a group of parameters, such as a retry policy. The group's fields follow it in the form. The heading's value is
+    /// `none` if the group is unset.
     Part,
 }
 

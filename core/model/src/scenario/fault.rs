@@ -11,12 +11,16 @@ const MOMENT: Span = Span::from_millis(1);
 
 /// An injected fault and its start time.
 ///
-/// Faults are a list, because their order decides between those that begin at one moment, and because interventions
-/// are added at its end. A fault may have a name; paths then say `faults.outage.lasts` instead of `faults.1.lasts`.
+/// Faults that start at the same time are applied in list order, and faults injected interactively are appended to the list. A named
+/// fault is addressed by name in paths: `faults.outage.lasts` instead of `faults.1.lasts`.
 ///
-/// A target names processes: `app` all of a node, `app/2` its second process, `zone:eu/a` or
-/// `region:eu` all that is there, `leader:db` the leader of that store when the fault begins, and
-/// `leader:db+1` also the replica after it.
+/// A fault's target selects processes:
+///
+/// - `app`: every process of the node `app`.
+/// - `app/2`: the node's second process.
+/// - `zone:eu/a` or `region:eu`: every process in that zone or region.
+/// - `leader:db`: the leader of the store `db` when the fault starts.
+/// - `leader:db+1`: that leader and the next replica.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Fault {
     /// The fields that all faults share, such as name and start time.

@@ -275,7 +275,8 @@ impl<'de> Deserialize<'de> for Tab {
     }
 }
 
-/// A lab's suggested experiments, in order. A plain string is a suggestion that changes no settings.
+/// The suggested experiments of a lab (example scenario), in order. In JSON, an experiment that changes no settings may be written as
+/// a plain string.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Tries(pub Vec<Try>);
 

@@ -154,8 +154,9 @@ pub fn schema() -> Value {
     schema
 }
 
-/// The schema in canonical spelling, for the reference and for completion. A key or option that has aliases lists its
-/// `spellings`, with the preferred one first.
+/// The scenario format's JSON Schema with canonical names only, for reference documentation and editor completion.
+///
+/// A key or option that has aliases lists them under `spellings`, with the preferred spelling first.
 #[doc(hidden)]
 pub fn annotated_schema() -> Value {
     let mut schema = Scenario::schema();

@@ -14,8 +14,9 @@ use super::typed::{DEFAULT, NONE, json, parse, print};
 use super::{ControlState, Document, Scenario, labels};
 use crate::{planner, runner};
 
-/// The parameters at and below a path, such as `nodes.app` or `calls.lb->app`. Each group precedes its members, and unset optional groups
-/// are included.
+/// The form fields for all parameters at or below the dotted path `prefix`, such as `nodes.app` or `calls.lb->app`.
+///
+/// Each parameter group precedes its members. Optional groups are included even if they are unset.
 pub fn parameters(document: &Document, original: &Document, prefix: &str) -> Vec<ControlState> {
     let below = format!("{}.", document.by_names(prefix));
     let whole = |document: &Document| {
@@ -148,7 +149,8 @@ fn write_sparsely(document: &mut Document, path: &str, value: Value) -> Result<(
     Ok(())
 }
 
-/// The settings, as (path, text), that turn `from` into `to`; `None` if settings cannot express the change or too many are needed.
+/// The `(path, value text)` assignments that turn `from` into `to`; `None` if assignments cannot express the change, or if more than
+/// 24 are needed.
 pub fn differences(from: &Document, to: &Document) -> Option<Vec<(String, String)>> {
     const MOST: usize = 24;
     // Mostly they are the same, and the comparison below takes long.

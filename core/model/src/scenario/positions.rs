@@ -111,7 +111,8 @@ pub(super) fn merge(document: &mut Document, text: &str) -> Result<(), Issue> {
 }
 
 impl Document {
-    /// The centres of the positioned nodes in diagram pixels, sorted by name. [`Self::scenario`] reports invalid entries.
+    /// The `(name, [x, y])` centre of each manually positioned node, in diagram pixels, sorted by name. [`Self::scenario`] reports
+    /// invalid entries.
     pub fn positions(&self) -> Vec<(String, [f64; 2])> {
         let entries = self.position_entries().into_iter();
         entries

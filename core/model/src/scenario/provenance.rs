@@ -42,8 +42,12 @@ impl Document {
 
     /// Whether the value at `path` was measured, declared or assumed; `None` if the scenario records no provenance.
     ///
-    /// An omitted value counts as assumed, unless a provenance entry has its exact path. An explicit value takes the entry with the
-    /// longest matching path prefix, and counts as declared if there is none, or if it has replaced a guess listed in `recorded`.
+    /// The first rule that applies gives the result:
+    ///
+    /// 1. An omitted value is assumed, unless a provenance entry has exactly this path.
+    /// 2. A value that replaced one of the importer's guesses (listed in `recorded`) is declared.
+    /// 3. The provenance entry with the longest matching path prefix is used.
+    /// 4. Any other value is declared.
     pub fn provenance(&self, path: &str) -> Option<Provenance> {
         let marks = self.marks()?;
         if !marks.contains_key(path) && self.get(path).is_none() {

@@ -73,11 +73,11 @@ pub fn global_controls(document: &Document, original: &Document) -> Vec<ControlS
     states.collect()
 }
 
-/// The sliders to show for latency, packet loss, error rate and load. `own` is the result of [`controls`], and `global` that
-/// of [`global_controls`].
+/// The sliders to show for latency, packet loss, error rate and load. `own` is the result of [`controls`], and `global` that of
+/// [`global_controls`].
 ///
-/// A lab's own control can replace a global slider. The global slider is then still listed, after the control, if it has
-/// a different name and its value differs from the default or from the original scenario.
+/// A control in `own` can replace a global slider. The replaced slider is hidden, unless it has a different name and its value differs
+/// from the default or from the original scenario. In that case it is listed after the control.
 pub fn standard_among(own: &[ControlState], global: &[ControlState]) -> Vec<ControlState> {
     let neutral = defaults::<Global>().write();
     let mut all = Vec::new();

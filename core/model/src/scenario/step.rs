@@ -17,7 +17,7 @@ use flow::{has_correlation, has_lists};
 /// One step of a service's request handler, such as processing or a downstream call.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Step {
-    /// Work that keeps the thread busy for a sampled time.
+    /// Processing that keeps the thread busy for a duration drawn from this distribution.
     Work(Distribution),
     /// A call to another node; the handler fails if the call does.
     Call(String),
@@ -27,13 +27,14 @@ pub enum Step {
     Async(Vec<String>),
     /// Reads the request's key from a store, even if the request is a write.
     Read(String),
-    /// Writes the key to the store that was just read, if its value is unchanged. Otherwise the handler fails with a conflict.
+    /// A compare-and-set on the named store: writes the request's key only if its value is unchanged since the preceding read.
+    /// Otherwise the handler fails with a conflict.
     CompareAndSet(String),
     /// Steps with a fallback that runs if one of them fails.
     Try(TryElse),
-    /// Steps that a read skips on a cache hit.
+    /// A cache lookup with nested steps. A read request skips the nested steps on a cache hit.
     Cached(Cached),
-    /// Many calls to one node at once, not all of which must succeed.
+    /// Scatter-gather: many concurrent calls to one node, where a subset of successful responses can be enough.
     FanOut(FanOut),
     /// Runs a named transaction on a database.
     Transaction(Transaction),

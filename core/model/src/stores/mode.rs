@@ -10,7 +10,7 @@ use netsplit_engine::vocabulary::MessageKind;
 
 use crate::node_kinds::contract::Weakness;
 
-/// The work that replicas do for a request that another process received.
+/// The processing load that one client request puts on a store's replicas, beyond the process that received the request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum ReplicaWork {
@@ -57,7 +57,7 @@ pub trait StoreMode {
         false
     }
 
-    /// The work that each replica does for a request that another process received.
+    /// The processing load that one client request puts on the replicas, beyond the process that received the request.
     fn replica_work(&self) -> ReplicaWork {
         if self.spreads_reads() {
             ReplicaWork::Apply

@@ -79,10 +79,11 @@ pub struct Member {
     pub tone: Tone,
     /// True if the member is only a Paxos proposer, and not an acceptor.
     pub is_proposer: bool,
-    /// The remaining fraction of the member's election timeout, from 0 to 1. For a timer that is reset before it fires, the
-    /// maximum timeout is assumed.
+    /// The remaining fraction of the member's election timeout, from 0 to 1; `None` if no election timer is running.
+    ///
+    /// If the timer is later reset instead of firing, the fraction is relative to the maximum election timeout.
     pub timer: Option<f64>,
-    /// The member's action in the election: `voted for Database 2`.
+    /// Display text for the member's action in the election, such as `voted for Database 2`.
     pub vote: String,
     /// The log entries, starting at [`Consensus::first_index`]. Each is its term and a display style that marks it as
     /// committed, pending or conflicting.

@@ -40,7 +40,7 @@ const SIGNIFICANT_LAG: u32 = 5;
 pub struct Log {
     /// The subscriptions to draw. If there are too many, those with the most severe status are kept.
     pub subscriptions: Vec<Subscription>,
-    /// The number of subscriptions, including those left out.
+    /// The total number of subscriptions, including any omitted from `subscriptions`.
     pub total: u32,
     /// The drawing scale: the number of events that a full-length partition bar represents. No partition's lag exceeds it.
     pub scale: u32,
@@ -56,13 +56,13 @@ pub struct Subscription {
     pub status: String,
     /// The severity of the status.
     pub tone: Tone,
-    /// The partitions. A queue has one. If there are too many, those with the most lag are kept.
+    /// The partitions to draw; a plain queue has a single partition. If there are too many to draw, those with the most lag are kept.
     pub partitions: Vec<Partition>,
-    /// The number of partitions, including those left out.
+    /// The total number of partitions, including any omitted from `partitions`.
     pub total_partitions: u32,
     /// The members of the consumer group, or one entry for a subscriber without a group.
     pub consumers: Vec<Consumer>,
-    /// The number of consumers, including those left out.
+    /// The total number of consumers, including any omitted from `consumers`.
     pub total_consumers: u32,
     /// The non-zero running totals as display text, such as `3 dead letters`, each with its severity. The most severe comes first.
     pub counters: Vec<(String, Tone)>,

@@ -41,7 +41,7 @@ pub struct Queue {
     pub node: Stage,
     /// The busiest caller of `node`, if any.
     pub caller: Option<Stage>,
-    /// The admission control or cache between `caller` and `node`, such as a rate limiter or circuit breaker.
+    /// The admission control (such as a rate limiter or circuit breaker) or cache between `caller` and `node`, if any.
     pub gate: Option<Gate>,
     /// The downstream nodes that `node` calls.
     pub dependencies: Vec<Stage>,
@@ -54,11 +54,13 @@ pub struct Queue {
     pub has_queue: bool,
     /// The capacity of one replica's queue; `None` is unbounded.
     pub capacity: Option<u32>,
-    /// The current rate of attempts and retries, in words.
+    /// Display text for the current rate of attempts and retries.
     pub traffic: String,
-    /// The current failure ratio of attempts as text, with its display style: `Busy` rather than `Bad` if every client request still succeeded.
+    /// Display text and style for the current ratio of failed attempts. The style is `Busy` instead of `Bad` if all client requests
+    /// succeeded despite those failures.
     pub failures: Option<(String, Tone)>,
-    /// The name of a [`Message::Retry`] on this call, such as `retry` or `hedge`; empty if the call makes one attempt.
+    /// The display label for [`Message::Retry`] messages, such as `retry` or `hedge`; empty if the caller makes only one attempt per
+    /// call.
     pub retry_label: String,
     /// For each time bin of `history`, the number of failed attempts that were retried.
     pub retried: Vec<u32>,
@@ -68,7 +70,7 @@ pub struct Queue {
     pub bins: u32,
 }
 
-/// A node on the path of a request.
+/// A node as drawn in the queue figure: the main node, its caller or one of its dependencies.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Stage {
@@ -81,7 +83,8 @@ pub struct Stage {
     pub threads: Option<u32>,
     /// The state of the node's replicas.
     pub replicas: Vec<Replica>,
-    /// For a downstream node, a description of the state of the admission control (such as a circuit breaker) on calls to that node.
+    /// Status text for the admission control, such as a circuit breaker, on calls to this node. Used for the entries of
+    /// [`Queue::dependencies`].
     pub note: String,
 }
 
@@ -154,9 +157,9 @@ pub enum GateState {
     Breaker(u8, f64),
     /// A rate limiter: the remaining tokens or quota, and the maximum.
     Tokens(u32, u32),
-    /// Permits or connections: in use, idle, and the maximum.
+    /// A concurrency limit or connection pool, as the `(in use, idle, maximum)` number of permits or connections.
     Permits(u32, u32, u32),
-    /// The hottest keys of a cache, each with the fraction of its TTL that is left, and its state in words.
+    /// A cache's hottest entries, each as `(key, remaining fraction of the TTL, status text)`.
     Entries(Vec<(u32, f64, String)>),
     /// The recording does not contain the mechanism's state.
     Unknown,

@@ -37,11 +37,11 @@ pub(super) const FAMILY: Family = Family {
 pub struct Replicas {
     /// A heading that states the replication settings and what they imply.
     pub heading: String,
-    /// The key whose values the replicas show.
+    /// The data key whose versions the figure shows on each replica.
     pub key: u32,
     /// The replicas, followed by any spares.
     pub replicas: Vec<Replica>,
-    /// Writes in flight: sender, receiver, and progress from 0 to 1.
+    /// The writes in flight, each as `(sender index, receiver index, progress from 0 to 1)`.
     pub messages: Vec<(u32, u32, f64)>,
     /// Pairs of replicas that a network partition separates, the lower index first.
     pub partitions: Vec<(u32, u32)>,

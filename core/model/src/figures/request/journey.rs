@@ -27,7 +27,7 @@ pub struct Journey {
     tasks_at: BTreeMap<TaskId, usize>,
 }
 
-/// A call, from its first attempt to its end.
+/// One remote call in a request's call tree, including all of its attempts and the waits between them.
 #[derive(Clone, Debug)]
 pub struct Call {
     pub route: u16,
@@ -53,7 +53,7 @@ pub struct Wait {
     pub spent: Spent,
 }
 
-/// An attempt of a call.
+/// One attempt of a remote call: the initial request, a retry or a hedge.
 #[derive(Clone, Copy, Debug)]
 pub struct Attempt {
     pub number: u16,
@@ -105,7 +105,8 @@ impl Journey {
         self.calls.iter().skip(1).filter(|call| !call.is_awaited)
     }
 
-    /// The time that a task spent queued, working, and waiting for anything but its calls.
+    /// The `(start, end, category)` intervals in which `task` was queued, processing or blocked within its process. Waits for
+    /// downstream calls are excluded.
     pub fn phases(&self, task: &Task) -> Vec<(Instant, Instant, Spent)> {
         let mut since = task.begun.min(task.left);
         let mut phases = vec![(task.entered, since, Spent::Queue)];
@@ -381,7 +382,8 @@ impl Task {
         self.works.iter().copied().rfind(|(from, _)| *from < before)
     }
 
-    /// Among the task's calls that started earlier, one still in flight at the given time, or else the last to end.
+    /// Returns a downstream call of this task that was in flight at the time `before` or, if there was none, the call that ended most
+    /// recently before that time.
     pub fn last_call<'a>(&self, journey: &'a Journey, before: Instant) -> Option<&'a Call> {
         let calls = self.calls.iter().map(|place| &journey.calls[*place]);
         let began = calls.filter(|call| call.from < before);

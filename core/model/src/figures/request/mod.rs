@@ -51,11 +51,12 @@ pub struct RequestTrace {
     pub caption: Caption,
     /// The ids of the requests shown, from top to bottom.
     pub requests: Vec<u32>,
-    /// The rows. Each request starts with a row of depth 0.
+    /// The rows of the waterfall. Each request starts with a row of depth 0.
     pub lanes: Vec<Lane>,
-    /// Number of rows that are left out.
+    /// The number of waterfall rows omitted from `lanes`.
     pub omitted: u32,
-    /// The example requests that the figure can show for this run, each as a playback time in seconds that selects it and a short description.
+    /// The example requests available for this run, as `(playback time in seconds, description)`. Seeking to an example's time shows
+    /// that request.
     pub examples: Vec<(f64, String)>,
     /// The index in `examples` of the example that is shown.
     pub position: u32,
@@ -67,7 +68,7 @@ pub struct RequestTrace {
 pub struct Lane {
     /// The nesting depth; 0 for the first row of a request.
     pub depth: u32,
-    /// The process or the kind of wait: `Database 2`, `backoff`.
+    /// The row's label: a process, such as `Database 2`, or a kind of wait, such as `backoff`.
     pub label: String,
     /// The `(name, display label)` of the row's process or node, if it has one.
     pub target: Option<(String, String)>,
@@ -83,7 +84,7 @@ pub struct Lane {
     ///
     /// A segment can end after the row if the caller gave up. Here, [`Spent::Rest`] marks the time for which a lock was held.
     pub segments: Vec<(f64, f64, Spent)>,
-    /// The segments of each call, if the row is a group.
+    /// If the row represents a group of calls, the `(start, end, category)` segments of each call in the group.
     pub calls: Vec<Vec<(f64, f64, Spent)>>,
     /// The row's display priority, where 0 is the highest. A figure with room for N rows shows those with a rank below N.
     pub rank: u32,

@@ -20,7 +20,7 @@ pub enum Spent {
     Gate,
     /// Backoff before a retry.
     Backoff,
-    /// Time spent on a wasted attempt: one that was followed by another attempt, or that reached no process.
+    /// Time spent on a wasted attempt, such as one that had to be retried or that never reached a server.
     InVain,
     /// Waiting for a paused or crashed process.
     Standstill,
@@ -77,7 +77,7 @@ impl Spent {
 }
 
 impl Place {
-    /// Names the resources that a request waits for here during [`Spent::Inside`].
+    /// Display text for the resources that a request waits for at this process or call during [`Spent::Inside`], such as `a lock`.
     pub fn awaits(self, shape: &Shape) -> &'static str {
         let node = match self {
             Self::Process(process) => shape.processes[process as usize].node,

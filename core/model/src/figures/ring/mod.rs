@@ -22,13 +22,13 @@ pub(super) const FAMILY: Family = Family {
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Ring {
-    /// The placement strategy, in words.
+    /// A heading that names the sharding strategy, such as `Range partitioning`.
     pub heading: String,
     /// How the key space is laid out.
     pub layout: Layout,
     /// All shards behind the shard router, including unused ones.
     pub shards: Vec<Shard>,
-    /// The key ranges, in order of position. With modulo hashing, they cover only the first keys.
+    /// The key ranges to draw, in ascending order of `start`. With modulo hashing, at most 48 keys are included.
     pub ranges: Vec<KeyRange>,
     /// The keys that the latest rebalancing moves, by old and new shard.
     pub flows: Vec<Flow>,
@@ -76,7 +76,7 @@ pub struct Shard {
     pub is_up: bool,
 }
 
-/// A range of adjacent keys that share one shard before a rebalancing and one shard after it.
+/// A range of adjacent keys that all have the same shard before a rebalancing (`from`), and the same shard after it (`to`).
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct KeyRange {

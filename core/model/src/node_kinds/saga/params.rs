@@ -150,14 +150,14 @@ impl Protocol {
     }
 }
 
-/// One step of a saga. A debit is compensated by a credit, and vice versa.
+/// One step of a saga, such as the debit or credit of a money transfer. A debit is compensated by a credit, and vice versa.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum SagaStep {
     /// Debits the transfer amount from an account at the named participant.
     Debit(String),
     /// Credits the transfer amount to an account at the named participant.
     Credit(String),
-    /// Runs an action at this participant that moves no money, such as a reservation. Its compensation undoes it.
+    /// Runs a non-monetary action, such as a reservation, at the named participant. Compensation undoes the action.
     Action(String),
     /// Calls a service.
     Call(ServiceStep),
@@ -175,7 +175,7 @@ impl SagaStep {
         }
     }
 
-    /// Whether the step debits the account, credits it, or moves no money.
+    /// The step's role in the money transfer that the saga models: a debit, a credit, or neither.
     pub fn moves(&self) -> Moves {
         match self {
             Self::Debit(_) => Moves::Debit,

@@ -24,7 +24,8 @@ const PRESENTATION: [(&str, &str); 8] = [
     ("nodes.*", "place"),
 ];
 
-/// The settings that a challenge forbids a solution to change, for disabling form fields. [`Document::check_solution`] enforces the rules.
+/// The settings that are read-only in a challenge (graded design exercise). The UI uses this to disable form fields;
+/// [`Document::check_solution`] enforces the rules.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Locks {
     /// Patterns of the editable settings, and names of the editable controls.
@@ -83,7 +84,8 @@ impl Document {
         changes.or(()).and(limits.or(()))
     }
 
-    /// The part of the scenario JSON that no solution may change; `None` if this is not a valid challenge.
+    /// The part of a challenge's (design exercise's) JSON that solutions must leave unchanged; `None` if the scenario is not a valid
+    /// challenge.
     #[doc(hidden)]
     pub fn locked_part(&self) -> Option<Value> {
         locked_part(self, &self.challenge()?.editable, None).ok()

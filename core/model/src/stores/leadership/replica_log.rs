@@ -17,7 +17,8 @@ pub struct ReplicaLog {
 }
 
 impl ReplicaLog {
-    /// Applies the next observation. Installing a snapshot needs the other replicas' logs; use [`ReplicaLogs`] for that.
+    /// Updates the log and role from the next recorded event. To also handle snapshot installation, which needs the other replicas'
+    /// logs, use [`ReplicaLogs`].
     #[doc(hidden)]
     pub fn take(&mut self, what: &Observed) {
         match *what {
@@ -54,7 +55,7 @@ pub struct ReplicaLogs {
 }
 
 impl ReplicaLogs {
-    /// Empty logs of the replicas of a store.
+    /// Creates an empty log for each replica of `store`.
     pub fn of(store: &NodeShape) -> Self {
         Self::new(store.first, store.members())
     }

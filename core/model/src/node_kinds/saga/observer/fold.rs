@@ -35,18 +35,18 @@ pub struct Saga {
 /// The durable state of a saga step at one instant.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SagaStep {
-    /// The process that executes the step.
+    /// The index of the process that executes the step.
     pub participant: u32,
-    /// Whether the step debits the account, credits it, or moves no money.
+    /// The step's role in the money transfer that the saga models: a debit, a credit, or neither.
     pub moves: Moves,
     /// The step's effect and its time, if it has had one.
     pub effect: Option<(Effect, Instant)>,
-    /// The net change of the step's account so far, in dollars.
+    /// The net amount, in dollars, by which this step has so far changed the balance of the participant's bank account.
     pub moved: i64,
 }
 
 impl Saga {
-    /// The client request that started the saga.
+    /// The id of the client request that started the saga.
     pub fn request(&self) -> u32 {
         self.number as u32
     }
@@ -64,12 +64,13 @@ impl Saga {
         self.outcome().is_none() && !self.given_up
     }
 
-    /// The saga's net change to all accounts, in dollars. It is negative while money is in transit.
+    /// The sum of the saga's credits minus its debits so far, in dollars. A saga models a money transfer, so the sum is negative while
+    /// money is in transit.
     pub fn moved(&self) -> i64 {
         self.steps.iter().map(|step| step.moved).sum()
     }
 
-    /// True if the logs show that this step's command is outstanding.
+    /// True if the saga is waiting for the action or compensation of the step with index `step`, according to its durable state.
     pub fn awaits(&self, step: u32) -> bool {
         let effect = self.steps.get(step as usize).map(|step| step.effect);
         let effect = effect.flatten().map(|(effect, _)| effect);
@@ -84,7 +85,7 @@ impl Saga {
         }
     }
 
-    /// The first step with an outstanding command.
+    /// The index of the first step whose action or compensation the saga is waiting for, if any.
     pub fn waits_for(&self) -> Option<u32> {
         (0..self.steps.len() as u32).find(|step| self.awaits(*step))
     }
