@@ -36,7 +36,7 @@ pub struct ProcessFrame {
     pub utilisation: f64,
     /// Labelled values that the process's state machine reports, shown in the UI's inspector panel.
     pub rows: Vec<Row>,
-    /// A badge that distinguishes the process from its node's other replicas.
+    /// A status badge that distinguishes this process from the other replicas, such as a leader badge; `None` if there is none.
     pub mark: Option<Mark>,
     /// The faults that degrade the process without stopping it.
     pub impairments: Vec<Impairment>,
@@ -83,7 +83,7 @@ pub struct RouteFrame {
     pub failed: f64,
     /// Fraction of the route's links that are partitioned, from 0 to 1.
     pub cut: f64,
-    /// A badge for the most significant caller-side state on this edge, if any.
+    /// A status badge for the most significant state of the caller's resilience policies on this edge, if any.
     pub mark: Option<Mark>,
     /// The faults that degrade this caller-to-callee edge, each measured on the worst affected network link.
     pub impairments: Vec<Impairment>,
@@ -98,7 +98,7 @@ pub struct Flight {
     pub progress: f64,
     /// Message type, such as `read`, `write`, `success` or `failure`.
     pub kind: String,
-    /// ID of the client request that the message belongs to.
+    /// ID of the client request that the message belongs to; `u32::MAX` if it belongs to no request.
     pub request: u32,
     /// Number of the call attempt that the message belongs to, starting at 1.
     pub attempt: u16,

@@ -52,12 +52,12 @@ impl Instant {
     /// A sentinel later than every event, for something that has not happened or is not scheduled.
     pub const NEVER: Self = Self(u64::MAX);
 
-    /// Seconds since the start, for display; never for ordering.
+    /// Seconds since the start of the run, for display. The conversion may round, so do not use it for ordering.
     pub fn as_secs(self) -> f64 {
         self.0 as f64 / SECOND as f64
     }
 
-    /// The nearest instant to a number of seconds, clamped to what can be represented.
+    /// The instant `seconds` after the start of the run, rounded to the nanosecond and clamped to the representable range.
     pub fn from_secs(seconds: f64) -> Self {
         Self(Span::from_secs(seconds).0)
     }
@@ -103,7 +103,7 @@ impl Span {
         self.0 as f64 / 1e6
     }
 
-    /// This span scaled by a factor that is not negative, rounded to the nanosecond.
+    /// Multiplies this duration by a non-negative `factor`, rounding to the nanosecond.
     #[must_use]
     pub fn scaled(self, factor: f64) -> Self {
         Self(nearest(self.0 as f64 * factor))

@@ -26,7 +26,8 @@ pub struct ClaimResult {
     pub share: f64,
     /// The fraction of seeds on which the claim must be true.
     pub needed: f64,
-    /// True if the claim holds.
+    /// True if `share` is at least `needed` and no seed was inconclusive. A claim that expects an SLO violation must also be true on the
+    /// default seed.
     pub holds: bool,
     /// True if the claim was true on the default seed.
     pub default_seed_agrees: bool,
@@ -36,7 +37,7 @@ pub struct ClaimResult {
     pub undecided: u32,
 }
 
-/// Claims that have the same settings, and so share one plan and one run per seed.
+/// Claims (expected results of a scenario) that use the same settings, so that one simulation run per seed tests them all.
 ///
 /// Groups and seeds can run in any order, on any thread. Collect their [`ClaimRun`]s and pass them to [`claim_results`].
 #[derive(Clone, Debug)]
@@ -112,7 +113,7 @@ impl ClaimGroup {
         1..=self.members.iter().map(|one| one.seeds).max().unwrap_or(0)
     }
 
-    /// Runs one seed, and checks each claim that uses it.
+    /// Simulates the scenario with `seed`, and returns a result for each claim in this group that is tested on that seed.
     pub fn run(&self, seed: u32) -> Vec<ClaimRun> {
         let recording = record(&self.plan, seed, Level::Totals);
         let facts = Facts::new(&self.plan, &recording);
@@ -194,7 +195,8 @@ pub fn claim_results(claims: &[Claim], runs: &[ClaimRun]) -> Vec<ClaimResult> {
 }
 
 impl ClaimResult {
-    /// The claim's outcome. It is inconclusive if the claim did not pass, but could have passed given its inconclusive seeds.
+    /// The claim's outcome: passed, failed or inconclusive. A claim that did not pass is inconclusive if it has inconclusive seeds, and
+    /// counting them as true would reach `needed`.
     pub fn outcome(&self) -> Holds {
         let undecided = f64::from(self.undecided) / f64::from(self.seeds.max(1));
         if self.holds {

@@ -7,7 +7,8 @@ use netsplit_model::scenario::{Document, Scenario};
 
 use super::{catalogue, plan, validate_claims, validate_tries};
 
-/// Validates a scenario with its claims and tries. Returns its plan, and a notice for each valid setting that lacks its intended effect.
+/// Validates a scenario, including its claims (expected results) and suggested experiments. Returns the compiled scenario, and warnings about
+/// settings that are valid but ineffective.
 ///
 /// # Errors
 /// Every validation error in the scenario.

@@ -140,7 +140,7 @@ impl Design {
         Answers { metrics, holds }
     }
 
-    /// True if a run of this design was truncated, or left one of its objectives inconclusive.
+    /// True if the run that produced `answers` ended early at a resource limit, or left one of this design's SLOs inconclusive.
     pub fn is_inconclusive(&self, answers: &Answers) -> bool {
         let mut objectives = answers.holds.iter().take(self.0.goals.len());
         answers.is_truncated() || objectives.any(|(_, holds)| *holds == Holds::Undecided)

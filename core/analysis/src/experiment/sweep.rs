@@ -25,7 +25,7 @@ pub struct Limit {
 }
 
 impl Limit {
-    /// The SLOs of a run that bound this metric.
+    /// Returns the threshold of each SLO in `answers` (a run's results) that applies to the metric with id `metric`.
     pub fn on(metric: &str, answers: &Answers) -> Vec<Self> {
         let catalogue = catalogue();
         let read = |want: &String| match Goal::parse(want, &catalogue) {
@@ -44,7 +44,7 @@ impl Limit {
         judged.filter_map(|(want, _)| read(want)).collect()
     }
 
-    /// True if the SLO is inconclusive in a run, such as one that depends on assumed capacity.
+    /// True if this SLO was inconclusive in the run that produced `answers`.
     pub fn is_inconclusive(&self, answers: &Answers) -> bool {
         let mut judged = answers.holds.iter();
         judged.any(|(want, holds)| *want == self.want && *holds == Holds::Undecided)
@@ -55,7 +55,8 @@ impl Limit {
         self.comparison.holds(mean, self.bound) == Holds::Yes
     }
 
-    /// The threshold crossings: index pairs of consecutive measured values, of which exactly one meets the SLO.
+    /// Finds where a parameter sweep crosses the SLO's threshold. Returns pairs of neighbouring indices into `means`, skipping `None` entries,
+    /// where one mean meets the SLO and the other does not.
     #[doc(alias = "crossings")]
     pub fn tips(&self, means: &[Option<Estimate>]) -> Vec<(usize, usize)> {
         let measured = means.iter().enumerate();

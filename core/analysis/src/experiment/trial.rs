@@ -49,7 +49,7 @@ pub(super) mod text {
 pub struct OtherLuck {
     /// The instant at which the new seed takes over.
     pub from: Instant,
-    /// The number of this alternative continuation, starting at 1. Each number gives a different new seed.
+    /// Selects the new seed. Numbering starts at 1, and each number gives a different seed.
     pub number: u32,
 }
 

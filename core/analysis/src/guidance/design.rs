@@ -22,7 +22,7 @@ use super::guide::{Answers, Decision, Guide};
 /// The crash times of the server and of the database.
 const CRASHES: [&str; 2] = ["6s", "14s"];
 
-/// Generates a scenario with this title from the answers to the guide's questions.
+/// Generates a scenario named `title` from `given`, the user's answers to the design questionnaire `guide`.
 ///
 /// # Errors
 /// If a question or an answer is unknown.

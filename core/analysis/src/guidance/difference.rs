@@ -18,7 +18,7 @@ use crate::experiment::seeds::{Answers, Design};
 #[derive(Clone, Debug)]
 pub struct Trial {
     condition: Option<String>,
-    /// The scenarios, before and after.
+    /// The scenario before the fix (index 0) and after it (index 1).
     pub scenarios: [Document; 2],
     designs: [Design; 2],
 }
@@ -26,16 +26,16 @@ pub struct Trial {
 /// The results before and after a fix, one pair per seed.
 pub type Runs = Vec<(Answers, Answers)>;
 
-/// The difference that a change makes.
+/// The metrics that a fix improves or worsens, from simulating the scenario with and without the fix.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Difference {
-    /// The fault that was added to the scenario; `None` if there was none.
+    /// A description of the extra fault injected for this comparison; `None` if no fault was added.
     pub condition: Option<String>,
-    /// Number of seeds on which both designs ran.
+    /// Number of seeds on which the scenario was simulated with and without the fix.
     pub seeds: u32,
-    /// Metrics that get better: `p99 latency 41 ms instead of 2.1 s`.
+    /// A description of each metric that the fix improves, such as `p99 latency 41 ms instead of 2.1 s`.
     pub better: Vec<String>,
-    /// Metrics that get worse.
+    /// A description of each metric that the fix worsens.
     pub worse: Vec<String>,
 }
 
@@ -100,7 +100,7 @@ impl Trial {
         Some(trial)
     }
 
-    /// Runs both designs on a seed.
+    /// Simulates the scenario before and after the fix with the same `seed`, and returns `(before, after)`.
     pub fn run(&self, seed: u32) -> (Answers, Answers) {
         let [before, after] = &self.designs;
         (before.run(seed), after.run(seed))

@@ -149,7 +149,8 @@ impl Guide {
         issues.or(self.questions.iter().filter_map(answer).collect())
     }
 
-    /// The decision on each topic, for complete answers.
+    /// Selects, for each design topic (such as replication), the first decision whose conditions match `answers`. Fill in unanswered questions
+    /// with [`Self::complete`] first.
     pub fn decide(&self, answers: &Answers) -> Vec<(&Topic, &Decision)> {
         let decision = |topic: &'_ Topic| topic.choices.iter().position(|one| one.follows(answers));
         let topics = self.topics.iter();

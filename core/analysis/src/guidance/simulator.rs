@@ -21,7 +21,7 @@ const MAX_CACHED: usize = 4000;
 /// A scenario as text, and a seed.
 type RunKey = (String, u32);
 
-/// One run of one design.
+/// A simulation run to execute: a compiled scenario and a seed.
 #[derive(Clone, Debug)]
 pub struct Job {
     plan: Arc<Plan>,
@@ -53,12 +53,12 @@ impl Run {
 }
 
 impl Job {
-    /// The design to run.
+    /// The compiled scenario that this job simulates.
     pub fn plan(&self) -> &Plan {
         &self.plan
     }
 
-    /// Simulates it.
+    /// Runs the simulation on the current thread, and returns its results.
     pub fn run(&self) -> Summary {
         let recording = record(&self.plan, self.seed, Level::Totals);
         let summary = experiment::judge(&self.plan, &recording);
@@ -68,7 +68,8 @@ impl Job {
     }
 }
 
-/// Runs designs on seeds 1 to `seeds`. The caller supplies the threads.
+/// Simulates scenarios on a fixed set of seeds, and caches the results. A caller-supplied function executes the runs, and may do so in
+/// parallel.
 pub struct Simulator<'a> {
     seeds: u32,
     budget: f64,
@@ -87,7 +88,10 @@ pub(super) struct Sample {
 }
 
 impl<'a> Simulator<'a> {
-    /// `run` returns the summaries of jobs, in their order. The search for a cure stops after about `budget` simulated events.
+    /// Creates a simulator that runs each scenario on seeds `1..=seeds`.
+    ///
+    /// `run` must call [`Job::run`] on each job and return the summaries in the same order. A search for a fix stops after about `budget`
+    /// simulated events.
     pub fn new(seeds: u32, budget: f64, run: &'a dyn Fn(&[Job]) -> Vec<Summary>) -> Self {
         Self {
             seeds,
@@ -98,7 +102,7 @@ impl<'a> Simulator<'a> {
         }
     }
 
-    /// The number of seeds; with 0 nothing is measured.
+    /// The number of seeds on which each scenario is simulated. Zero disables the measurement of fixes.
     pub fn seeds(&self) -> u32 {
         self.seeds
     }

@@ -20,7 +20,8 @@ pub enum Tolerance {
 const ROUNDING: f64 = 1e-9;
 
 impl Tolerance {
-    /// Greatest allowed distance from the expected value.
+    /// The maximum allowed absolute difference between a measurement and `expected`. `standard_error` is that of the measurement; `None` counts
+    /// as zero.
     pub fn distance(self, expected: f64, standard_error: Option<f64>) -> f64 {
         match self {
             Self::Errors(errors) => {

@@ -31,10 +31,10 @@ pub struct Excerpt {
     pub lanes: Vec<Lane>,
     /// The number of positions on the time axis, which shows the order of events rather than elapsed time.
     pub places: u32,
-    /// The operations that prove the violation.
+    /// Indices in the history of the displayed operations that prove the violation; empty if there is no violation.
     #[doc(alias = "evidence")]
     pub proof: Vec<u32>,
-    /// The operation that cannot be ordered consistently with the other operations in `proof`, if any.
+    /// Index in the history of the operation that cannot be ordered consistently with the others in `proof`, if any.
     pub last: Option<u32>,
     /// The edges of the dependency cycle, if there is a cycle.
     #[doc(alias = "cycle")]
@@ -47,9 +47,9 @@ pub struct Excerpt {
 #[doc(alias = "Dependency", alias = "Edge")]
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Because {
-    /// The source of the edge: the transaction that must be ordered first.
+    /// Index in the history of the edge's source: the transaction that must be ordered first.
     pub from: u32,
-    /// The target of the edge: the transaction that must be ordered second.
+    /// Index in the history of the edge's target: the transaction that must be ordered second.
     pub to: u32,
     /// The dependency type, such as `ww`, `wr` or `rw`.
     pub code: String,

@@ -15,7 +15,8 @@ pub(super) struct Assigned {
 /// A row: a group, and a lane in it.
 pub(super) type Row = (u16, u32);
 
-/// Assigns each interval the lowest lane of its group that is free at its start.
+/// Packs time intervals into lanes (chart rows) without overlap. Each interval gets the lowest free lane, and each group of intervals has its
+/// own lanes.
 ///
 /// Lanes are assigned over the whole run, so an interval keeps its lane when the visible time range changes.
 #[derive(Debug, Default)]
@@ -33,7 +34,8 @@ struct Group {
 }
 
 impl Lanes {
-    /// Assigns a lane to an interval. Call it in order of start time.
+    /// Assigns the interval `from..to` to a lane (chart row) of `group`, and returns the lane's index. Intervals must be added in order of
+    /// start time.
     #[doc(hidden)]
     pub fn give(&mut self, group: u16, from: Instant, to: Instant) -> u32 {
         let group = self.groups.entry(group).or_default();

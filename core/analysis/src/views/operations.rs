@@ -77,7 +77,7 @@ pub struct Lane {
 /// One operation, such as a read or a write, drawn as a bar from invocation to completion.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Bar {
-    /// The client request that the operation belongs to.
+    /// The id of the client request that the operation belongs to. In an excerpt of a checked history, the operation's index in that history.
     pub request: u32,
     /// The key that the operation reads or writes.
     pub key: u32,

@@ -20,9 +20,9 @@ pub struct WantedSpaceTime {
     pub stretch: Stretch,
     /// The id of the event or message whose causes and effects to highlight.
     pub chosen: Option<u32>,
-    /// The maximum number of messages.
+    /// The maximum number of messages to draw.
     pub messages: u32,
-    /// The maximum number of events.
+    /// The maximum number of events to draw.
     pub events: u32,
 }
 
@@ -64,9 +64,9 @@ pub struct Arrow {
     pub fate: Fate,
     /// The message type, such as `read`, `write`, `success`, `failure` or `vote`.
     pub kind: String,
-    /// The client request that the message belongs to.
+    /// The id of the client request that the message belongs to, if any.
     pub request: Option<u32>,
-    /// A one-sentence description.
+    /// A one-sentence description of the message.
     pub says: String,
     /// The message's causal relation to the selected event or message.
     pub tie: Tie,

@@ -27,7 +27,7 @@ pub use logarithm::ln;
 pub use normal::quantile as normal_quantile;
 pub use zipf::Zipf;
 
-/// Seed of a run: equal seeds give equal runs.
+/// The random seed of a simulation run. The same scenario and seed always give the same run.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug)]
 pub struct Seed(pub u64);
 
@@ -83,7 +83,7 @@ pub enum Purpose {
     Balance = 10,
     /// Spontaneous failure of a call.
     Error = 11,
-    /// Duration of a timer, within its range.
+    /// Duration of a randomised timer, between its minimum and maximum.
     Timer = 12,
     /// Jitter of the pause before a retry.
     Jitter = 13,
@@ -103,7 +103,7 @@ pub enum Purpose {
     Fail = 20,
     /// Probabilistic rejection of a call by a limiter.
     Limit = 21,
-    /// Kind of a random fault.
+    /// Choices made when generating random faults, such as the fault type.
     Chaos = 22,
     /// Shard positions on a hash ring.
     Placement = 23,
@@ -149,7 +149,7 @@ impl DrawKey {
 pub struct Fortune(u64);
 
 impl Fortune {
-    /// Derives the random-stream key of request number `ordinal` from `user` of `client`.
+    /// Derives the random-stream key of a request from its client node, the simulated user who sends it, and its sequence number (`ordinal`).
     pub const fn of_request(client: Entity, user: u32, ordinal: u32) -> Self {
         Self(mixed(client.0 ^ ((user as u64) << 32 | ordinal as u64)))
     }
@@ -201,12 +201,10 @@ impl Luck {
 
 /// A random draw: two independent 64-bit words.
 ///
-/// All methods read the first word, except [`second`](Self::second), which reads the other, and
-/// [`two_below`](Self::two_below), which reads both. They are views of one outcome and not independent: one draw decides
-/// one thing.
+/// All methods read the first word, except [`second`](Self::second), which reads the other, and [`two_below`](Self::two_below), which reads
+/// both. Results from the same word are correlated, so use a separate draw for each independent decision.
 ///
-/// Only the inputs are kept, and the words are computed when one is read: most draws are offered and never read, such as
-/// the draw for a message on a link with a constant latency.
+/// The words are computed lazily, because most draws are never read, such as the draw for a message on a link with a constant latency.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Draw {
     key: [u64; 2],
@@ -219,13 +217,13 @@ impl Draw {
         threefry::threefry2x64(self.key, self.counter)
     }
 
-    /// A uniform number strictly inside (0, 1), from the first word.
+    /// A uniform random number in the open interval (0, 1). Repeated calls on the same draw return the same number.
     #[inline]
     pub fn uniform(self) -> f64 {
         inside_unit(self.words()[0])
     }
 
-    /// A second uniform number, independent of the first, from the second word.
+    /// A second uniform random number in (0, 1), independent of [`Self::uniform`].
     #[inline]
     pub fn second(self) -> f64 {
         inside_unit(self.words()[1])

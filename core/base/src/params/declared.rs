@@ -6,7 +6,7 @@ use super::{Field, Issues, Kind, Param, Path, expected};
 
 /// Static metadata of a scenario field: its name, type, help text, range and default.
 pub struct Declaration {
-    /// Name in Rust, possibly a raw identifier.
+    /// The field's Rust identifier, including any `r#` prefix.
     pub identifier: &'static str,
     /// The field's value type, such as a duration or a rate.
     pub kind: Kind,
@@ -88,7 +88,7 @@ impl Declaration {
     }
 }
 
-/// Declaration of the field with this name.
+/// Looks up the metadata of the field called `name` in `declared`; `None` if there is no such field.
 pub fn param(declared: &[Declaration], name: &str) -> Option<Param> {
     let found = declared.iter().find(|field| field.name() == name);
     found.map(Declaration::param)

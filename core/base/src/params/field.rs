@@ -11,7 +11,7 @@ use super::{Bytes, Declaration, Issues, Kind, Money, Param, Path, Rate, Share};
 use crate::luck::Distribution;
 use crate::time::Span;
 
-/// The key with which a document tells editors its JSON Schema.
+/// The JSON key that points editors to a document's JSON Schema.
 pub const SCHEMA: &str = "$schema";
 
 /// A type that can be a scenario value: it can be parsed, validated, printed and described.
@@ -201,7 +201,8 @@ impl<'a> Object<'a> {
         word.copied()
     }
 
-    /// Reads a declared field. `default` gives the value of a field that is left out.
+    /// Parses and range-checks the `declared` field, using `default` if it is absent. If the field is invalid, or required but absent, adds an
+    /// error to `issues` and returns `None`.
     pub fn field<T: Field>(
         &mut self,
         declared: &Declaration,

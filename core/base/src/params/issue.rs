@@ -58,7 +58,7 @@ impl Issues {
         }
     }
 
-    /// The number of further issues that [`add`](Self::add) would keep.
+    /// The remaining capacity: how many more errors [`add`](Self::add) records before it reaches the limit of 20.
     #[doc(hidden)]
     pub fn room(&self) -> usize {
         KEPT.saturating_sub(self.0.len())

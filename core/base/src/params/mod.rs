@@ -78,7 +78,7 @@ pub enum Kind {
     Text,
     /// A list of names.
     Names,
-    /// Any value. Its type is that of the parameter that it is assigned to.
+    /// A value of no fixed type. It is validated against the type of the parameter to which it is assigned.
     Any,
     /// A probability distribution of durations.
     Distribution,
@@ -110,7 +110,7 @@ pub struct Param {
     pub min: f64,
     /// Maximum allowed value, in the base unit of `kind` (such as seconds or bytes).
     pub max: f64,
-    /// Default as written in a scenario; `null` where absence is the default.
+    /// The default value in scenario syntax; `null` if the field is unset by default.
     pub default: serde_json::Value,
     /// The minimal JSON that sets this nested object to its defaults; `null` if it is not an object or has a required field.
     pub bare: serde_json::Value,
@@ -118,7 +118,7 @@ pub struct Param {
     pub optional: bool,
     /// True if the field must be given.
     pub required: bool,
-    /// True if the value may change in the middle of a run; structure (replicas, hosts) may not.
+    /// True if the value can be changed during a run. False for structural settings, such as replicas and hosts.
     pub live: bool,
     /// True if the field is a discriminator, which selects the object's other fields.
     pub tag: bool,
@@ -185,13 +185,13 @@ impl Kind {
 }
 
 impl Param {
-    /// True if the range spans orders of magnitude, so that its slider should be logarithmic.
+    /// True if the parameter's UI slider should use a logarithmic scale: `min` is positive, and `max` is at least 500 times `min`.
     pub fn is_logarithmic(&self) -> bool {
         is_logarithmic(self.min, self.max)
     }
 }
 
-/// True if the range spans orders of magnitude, so that its slider should be logarithmic.
+/// True if a UI slider for this range should use a logarithmic scale: `min` is positive, and `max` is at least 500 times `min`.
 pub fn is_logarithmic(min: f64, max: f64) -> bool {
     min > 0.0 && max / min >= 500.0
 }

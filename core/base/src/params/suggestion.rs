@@ -14,7 +14,7 @@ fn comparable(word: &str) -> String {
     super::terms::letters(&shorten(word)).collect()
 }
 
-/// The known word that `found` most likely misspells, abbreviates or extends.
+/// The closest match for `found` in `known`, for a "did you mean" hint; `None` if no word is similar by edit distance, prefix or suffix.
 #[inline(never)]
 pub fn nearest<'a>(found: &str, known: &[&'a str]) -> Option<&'a str> {
     let found = comparable(found);

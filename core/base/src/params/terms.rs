@@ -2,7 +2,8 @@
 
 /// Industry-standard synonyms for scenario keys, as `(key, term)`. If a key has several terms, the first is the most common.
 ///
-/// The same key can mean different things in different places, so a term applies only where its help agrees.
+/// A key can have different meanings in different parts of a scenario. Check a field's help text to see whether a synonym applies to that
+/// field.
 pub const STANDARD_TERMS: &[(&str, &str)] = &[
     ("objectives", "SLOs"),
     ("objectives", "SLO"),

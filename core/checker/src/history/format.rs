@@ -21,7 +21,7 @@ pub struct ReadHistory {
     pub history: History,
     /// Where the file stores each operation's key; never [`Keys::Detect`].
     pub keys: Keys,
-    /// True if an operation is invoked with a list of lists, as a transaction is.
+    /// True if some operation's argument is a list of lists, which suggests a history of transactions.
     pub has_nested_lists: bool,
 }
 

@@ -8,7 +8,7 @@ use netsplit_base::sort;
 /// A history of client operations, with their arguments, results and times.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct History {
-    /// The unit of its timestamps.
+    /// The unit of the operations' timestamps.
     pub clock: Clock,
     /// Process names by index. A process is a client with one operation in flight at a time, and processes with the same name form one
     /// session. Empty if operations are identified by request number.
@@ -117,7 +117,7 @@ pub enum Value {
     Int(i64),
     /// A string.
     Text(String),
-    /// Anything else, in canonical form: `:a`, `[1 2]`, `#{1 2}`, `true`, `18446744073709551616`.
+    /// Any value other than nil, an `i64` or a string, as canonical text: `:a`, `[1 2]`, `#{1 2}`, `true`, `18446744073709551616`.
     Form(String),
 }
 

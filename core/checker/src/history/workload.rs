@@ -36,7 +36,8 @@ pub struct Step {
     pub told: Tree,
     /// Whether the operation succeeded, failed or is indeterminate.
     pub end: End,
-    /// The event indices of its invocation and completion. The second is `u32::MAX` if the outcome is unknown.
+    /// The positions of the operation's `(invocation, completion)` in the history's event order. The completion is `u32::MAX` if the outcome is
+    /// unknown.
     pub turns: (u32, u32),
 }
 

@@ -74,7 +74,7 @@ impl FromStr for Consistency {
     }
 }
 
-/// A consistency model that a history can be checked against. It includes every [`Consistency`].
+/// A consistency model that a history can be checked against. It extends [`Consistency`] with more isolation levels.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum ConsistencyModel {
@@ -135,7 +135,7 @@ pub struct Question {
     pub consistency: Option<Consistency>,
     /// Parser options.
     pub reading: ReadOptions,
-    /// Checker options. Their `model` is replaced by the selected or detected one.
+    /// Checker options. `options.model` is ignored: the data type comes from [`Self::judge`], or is detected from the history.
     pub options: Options,
 }
 
@@ -171,7 +171,7 @@ pub struct JudgedKeys {
 pub struct JudgedWorkload {
     /// The Jepsen workload whose checker was used.
     pub workload: Workload,
-    /// The closest [`Level`] to the one that was checked; [`Report::level`] is exact.
+    /// The checked isolation level, approximated by one of the four [`Level`] variants. [`Report::level`] has the exact level.
     pub level: Level,
     /// The operations, in the order of their invocations.
     pub steps: Vec<Step>,

@@ -53,7 +53,8 @@ pub struct Options {
     pub seeds: u32,
     /// Number of further seeds, not used in screening, on which the best design is confirmed.
     pub confirmation_seeds: u32,
-    /// Fraction of a design's runs that must meet the SLOs. It applies separately to screening and to confirmation.
+    /// Minimum fraction of a design's runs that must meet the SLOs. It applies separately to the seeds used to select the design and to those
+    /// used to confirm it.
     pub pass_rate: f64,
     /// The metric to minimize.
     pub minimize: String,

@@ -65,9 +65,10 @@ pub struct Confirmation {
     pub passed: u32,
     /// Number of designs that reached confirmation, including the winner.
     pub attempts: u32,
-    /// Lower confidence bound on the probability that a run of the winner passes, corrected for repeated attempts.
+    /// Lower confidence bound on the probability that a run of the winning design meets the SLOs, corrected for multiple comparisons (see
+    /// [`Self::attempts`]).
     pub min_pass_rate: f64,
-    /// Confidence level of that bound: 0.95.
+    /// The confidence level of [`Self::min_pass_rate`]: 0.95.
     pub confidence: f64,
     /// Verdicts (built-in checks) that failed in some run of the winning design. A verdict affects the search only if it is listed as an SLO.
     pub failed_verdicts: Vec<String>,
@@ -91,8 +92,9 @@ pub struct RunCounts {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Outcome {
-    /// Passed if there is a winner, failed if every design failed. Inconclusive if the search is unfinished, or if an
-    /// inconclusive design might be cheaper than the winner or the only one that passes.
+    /// The overall result: passed if a design was confirmed to meet the SLOs, and failed if every design failed.
+    ///
+    /// The result is inconclusive instead if the search is unfinished, or if a design with inconclusive runs might have won.
     pub holds: Holds,
     /// The cheapest confirmed design. Ties go to the design that comes first in the parameter space.
     pub winner: Option<DesignResult>,
@@ -130,7 +132,7 @@ impl Status {
         }
     }
 
-    /// True if the design cannot win.
+    /// True if the design is ruled out: its status is `Failed`, `Inconclusive` or `Invalid`.
     pub fn is_rejected(self) -> bool {
         !matches!(self, Self::Confirmed | Self::Unconfirmed)
     }
@@ -149,7 +151,8 @@ impl DesignResult {
 }
 
 impl Outcome {
-    /// The designs to plot, cheapest first: the frontier, and the winner or the closest design even if another one dominates it.
+    /// The designs to plot, cheapest first: the Pareto frontier plus the winner, even if the winner is not on the frontier. Without a winner,
+    /// [`Self::closest`] is added instead.
     pub fn frontier_with_winner(&self) -> Vec<&DesignResult> {
         let mut designs: Vec<_> = self.frontier.iter().collect();
         let best = self.winner.as_ref().or(self.closest.as_ref());
@@ -160,7 +163,8 @@ impl Outcome {
         designs
     }
 
-    /// True if there are several designs and all cost the same, so that only their order decides.
+    /// True if at least two designs have a measured cost and all those costs are equal. The winner is then the first passing design in
+    /// enumeration order.
     pub fn has_equal_costs(&self) -> bool {
         let costs: Vec<_> = self.designs.iter().filter_map(|one| one.cost).collect();
         costs.len() > 1 && costs.iter().all(|cost| cost.total_cmp(&costs[0]).is_eq())

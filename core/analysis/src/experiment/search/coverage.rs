@@ -8,7 +8,7 @@ use super::timeouts::Timeout;
 /// The most names that a sentence lists.
 const LISTED: usize = 6;
 
-/// The fault space that a search samples.
+/// A description of the faults that a search can inject: their number, kinds, targets and durations.
 #[derive(Clone, PartialEq, Debug, Default, Serialize)]
 #[non_exhaustive]
 pub struct Coverage {

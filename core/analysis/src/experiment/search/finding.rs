@@ -117,7 +117,8 @@ impl Finding {
         )
     }
 
-    /// The middle of the first fault needed to reproduce the failure, in seconds.
+    /// The simulated time, in seconds, halfway through the earliest fault needed to reproduce the failure; `None` if there is no such fault.
+    /// For a fault without a duration, its start time.
     pub fn moment(&self) -> Option<f64> {
         let scenario = self.link.document.scenario().ok()?;
         let faults = scenario.faults.iter().skip(self.spared);

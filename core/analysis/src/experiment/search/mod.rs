@@ -100,7 +100,9 @@ struct Shrinking {
 }
 
 impl Search {
-    /// Starts a search from a link's scenario and seed. Shrinking keeps a lab's own faults, but may remove those of any other scenario.
+    /// Starts a search from the scenario and seed in `link`.
+    ///
+    /// If the link refers to a lab (built-in example scenario), shrinking keeps the lab's original faults. Otherwise it may remove any fault.
     ///
     /// # Errors
     /// If the scenario is invalid, the requested check does not apply, or faults are required but have no target.
@@ -193,15 +195,15 @@ impl Search {
         &self.tally.inconclusive
     }
 
-    /// The estimate "0 violations in all passing runs", whose confidence interval bounds the probability of a violation.
-    /// `None` if no run passed or a violation was found.
+    /// The estimated probability of a violation, given that none was observed. Use [`Chance::interval`] for its upper confidence bound. `None`
+    /// if no run passed or a violation was found.
     pub fn bound(&self) -> Option<Chance> {
         let runs = self.tally.passed;
         (runs > 0 && !self.shrinks() && self.finding().is_none())
             .then_some(Chance { times: 0, runs })
     }
 
-    /// The fault space that is sampled.
+    /// Describes the faults that this search can inject.
     pub fn coverage(&self) -> Coverage {
         let wants = self
             .wants

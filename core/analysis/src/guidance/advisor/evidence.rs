@@ -43,10 +43,11 @@ pub(super) fn supports(system: &System<'_>, advice: &Advice) -> bool {
         .is_assumed(&format!("{}.{field}", advice.path))
 }
 
-/// What the results of lint assume, and which rules it therefore cannot check, as sentences. Empty unless the scenario was imported.
+/// Describes the settings that were guessed when the scenario was imported, and the lint rules skipped as a result. Empty unless the scenario
+/// was imported.
 ///
 /// # Errors
-/// Everything that is wrong with the scenario.
+/// Every validation error in the scenario.
 pub fn assumptions(document: &Document) -> Result<Vec<String>, Issues> {
     let system = System::new(document)?;
     let mut sentences = Assumptions::of(&system.plan).caveats();

@@ -31,19 +31,19 @@ use system::System;
 /// A design mistake and its suggested fix.
 #[derive(Clone, PartialEq, Debug, Serialize)]
 pub struct Advice {
-    /// Name of the rule: `no-timeout`.
+    /// Name of the lint rule that found the mistake, such as `no-timeout`.
     pub rule: &'static str,
-    /// Place in the scenario, as a dotted path.
+    /// The location of the mistake in the scenario, as a dotted path.
     pub path: String,
-    /// The problem, and why it hurts.
+    /// A description of the mistake and its consequences.
     pub problem: String,
     /// The fix, as an imperative sentence.
     pub remedy: String,
-    /// The fix, as paths and their new values. `null` removes a value.
+    /// The fix as scenario edits: `(dotted path, new value)` pairs. A `null` value removes the setting.
     pub fix: Vec<(String, Value)>,
-    /// The lab that shows it.
+    /// The id of the lab (built-in example scenario) that demonstrates the problem.
     pub lab: &'static str,
-    /// Source of the rule.
+    /// A citation for the lint rule, such as a book chapter.
     pub source: &'static str,
     /// Less restrictive changes, to try in order if the first one does harm.
     #[serde(skip)]
@@ -283,10 +283,11 @@ const RULES: [Rule; 27] = [
     },
 ];
 
-/// Lists the problems of a scenario, the worst first. It leaves out those that rest on [`assumptions`].
+/// Lists a scenario's design mistakes, most severe first, without simulating it. Omits findings that depend on settings guessed during import
+/// (see [`assumptions`]).
 ///
 /// # Errors
-/// Everything that is wrong with the scenario: then it cannot be judged.
+/// Every validation error in the scenario.
 pub fn advise(document: &Document) -> Result<Vec<Advice>, Issues> {
     Ok(supported(&System::new(document)?))
 }
@@ -300,8 +301,10 @@ fn supported(system: &System<'_>) -> Vec<Advice> {
 /// Findings of one rule from which they form a group.
 const MIN_GROUP: usize = 3;
 
-/// The findings of [`advise`], each with others of its rule that it stands for. A group is led by a finding on a node that a fault hits,
-/// or else on the busiest node.
+/// Groups the findings of [`advise`] by lint rule, as `(representative, other findings)` pairs.
+///
+/// If a rule has fewer than three findings, each forms its own group. The representative is a finding on a node that a fault targets, or else
+/// on the busiest node.
 ///
 /// # Errors
 /// Every validation error in the scenario.
@@ -352,7 +355,8 @@ fn apply_rules(system: &System<'_>) -> Vec<Advice> {
 }
 
 impl Advice {
-    /// Applies the fix to a copy of the scenario, and drops the controls, tries and claims that it invalidates.
+    /// Returns a copy of the scenario with the fix applied. Removes any UI controls, suggested experiments and claims (expected results) that
+    /// the fix invalidates.
     ///
     /// # Errors
     /// If the scenario has changed since the advice was given, so that a path no longer exists.

@@ -25,25 +25,25 @@ const NEAR: f64 = 4.0;
 /// A fault lasts a third of the run. A change that keeps less of the baseline's goodput also degrades responses without the fault.
 const MIN_GOODPUT: f64 = 0.55;
 
-/// What a finding shows.
+/// The type of design weakness that a stress test experiment looks for.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Weakness {
-    /// The crash of one instance does harm.
+    /// The crash of a single instance degrades the system.
     SinglePointOfFailure,
-    /// This resource saturates first as the load rises.
+    /// A resource saturates as the load rises, and limits the system's capacity.
     Bottleneck,
-    /// The outage of a zone does harm.
+    /// The outage of one availability zone degrades the system.
     Zone,
-    /// A slow node does harm.
+    /// A slowdown of one node (such as a service or store) degrades the system.
     SlowDependency,
-    /// The crash of all instances of a node does harm.
+    /// The crash of all instances of one node (such as a service or store) degrades the system.
     HardDependency,
 }
 
 impl Weakness {
-    /// Its name for people.
+    /// The display label, such as `Single point of failure`.
     pub fn label(self) -> &'static str {
         match self {
             Self::SinglePointOfFailure => "Single point of failure",
@@ -55,30 +55,33 @@ impl Weakness {
     }
 }
 
-/// An experiment that did harm.
+/// A weakness found by a stress test: an injected fault or a load increase that degraded the system, compared with a fault-free baseline run.
 #[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct Finding {
-    /// What it shows.
+    /// The type of weakness found, such as a single point of failure.
     pub weakness: Weakness,
-    /// The name of the node, call or zone. Empty for a bottleneck that was not identified.
+    /// The name of the node, call or zone that has the weakness. Empty if a bottleneck could not be located.
     pub target: String,
-    /// What happens, as a sentence without its full stop.
+    /// A one-line description of the experiment, such as `One instance of db crashes`.
     pub title: String,
-    /// The SLOs that pass in the baseline and not here.
+    /// The SLOs that pass in the fault-free baseline run but fail in this experiment.
     pub broken: Vec<String>,
-    /// Lost availability, plus 0.01 for each doubling of p99. It orders findings that break equally many SLOs.
+    /// A severity score that breaks ties when ranking findings: the drop in availability (0 to 1) from the baseline run, plus 0.01 for each
+    /// doubling of p99 latency.
     pub harm: f64,
-    /// What was measured, and what it depends on, as sentences.
+    /// Sentences that describe the measured degradation, followed by any caveats.
     pub evidence: Vec<String>,
-    /// The most attempts per call on any route, if retries amplified the load.
+    /// The retry amplification factor: mean attempts per original call on the worst caller-to-callee edge.
+    ///
+    /// `None` unless the factor is at least 1.5 and more than 10 % above its value in the baseline run.
     pub amplification: Option<f64>,
-    /// The scenario of the experiment.
+    /// The scenario that reproduces the finding, including the injected fault or increased load.
     #[serde(skip)]
     pub document: Document,
-    /// Those of `broken` that were assumed, not stated by the user.
+    /// The SLOs in [`Self::broken`] that were generated automatically rather than specified by the user.
     pub assumed_slos: Vec<String>,
-    /// For a bottleneck, the multiple of the scenario's load at which it does harm.
+    /// The load at which a bottleneck degrades the system, as a multiple of the scenario's configured load; `None` for other weaknesses.
     pub load: Option<f64>,
     #[serde(skip)]
     pub(super) resource: Option<Resource>,
@@ -167,7 +170,7 @@ impl Finding {
         }
     }
 
-    /// The broken SLOs and the evidence, as sentences.
+    /// Describes the finding for display: one sentence per violated SLO, followed by the measurements in [`Self::evidence`].
     pub fn sentences(&self) -> Vec<String> {
         let broken = self.broken.iter().map(|slo| {
             let mark = if self.assumed_slos.contains(slo) {
@@ -204,8 +207,10 @@ impl Finding {
             .then(other.harm.total_cmp(&self.harm))
     }
 
-    /// The first measured fix with which the experiment does no harm, and `true`. Otherwise the change that came closest, whose warning
-    /// says what remains. `None` if no change helped.
+    /// Searches for a fix for this weakness by simulating candidate changes.
+    ///
+    /// Returns `(fix, true)` if the fix removes the degradation, or `(fix, false)` for the best partial fix, whose warning describes the
+    /// remaining problem. Returns `None` if no change helped.
     pub fn fix(&self, simulator: &Simulator<'_>) -> Option<(Assessment, bool)> {
         let baseline = simulator.sample(&self.baseline).ok()?;
         let sample = simulator.sample(&self.document).ok()?;

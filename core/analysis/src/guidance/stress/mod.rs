@@ -29,15 +29,15 @@ const SEEDS: u32 = 2;
 /// Experiments that run at once, before their findings are announced.
 const BATCH: usize = 8;
 
-/// An experiment that shows neither harm nor its absence.
+/// A stress test experiment that was skipped or gave an inconclusive result.
 #[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct NotTested {
-    /// The weakness that it looks for.
+    /// The type of weakness that the experiment was meant to detect.
     pub weakness: Weakness,
-    /// What happens, as a sentence without its full stop.
+    /// A one-line description of the experiment, such as `One instance of db crashes`.
     pub title: String,
-    /// Why it proves nothing and how to change that, as sentences.
+    /// A message that explains why the experiment was skipped or inconclusive and, where possible, how to make it conclusive.
     pub reason: String,
 }
 
@@ -45,39 +45,44 @@ pub struct NotTested {
 #[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct StressReport {
-    /// The experiments that did harm, the worst first.
+    /// The experiments that degraded the system, ranked by how common their type of failure is, then by severity.
     pub findings: Vec<Finding>,
-    /// The titles of the experiments that did no harm.
+    /// The titles of the experiments that the system withstood without significant degradation.
     pub survived: Vec<String>,
-    /// The titles of the experiments whose runs were truncated. They are also in `not_tested`.
+    /// The titles of the experiments whose runs reached a resource limit and ended early. These experiments are also in `not_tested`.
     pub inconclusive: Vec<String>,
-    /// The experiments that prove nothing.
+    /// The experiments that were skipped or inconclusive, each with the reason.
     pub not_tested: Vec<NotTested>,
-    /// What an imported model assumes, as sentences.
+    /// Sentences that describe the settings that were guessed when the scenario was imported.
     pub assumptions: Vec<String>,
-    /// How the baseline was chosen, and what it already misses.
+    /// Notes for the user: how the fault-free baseline run was set up, which SLOs it already fails, and side effects of the experiments in
+    /// `survived`.
     pub notes: Vec<String>,
 }
 
 impl<'a> Simulator<'a> {
-    /// A simulator with the seeds and event budget of a [`stress_test`]. `run` is as for [`Simulator::new`].
+    /// Creates a simulator with the defaults for [`stress_test`]: 2 seeds and a budget of 8 million events. `run` executes the jobs, as in
+    /// [`Simulator::new`].
     pub fn for_stress_test(run: &'a dyn Fn(&[Job]) -> Vec<Summary>) -> Self {
         Self::new(SEEDS, EVENTS, run)
     }
 }
 
-/// Runs every experiment. [`Finding::fix`] then searches for a fix.
+/// Stress tests a scenario: crashes or slows each dependency in turn, fails each zone, and raises the load. Each such experiment is compared
+/// with a fault-free baseline run.
+///
+/// Call [`Finding::fix`] to search for a fix for a finding.
 ///
 /// # Errors
-/// Everything that is wrong with the scenario, or that its run is truncated.
+/// If the scenario is invalid, or the baseline run reaches a resource limit and ends early.
 pub fn stress_test(document: &Document, simulator: &Simulator<'_>) -> Result<StressReport, Issues> {
     stress_test_with(document, simulator, &|_| {})
 }
 
-/// As [`stress_test`], and passes each finding to `on_finding` as it arrives, before the findings are ranked.
+/// Like [`stress_test`], but also calls `on_finding` with each finding as soon as it is found, before the findings are ranked.
 ///
 /// # Errors
-/// Those of [`stress_test`].
+/// The same as for [`stress_test`].
 pub fn stress_test_with(
     document: &Document,
     simulator: &Simulator<'_>,
@@ -172,7 +177,8 @@ fn judge(experiment: Experiment, baseline: &Sample, sample: &Sample) -> Outcome 
 }
 
 impl StressReport {
-    /// True if the finding at this index gets a fix by default: the three worst do, and the first bottleneck.
+    /// True if `findings[rank]` is one of the first three findings or is a bottleneck. By default, fixes are searched for only for these
+    /// findings.
     pub fn is_top(&self, rank: usize) -> bool {
         self.findings
             .get(rank)
@@ -198,7 +204,7 @@ impl StressReport {
         }
     }
 
-    /// The counts of the results, as a sentence without its full stop.
+    /// A one-line summary, such as `3 of 12 experiments did harm`.
     pub fn headline(&self) -> String {
         let (harmful, untested) = (self.findings.len(), self.not_tested.len());
         let all = counted(harmful + self.survived.len() + untested, "experiment");
@@ -208,7 +214,8 @@ impl StressReport {
         }
     }
 
-    /// One paragraph for each reason in `not_tested`: the experiments, then the reason.
+    /// Formats the skipped and inconclusive experiments for display. Each string lists the titles of the experiments that share a reason,
+    /// followed by that reason.
     pub fn not_tested_by_reason(&self) -> Vec<String> {
         let mut groups: Vec<(&str, Vec<&str>)> = Vec::new();
         for NotTested { title, reason, .. } in &self.not_tested {

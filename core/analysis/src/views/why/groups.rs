@@ -16,7 +16,8 @@ const MOST: usize = 400;
 /// The maximum number of waterfalls.
 const SHOWN: usize = 8;
 
-/// The requests to trace for an explanation: slow, typical and failed requests, and those behind sampled events.
+/// The client requests to trace in order to explain a run: samples of slow, typical and failed requests, and the requests that published a
+/// sample of events.
 #[doc(alias = "RequestSample")]
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Groups {
@@ -73,7 +74,7 @@ impl Groups {
         }
     }
 
-    /// The numbers of all requests to trace, possibly with duplicates.
+    /// The ids of all requests to trace, possibly with duplicates.
     pub fn requests(&self) -> Vec<u32> {
         let events = self.events.requests();
         [

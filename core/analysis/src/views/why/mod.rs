@@ -134,11 +134,11 @@ pub struct Waterfall {
     pub says: String,
     /// The rows (trace spans). Each row comes after the row that it is nested in.
     pub rows: Vec<Row>,
-    /// Number of rows that are left out.
+    /// Number of rows omitted because the trace exceeds the limit of 80 rows.
     pub more: u32,
 }
 
-/// A row of a waterfall: an attempt, or a wait or work within it.
+/// One span of a request's trace: a call attempt, or a period of waiting or processing within an attempt.
 #[doc(alias = "Span")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Row {

@@ -124,7 +124,7 @@ impl Distribution {
 
     /// The `p`-quantile. 0 and 1 give the smallest and largest possible samples.
     ///
-    /// Unless the distribution is a mixture, this is exactly the sample of a draw with uniform `p`.
+    /// Except for mixtures, this equals the result of [`Sampler::sample`] for a random draw whose uniform value is `p`.
     pub fn quantile(&self, p: f64) -> Span {
         self.sampler()
             .quantile(p.clamp(PROBABILITIES.0, PROBABILITIES.1))

@@ -43,8 +43,10 @@ impl Sampler {
         }
     }
 
-    /// Sample from a one-factor Gaussian copula. Samples with the same `common` draw have normal scores with that `correlation`,
-    /// from 0 to 1, and each still follows its own distribution.
+    /// Samples a duration that is correlated with other samples that use the same `common` draw (a one-factor Gaussian copula).
+    ///
+    /// `own` supplies this sample's independent randomness. `correlation`, from 0 to 1, is the correlation between the underlying normal
+    /// variables. The marginal distribution is unchanged.
     pub fn sample_correlated(&self, own: Draw, common: Draw, correlation: f64) -> Span {
         if let Some(span) = self.constant {
             return span;

@@ -161,7 +161,7 @@ pub(super) fn check_in_order(
 /// The search budget is linear in the history's length, and counterexamples are not minimised. For speed, list the strongest guarantee first.
 ///
 /// # Errors
-/// An operation that a register does not have, or a value that is read and was written twice.
+/// If the history has an operation that registers do not support, or a read returns a value that was written more than once.
 #[doc(hidden)]
 pub fn decide(history: &History, guarantees: &[Guarantee]) -> Result<Vec<Decision>, Issue> {
     let accesses = Accesses::new(

@@ -100,7 +100,7 @@ pub struct Edge {
     pub to: u32,
     /// The dependency type.
     pub dependency: Dependency,
-    /// The item that both transactions accessed.
+    /// ID of the data item (key) that both transactions accessed. Unused, and 0, for a real-time edge.
     pub item: u32,
 }
 
@@ -121,7 +121,7 @@ pub enum Anomaly {
     ReadSkew,
     /// Two transactions each read what the other overwrote.
     WriteSkew,
-    /// A longer cycle with several anti-dependencies (G2).
+    /// A dependency cycle with two or more anti-dependencies (G2), other than a lost update or a two-transaction write skew.
     AntiDependencyCycle,
     /// The order of writes contradicts real time.
     ReorderedWrite,
@@ -201,7 +201,7 @@ pub struct Finding {
 pub struct Report {
     /// The most severe anomaly; `None` if the history satisfies the checked level.
     pub finding: Option<Finding>,
-    /// The transactions on any dependency cycle, in ascending order.
+    /// Indices of the transactions that are part of a dependency cycle, in ascending order.
     pub entangled: Vec<u32>,
 }
 

@@ -15,9 +15,10 @@ use super::Level;
 pub enum IsolationLevel {
     /// No write cycles (G0).
     ReadUncommitted,
-    /// Read uncommitted, without aborted reads, intermediate reads or cyclic information flow (G1).
+    /// Prohibits write cycles (G0), aborted reads (G1a), intermediate reads (G1b) and cyclic information flow (G1c).
     ReadCommitted,
-    /// Read committed, without anti-dependency cycles on items (G2-item). Without predicate reads this equals serializable.
+    /// Like read committed, but also prohibits anti-dependency cycles on items (G2-item). Equivalent to serializable if there are no predicate
+    /// reads.
     RepeatableRead,
     /// Each transaction reads from one snapshot, and concurrent transactions write different keys.
     SnapshotIsolation,

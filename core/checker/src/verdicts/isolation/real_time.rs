@@ -12,7 +12,7 @@ pub struct Period {
     pub began: u32,
     /// Logical timestamp at which the commit was acknowledged; `u32::MAX` if it never was.
     pub ended: u32,
-    /// The items that the transaction definitely wrote.
+    /// IDs of the data items (keys) that the transaction is known to have written.
     pub written: Vec<u32>,
 }
 

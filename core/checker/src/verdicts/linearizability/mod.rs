@@ -54,7 +54,7 @@ pub struct Violation {
     /// They cannot be ordered even if every other operation is treated as indeterminate. In a minimal set, treating any one of them as
     /// indeterminate too removes the violation.
     pub operations: Vec<usize>,
-    /// The operation whose completion exposes the violation. All operations that completed earlier can be ordered.
+    /// Index in the history of the operation whose completion exposes the violation. The operations that completed earlier have a valid order.
     pub last: usize,
     /// True if the set of operations is known to be minimal; false if shrinking reached the step limit.
     pub minimal: bool,

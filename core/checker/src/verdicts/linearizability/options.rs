@@ -37,16 +37,16 @@ pub enum Model {
 /// How to interpret a read that returns nil.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Nil {
-    /// The key has no value, as in etcd histories.
+    /// A read of nil means that the key had no value, as in etcd histories.
     Absent,
-    /// The result is unknown and matches any state, as in Knossos.
+    /// A read of nil has an unknown result and matches any state, as in the Knossos checker.
     Unknown,
 }
 
 /// How to interpret a failed compare-and-set.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum FailedCas {
-    /// The value differed from the expected one, as in etcd histories.
+    /// A failed compare-and-set proves that the key did not hold the expected value, as in etcd histories.
     Observed,
     /// The operation had no effect and reveals nothing, as Jepsen defines `:fail`.
     NoEffect,

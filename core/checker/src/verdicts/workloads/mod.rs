@@ -39,7 +39,7 @@ pub enum Workload {
     MultiRegister,
     /// The long-fork test: each key is written once, and multi-key reads must agree on the order of the writes.
     LongFork,
-    /// Transfers between accounts, and reads of all balances.
+    /// Jepsen's bank test: clients transfer money between bank accounts, and every read of all balances must show the same total.
     Bank,
     /// Increments and reads of a counter.
     Counter,
@@ -68,7 +68,7 @@ impl Workload {
         found.map_or("", |(_, name)| name)
     }
 
-    /// Detects the workload from a history's operations.
+    /// Detects the workload from a history's operations; `None` if they match no known workload.
     pub fn of(steps: &[Step]) -> Option<Self> {
         let found = steps.iter().find_map(|step| match step.function.as_str() {
             "transfer" => Some(Self::Bank),

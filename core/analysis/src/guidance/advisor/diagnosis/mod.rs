@@ -20,28 +20,28 @@ use crate::guidance::simulator::{Run, Sample, Simulator};
 use check::Check;
 use search::Search;
 
-/// An objective or verdict that failed, or was inconclusive, on at least one seed.
+/// The diagnosis of an SLO or built-in correctness check that failed, or was inconclusive, on at least one seed.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Failure {
-    /// `slo-failed`, `verdict-failed` or `inconclusive`.
+    /// The lint rule under which the failure is reported: `slo-failed`, `verdict-failed` or `inconclusive`.
     pub rule: &'static str,
-    /// `objectives.N` for an objective, `verdicts.ID` for another verdict.
+    /// The check's dotted path: `objectives.<index>` for an SLO, or `verdicts.<id>` for a built-in check that is not listed as an SLO.
     pub path: String,
-    /// The objective as written, or the id of the verdict.
+    /// The SLO as written in the scenario, or the id of the built-in check.
     pub check: String,
-    /// `No` if it failed on any seed, else `Undecided`.
+    /// [`Holds::No`] if the check failed on any seed; otherwise [`Holds::Undecided`] (inconclusive).
     pub holds: Holds,
-    /// How often it did not pass, and what was measured.
+    /// A message that says on how many seeds the check did not pass, and what was measured.
     pub problem: String,
-    /// The causes, from the first run in which it did not pass.
+    /// Descriptions of the failure's causes, taken from one run in which the check did not pass.
     pub causes: Vec<String>,
-    /// A fix with which the check passes on every seed.
+    /// A fix that makes the check pass on every seed; `None` if no such fix was found.
     #[doc(alias = "fix")]
     pub cure: Option<Assessment>,
-    /// If no fix passes, the change that came closest, provided that it helped.
+    /// The best partial fix, if no complete fix was found and some change still gave a net improvement.
     pub mitigation: Option<Assessment>,
-    /// If no fix passes, a sentence that says so.
+    /// A message that explains why no complete fix is offered; `None` if [`Self::cure`] holds a fix.
     pub no_cure: Option<String>,
 }
 
@@ -67,7 +67,9 @@ impl Failure {
     }
 }
 
-/// Runs a scenario and explains every check that does not pass, objectives first. Without seeds nothing runs, and the list is empty.
+/// Simulates a scenario, and searches for the causes of and a fix for each SLO or built-in check that does not pass.
+///
+/// SLOs are listed first. The list is empty if `simulator` has zero seeds.
 ///
 /// # Errors
 /// Every validation error in the scenario.
