@@ -42,11 +42,11 @@ pub enum ClientReply<A> {
     Done(A),
     /// This replica is not the leader. The request had no effect.
     NotLeader {
-        /// The leader, if this replica knows it.
+        /// Replica index of the current leader, if known.
         hint: Option<u32>,
     },
-    /// The leader was deposed before the command was committed: it may take effect or not. A retry with the same stamp is
-    /// applied at most once.
+    /// The leader lost its leadership before the command was committed, so the outcome is unknown. Retrying with the same deduplication ID
+    /// (`stamp`) is safe.
     Deposed,
     /// A delayed duplicate of a command whose reply the client has already acknowledged. It was not applied again.
     Expired,

@@ -79,7 +79,7 @@ impl<S: Default, A> Default for Sessions<S, A> {
 }
 
 impl<S, A: Clone> Sessions<S, A> {
-    /// The state machine, as of the last command.
+    /// The wrapped state machine, with all commands so far applied.
     pub fn machine(&self) -> &S {
         &self.machine
     }
@@ -95,7 +95,7 @@ impl<S, A: Clone> Sessions<S, A> {
     /// Applies a command and returns its reply, or the cached reply for a duplicate. Returns `None` if the client has
     /// already acknowledged that reply.
     ///
-    /// Without a stamp every attempt is applied.
+    /// `stamp` is the command's deduplication ID. With `None`, duplicates are not detected and every retry is applied.
     pub fn apply<C>(&mut self, stamp: Option<Stamp>, command: &C) -> Option<A>
     where
         S: StateMachine<C, Reply = A>,

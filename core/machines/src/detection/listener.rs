@@ -86,8 +86,8 @@ impl<S: Silence> Listener<S> {
         self.go_on(now, to, doing);
     }
 
-    /// Resumes monitoring the members in `to` after an outage. Failed members stay failed; the others are marked as up and get a fresh
-    /// timeout.
+    /// Resumes monitoring the members in `to` after the monitor itself was down. Failed members stay failed; the others are marked as up and
+    /// get a fresh timeout.
     #[doc(alias = "resume")]
     pub fn go_on<M>(
         &mut self,

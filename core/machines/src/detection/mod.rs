@@ -48,7 +48,7 @@ pub enum Opinion {
     /// The member is considered alive.
     #[default]
     Up,
-    /// The member is unresponsive, and its grace period is running.
+    /// The member is unresponsive. It is marked as failed unless it responds within the grace period.
     Suspected,
     /// The member is considered dead.
     Failed,
@@ -60,7 +60,7 @@ pub enum Opinion {
 pub struct Pace {
     /// Interval between heartbeats or probes.
     pub interval: Span,
-    /// Time for which a member is only suspected before it counts as failed.
+    /// The grace period: how long an unresponsive member stays suspected before it is marked as failed.
     pub grace: Span,
     /// True to send the first heartbeat or probe at startup; false to start at a random offset within the interval.
     pub together: bool,

@@ -52,7 +52,7 @@ impl Probe {
         self.is_ready
     }
 
-    /// Records a probe result. Returns true if readiness changed.
+    /// Records a probe result; `answered` is true for a success. Returns true if the target changed from healthy to unhealthy or back.
     pub fn ended(&mut self, settings: ProbeSettings, answered: bool) -> bool {
         if answered == self.is_ready {
             self.against = 0;

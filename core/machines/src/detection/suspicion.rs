@@ -74,7 +74,7 @@ impl Suspicions {
         wake_after(self.grace, wake, doing);
     }
 
-    /// True if `wake` ends the member's current grace period.
+    /// True if the expired timer `wake` marks the end of `member`'s current grace period; false for a stale timer.
     pub fn is_over(&self, member: u32, wake: Wake) -> bool {
         let own = self.members[member as usize];
         own.opinion == Opinion::Suspected && own.times == wake.setting

@@ -30,7 +30,7 @@ pub struct Fact {
     pub of: u32,
     /// The member's status.
     pub opinion: Opinion,
-    /// The incarnation number that the status applies to.
+    /// The member's incarnation number, which it increments to refute a suspicion. An update with a higher number wins.
     pub incarnation: u32,
 }
 

@@ -7,7 +7,7 @@ use netsplit_base::time::Span;
 pub enum EventChange {
     /// The broker accepted and acknowledged the event, durably if it persists events.
     Published {
-        /// The client request that caused the event.
+        /// ID of the client request that caused the event.
         request: u32,
     },
     /// The event was delivered or redelivered to a subscriber.
@@ -55,14 +55,14 @@ pub enum SourceChange {
         /// The entity's new balance.
         balance: i32,
     },
-    /// Replay after a restart gave an entity a different balance.
+    /// Replaying the event log after a restart gave an entity a different balance than it had before the restart.
     Restored {
         /// ID of the event-sourced entity (aggregate).
         entity: u32,
         /// The entity's balance after the replay.
         balance: i32,
     },
-    /// An event store is ready after a restart.
+    /// An event store finished replaying its log after a restart, and is ready for requests.
     Replayed {
         /// Number of events replayed.
         events: u32,

@@ -105,7 +105,9 @@ impl EventStore {
         self.newest.insert(event.entity, event.id);
     }
 
-    /// Applies the next durable event. `times` multiplies its amount: pass 1, or another value to model a bug in the handler.
+    /// Applies the next durable event to its entity, and returns the entity's new state.
+    ///
+    /// The event's amount is multiplied by `times`. Pass 1, or another value to simulate a bug in the event handler.
     pub fn apply(&mut self, event: EntityEvent, times: i32) -> Entity {
         let own = self.entities.entry(event.entity).or_default();
         own.newest = event.id;
@@ -165,7 +167,8 @@ impl EventStore {
         };
     }
 
-    /// Invalidates the snapshot if the code version changed. Snapshots are incremental, so they would carry an old version's bugs forward.
+    /// Discards the snapshot if `code`, the version of the event handler, has changed. Recovery then replays the whole log, so that state
+    /// computed by the old version is not reused.
     pub fn distrust(&mut self, code: u32) {
         if self.code != code {
             self.snapshot = Snapshot::default();
@@ -173,7 +176,9 @@ impl EventStore {
         }
     }
 
-    /// Loads the snapshot and replays the later events. Returns the numbers of entities loaded and events replayed.
+    /// Loads the snapshot and replays the later events of `log`. Returns `(entities loaded, events replayed)`.
+    ///
+    /// `times` gives the multiplier of each event's amount, normally 1; see [`Self::apply`].
     pub fn recover(
         &mut self,
         log: &[EntityEvent],

@@ -48,8 +48,8 @@ pub enum GroupChange {
 /// times out and all other members have rejoined. With the eager protocol, every other partition also waits for the slowest member. A
 /// member finishes its current event when it gives up a partition.
 ///
-/// The group sees only heartbeats, failures and restarts. With static membership a restart is not reported, so a member that returns within
-/// its session keeps its partitions. A member that only paused for longer has lost them, whatever it does with its events in flight.
+/// The group sees only heartbeats, failures and restarts. With static membership a restart is not reported, so a member that returns within its
+/// session keeps its partitions. A member that pauses for longer than its session loses them, even if it is still processing events.
 ///
 /// Sources: Kreps, Narkhede and Rao 2011, "Kafka: a distributed messaging system for log processing", section 3.2; KIP-429, "Kafka
 /// Consumer Incremental Rebalance Protocol"; KIP-345, "Introduce static membership protocol".
@@ -111,7 +111,8 @@ impl Group {
         self.members[member as usize].partitions.iter().copied()
     }
 
-    /// Handles a heartbeat. A new member triggers a rebalance, and during one the heartbeat counts as rejoining.
+    /// Handles a heartbeat from consumer `member`. A new consumer triggers a rebalance. During a rebalance, the heartbeat counts as the
+    /// consumer rejoining.
     pub fn heard(&mut self, member: u16, changes: &mut Vec<GroupChange>) {
         let own = &mut self.members[member as usize];
         if !std::mem::replace(&mut own.is_up, true) {

@@ -20,9 +20,9 @@ pub enum Effect {
 pub struct Transition {
     /// The event type that triggers the transition.
     pub on: Meaning,
-    /// The guard: a bit mask of the allowed source states.
+    /// Bit mask of the states in which the transition is allowed: bit `i` stands for state `i`.
     pub from: u32,
-    /// The target state.
+    /// The number of the state that the customer order enters.
     pub into: u8,
     /// The reservation or release that the transition performs, if any.
     pub does: Option<Effect>,
@@ -33,7 +33,7 @@ pub struct Transition {
 pub enum Rule {
     /// No protection: every event triggers the first transition for its type, whatever the order's current state.
     Trust,
-    /// Like `Trust`, but ignores duplicates (an idempotent receiver).
+    /// An idempotent receiver: ignores duplicate events, but does not protect against reordering.
     Deduplicate,
     /// A resequencer: buffers an event until all earlier events of the same customer order have arrived and the order's state allows it.
     Sequence,
@@ -52,7 +52,7 @@ pub enum Change {
     Refused,
     /// One reserved unit of stock or funds was released.
     Returned,
-    /// The order entered this state.
+    /// The customer order entered the state with this number.
     Entered(u8),
 }
 
@@ -97,7 +97,7 @@ struct Order {
 }
 
 impl Ledger {
-    /// Number of units currently reserved.
+    /// Number of units of stock or funds currently reserved, over all customer orders.
     pub fn taken(&self) -> u64 {
         self.taken
     }
@@ -107,8 +107,10 @@ impl Ledger {
         self.buffered
     }
 
-    /// Handles an order's event, given as its type and its sequence number from 1. `willing` is true if a unit is available. Returns the
-    /// resulting changes in order.
+    /// Handles an event for the customer order with ID `order`, and returns the resulting changes, oldest first.
+    ///
+    /// `event` is `(event type, sequence number)`, with sequence numbers starting at 1. `willing` is true if a unit of stock or funds is
+    /// available to reserve.
     pub fn hear(
         &mut self,
         order: u32,

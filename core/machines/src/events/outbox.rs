@@ -38,7 +38,7 @@ pub enum OutboxInput {
 /// An action that an [`Outbox`] requests.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum OutboxOutput {
-    /// Publish an event.
+    /// Publish the event of the transaction with this number to the broker.
     Publish(u32),
     /// Delete a published event from the outbox table.
     Forget(u32),

@@ -11,7 +11,7 @@ pub struct SubscriptionSettings {
     pub order: Order,
     /// Maximum number of concurrent deliveries: the partition count of a log, or the in-flight limit of a queue.
     pub parallel: u32,
-    /// True to commit an event on delivery, before it is processed (at-most-once). False commits on acknowledgement (at-least-once).
+    /// True to mark an event as consumed on delivery, before it is processed (at-most-once). False marks it on acknowledgement (at-least-once).
     pub commits_first: bool,
     /// Maximum delivery attempts before an event is dead-lettered; `None` for no limit.
     pub deliveries: Option<u32>,
@@ -51,7 +51,7 @@ pub enum Input {
     Waited(u32),
     /// Resumes push delivery on this partition: events are delivered as they arrive. Every partition starts in this mode.
     Opened(u32),
-    /// A consumer polls this partition, which delivers its current backlog and then waits for the next poll.
+    /// A consumer polls the partition with this index. The partition delivers its current backlog, then waits for the next poll.
     Asked(u32),
     /// Pauses delivery on this partition. Deliveries in flight continue.
     Closed(u32),
@@ -69,8 +69,8 @@ pub enum End {
     Acknowledged,
     /// The subscriber failed to process the event, or its acknowledgement timed out.
     Failed,
-    /// The consumer was unreachable. With at-least-once delivery, the partition pauses and the event returns to its head,
-    /// subject to the delivery limit.
+    /// The consumer was unreachable. With at-least-once delivery, the partition pauses and the event is requeued at the front, unless it has
+    /// reached the delivery limit.
     Unreached,
 }
 

@@ -50,7 +50,7 @@ pub enum Input<T> {
 pub enum Output<T> {
     /// Append a record to the log.
     Persist(Record),
-    /// Hold back later outputs until every record so far is durable.
+    /// An fsync barrier: the caller must delay the outputs that follow until every record so far is durable.
     Sync,
     /// Send a response to a client.
     Reply {
@@ -79,7 +79,7 @@ pub enum SingleReply {
 /// durable:  write ----> Persist, Sync, Reply      the reply leaves when the disk has the record
 ///           read  ----> Reply                     or Sync, Reply if the key has a write that the disk
 ///                                                 does not have yet: no answer may be undone by a crash
-/// memory:   write ----> Reply, Persist            a crash loses what was confirmed in between
+/// memory:   write ----> Reply, Persist            a crash loses acknowledged writes that are not yet on disk
 ///           read  ----> Reply
 /// both:     compare-and-set is a write if the key has the expected value, else answered like a read
 /// crash     memory is gone; recover() reads the log

@@ -70,13 +70,13 @@ pub struct RetryBudget {
 }
 
 impl RetryBudget {
-    /// Creates a budget with no request history, so only the reserve from the minimum retry rate is available.
+    /// Creates a budget with no request history. Until requests are recorded, it allows only the minimum retry rate.
     pub fn new(settings: BudgetSettings) -> Self {
         let recent = RecentTime::new(settings.ttl, SLICES);
         Self { settings, recent }
     }
 
-    /// Replaces the settings. The balance is kept unless `ttl` changes.
+    /// Replaces the settings. The recorded requests and retries are kept unless the window length (`ttl`) changes.
     pub fn configure(&mut self, settings: BudgetSettings) {
         if settings.ttl != self.settings.ttl {
             self.recent = RecentTime::new(settings.ttl, SLICES);

@@ -27,7 +27,7 @@ pub struct ConnectionSettings {
 pub enum Lease<C> {
     /// The call acquired this connection.
     Connection(C),
-    /// The call is queued, with this timeout.
+    /// No connection is available, so the call is queued. Remove it with [`ConnectionPool::give_up`] if it is still waiting after this timeout.
     Queued(Span),
 }
 
@@ -36,7 +36,7 @@ pub enum Lease<C> {
 /// ```text
 /// call -> [ idle | idle | ... ] -> busy -> idle -> ... -> idle for too long -> closed
 ///    |          ^ opened, or free again
-///    +-> [ queue, first come first served ] -- waited too long --> none
+///    +-> [ queue, first come first served ] -- waited too long --> timeout
 /// ```
 ///
 /// Idle connections are reused in LIFO order, so surplus ones reach their idle timeout. The pool opens a connection for each waiting call,
@@ -234,7 +234,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
             .extend(connection.map(|connection| (connection, now)));
     }
 
-    /// Gives an idle connection to the call that has waited longest.
+    /// Assigns a free connection to the call that has waited longest, and returns both; `None` if no connection is free or no call is queued.
     pub fn lease_next(&mut self) -> Option<(T, C)> {
         self.waiting.front()?;
         let connection = self.lease_if(|_| true)?;
@@ -277,7 +277,8 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         (self.open() > self.kept()).then(|| *since + self.settings.idle)
     }
 
-    /// When the driver should next poll the pool, to close idle connections or to retry a failed connect.
+    /// The time at which the caller should next poll the pool, to close idle connections or retry a failed connect; `None` if neither is
+    /// pending.
     #[doc(alias = "poll_timeout")]
     pub fn next_look(&self) -> Option<Instant> {
         let retries = self.was_refused && self.opening == 0 && self.missing() > 0;

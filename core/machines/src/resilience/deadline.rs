@@ -62,7 +62,8 @@ impl Deadline {
         }
     }
 
-    /// A call's effective timeout: the smaller of `timeout` and the remaining time.
+    /// A call's effective timeout: the smaller of `timeout` and the time until the deadline; `None` if there is neither a timeout nor a
+    /// deadline.
     pub fn limit(self, now: Instant, timeout: Option<Span>) -> Option<Span> {
         match (self.left(now), timeout) {
             (Some(left), Some(timeout)) => Some(left.min(timeout)),

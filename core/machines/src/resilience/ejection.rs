@@ -35,15 +35,18 @@ impl Default for EjectionSettings {
 pub struct EjectionRules {
     /// A success resets the failure count only if the last failure is at least this old. Default: zero.
     pub window: Span,
-    /// An ejected process returns only after a successful trial request, and each failure restarts its ejection. Default: false.
+    /// If true, an ejected backend rejoins load balancing only after a successful trial request, and each failure restarts its ejection.
+    /// Default: false.
     pub half_open: bool,
-    /// The sweep interval, as in Envoy. Ejections end at its multiples, and each interval without ejection lowers a
-    /// process's ejection time multiplier by one. Default: none.
+    /// The interval between ejection sweeps, as in Envoy. Default: `None`, for no sweeps.
+    ///
+    /// An ejection ends only at a sweep. Each interval that a backend spends in service lowers its ejection time multiplier by one.
     pub interval: Option<Span>,
     /// Allows ejecting one process even if that exceeds the maximum ejected fraction, [`EjectionSettings::most`]. Default: true.
     pub always_one: bool,
-    /// The panic threshold, in thousandths: if a smaller fraction of processes is in service, load balancing ignores
-    /// ejections. Default: `None`, in which case the last process is never ejected.
+    /// The panic threshold, in thousandths: if the fraction of non-ejected backends falls below it, load balancing ignores ejections.
+    ///
+    /// Default: `None`, which disables panic mode and never ejects the last remaining backend.
     pub panic: Option<u32>,
 }
 
@@ -135,7 +138,8 @@ impl Ejection {
         &self.out
     }
 
-    /// The processes that load balancing skips: the ejected ones, or none below the panic threshold.
+    /// IDs of the backends that load balancing should skip, which are the ejected ones. Empty in panic mode, when too few backends remain (see
+    /// [`EjectionRules::panic`]).
     pub fn avoided(&mut self, now: Instant) -> &[u32] {
         let all = self.records.len() as u64;
         let threshold = u64::from(self.rules.panic.unwrap_or(0));

@@ -35,7 +35,7 @@ const ENOUGH: usize = 20;
 /// With tied requests, the first attempt to start executing cancels the other, which is still queued.
 ///
 /// ```text
-/// attempt 1  x--> [ queue       ] gone
+/// attempt 1  x--> [ queue       ] cancelled
 /// attempt 2     x--> [ queue ] begins ---------> answer
 /// ```
 ///
@@ -81,7 +81,8 @@ impl Hedging {
         self.budget.configure(budget(settings));
     }
 
-    /// Records a primary attempt in the budget, and returns the delay before its hedge.
+    /// Call this when a first attempt is sent. It credits the hedging budget, and returns how long to wait before sending the hedged (second)
+    /// attempt.
     pub fn delay(&mut self, now: Instant) -> Span {
         self.budget.deposit(now);
         let count = self.sorted.len();
@@ -91,12 +92,16 @@ impl Hedging {
         })
     }
 
-    /// Charges a hedge to the budget. Returns false if the budget is exhausted, or if a tied primary attempt has already started.
+    /// Returns true if a hedged (second) attempt may be sent, and if so charges it to the budget.
+    ///
+    /// Returns false if the budget is exhausted, or if tied requests are enabled and the first attempt has started executing
+    /// (`first_has_begun`).
     pub fn try_second(&mut self, first_has_begun: bool, now: Instant) -> bool {
         !(self.settings.tied && first_has_begun) && self.budget.try_withdraw(now)
     }
 
-    /// Records the time until a primary attempt completed or was abandoned.
+    /// Records a latency sample for the quantile-based hedging delay. `after` is how long a first attempt ran before it completed or was
+    /// abandoned.
     pub fn answered(&mut self, after: Span) {
         if self.settings.quantile.is_none() {
             return;

@@ -20,7 +20,7 @@ pub struct ProbeSettings {
 }
 
 impl ProbeSettings {
-    /// The defaults of Kubernetes.
+    /// The default probe and restart backoff settings of Kubernetes.
     pub const KUBERNETES: Self = Self {
         delay: Span::ZERO,
         period: Span::from_millis(10_000),
@@ -49,7 +49,7 @@ pub enum Probed {
 ///    ^                |  ^
 ///    |        not yet |  | period
 ///    |                +--+
-///    |                | too often
+///    |                | failure threshold reached
 ///    +--- back-off ---+
 /// ```
 ///

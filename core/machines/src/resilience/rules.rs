@@ -68,7 +68,7 @@ impl Failure {
         }
     }
 
-    /// True if the same request may succeed a little later.
+    /// True if a retry may succeed: for status 429, 502, 503 or 504, a timeout, or a refused connection.
     pub fn is_transient(self) -> bool {
         match self {
             Self::TooManyRequests

@@ -13,9 +13,8 @@ use netsplit_base::time::{Instant, Span};
 ///       +----------------------+ time   Exp(1)   for a Poisson process
 /// ```
 ///
-/// Inverting the area takes one draw per arrival, unlike thinning, so arrivals move smoothly when a slider changes the
-/// rate. Source: Lewis and Shedler 1979, "Simulation of nonhomogeneous Poisson processes by thinning", section 1 (the
-/// inversion method).
+/// Inverting the area takes one draw per arrival, unlike thinning, so arrivals move smoothly when the rate changes. Source: Lewis and Shedler
+/// 1979, "Simulation of nonhomogeneous Poisson processes by thinning", section 1 (the inversion method).
 #[derive(Clone, PartialEq, Debug)]
 pub struct RateCurve {
     pieces: Vec<Piece>,
@@ -47,7 +46,7 @@ impl RateCurve {
         }
     }
 
-    /// Adds a linear ramp that starts at `at`, reaches `rate` after `over`, and then stays there.
+    /// Adds a linear ramp that starts at time offset `at` and lasts for the duration `over`. The rate then stays at `rate` arrivals per second.
     #[must_use]
     pub fn ramped(self, rate: f64, at: Span, over: Span) -> Self {
         let (at, end) = (at.as_secs(), (at + over).as_secs());
@@ -69,7 +68,7 @@ impl RateCurve {
         }
     }
 
-    /// Adds a spike that holds `rate` from `at` for the duration `lasts`.
+    /// Adds a spike of `rate` arrivals per second, which starts at time offset `at` and has the duration `lasts`.
     #[must_use]
     pub fn spiked(self, rate: f64, at: Span, lasts: Span) -> Self {
         let (at, end) = (at.as_secs(), (at + lasts).as_secs());
@@ -121,7 +120,7 @@ impl RateCurve {
         Instant::NEVER
     }
 
-    /// Expected number of arrivals between the start and `end`.
+    /// Expected number of arrivals between time zero and `end`.
     pub fn expected(&self, end: Instant) -> f64 {
         self.cut(0.0, end.as_secs())
             .map(|piece| piece.area(piece.from, piece.to))

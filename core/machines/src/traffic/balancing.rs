@@ -21,7 +21,8 @@ pub enum Policy {
     TwoChoices,
     /// The process with the fewest outstanding requests. Ties are broken round robin.
     LeastOutstanding,
-    /// Round robin among the nearest processes, or among all if no distances are set.
+    /// Locality-aware round robin among the backends with the smallest distance, as set by [`LoadBalancer::place`]. Without distances, it uses
+    /// all backends.
     Nearest,
 }
 
@@ -96,7 +97,8 @@ impl LoadBalancer {
         self.groups = groups.into_values().collect();
     }
 
-    /// Picks the known leader, or else a backend by `policy`, and records an outstanding request to it.
+    /// Picks a backend, records an outstanding request to it, and returns its ID. If the backends are replicas with a known leader, it picks
+    /// the leader; otherwise it follows `policy`.
     ///
     /// `avoid` lists the backends to skip, in ascending order; it is ignored if it lists all of them.
     pub fn choose(&mut self, policy: Policy, draw: Draw, avoid: &[u32]) -> u32 {
@@ -126,7 +128,8 @@ impl LoadBalancer {
         }
     }
 
-    /// Like [`Self::choose`], but ignores the known leader.
+    /// Picks a backend by `policy`, records an outstanding request to it, and returns its ID. Unlike [`Self::choose`], it does not prefer a
+    /// known leader replica.
     pub fn spread(&mut self, policy: Policy, draw: Draw, avoid: &[u32]) -> u32 {
         if self.draws_start {
             self.draw_start(draw, avoid);
@@ -179,7 +182,7 @@ impl LoadBalancer {
         self.count(chosen - self.first, 1);
     }
 
-    /// Records the end of a request to `chosen`.
+    /// Records the end of an outstanding request to the backend with ID `chosen`.
     pub fn done(&mut self, chosen: u32, success: bool) {
         let chosen = chosen - self.first;
         if !success {

@@ -7,7 +7,7 @@ use netsplit_base::time::Instant;
 pub struct Listing(pub u32);
 
 impl Listing {
-    /// Maximum number of processes in a listing.
+    /// Maximum number of service instances that a [`Listing`] can hold.
     pub const MOST: u32 = u32::BITS;
 
     /// True if the set contains the instance with index `place`.
@@ -80,7 +80,8 @@ pub struct Endpoints {
 }
 
 impl Endpoints {
-    /// Creates a list that is due for a refresh. Until the registry responds, every instance counts as listed.
+    /// Creates an instance cache that is due for its first refresh. Until the service registry responds, every instance is assumed to be
+    /// registered.
     pub fn new(now: Instant) -> Self {
         Self {
             listed: None,
@@ -104,7 +105,8 @@ impl Endpoints {
             .is_none_or(|listed| listed.contains(instance))
     }
 
-    /// Starts a refresh if the list has expired and none is in flight. Returns the lookup's sequence number.
+    /// Starts a refresh from the service registry, and returns its sequence number. Returns `None` if the cached list has not expired or a
+    /// refresh is already in flight.
     pub fn ask(&mut self, now: Instant) -> Option<u32> {
         if self.is_asking || now < self.asks_at {
             return None;

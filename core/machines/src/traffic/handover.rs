@@ -72,7 +72,8 @@ impl Handovers {
         self.last
     }
 
-    /// True if another key migration may start. After a drain timeout only one runs at a time, so that an unreachable router blocks few keys.
+    /// True if another key migration may start. After a router fails to confirm a migration in time, migrations run one at a time, so that an
+    /// unreachable router blocks few keys.
     pub fn may_start(&self) -> bool {
         !self.is_probing || self.open.is_empty()
     }
@@ -82,7 +83,8 @@ impl Handovers {
         self.open.contains_key(&number)
     }
 
-    /// Records that `router` has no more requests in flight for migration `number`. Returns the move to execute once every router has drained.
+    /// Records that `router` has no more requests in flight for the key of the migration with ID `number`. Returns the move to execute if this
+    /// was the last router to report.
     pub fn drained(&mut self, number: u32, router: u32) -> Option<Move> {
         let (next, waiting) = self.open.get_mut(&number)?;
         let is_last = waiting.remove(&router) && waiting.is_empty();
@@ -125,7 +127,8 @@ pub struct FrozenKeys {
 }
 
 impl FrozenKeys {
-    /// Marks `key` as blocked by migration `number`. Returns false for a stale or duplicate message.
+    /// Marks `key` as blocked by the migration with ID `number`. Returns false, and changes nothing, if that ID or a later one was already seen
+    /// for the key.
     pub fn freeze(&mut self, number: u32, key: u32) -> bool {
         let latest = self.latest.entry(key).or_default();
         let is_new = number > *latest;
@@ -136,7 +139,7 @@ impl FrozenKeys {
         is_new
     }
 
-    /// Unblocks `key` at the end of migration `number`. Returns false for a stale or duplicate message.
+    /// Unblocks `key` when the migration with ID `number` ends. Returns false, and changes nothing, if that migration is not blocking the key.
     pub fn thaw(&mut self, number: u32, key: u32) -> bool {
         self.number_of(key) == Some(number) && self.frozen.remove(&key)
     }

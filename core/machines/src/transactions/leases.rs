@@ -136,14 +136,14 @@ impl<T> Default for Fence<T> {
 }
 
 impl<T: Copy> Fence<T> {
-    /// Records the fencing token of a request.
+    /// Records that `owner` presented fencing token `token` for lock `key`. Only the highest token per lock is kept.
     pub fn pass(&mut self, key: u32, token: u32, owner: T) {
         if self.0.get(&key).is_none_or(|(newest, _)| *newest < token) {
             self.0.insert(key, (token, owner));
         }
     }
 
-    /// The owner of the highest token seen, if that exceeds `token`. `Some` means that `token` is stale.
+    /// Checks whether fencing token `token` is stale for lock `key`. Returns the owner of the highest token seen if so, and `None` otherwise.
     pub fn newer(&self, key: u32, token: u32) -> Option<T> {
         let newest = self.0.get(&key).filter(|(newest, _)| *newest > token);
         newest.map(|(_, owner)| *owner)

@@ -63,7 +63,8 @@ pub struct Part {
 /// An action that the [`Pairs`] coordinator asks its caller to execute. `T` identifies a request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Output<T> {
-    /// A single-key request has its lock. Execute it, then pass the second field (the lock holder ID) to [`Pairs::leave`].
+    /// The single-key request `T` has acquired its lock. Execute the request, then release the lock by passing the `u32` (the lock holder ID)
+    /// to [`Pairs::leave`].
     Admit(T, u32),
     /// Read a key, then call [`Pairs::read`].
     Read(T, Part),
@@ -71,7 +72,8 @@ pub enum Output<T> {
     Found(Pair, [u32; 2]),
     /// Persist a record for the transaction with this ID (ticket). Once a `Committed` record is durable, call [`Pairs::durable`].
     Persist(Record, u32),
-    /// Compare-and-set a key against this expected value. Retry until the store responds, then call [`Pairs::written`].
+    /// Write one key of a committed transaction by compare-and-set; the `u32` is the expected old value. Retry until the store responds, then
+    /// call [`Pairs::written`].
     Swap(Pair, Part, u32),
     /// Reply to a request: the first key's value for a read, `Some(0)` for a write, or `None` on failure.
     Reply(T, Option<u32>),

@@ -27,7 +27,8 @@ pub struct Durable<C> {
     pub promised: Ballot,
     /// The accepted slots, starting at log index 1.
     pub log: Vec<Slot<C>>,
-    /// The highest index known to be chosen. After a restart it may lag, because it is persisted only with accepted entries.
+    /// The commit index: the highest log index known to be chosen. After a restart it may lag, because it is persisted only with accepted
+    /// entries.
     pub chosen: Index,
 }
 
@@ -35,13 +36,13 @@ pub struct Durable<C> {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Record<C> {
-    /// The replica promised or started this ballot, and rejects lower ones.
+    /// The replica promised this ballot to a candidate, or started it as a candidate itself. It rejects lower ballots from then on.
     Promised(Ballot),
     /// The replica accepted entries.
     Accepted {
         /// The ballot of the leader that sent the entries.
         ballot: Ballot,
-        /// The index preceding the first entry.
+        /// The log index just before the first entry of `entries`.
         after: Index,
         /// The accepted entries, in log order.
         entries: Arc<[Entry<C>]>,

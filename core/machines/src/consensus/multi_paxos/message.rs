@@ -10,7 +10,7 @@ use super::super::{ClientCommand, ClientReply};
 use super::durable::Record;
 use super::{Entry, Index, Slot};
 
-/// Role of a replica in the highest ballot that it knows.
+/// A replica's current role: follower, candidate or leader.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Role {
     /// Acts as an acceptor for candidates and the leader.
@@ -36,13 +36,13 @@ pub enum Timer {
 pub struct Accept<C> {
     /// The leader's ballot.
     pub ballot: Ballot,
-    /// The index before the first of the entries.
+    /// The log index just before the first entry of `entries`.
     pub after: Index,
     /// The entries to accept.
     pub entries: Arc<[Entry<C>]>,
     /// The highest index that the leader knows to be chosen.
     pub chosen: Index,
-    /// The leadership confirmation round, used for linearizable reads. The reply echoes it.
+    /// Sequence number of the heartbeat round in which the leader confirms its leadership for linearizable reads. The reply echoes it.
     pub round: u64,
 }
 
@@ -75,7 +75,7 @@ pub enum MultiPaxosMessage<C> {
         joined: Index,
         /// True if the sender rejected the entries because it is missing earlier ones.
         gap: bool,
-        /// The round of the `Accept` being acknowledged.
+        /// The leader's heartbeat round number, echoed from the `Accept` being acknowledged.
         round: u64,
     },
     /// A rejection: the sender has already promised an equal or higher ballot.
@@ -120,10 +120,11 @@ pub enum Input<C, Q, R> {
     },
 }
 
-/// An output of a replica: commands `C`, replies `A` of the state machine, request identifiers `R`.
+/// An action for the caller to execute, such as sending a message. `C` is the command type, `A` the state machine's reply type, and `R`
+/// identifies a request.
 pub type Effect<C, A, R> = Output<MultiPaxosMessage<C>, Record<C>, Timer, R, ClientReply<A>>;
 
-/// Outputs of a replica, in order.
+/// The actions that one step produces. The caller must execute them in order.
 pub type Effects<C, A, R> = Vec<Effect<C, A, R>>;
 
 /// Multi-Paxos settings. All replicas of a group should use the same values.

@@ -276,7 +276,7 @@ impl<C, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         known.max(self.applied_to)
     }
 
-    /// The state machine, as of [`Self::chosen`].
+    /// The state machine, with all entries up to log index [`Self::chosen`] applied.
     pub fn state(&self) -> &S {
         self.applied.machine()
     }

@@ -8,7 +8,7 @@ use netsplit_base::time::Span;
 use super::super::{ClientCommand, ClientReply, Payload};
 use super::decree::{Accepted, Ballot};
 
-/// The log index of a decree (a Paxos instance), starting at 1.
+/// The log index of a decree (one Paxos instance, which chooses one value), starting at 1.
 #[doc(alias = "slot")]
 pub type Number = u64;
 
@@ -67,7 +67,7 @@ pub enum PaxosMessage<C> {
         /// The highest ballot that the sender has promised.
         promised: Ballot,
     },
-    /// Phase 3: these values were chosen.
+    /// Announces chosen values to the learners.
     Decided {
         /// Log index of the first value in `values`.
         first: Number,
@@ -76,7 +76,7 @@ pub enum PaxosMessage<C> {
     },
     /// A catch-up request for the chosen values, starting at log index `first`.
     Ask {
-        /// The first decree whose value the sender has not learned.
+        /// The first log index whose chosen value the sender has not learned.
         first: Number,
     },
 }
@@ -85,7 +85,7 @@ pub enum PaxosMessage<C> {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Record<C> {
-    /// The process promised or started a ballot, and rejects lower ones for this decree.
+    /// The process promised or started a ballot, and rejects lower ballots for this log index (decree).
     Promised {
         /// Log index of the decree (Paxos instance).
         decree: Number,
@@ -113,7 +113,7 @@ pub enum Record<C> {
 /// The timer of a proposer.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// Starts the next ballot, after a quorum timeout or a backoff.
+    /// The timer that makes the proposer retry with a higher ballot. It expires after a quorum timeout or a backoff.
     Ballot,
 }
 
@@ -138,10 +138,11 @@ pub enum Input<C, Q, R> {
     },
 }
 
-/// An output of a process: commands `C`, replies `A` of the state machine, request identifiers `R`.
+/// An action for the caller to execute, such as sending a message. `C` is the command type, `A` the state machine's reply type, and `R`
+/// identifies a request.
 pub type Effect<C, A, R> = Output<PaxosMessage<C>, Record<C>, Timer, R, ClientReply<A>>;
 
-/// Outputs of a process, in order.
+/// The actions that one step produces. The caller must execute them in order.
 pub type Effects<C, A, R> = Vec<Effect<C, A, R>>;
 
 /// Paxos settings. All processes of a group should use the same values.

@@ -149,17 +149,17 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
 
 /// Read-only accessors.
 impl<C, S: StateMachine<C>, R> Paxos<C, S, R> {
-    /// The first decree whose value this process has not learned.
+    /// The first log index (decree number) whose chosen value this process has not learned.
     pub fn next(&self) -> Number {
         self.chosen.len() as Number + 1
     }
 
-    /// The learned values, in decree order.
+    /// The chosen values that this process has learned, in log order.
     pub fn chosen(&self) -> &[Proposal<C>] {
         &self.chosen
     }
 
-    /// The highest ballot that this process has promised, accepted or started for decree [`Self::next`].
+    /// The highest ballot that this process has promised, accepted or started for the first undecided log index, [`Self::next`].
     pub fn ballot(&self) -> Ballot {
         let next = self.open.get(&self.next());
         next.map_or_else(Ballot::default, Decree::ballot)

@@ -39,7 +39,7 @@ pub struct Durable<C, S: StateMachine<C>> {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Suffix<C> {
-    /// Last index that does not change.
+    /// Index of the last log entry to keep. All later entries are replaced.
     pub after: Index,
     /// The entries that replace everything after index `after`.
     pub entries: Arc<[Entry<C>]>,

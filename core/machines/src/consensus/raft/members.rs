@@ -8,7 +8,7 @@ use super::super::quorum::{self, Vote};
 pub struct Members(u64);
 
 impl Members {
-    /// The replicas `0..count`.
+    /// Creates the set of replica indices `0..count`. A `count` above 64 is treated as 64.
     pub const fn first(count: u32) -> Self {
         Self(if count < u64::BITS {
             (1 << count) - 1
@@ -79,8 +79,8 @@ impl FromIterator<u32> for Members {
 /// A cluster configuration: the voting members, plus the outgoing members during joint consensus.
 ///
 /// ```text
-/// joint     1 2 3  ->  1 2 3 and 1 2 4  ->  1 2 4     with two lists, a decision needs a majority of each
-/// direct    1 2 3           ->              1 2 4     1 and 3 decide by the old list, 2 and 4 by the new one: two majorities
+/// joint     1 2 3  ->  1 2 3 and 1 2 4  ->  1 2 4     while joint, a decision needs a majority of both sets
+/// direct    1 2 3           ->              1 2 4     unsafe: 1 and 3 are an old majority, 2 and 4 a disjoint new one
 /// ```
 ///
 /// Source: Ongaro and Ousterhout 2014, section 6; Ongaro 2014 (dissertation), chapter 4.
@@ -112,7 +112,9 @@ impl Configuration {
         self.members.and(self.outgoing)
     }
 
-    /// The highest value of `mark`, such as a match index, that a majority has reached. A joint configuration needs both majorities.
+    /// The highest value that a majority of voters has reached. `mark` maps a replica index to its value, such as its match index.
+    ///
+    /// A joint configuration needs majorities of both the old and the new members.
     pub fn reached(self, mark: impl Fn(u32) -> u64 + Clone) -> u64 {
         let reached = |list: Members| quorum::reached(&list.iter().map(mark.clone()));
         let members = reached(self.members);
@@ -123,7 +125,9 @@ impl Configuration {
         }
     }
 
-    /// Tallies a vote. A joint configuration needs both majorities.
+    /// Tallies a vote. `answer` maps a replica index to its vote, or to `None` if it has not voted.
+    ///
+    /// A joint configuration needs majorities of both the old and the new members.
     pub fn vote(self, answer: impl Fn(u32) -> Option<bool> + Clone) -> Vote {
         let vote = |list: Members| quorum::vote(&list.iter().map(answer.clone()));
         match (vote(self.members), vote(self.outgoing)) {

@@ -9,14 +9,14 @@ use super::members::Members;
 use super::snapshots::Snapshot;
 use std::sync::Arc;
 
-/// Role of a replica in its term (section 5.1).
+/// Role of a replica in its term (Raft paper, section 5.1).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Role {
     /// Responds to requests from leaders and candidates.
     Follower,
     /// Runs a pre-vote: checks that it could win an election before incrementing its term.
     PreCandidate,
-    /// Stands for election.
+    /// Requests votes from the other replicas to become leader.
     Candidate,
     /// Accepts client requests and replicates the log.
     Leader,
@@ -29,11 +29,11 @@ pub enum Timer {
     Election,
     /// A leader's next heartbeat is due.
     Heartbeat,
-    /// A leader checks that it has heard from a majority.
+    /// The check-quorum timer: the leader steps down unless a majority has responded since the previous check.
     Quorum,
 }
 
-/// The `AppendEntries` RPC: consecutive log entries from the leader, or a heartbeat if there are none (section 5.3).
+/// The `AppendEntries` RPC: consecutive log entries from the leader, or a heartbeat if there are none (Raft paper, section 5.3).
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct AppendEntries<C> {
@@ -45,7 +45,7 @@ pub struct AppendEntries<C> {
     pub entries: Arc<[Entry<C>]>,
     /// The leader's commit index.
     pub leader_commit: Index,
-    /// The leadership confirmation round, used for `ReadIndex` and leases. The reply echoes it.
+    /// Sequence number of the heartbeat round in which the leader confirms its leadership for `ReadIndex` and lease reads. The reply echoes it.
     pub round: u64,
 }
 
@@ -58,7 +58,7 @@ pub enum Appended {
         /// The match index: the last index at which the follower's durable log is known to equal the leader's.
         index: Index,
     },
-    /// The consistency check failed: the follower's entry at `prevLogIndex` is missing or has another term (section 5.3).
+    /// The consistency check failed: the follower's entry at `prevLogIndex` is missing or has another term (Raft paper, section 5.3).
     Conflict {
         /// The `prevLogIndex` of the rejected request.
         previous: Index,
@@ -82,14 +82,14 @@ pub enum Appended {
     ))
 )]
 pub enum RaftMessage<C, S: StateMachine<C>> {
-    /// Asks whether the receiver would vote for the sender in the next term (dissertation, section 9.6).
+    /// Asks whether the receiver would vote for the sender in the next term (Ongaro's dissertation, section 9.6).
     PreVote {
         /// The sender's current term, not yet incremented for the election.
         term: Term,
         /// Term and index of the sender's last log entry.
         last_log: Position,
     },
-    /// Reply to `PreVote`, not binding.
+    /// The response to `PreVote`. It does not commit the sender to voting for the candidate.
     PreVoteReply {
         /// The sender's term.
         term: Term,
@@ -98,14 +98,14 @@ pub enum RaftMessage<C, S: StateMachine<C>> {
         /// True if the sender would vote for the candidate.
         granted: bool,
     },
-    /// `RequestVote`: a candidate requests the receiver's vote (section 5.2).
+    /// `RequestVote`: a candidate requests the receiver's vote (Raft paper, section 5.2).
     RequestVote {
         /// The candidate's term.
         term: Term,
         /// Term and index of the sender's last log entry.
         last_log: Position,
     },
-    /// Reply to `RequestVote`; a granted vote is durable.
+    /// The response to `RequestVote`. A granted vote is persisted before this message is sent.
     RequestVoteReply {
         /// The sender's term.
         term: Term,
@@ -120,17 +120,18 @@ pub enum RaftMessage<C, S: StateMachine<C>> {
         term: Term,
         /// Whether the follower accepted the entries, and if not, why.
         appended: Appended,
-        /// The leadership confirmation round, echoed from the request.
+        /// The leader's heartbeat round number, echoed from the request. The leader uses it to confirm its leadership for reads.
         round: u64,
     },
-    /// `InstallSnapshot`: a whole snapshot, for a follower that needs compacted entries (section 7). The follower acknowledges it with an
-    /// `AppendEntriesReply`.
+    /// `InstallSnapshot`: a whole snapshot, for a follower that needs compacted entries (Raft paper, section 7). The follower acknowledges it
+    /// with an `AppendEntriesReply`.
     InstallSnapshot {
         /// The leader's term.
         term: Term,
         /// The leader's latest snapshot.
         snapshot: Arc<Snapshot<C, S>>,
-        /// The leadership confirmation round, used for `ReadIndex` and leases. The reply echoes it.
+        /// Sequence number of the heartbeat round in which the leader confirms its leadership for `ReadIndex` and lease reads. The reply echoes
+        /// it.
         round: u64,
     },
 }
@@ -187,9 +188,10 @@ pub enum Input<C, S: StateMachine<C>, R> {
     },
 }
 
-/// An output of a replica: commands `C`, state machine `S`, request identifiers `R`.
+/// An action for the caller to execute, such as sending a message. `C` is the command type, `S` the state machine, and `R` identifies a
+/// request.
 pub type Effect<C, S, R> =
     Output<RaftMessage<C, S>, Record<C, S>, Timer, R, ClientReply<<S as StateMachine<C>>::Reply>>;
 
-/// Outputs of a replica, in order.
+/// The actions that one step produces. The caller must execute them in order.
 pub type Effects<C, S, R> = Vec<Effect<C, S, R>>;

@@ -57,7 +57,7 @@ pub struct InSyncSettings {
     pub replicas: u32,
     /// How far an entry must be replicated before it is acknowledged (Kafka's `acks`).
     pub acknowledge: Acknowledge,
-    /// Minimum ISR size for accepting entries under [`Acknowledge::All`].
+    /// Minimum number of in-sync replicas (Kafka's `min.insync.replicas`). With fewer, appends are rejected under [`Acknowledge::All`].
     #[doc(alias = "min.insync.replicas")]
     pub minimum: u32,
     /// Allows unclean leader election: an out-of-sync replica may lead if no in-sync replica is up.
@@ -66,7 +66,8 @@ pub struct InSyncSettings {
     pub lag: Span,
     /// Interval between controller pings, and between an idle leader's heartbeats.
     pub heartbeat: Span,
-    /// Time that a replica may be silent before it leaves the ISR and, if it leads, is replaced.
+    /// How long a replica may be unresponsive before the controller removes it from the in-sync replica set (ISR). An unresponsive leader is
+    /// also replaced.
     pub timeout: Span,
 }
 
@@ -113,7 +114,7 @@ pub enum Message<R> {
         term: u64,
         /// The leader's last index when it was elected. All later entries belong to its term.
         start: u64,
-        /// The position preceding `entries`.
+        /// Term and index of the log entry just before `entries`.
         after: Position,
         /// Consecutive log entries, starting right after position `after`.
         entries: Vec<Entry<R>>,
@@ -125,7 +126,7 @@ pub enum Message<R> {
         /// The match index: the last index at which the follower's durable log is known to equal the leader's.
         index: u64,
     },
-    /// A follower's rejection: its log does not match at `after`, or the leader's term is stale.
+    /// A follower's rejection of `Entries`: its log lacks the entry that precedes them, or the leader's term is stale.
     Differs {
         /// The latest term (leader epoch) known to the sender.
         term: u64,
@@ -155,7 +156,8 @@ pub enum Input<T, R> {
         /// The application data stored in the log entry.
         what: R,
     },
-    /// Requests an acknowledgement of the current log without appending, for example for a duplicate of an earlier append.
+    /// Requests an acknowledgement once all existing entries are sufficiently replicated, without appending. Use it to answer a retry of an
+    /// earlier append.
     Confirm {
         /// The request to acknowledge.
         request: T,
@@ -180,7 +182,7 @@ pub enum Input<T, R> {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Reply {
-    /// The entry was appended and meets the [`Acknowledge`] level.
+    /// The append succeeded, and the entry is replicated as far as the [`Acknowledge`] setting requires.
     Kept,
     /// The ISR is below its minimum size. The entry may still be in the log if the ISR shrank after the append.
     #[doc(alias = "NotEnoughReplicas")]

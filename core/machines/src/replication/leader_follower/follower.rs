@@ -313,7 +313,7 @@ impl<T: Clone> Replica<T> {
         self.log.entries()
     }
 
-    /// The last applied index.
+    /// Log index of the last entry applied to this replica's key-value state.
     pub fn applied(&self) -> u64 {
         self.log.applied()
     }

@@ -53,7 +53,8 @@ use netsplit_base::time::{Instant, Span};
 pub enum Acknowledge {
     /// Asynchronous replication: a write is acknowledged once the leader has persisted it.
     Async,
-    /// Semi-synchronous replication: a write waits for the leader and one follower, if the failover monitor can reach any.
+    /// Semi-synchronous replication: a write waits until the leader and one follower have persisted it. By default, the leader alone suffices
+    /// while no follower is reachable.
     SemiSync,
     /// Synchronous replication: a write waits for the leader and every follower that the failover monitor can reach.
     Sync,
@@ -82,11 +83,12 @@ pub struct LeaderFollowerSettings {
     pub replicas: u32,
     /// Which replicas must persist a write before it is acknowledged. Default: only the leader (asynchronous replication).
     pub acknowledge: Acknowledge,
-    /// Time that an entry waits at the leader before it is sent to the followers. Default: none.
+    /// Added replication lag: how long the leader holds an entry before sending it to the followers. Default: zero.
     pub lag: Span,
     /// The consistency of follower reads. Default: only the leader serves reads.
     pub reads: Reads,
-    /// How long a follower waits to catch up with a client's session before it redirects the read. Default: zero.
+    /// How long a lagging follower holds a read, waiting for writes that the client has already seen, before redirecting it to the leader.
+    /// Default: zero.
     pub wait: Span,
     /// Maximum staleness under [`Reads::Bounded`]. Default: 500 ms.
     pub bound: Span,
@@ -148,8 +150,8 @@ pub enum Record {
 pub enum Message {
     /// The failover monitor's liveness probe, which also announces the current term and leader.
     ///
-    /// A leader responds to the monitor's [`Self::Inquiry`] with its own view: `present` has the followers that have caught up, and
-    /// `heard` is the time in the inquiry.
+    /// The leader also uses this message to answer the monitor's [`Self::Inquiry`]. In that case `present` marks the followers that have caught
+    /// up, and `heard` echoes the inquiry's send time.
     Ping {
         /// The current term (leader epoch).
         term: u64,
@@ -157,7 +159,8 @@ pub enum Message {
         leader: u32,
         /// Bit mask of the replicas that the monitor can reach.
         present: u32,
-        /// Echoes the time in the receiver's last `Pong`. A leader's lease starts at this time.
+        /// The send time of the last `Pong` that the monitor received from this replica, on the replica's clock. A leader's lease starts at
+        /// this time.
         heard: Option<Instant>,
     },
     /// A replica's response to `Ping`.
@@ -177,7 +180,7 @@ pub enum Message {
         term: u64,
         /// The leader's last index when it was promoted. All later entries belong to its term.
         start: u64,
-        /// The position preceding `entries`.
+        /// Term and index of the log entry just before `entries`.
         after: Position,
         /// Consecutive log entries, starting right after position `after`.
         entries: Vec<Entry>,
@@ -189,16 +192,17 @@ pub enum Message {
         /// The match index: the last index at which the follower's durable log is known to equal the leader's.
         index: u64,
     },
-    /// A follower's rejection: its log does not match at `after`, or the leader's term is stale.
+    /// A follower's rejection of `Entries`: its log lacks the entry that precedes them, or the leader's term is stale.
     Differs {
         /// The latest term (leader epoch) known to the sender.
         term: u64,
         /// Term and index of the follower's last log entry.
         last: Position,
     },
-    /// A follower's request for the leader's log position, used to bound staleness.
+    /// A query to the leader. A follower sends it to learn the leader's log position for bounded-staleness reads; the failover monitor sends it
+    /// to learn which followers have caught up.
     Inquiry {
-        /// The follower's local time.
+        /// The send time, on the sender's clock. The response echoes it.
         at: Instant,
     },
     /// The leader's response to `Inquiry`.
@@ -207,14 +211,14 @@ pub enum Message {
         term: u64,
         /// Echoes the time in the `Inquiry`.
         at: Instant,
-        /// A position at or after every acknowledged write in the leader's log.
+        /// A position in the leader's log that covers all acknowledged writes: none of them comes after it.
         last: Position,
     },
     /// Announces the leader's commit position, up to which entries are visible to causal reads.
     Confirmed {
         /// The leader's term.
         term: u64,
-        /// The last acknowledged entry.
+        /// Term and index of the last entry whose write has been acknowledged.
         last: Position,
     },
 }
@@ -227,7 +231,7 @@ pub enum Request {
     Read {
         /// The key to read.
         key: u32,
-        /// The session token: the highest index that the client has observed, or 0.
+        /// The session token: the highest log index that the client has observed; 0 if it has observed none.
         seen: u64,
     },
     /// Writes a key.
@@ -255,7 +259,7 @@ pub enum Timer {
     Ask,
     /// The leader retransmits unacknowledged entries.
     Repeat,
-    /// The replication delay (`lag`) of an entry has elapsed.
+    /// The configured replication lag of an entry has elapsed, so the leader sends it to the followers.
     Release,
     /// A follower read has timed out and is redirected to the leader.
     Refer,
@@ -312,7 +316,7 @@ pub enum Reply {
 pub struct Answer {
     /// The result of the client's operation.
     pub reply: Reply,
-    /// The session token: the index that a replica must have applied to serve later reads, or 0.
+    /// The session token: the log index that a replica must have applied to serve this client's later reads; 0 imposes no requirement.
     pub seen: u64,
 }
 

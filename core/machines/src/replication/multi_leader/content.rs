@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::{Vector, Write};
 
-/// Number of distinct items that a set can hold. A set is stored as a bit mask.
+/// Number of distinct items that a set-valued key ([`Data::Set`]) can hold. The set is stored as a bit mask.
 pub const ITEMS: u8 = 8;
 
 /// The data type of a key: a register, a counter or a set.
@@ -26,7 +26,7 @@ pub enum Data {
     Register,
     /// A counter: each write increments it by one.
     Counter,
-    /// A set. A write toggles the item `value % ITEMS`.
+    /// A set of small integers. Writing `value` adds the item `value % ITEMS` if it is absent, and removes it otherwise.
     Set,
 }
 

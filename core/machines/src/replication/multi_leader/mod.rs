@@ -86,11 +86,13 @@ pub struct MultiLeaderSettings {
     pub hybrid_clock: bool,
     /// Makes a write visible only after its causal dependencies. Default: no.
     pub causal: bool,
-    /// Enables session guarantees: a client sends the last version that it saw with each request. Default: no.
+    /// Enables session guarantees, which imply hybrid logical clocks. The caller must pass each client's last seen timestamp as `seen`.
+    /// Default: no.
     pub sessions: bool,
-    /// Extends a session to the causal dependencies of the writes that it has read. Default: no.
+    /// Asks the calling code to include the causal dependencies of the writes that a client has read in its session token. The store itself
+    /// does not read this flag. Default: no.
     pub dependencies: bool,
-    /// How long a read waits for the session's version before it is rejected. Default: 1 s.
+    /// How long a lagging replica holds a read, waiting for the version that the client last saw, before rejecting it. Default: 1 s.
     pub wait: Span,
     /// Replication lag: the delay before a local write is sent to the other replicas. Default: zero.
     pub lag: Span,
@@ -127,13 +129,13 @@ pub struct Write {
     pub value: u32,
     /// The change, if the key is a counter or a set.
     pub update: Option<Update>,
-    /// The counter's or set's content after the update, at the origin replica.
+    /// The key's state at the origin replica after this write: a counter's count, a set's bit mask, or 0 for a register.
     pub content: u32,
     /// The write's timestamp in nanoseconds, from the origin replica's wall clock or hybrid logical clock.
     pub timestamp: u64,
     /// The causal dependencies: all writes that were visible at the origin replica.
     pub after: Vector,
-    /// The versions that this write supersedes. It applies only to writes of the same key.
+    /// Version vector of the earlier writes to the same key that this write supersedes.
     pub replaces: Vector,
 }
 
@@ -152,7 +154,7 @@ pub enum Message {
 pub enum Timer {
     /// The next anti-entropy round is due.
     Exchange,
-    /// The replication delay (`lag`) of the local write with this number has elapsed.
+    /// The configured replication lag of the local write with this sequence number has elapsed, so the write is sent to the other replicas.
     Release(u32),
     /// A waiting read has timed out.
     Refuse,
@@ -213,7 +215,7 @@ pub enum Reply {
         /// The timestamp assigned to the write, in nanoseconds.
         timestamp: u64,
     },
-    /// The read timed out before this replica received the session's version.
+    /// The read timed out: this replica has not yet received the version that the client last saw.
     Behind,
 }
 
@@ -223,11 +225,12 @@ pub type Output<T> = machine::Output<Message, Write, Timer, T, Reply>;
 /// A change to the visible writes of a replica, reported by [`MultiLeader::changes`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Change {
-    /// A write was applied. The flag is false if it was superseded on arrival.
+    /// A write was merged into this replica's state. The flag is true if it became visible, and false if an existing write had already
+    /// superseded it.
     Merged(Write, bool),
     /// A previously visible write was superseded.
     Replaced(Write),
-    /// The write just merged updated a counter or a set. Carries the key, the update and the new content.
+    /// The write in the preceding `Merged` changed a counter or a set. The fields are the key, the update, and the new count or set bit mask.
     Updated(u32, Update, u32),
 }
 
@@ -568,7 +571,7 @@ impl<T> MultiLeader<T> {
         self.newest(key).map_or(0, |write| write.timestamp)
     }
 
-    /// A counter's count or a set's bit mask; `None` for a register.
+    /// The state of `key`: the count if it is a counter, or the items as a bit mask if it is a set (0 if never written). `None` for a register.
     pub fn content(&self, key: u32) -> Option<u32> {
         let (data, conflicts) = (self.settings.data, self.settings.conflicts);
         let content = |versions: &Versions| versions.content(data, conflicts);

@@ -78,7 +78,7 @@ pub enum QuorumMessage {
         /// The stored value and its version, if any.
         copy: Option<Versioned>,
     },
-    /// Acknowledges a `Write` or `Hint`: that version or a newer one is durable.
+    /// Acknowledges a `Write` or `Hint`: the sender has persisted the requested version or a newer one.
     Written {
         /// The operation ID, echoed from the request.
         round: Round,
@@ -88,7 +88,7 @@ pub enum QuorumMessage {
 /// A timer of a [`Quorum`](super::Quorum) process.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// An operation's quorum timeout.
+    /// The operation with this ID timed out waiting for a quorum.
     GiveUp(Round),
     /// The timeout after which a sloppy quorum falls back from unresponsive replicas to spare nodes.
     Silence {
@@ -97,7 +97,7 @@ pub enum Timer {
         /// True if the timer belongs to the write phase, false for the read phase.
         writes: bool,
     },
-    /// A spare's next hinted handoff attempt is due.
+    /// A spare (fallback node) is due to retry hinted handoff: delivering the writes that it holds to their intended replicas.
     HandOver,
     /// A replica's next anti-entropy round is due.
     Compare,
@@ -150,7 +150,7 @@ pub enum QuorumReply {
     Value(Option<Versioned>),
     /// A write quorum stored the write under this version.
     Written(Version),
-    /// Too few replicas responded in time, or none had the session's version. The outcome of a write is unknown.
+    /// Too few replicas responded in time, or none had the version that the client last saw. A write that fails this way may still take effect.
     Unavailable {
         /// Number of replicas that responded.
         answered: u32,

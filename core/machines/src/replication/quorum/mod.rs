@@ -95,26 +95,28 @@ pub struct QuorumSettings {
     pub read: u32,
     /// Enables read repair: after a read, replicas that returned stale data are sent the newest version. Default: yes.
     pub read_repair: bool,
-    /// Makes a read write its result back to W replicas before it responds. Default: no.
+    /// Makes a read write its result back to a write quorum before it responds, as linearizability requires. Default: no.
     pub write_back: bool,
-    /// Makes a write fetch the newest version from R replicas first, instead of trusting the clock. Default: no.
+    /// Makes a write first fetch the newest version from a read quorum, so that its own version is higher despite clock skew. Default: no.
     pub read_before_write: bool,
-    /// Asks the driver for session guarantees: it passes each client's last seen version as `seen`. [`Quorum`] itself does not read this flag.
-    /// Default: no.
+    /// Asks the calling code to provide session guarantees, by passing each client's last seen timestamp as `seen`. [`Quorum`] itself does not
+    /// read this flag. Default: no.
     pub sessions: bool,
-    /// Extends a session to the causal dependencies of the writes that it has read. Default: no.
+    /// Asks the calling code to include the causal dependencies of the writes that a client has read in its session token. The store itself
+    /// does not read this flag. Default: no.
     pub dependencies: bool,
     /// Time to wait for a quorum, by the local clock. Default: 1 s.
     pub timeout: Span,
     /// Number of extra processes that store hints for unreachable replicas (a sloppy quorum). Default: none.
     pub spares: u32,
-    /// The timeout after which an unresponsive process is considered unreachable. Default: 100 ms.
+    /// How long a coordinator waits for a process before considering it unreachable and falling back to a spare node (sloppy quorum). Default:
+    /// 100 ms.
     pub patience: Span,
     /// Interval between hinted handoff attempts; `None` disables handoff. Default: 1 s.
     pub handoff: Option<Span>,
     /// Interval between Merkle tree comparisons. Default: `None`, which disables anti-entropy.
     pub anti_entropy: Option<Span>,
-    /// The region of each process. Only replicas in the coordinator's region count towards W and R. Default: a single region.
+    /// The region of each process. Only replicas in the coordinator's region count towards read and write quorums. Default: a single region.
     pub regions: Regions,
 }
 
@@ -157,8 +159,7 @@ impl Round {
     };
 }
 
-/// Version of a write: the one with the later timestamp is newer; ties are broken by coordinator and round, so that every
-/// replica decides alike.
+/// The version of a write. Versions are ordered by timestamp, then coordinator, then operation ID, so all replicas agree on which is newest.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Version {
@@ -180,8 +181,9 @@ pub struct Versioned {
     pub value: u32,
 }
 
-/// A process of a leaderless, Dynamo-style quorum store. The first N processes are replicas, the next ones are spares, and any others only
-/// coordinate. Every process can coordinate.
+/// A process of a leaderless, Dynamo-style quorum store. Every process can coordinate client requests.
+///
+/// Indices `0..replicas` store the data, the next `spares` indices are fallback nodes for hinted handoff, and any others only coordinate.
 ///
 /// The [module documentation](self) describes the protocol.
 ///

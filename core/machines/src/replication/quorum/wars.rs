@@ -21,11 +21,12 @@ pub struct Trip {
 /// is reordered; `write` and `read` are the quorum sizes.
 ///
 /// ```text
-/// write    W --> replica --> A      confirmed with the W-th smallest W + A
-/// read     R --> replica --> S      answered with the R-th smallest R + S
+/// write    W --> replica --> A      acknowledged once the fastest `write` replicas have responded
+/// read     R --> replica --> S      answered once the fastest `read` replicas have responded
 /// ```
 ///
-/// A read is fresh if one of the first R replicas to respond had the write when the read reached it.
+/// W, A, R and S are the four latencies of a [`Trip`]. A read is fresh if one of the first `read` replicas to respond had the write when the
+/// read reached it.
 ///
 /// Source: Bailis et al. 2012, "Probabilistically bounded staleness for practical partial quorums", section 4.1.
 pub fn fresh_after(trips: &mut [Trip], write: u32, read: u32) -> Span {

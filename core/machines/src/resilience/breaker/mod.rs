@@ -21,11 +21,11 @@ pub enum State {
     Closed,
     /// Calls are refused.
     Open,
-    /// A few calls pass as probes.
+    /// A limited number of probe calls are admitted, to test whether the callee has recovered.
     HalfOpen,
 }
 
-/// Call counters since the breaker's last state change or interval reset.
+/// The call counters since the breaker last changed state or its fixed counting window last reset.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Counts {
     /// Number of calls admitted, including those still in flight.
@@ -102,8 +102,8 @@ pub struct Transition {
 /// Use it for remote calls: callers of a dead or slow service fail fast and keep their threads, and the service gets time to recover. The
 /// cost is rejected calls that would have succeeded, after the service has recovered or when random failures trip a low threshold.
 ///
-/// A result is counted only in the state in which its call began: a late result says nothing about the present state.
-/// gobreaker does the same (its "generation"); resilience4j counts late results.
+/// A call's result is ignored if the breaker has changed state since the call was admitted. gobreaker does the same (its "generation");
+/// resilience4j counts late results.
 ///
 /// Sources: Nygard 2018, "Release It!", 2nd edition, section 5.2. The three libraries whose recorded behaviour
 /// this type reproduces: sony/gobreaker (generations, interval), failsafe-go (k of n, trial), resilience4j
@@ -152,7 +152,7 @@ pub struct CircuitBreaker {
 }
 
 impl CircuitBreaker {
-    /// A closed breaker.
+    /// Creates a circuit breaker in the closed state, in which calls are admitted.
     pub fn new(settings: BreakerSettings, now: Instant) -> Self {
         Self {
             settings,
@@ -249,7 +249,7 @@ impl CircuitBreaker {
         self.state
     }
 
-    /// The call counters since the last state change or interval reset.
+    /// The call counters since the breaker last changed state or its fixed counting window last reset.
     pub fn counts(&self) -> Counts {
         self.counts
     }
@@ -414,7 +414,7 @@ impl CircuitBreaker {
 /// A transition that violates the circuit breaker's state machine. See [`first_illegal`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Illegal {
-    /// The transition does not start in the previous one's end state, or goes back in time.
+    /// The transition's `from` state differs from the previous transition's `to` state, or its timestamp is earlier.
     Broken(Transition),
     /// The state machine has no such transition.
     NoSuchRule(Transition),

@@ -17,7 +17,7 @@ pub struct BreakerSettings {
     pub growth: u32,
     /// Maximum open duration. Default: 1 hour.
     pub longest: Span,
-    /// The half-open policy. Default: a single probe decides.
+    /// How many probe calls the half-open state admits, and how many close or reopen the breaker. Default: the result of one probe decides.
     pub trial: Trial,
 }
 
@@ -35,7 +35,7 @@ pub enum Trip {
     Rate {
         /// The failure ratio that opens the breaker, in thousandths (1 to 1000).
         failures: u32,
-        /// Optional threshold of slow calls, in thousandths of all calls.
+        /// The ratio of slow calls that opens the breaker, in thousandths; `None` disables this threshold.
         slow: Option<u32>,
         /// Minimum number of calls in the window before the ratios are evaluated.
         minimum_calls: u32,
@@ -60,11 +60,13 @@ pub enum Window {
 pub struct Slow {
     /// The latency above which a call counts as slow.
     pub longer_than: Span,
-    /// True if a slow but successful call counts as a failure. In the half-open state it counts as one regardless.
+    /// True if a slow but successful call counts as a failure while the breaker is closed. While it is half-open, a slow call always counts as
+    /// a failure.
     pub fails: bool,
 }
 
-/// The half-open policy of a breaker. A trial admits at most `successes + failures - 1` probe calls.
+/// The half-open policy: how many probe calls close or reopen a breaker. Each half-open period admits at most `successes + failures - 1`
+/// probes.
 #[doc(alias = "half-open")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Trial {

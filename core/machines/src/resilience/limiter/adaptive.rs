@@ -6,7 +6,8 @@ use netsplit_base::time::Span;
 #[doc(alias = "Algorithm")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Search {
-    /// Additive increase, multiplicative decrease: plus one after a success, minus 10% after a failed or slow call.
+    /// Additive increase, multiplicative decrease: the limit drops by 10% after a failed or slow call, and grows by one after a success while
+    /// at least half of it is in use.
     Aimd,
     /// Scales the limit by the ratio of long-term latency to current latency.
     Gradient,
@@ -51,8 +52,8 @@ const LONG: u64 = 600;
 /// An adaptive concurrency limit, which estimates a callee's capacity from latencies and failures.
 ///
 /// ```text
-/// AIMD       answered in time: limit + 1, if it was used      failed or slow: limit x 0.9
-/// gradient   limit x (usual latency / latency now) + sqrt(limit)       slower than usual: less at once
+/// AIMD       success with at least half the limit in use: limit + 1      failed or slow: limit x 0.9
+/// gradient   limit x (long-term latency / current latency) + sqrt(limit)       rising latency lowers the limit
 /// ```
 ///
 /// Use it when the callee's capacity is unknown or changes. It probes by occasionally overshooting, which costs a few slow or rejected

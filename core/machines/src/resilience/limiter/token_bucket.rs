@@ -40,7 +40,7 @@ pub struct TokenBucket {
 }
 
 impl TokenBucket {
-    /// A full bucket.
+    /// Creates a token bucket that starts full, with `burst` tokens.
     pub fn new(settings: TokenBucketSettings) -> Self {
         let full_at = Instant::ZERO;
         Self { settings, full_at }

@@ -26,9 +26,9 @@ pub struct AutoscalerSettings {
     pub max: u32,
     /// Target utilisation, as a fraction of a pod's resource request: 1.0 is 100%.
     pub target: f64,
-    /// The interval between scaling decisions, and the window over which utilisation is averaged.
+    /// The interval at which the caller should run the autoscaler, and over which it should average each pod's utilisation.
     pub period: Span,
-    /// The `(scale-up, scale-down)` tolerances: how far the metric may deviate from its target, as a fraction of it, without scaling.
+    /// The `(scale-up, scale-down)` tolerances, as fractions of the target. With 0.1, a metric within 10% of its target causes no scaling.
     pub tolerance: (f64, f64),
     /// The `(scale-up, scale-down)` rules. With `None`, one decision scales up to at most twice the current replicas or 4, whichever is more.
     pub behavior: Option<(ScalingRules, ScalingRules)>,
@@ -170,7 +170,7 @@ pub struct Autoscaler {
 }
 
 impl Autoscaler {
-    /// An autoscaler without history.
+    /// Creates an autoscaler with no earlier recommendations or scaling events.
     pub fn new(settings: AutoscalerSettings) -> Self {
         Self {
             settings,
@@ -184,7 +184,9 @@ impl Autoscaler {
         self.decide(now, current, self.recommend(current, pods))
     }
 
-    /// Evaluates an external metric such as consumer lag. `demand` is its value divided by the target per pod (`AverageValue`).
+    /// Computes the new replica count from an external metric, such as consumer lag. `current` is the current desired count.
+    ///
+    /// `demand` is the metric's value divided by its target per pod (`AverageValue` in Kubernetes).
     pub fn step_external(&mut self, now: Instant, current: u32, demand: f64) -> ScalingDecision {
         let holds = self.is_tolerated(demand / f64::from(current));
         let wanted = if holds { current } else { round_up(demand) };

@@ -30,11 +30,12 @@ pub struct RolloutSettings {
     pub max_surge: Option<u32>,
     /// Maximum number of unavailable replicas (`maxUnavailable`). `None` uses `unavailable_ratio`, which defaults to 25%.
     pub max_unavailable: Option<u32>,
-    /// The surge as a ratio of the desired count, rounded up. It applies if `max_surge` is not set.
+    /// Maximum number of extra replicas during a rollout, as a fraction of the desired count, rounded up. Used if `max_surge` is `None`.
     pub surge_ratio: f64,
-    /// The unavailable replicas as a ratio of the desired count, rounded down. It applies if `max_unavailable` is not set.
+    /// Maximum number of unavailable replicas during a rollout, as a fraction of the desired count, rounded down. Used if `max_unavailable` is
+    /// `None`.
     pub unavailable_ratio: f64,
-    /// The canaries as a ratio of the desired count, rounded up. The count in [`Strategy::Canary`] is the minimum.
+    /// Number of canary replicas, as a fraction of the desired count, rounded up. The count in [`Strategy::Canary`] applies if it is larger.
     pub canary_ratio: f64,
     /// Minimum number of replicas that must stay available. If set, it overrides `max_unavailable`.
     pub min_available: Option<u32>,
@@ -60,7 +61,7 @@ impl RolloutSettings {
         }
     }
 
-    /// A rolling update without surge that keeps at least this many replicas available.
+    /// Creates settings for a rolling update that adds no extra replicas (no surge) and keeps at least `min_available` replicas available.
     pub fn in_place(min_available: u32) -> Self {
         Self {
             max_surge: Some(0),

@@ -19,7 +19,7 @@ pub enum Statement {
     Read(Vec<u32>),
     /// Aborts the transaction unless the condition holds.
     Require(Formula),
-    /// Writes columns. All values are computed before the first is written.
+    /// Writes each `(column index, formula)` pair. All formulas are evaluated before the first column is written.
     Write(Vec<(u32, Formula)>),
     /// Models application work: time passes while the transaction stays open.
     Work,

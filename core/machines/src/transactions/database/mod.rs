@@ -75,9 +75,10 @@ pub enum Abort {
 pub struct Commit {
     /// The commit sequence number, starting at 1; 0 if the transaction is read-only or only prepared.
     pub number: u32,
-    /// The read set: each item, with the number of the commit that wrote the version read.
+    /// The read set, as `(item ID, commit number)` pairs. An item is one column of one row, and the commit number identifies the version that
+    /// was read.
     pub reads: Vec<(u32, u32)>,
-    /// The write set: each item, with its new value.
+    /// The write set, as `(item ID, new value)` pairs. An item is one column of one row.
     pub writes: Vec<(u32, i64)>,
 }
 
@@ -222,7 +223,7 @@ impl Database {
         self.locks.is_deadlocked(transaction)
     }
 
-    /// Buffers a write to an item that was locked with [`Self::prepare`].
+    /// Buffers a write to an item (one column of one row) until commit. The transaction must first lock the item with [`Self::prepare`].
     pub fn write(&mut self, transaction: u32, item: u32, value: i64) {
         let open = self.open.entry(transaction).or_default();
         open.writes.insert(item, value);
@@ -342,7 +343,7 @@ impl Database {
         self.woken.extend(self.locks.release(transaction));
     }
 
-    /// Takes the next blocked transaction that has been granted its lock.
+    /// Dequeues the ID of a transaction that was blocked and has now been granted its lock. The caller should retry the blocked statement.
     pub fn next_woken(&mut self) -> Option<u32> {
         self.woken.pop_front()
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-/// A version of an item: its value, and the commit that wrote it.
+/// One version of an item (one column of one row): its value, and the commit that wrote it.
 ///
 /// ```text
 /// commits   1      2      3      4

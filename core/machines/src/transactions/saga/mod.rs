@@ -53,13 +53,13 @@ pub struct Key {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Step<C> {
-    /// The participant that executes the step.
+    /// ID of the participant service that executes the step.
     pub participant: u32,
     /// The command that performs the step.
     pub action: C,
     /// The command that undoes the action.
     pub compensation: C,
-    /// True if this step runs in parallel with the previous one. Their compensations also run in parallel.
+    /// True if this step runs in parallel with the previous step. The two steps' compensations then also run in parallel.
     #[doc(alias = "parallel")]
     pub joined: bool,
 }
@@ -69,14 +69,14 @@ pub struct Step<C> {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Order<C> {
-    /// Executes an action, at most once per key.
+    /// Asks the participant to execute a step's action, at most once per idempotency key.
     Act {
         /// The idempotency key.
         key: Key,
         /// The command that performs the step.
         command: C,
     },
-    /// Undoes the action if it was executed, and makes the participant reject it if it arrives later.
+    /// Asks the participant to undo a step's action. If the action has not arrived yet, the participant rejects it on arrival.
     Compensate {
         /// The idempotency key of the action to undo.
         key: Key,
@@ -137,7 +137,8 @@ pub enum SagaReply {
 }
 
 impl SagaOutcome {
-    /// Checks atomicity against the participants' records: every step must be in effect after `Completed`, and none after `Compensated`.
+    /// True if this outcome matches the participants' records, given as one item per step. After `Completed` every step must be in effect, and
+    /// after `Compensated` no step may be.
     pub fn agrees_with(self, steps: impl IntoIterator<Item = Option<Effect>>) -> bool {
         let mut done = steps
             .into_iter()

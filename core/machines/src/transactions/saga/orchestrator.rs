@@ -15,10 +15,10 @@ pub struct SagaSettings {
     pub timeout: Span,
     /// Maximum timeout, before jitter. Default: 30 s.
     pub longest: Span,
-    /// Attempts of an action before the saga is aborted, at least 1. Default: 5.
+    /// Maximum number of attempts of a step's action before the saga is aborted, at least 1. Default: 5.
     pub attempts: u32,
-    /// Maximum attempts of a compensation before the saga is abandoned to an operator. Default: unlimited, because giving up breaks
-    /// atomicity.
+    /// Maximum number of attempts of a compensation before the orchestrator gives up, leaving the saga partly applied. Default: `None`, for no
+    /// limit.
     pub compensations: Option<u32>,
 }
 
@@ -33,7 +33,7 @@ impl Default for SagaSettings {
     }
 }
 
-/// A record in the saga log. Repeating a saga's latest record has no effect.
+/// A record in the orchestrator's write-ahead log. Replaying a saga's latest record twice has no further effect.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Record<C> {
@@ -44,7 +44,7 @@ pub enum Record<C> {
         /// The saga's steps, in execution order.
         steps: Arc<[Step<C>]>,
     },
-    /// All steps up to `step` succeeded. The final step completes the saga.
+    /// All steps up to and including `step` succeeded. If `step` is the last one, the saga has completed.
     Done {
         /// The saga ID.
         saga: u64,
@@ -81,7 +81,8 @@ impl<C> Record<C> {
 /// Input of an orchestrator. `T` identifies a request.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Input<C, T> {
-    /// Starts a saga. For a known ID, the client receives the existing saga's outcome, and an abandoned saga resumes.
+    /// Starts a saga. If the ID is already known, the client receives that saga's outcome instead, and compensation resumes if it had run out
+    /// of attempts.
     Begin {
         /// Identifier of the client request, repeated in the reply.
         request: T,
@@ -94,7 +95,7 @@ pub enum Input<C, T> {
     Received(Report),
     /// The retry timer of the saga with this ID expires.
     TimedOut(u64),
-    /// A saga's overall deadline expires. It is aborted if it is still executing actions.
+    /// The overall deadline of the saga with this ID expires. The saga is aborted unless it is already compensating or has ended.
     Overdue(u64),
 }
 
@@ -119,7 +120,7 @@ pub enum Phase {
     Ended(SagaOutcome),
 }
 
-/// A saga's current phase, and whether the orchestrator has abandoned it.
+/// A saga's current phase, and whether the orchestrator has given up retrying a compensation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SagaState {
     /// The saga's current phase; `None` if the orchestrator does not know the saga ID.
@@ -152,8 +153,8 @@ struct Saga<C, T> {
 /// COMPENSATING 0 <-- COMPENSATING 1 <-- ...        COMPENSATED when none is left
 /// ```
 ///
-/// Joined steps run in parallel, and their individual replies are not logged. After a crash every parallel step is sent again, which is
-/// safe because steps are idempotent.
+/// The numbers are step indices. Steps marked `joined` run in parallel, and their individual replies are not logged. After a crash every
+/// parallel step is sent again, which is safe because steps are idempotent.
 ///
 /// A saga whose compensation runs out of attempts is abandoned. It stays in its phase until a client retries it, a late reply arrives, or
 /// the orchestrator restarts.
@@ -223,7 +224,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
         self.sagas.iter().map(|(id, saga)| (*id, saga.phase))
     }
 
-    /// A saga's current phase, and whether the orchestrator has abandoned it.
+    /// A saga's current phase, and whether the orchestrator has given up retrying a compensation.
     pub fn state(&self, saga: u64) -> SagaState {
         let saga = self.sagas.get(&saga);
         SagaState {
@@ -238,7 +239,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
         saga.is_some_and(|saga| saga.awaits(report))
     }
 
-    /// The steps of a saga.
+    /// The steps of the saga with ID `saga`, in execution order; `None` if the ID is unknown.
     pub fn steps(&self, saga: u64) -> Option<&[Step<C>]> {
         self.sagas.get(&saga).map(|saga| &*saga.steps)
     }

@@ -6,7 +6,7 @@ use super::{Key, Order, Report, Step};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// A debit or credit on a participant's account.
+/// A command for the built-in participant, which models a bank: a debit or a credit on one account.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Command {
@@ -46,7 +46,7 @@ impl Command {
         }
     }
 
-    /// The account and the signed change to its balance.
+    /// The command's effect as `(account ID, balance change)`. The change is negative for a debit.
     pub fn change(self) -> (u32, i64) {
         match self {
             Self::Debit { account, amount } => (account, -i64::from(amount)),
@@ -115,7 +115,7 @@ pub struct Participant {
 }
 
 impl Participant {
-    /// Starts a participant from its opening balances and its log.
+    /// Starts a participant by replaying `log`. `opened` lists its bank accounts as `(account ID, initial balance)` pairs.
     pub fn recover(opened: &[(u32, i64)], log: &[Entry]) -> Self {
         let mut participant = Self {
             balances: opened.iter().copied().collect(),
@@ -153,12 +153,12 @@ impl Participant {
         out.extend([ParticipantOutput::Persist(entry), send]);
     }
 
-    /// Balance of an account, if it exists.
+    /// The balance of the bank account with ID `account`; `None` if this participant has no such account.
     pub fn balance(&self, account: u32) -> Option<i64> {
         self.balances.get(&account).copied()
     }
 
-    /// Sum of all balances.
+    /// The sum of the balances of all bank accounts that this participant stores.
     pub fn total(&self) -> i64 {
         self.balances.values().sum()
     }

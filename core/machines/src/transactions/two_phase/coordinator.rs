@@ -15,7 +15,7 @@ pub enum CoordinatorRecord<C> {
     Committed {
         /// The transaction ID.
         transaction: u64,
-        /// The coordinator incarnation that started the transaction.
+        /// The coordinator's incarnation number when it started the transaction. The number increases with each restart.
         life: u32,
         /// The transaction's branches, as `(participant, command)` pairs.
         parts: Arc<[(u32, C)]>,
@@ -29,7 +29,7 @@ pub enum CoordinatorRecord<C> {
     Begun {
         /// The transaction ID.
         transaction: u64,
-        /// The coordinator incarnation that started the transaction.
+        /// The coordinator's incarnation number when it started the transaction. The number increases with each restart.
         life: u32,
         /// The transaction's branches, as `(participant, command)` pairs.
         parts: Arc<[(u32, C)]>,
@@ -57,7 +57,7 @@ pub enum CoordinatorInput<C, T> {
         /// The participant's vote, acknowledgement or inquiry.
         answer: Answer,
     },
-    /// The timer of a transaction expires.
+    /// The timer of the transaction with this ID expires.
     TimedOut(u64),
 }
 
@@ -70,7 +70,7 @@ pub type CoordinatorOutput<C, T> =
 ///
 /// ```text
 /// VOTING --all yes--> COMMITTING --all done--> ENDED
-///    |  a no, or no vote in time
+///    |  a participant votes no, or a vote times out
 ///    v
 /// ABORTED
 /// ```
@@ -150,7 +150,8 @@ impl<C: Clone, T> Coordinator<C, T> {
         }
     }
 
-    /// The incarnation that started a transaction, and the transaction's phase; `None` if it is unknown.
+    /// Returns `(incarnation, phase)` for a transaction, or `None` if its ID is unknown. The incarnation number identifies the coordinator run
+    /// that started the transaction.
     pub fn phase(&self, transaction: u64) -> Option<(u32, Phase)> {
         let own = self.transactions.get(&transaction)?;
         Some((own.life, own.phase))

@@ -113,7 +113,7 @@ pub enum Phases {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Peers {
-    /// Number of branches in the transaction.
+    /// Number of branches in the transaction. A branch is one participant's part of it.
     pub parts: u32,
     /// True in 3PC, where participants may decide without the coordinator. Otherwise they only relay a known decision.
     pub decide: bool,
@@ -126,7 +126,8 @@ pub struct Peers {
 pub struct Key {
     /// The transaction ID. The client chooses it, and reuses it when retrying.
     pub transaction: u64,
-    /// The coordinator incarnation. It distinguishes a retry from an attempt left undecided by a crash.
+    /// The coordinator's incarnation number, which increases with each restart. It distinguishes a retry from an attempt left undecided by a
+    /// crash.
     #[doc(alias = "incarnation")]
     pub life: u32,
     /// The branch index, starting at 0.
@@ -175,7 +176,7 @@ pub enum Answer {
 }
 
 impl<C> Order<C> {
-    /// The branch that this message concerns.
+    /// ID of the transaction branch (one participant's part of the transaction) that this message concerns.
     pub fn key(&self) -> Key {
         match self {
             Self::Prepare { key, .. }
@@ -188,7 +189,7 @@ impl<C> Order<C> {
 }
 
 impl Answer {
-    /// The branch that this message concerns.
+    /// ID of the transaction branch (one participant's part of the transaction) that this message concerns.
     pub fn key(self) -> Key {
         match self {
             Self::Yes(key)
@@ -204,8 +205,8 @@ impl Answer {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Decision {
-    /// Every branch commits.
+    /// The transaction commits on every participant.
     Committed,
-    /// Every branch rolls back.
+    /// The transaction rolls back on every participant.
     Aborted,
 }

@@ -71,7 +71,7 @@ pub enum ParticipantInput {
     },
     /// A termination protocol message from another participant arrives.
     Heard(PeerMessage),
-    /// The timer of an in-doubt branch expires.
+    /// The participant timed out waiting for the commit or abort decision on this prepared transaction branch.
     TimedOut(Key),
 }
 
@@ -122,7 +122,7 @@ struct Lock {
     waiting: VecDeque<(Branch, bool)>,
 }
 
-/// A 2PC participant: it holds accounts, each locked by one transaction from prepare to the decision.
+/// A 2PC participant that models a bank. A transaction debits or credits an account, which stays locked from prepare until commit or abort.
 ///
 /// ```text
 ///                    account is free           decision
@@ -153,7 +153,9 @@ pub struct Participant {
 }
 
 impl Participant {
-    /// Starts a participant from its opening balances and its log, and requests the decision for every in-doubt branch.
+    /// Starts a participant by replaying `log`, and requests the decision for every transaction that is prepared but undecided (in doubt).
+    ///
+    /// `opened` lists the participant's bank accounts as `(account ID, initial balance)` pairs.
     pub fn recover(
         patience: Patience,
         opened: &[(u32, i64)],
@@ -212,17 +214,17 @@ impl Participant {
         self.patience = patience;
     }
 
-    /// Balance of an account, if it exists.
+    /// The balance of the bank account with ID `account`; `None` if this participant has no such account.
     pub fn balance(&self, account: u32) -> Option<i64> {
         self.balances.get(&account).copied()
     }
 
-    /// Sum of all balances.
+    /// The sum of the balances of all bank accounts that this participant stores.
     pub fn total(&self) -> i64 {
         self.total
     }
 
-    /// The prepared branches whose decision is not known here.
+    /// IDs of the in-doubt transaction branches: this participant has voted yes on them, but has not learned the decision.
     pub fn in_doubt(&self) -> impl ExactSizeIterator<Item = Key> + '_ {
         self.prepared.keys().copied()
     }
