@@ -87,7 +87,7 @@ pub enum Admission {
     Passes(Ticket),
     /// The attempt is admitted after this delay.
     PassesAfter(Span, Ticket),
-    /// The attempt queues until [`Gate::next`] returns its call, for at most this time.
+    /// The attempt is queued until [`Gate::next`] admits it. The field is the maximum waiting time.
     Waits(Span),
     /// The attempt is rejected with this outcome.
     Refused(Outcome),
@@ -130,7 +130,8 @@ pub trait Gate {
         None
     }
 
-    /// Removes a call from the queue. Returns its outcome, or `None` if it was not queued.
+    /// Removes a waiting call from the admission queue. Returns the failure to report, such as [`Outcome::BulkheadFull`]; `None` if the
+    /// call was not queued.
     fn give_up(&mut self, _: CallId) -> Option<Outcome> {
         None
     }
@@ -159,7 +160,7 @@ pub trait Gate {
         None
     }
 
-    /// False if the process that an attempt is bound to refuses connections. The attempt then fails without being sent.
+    /// False if the ticket's attempt is pinned to an instance that refuses connections. The attempt then fails without being sent.
     fn is_connected(&self, _: Ticket) -> bool {
         true
     }
@@ -190,7 +191,7 @@ pub trait Caller {
     /// The current time on the caller's clock, including skew and drift.
     fn local_now(&self) -> Instant;
 
-    /// Time left until the deadline of the current call.
+    /// Time left until the deadline of the current call; `Span(u64::MAX)` if the call has no deadline.
     fn time_left(&self) -> Span;
 
     /// A deterministic random number for the current attempt.
@@ -199,10 +200,10 @@ pub trait Caller {
     /// Records whether a circuit breaker admitted an attempt. Returns the index of the record.
     fn asked(&mut self, passed: bool) -> u32;
 
-    /// Adds an admitted attempt's result to the record that [`Self::asked`] made.
+    /// Records the result of an attempt that a circuit breaker admitted. `number` is the record index that [`Self::asked`] returned.
     fn told(&mut self, number: u32, shows: Feedback);
 
-    /// Begins to open a connection; [`Gate::connected`] follows, unless the process crashes before.
+    /// Starts opening a connection to the callee. [`Gate::connected`] receives the result, unless the calling process crashes first.
     fn connect(&mut self);
 
     /// Creates a pre-warmed connection, treated as opened before the run began; `None` if the callee cannot accept it.
@@ -211,7 +212,7 @@ pub trait Caller {
     /// Closes a connection.
     fn disconnect(&mut self, connection: Connection);
 
-    /// Schedules [`Gate::woken`] with `number` after `span`. A crash cancels the timer.
+    /// Starts a timer that calls [`Gate::woken`] after the delay `span`, passing the timer id `number`. A crash cancels the timer.
     fn wake_after(&mut self, span: Span, number: u32);
 
     /// Records a state change of a circuit breaker. `at` is the time on the caller's clock.
@@ -232,8 +233,8 @@ pub trait Caller {
         Some(0)
     }
 
-    /// Picks a callee instance that is not in `saturated` (at its concurrency limit). The call overflows to backup instances only if
-    /// it may not wait.
+    /// Picks a callee instance, skipping those in `_saturated`, which are at their concurrency limit. The call overflows to backup
+    /// instances only if `_may_wait` is false.
     #[doc(hidden)]
     fn assign(&mut self, _: CallId, _saturated: &[u32], _may_wait: bool) -> Assignment {
         Assignment::Instance(0)
@@ -250,23 +251,23 @@ pub trait Caller {
         false
     }
 
-    /// Like [`Self::connect`], to one instance. Returns the connection's id.
+    /// Like [`Self::connect`], but connects to the callee instance with the given index. Returns the connection's id.
     fn connect_to(&mut self, _instance: u32) -> CallId {
         self.connect();
         CallId::default()
     }
 
-    /// Like [`Self::connected_before`], to one instance.
+    /// Like [`Self::connected_before`], but the pre-warmed connection leads to the callee instance with the given index.
     fn connected_before_to(&mut self, _instance: u32) -> Option<Connection> {
         self.connected_before()
     }
 
-    /// The instance that the callee's DNS name resolves to, once the callee has elected a primary.
+    /// Resolves the callee's DNS name and returns the index of the instance that DNS names as primary; `None` if DNS names no primary.
     fn primary(&mut self) -> Option<u32> {
         None
     }
 
-    /// False if a follower may serve the current attempt.
+    /// True if the current attempt must go to the callee's primary; false if a follower may serve it.
     fn needs_primary(&self) -> bool {
         true
     }

@@ -33,7 +33,7 @@ pub struct Packet {
     pub link: u32,
     /// The id of the client request that the packet belongs to; `NO_REQUEST` if none.
     pub request: u32,
-    /// The attempt number, from 1. It also distinguishes protocol messages in flight on one link.
+    /// For a call, the attempt number, from 1. For a protocol message, a sequence number that distinguishes it from others in flight on the link.
     pub attempt: u16,
     /// Kind of the message.
     pub kind: MessageKind,
@@ -150,7 +150,7 @@ impl Seen {
 pub enum Token {
     /// No requirement, or no session.
     Nothing,
-    /// The read must reflect the write of this value.
+    /// The read must reflect a specific earlier write, identified by the unique value that it wrote.
     Write(u32),
     /// The read must reflect the store's log up to this position.
     Position(u32),
@@ -180,7 +180,8 @@ impl Token {
         }
     }
 
-    /// The log position that a replica must have reached. A [`Self::Write`] token gives `u64::MAX`, so only the leader can serve the read.
+    /// The log position that a replica must have reached to serve the read; 0 for no requirement. A [`Self::Write`] token gives
+    /// `u64::MAX`, so only the leader qualifies.
     pub fn position(self) -> u64 {
         match self {
             Self::Nothing => 0,
@@ -189,7 +190,7 @@ impl Token {
         }
     }
 
-    /// Advances the token to the log position `seen`. A [`Self::Write`] token is unchanged.
+    /// Returns a token that requires at least the log position `seen`. A [`Self::Write`] token is returned unchanged.
     #[must_use]
     pub fn after(self, seen: u32) -> Self {
         match self {
@@ -218,7 +219,7 @@ pub struct Request {
     pub value: u32,
     /// The type of payload that `value` encodes.
     pub tag: PayloadTag,
-    /// The versions of the key that the user's session has seen. The response returns them.
+    /// A handle to the newest version of the key that the user's session has seen at each store. The response carries this state back to the caller.
     pub versions: SessionVersions,
     /// The 1-based id of the callee's named API endpoint; 0 for none.
     pub endpoint: u16,
@@ -301,7 +302,7 @@ impl Request {
         }
     }
 
-    /// The response packet for this request, without a session position.
+    /// Creates the response packet for this request. Unlike [`Self::answer`], it sets no minimum log position for the session's later reads.
     pub fn response(&self, outcome: Outcome, value: u32) -> Packet {
         self.answer(outcome, value, 0)
     }
@@ -331,7 +332,7 @@ impl Request {
         }
     }
 
-    /// The value to be written.
+    /// The value that this request writes: `value` for a plain write, or the client request's unique value for a compare-and-set or an event.
     pub fn written(&self) -> u32 {
         match self.verb {
             Verb::Read | Verb::Write => self.value,

@@ -42,11 +42,13 @@ pub enum Payload {
         /// The log position that the replica must have reached; `u32::MAX` requires the primary.
         position: u32,
     },
-    /// The raw value of a write made with [`Runtime::start`](crate::driver::Runtime::start). The first stateful callee decodes it.
+    /// An untyped write value, passed to [`Runtime::start`](crate::driver::Runtime::start). The first stateful node that receives the
+    /// write decodes it.
     Encoded(u32),
 }
 
-/// The newest version of a request's key that the user's session has seen at each store: a handle to an immutable version vector.
+/// A handle to an immutable version vector. For each store, the vector holds the newest version of the request's key that the user's
+/// session has seen.
 ///
 /// Requests and responses carry it, so a lost response tells its caller nothing. Drivers use
 /// [`Runtime::version_seen`](crate::driver::Runtime::version_seen) and [`Runtime::note_version`](crate::driver::Runtime::note_version).
@@ -241,7 +243,8 @@ impl Request {
         }
     }
 
-    /// The event that the request publishes or delivers. Its number is 0 until a broker assigns one.
+    /// The id of the event that the request publishes or delivers; `EventId(0)` if there is none. The id's event number is 0 until a
+    /// broker assigns one.
     pub fn event_id(&self) -> EventId {
         EventId(if self.tag.0 == Tag::Event {
             self.value

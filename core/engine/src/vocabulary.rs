@@ -198,7 +198,7 @@ impl RequestKind {
     pub const HEALTH_CHECK: Self = Self(u8::MAX - 1);
 }
 
-/// The unique value that a client request writes to any store; 0 for [`NO_REQUEST`].
+/// The unique value that the client request with this id writes to any store: the id plus 1, or 0 for [`NO_REQUEST`].
 pub const fn written_by(request: u32) -> u32 {
     request.wrapping_add(1)
 }
@@ -236,13 +236,14 @@ pub enum Observed {
         /// The last applied index.
         index: u32,
     },
-    /// A replica crashed, which resets its applied index and truncates its log after index `after`. Any older entries that its disk
-    /// still holds beyond that index follow as [`Self::Appended`].
+    /// A replica crashed, which resets its applied index and truncates its log after index `after`.
+    ///
+    /// If the disk still holds entries beyond that index whose overwrite was not yet durable, [`Self::Appended`] events for them follow.
     Crashed {
         /// The last index that is kept.
         after: u32,
     },
-    /// A replica stored a version durably. It takes effect unless the replica has a newer version.
+    /// A replica durably stored a timestamped version of a key. The version becomes the key's value unless the replica has a newer one.
     Stored {
         /// The key that was written.
         key: u32,
@@ -250,12 +251,12 @@ pub enum Observed {
         value: u32,
         /// The version's timestamp; the highest wins.
         timestamp: u64,
-        /// The version's coordinator, which breaks timestamp ties.
+        /// Index of the process that coordinated the write, which breaks timestamp ties.
         coordinator: u8,
     },
     /// A saga made progress.
     Saga {
-        /// The saga's id. The low 32 bits are its client request.
+        /// The saga's id. The low 32 bits are the id of the client request that started the saga.
         saga: u64,
         /// The state change.
         change: SagaChange,
@@ -297,7 +298,8 @@ pub enum Observed {
         /// The id of the client request that caused the operation.
         request: u32,
     },
-    /// A read, a write or the outcome of a database transaction. Reads and writes are recorded just before the outcome, once durable.
+    /// A database transaction read an item, wrote an item or ended. Its reads and writes are recorded together, just before its outcome,
+    /// once that is durable.
     Transaction {
         /// The id of the client request that started the transaction.
         request: u32,
@@ -320,11 +322,11 @@ pub enum Observed {
         /// True if the database rejected the request because of its fencing token.
         refused: bool,
     },
-    /// A router set the target number of keys for a shard.
+    /// A shard router computed a new assignment of keys to shards. One such event is recorded for each shard.
     Placed {
         /// Index of the shard in the router's list.
         shard: u16,
-        /// The target number of keys.
+        /// Number of keys that the shard will own once rebalancing is complete.
         keys: u32,
     },
     /// A router started copying a key to its new shard.
@@ -347,7 +349,7 @@ pub enum Observed {
     Settled,
     /// A two-phase or three-phase commit made progress.
     Commitment {
-        /// The transaction's id. The low 32 bits are its client request.
+        /// The transaction's id. The low 32 bits are the id of the client request that started the transaction.
         transaction: u64,
         /// The state change.
         change: CommitmentChange,
@@ -358,7 +360,7 @@ pub enum Observed {
         key: u32,
         /// The value that was written.
         value: u32,
-        /// The replica's sequence number for the write, from 1. The number of a write lost in a crash is reused.
+        /// The replica's sequence number for the write, from 1. If a crash loses the write, a later write reuses the sequence number.
         number: u32,
     },
     /// A multi-leader replica applied a local or replicated write.
@@ -367,7 +369,7 @@ pub enum Observed {
         key: u32,
         /// The value that was written.
         value: u32,
-        /// The write's sequence number at its origin.
+        /// The sequence number that the write got at the replica that first accepted it.
         number: u32,
         /// The replica that first accepted the write.
         replica: u8,
@@ -380,7 +382,7 @@ pub enum Observed {
         key: u32,
         /// The discarded value.
         value: u32,
-        /// The write's sequence number at its origin.
+        /// The sequence number that the discarded write got at the replica that first accepted it.
         number: u32,
         /// The replica that first accepted the write.
         replica: u8,
@@ -392,7 +394,7 @@ pub enum Observed {
         /// The change in the event's delivery state.
         change: netsplit_machines::events::EventChange,
     },
-    /// A ledger durably made, rejected or released a reservation for an order.
+    /// A ledger (an event consumer that holds stock or funds) durably made, rejected or released a reservation for a customer order.
     Order {
         /// The id of the client request that placed the order.
         order: u32,
@@ -414,12 +416,13 @@ pub enum Observed {
     Decree {
         /// The log index of the Paxos instance, from 1.
         decree: u32,
-        /// The ballot; unset for a learned value.
+        /// The Paxos ballot in which the process acted; unset if the event reports a learned value.
         ballot: BallotId,
         /// The state change.
         change: DecreeChange,
     },
-    /// A failure detector changed its view of a process. An observation about the process itself marks its actual crash or restart.
+    /// A failure detector changed its view of the process `of`. If `of` is the recording process itself, the event instead marks that
+    /// process's actual crash or restart.
     Thinks {
         /// Index of the monitored process.
         of: u32,
@@ -440,7 +443,8 @@ pub enum Observed {
         /// The term of the last entry that the snapshot covers.
         term: u32,
     },
-    /// A process durably stored a hint for an unreachable replica. It takes effect unless there is a newer hint for the key.
+    /// Hinted handoff: a process durably stored a write on behalf of an unreachable replica. If it already holds a newer hint for the
+    /// key, the newer hint wins.
     Hinted {
         /// The key that was written.
         key: u32,
@@ -448,7 +452,7 @@ pub enum Observed {
         value: u32,
         /// The version's timestamp, as in [`Self::Stored`].
         timestamp: u64,
-        /// The coordinator of the version.
+        /// Index of the process that coordinated the write, which breaks timestamp ties.
         coordinator: u8,
         /// Index of the replica that the hint is for.
         home: u8,
@@ -480,7 +484,7 @@ pub enum Observed {
         key: u32,
         /// The operation applied to the counter or set.
         update: netsplit_machines::replication::multi_leader::Update,
-        /// The key's new content at this replica: a count, or one bit per set item.
+        /// The key's new state at this replica: the value of a counter or, for a set, a bit set of its items.
         content: u32,
     },
     /// A shard router's two-key transaction has read one of its keys.
@@ -501,7 +505,7 @@ pub enum Observed {
         /// True if the keys are on different shards.
         apart: bool,
     },
-    /// A process executed a forged request successfully.
+    /// A process successfully executed a forged request: one without valid credentials.
     Forged {
         /// The id of the client request.
         request: u32,
@@ -517,7 +521,7 @@ pub enum Observed {
     },
     /// A process crashed by running out of memory or handling a poison message, and will be restarted.
     Killed(CrashCause),
-    /// A deployment scales, rolls out a version, or creates or removes the process.
+    /// A deployment controller scaled a node, advanced a rollout, or created or removed a replica.
     Deployment(DeploymentChange),
 }
 

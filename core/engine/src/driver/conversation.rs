@@ -17,14 +17,14 @@ pub struct Conversation {
     pub letters: [u32; 2],
     /// The latest command: its step, and true for an action or false for a compensation.
     last: Option<(u32, bool)>,
-    /// Number of consecutive attempts of the latest command.
+    /// The attempt number, from 1, of the command sent most recently in this transaction; 0 before the first command.
     pub attempt: u16,
     /// The rank of the latest phase that a replicated orchestrator has recorded.
     progress: u16,
 }
 
 impl Conversation {
-    /// Creates the state of a transaction that has sent no messages yet.
+    /// Creates the state of a transaction that has sent no messages yet. The messages' random numbers derive from the key `fortune`.
     pub fn new(fortune: Fortune, traced: bool) -> Self {
         Self {
             fortune,
@@ -48,8 +48,9 @@ impl Conversation {
         is_later
     }
 
-    /// Counts a send of a step's action (`forward`) or compensation. Returns the attempt number, which restarts at 1 when `step` or
-    /// `forward` changes.
+    /// Counts one attempt to send a step's command: its action if `forward` is true, otherwise its compensation.
+    ///
+    /// Returns the attempt number, which restarts at 1 when `step` or `forward` changes.
     pub fn count_order(&mut self, step: u32, forward: bool) -> u16 {
         let again = self.last.replace((step, forward)) == Some((step, forward));
         self.attempt = if again {

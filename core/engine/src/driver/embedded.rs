@@ -33,7 +33,7 @@ pub struct StoreReply {
     pub value: u32,
 }
 
-/// A store inside another driver.
+/// A key-value store that another [`Driver`] (the outer driver) runs inside its own process, to store its state.
 ///
 /// The store uses the process's network, disk and timers as usual. Its replies go to the outer driver instead of to callers, so the outer
 /// driver needs no knowledge of the replication protocol.
@@ -57,7 +57,7 @@ impl EmbeddedStore {
         }
     }
 
-    /// The store's driver, for calls that need no runtime.
+    /// The embedded store's driver, for read-only queries. Use [`Self::drive`] for methods that need a [`Runtime`].
     pub fn driver(&self) -> &dyn Driver {
         &*self.driver
     }
@@ -67,14 +67,16 @@ impl EmbeddedStore {
         &mut *self.driver
     }
 
-    /// Allocates a task id and a sequence number for a request that the outer driver makes itself.
+    /// Allocates a task id and a sequence number for an internal request: one that the enclosing driver, not a remote caller, sends to the store.
     pub fn internal_task(&mut self) -> (TaskId, u32) {
         self.requests += 1;
         let data = KeyData::from_ffi(INTERNAL | u64::from(self.requests));
         (data.into(), self.requests)
     }
 
-    /// Runs `act` on the store's driver. `label` maps the key and value of each log entry to those that are recorded for it.
+    /// Calls `act` with the store's driver and a runtime that queues the store's replies for [`Self::next_reply`].
+    ///
+    /// `label` translates the `(key, value)` of each appended log entry into the pair that the run's recording shows.
     pub fn drive(
         &mut self,
         run: &mut dyn Runtime,

@@ -65,7 +65,7 @@ pub struct TimerKey {
     pub setting: u32,
 }
 
-/// A cache operation that a handler runs on its own process's driver.
+/// An operation that a request handler performs on the cache held by its own process.
 #[doc(alias = "CacheOperation")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Deed {
@@ -102,7 +102,7 @@ pub struct Errand {
     pub route: u16,
     /// The task (request in progress) that waits for the call, if any. The call inherits the task's deadline and random-number key.
     pub task: Option<TaskId>,
-    /// For a compare-and-set without a task: the client request whose value is written.
+    /// For a compare-and-set with no `task`: the id of the client request on whose behalf the call writes. The written value derives from this id.
     pub writer: Option<u32>,
     /// The kind of operation, such as a read or a write.
     pub verb: Verb,
@@ -132,7 +132,7 @@ pub trait Driver {
     /// Handles a request once its service time has elapsed. The driver responds with [`Runtime::reply`], now or later.
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime);
 
-    /// Runs a cache operation for a handler, which resumes when the driver replies.
+    /// Runs a cache operation (get, put or invalidate) for a request handler. The handler resumes when the driver calls [`Runtime::reply`].
     fn consult(&mut self, task: TaskId, _: Deed, _: &Request, run: &mut dyn Runtime) {
         run.reply(task, Outcome::Error, 0);
     }
@@ -142,7 +142,7 @@ pub trait Driver {
         self.act(task, request, run);
     }
 
-    /// Handles the result of a call made with [`Runtime::call`].
+    /// Handles the result of a call made with [`Runtime::call`]. `_number` is the call's correlation id, [`Errand::number`].
     fn called(&mut self, _number: u32, _: Outcome, _value: u32, _: &mut dyn Runtime) {}
 
     /// Handles the result of a background handler started with [`Runtime::start`]. The value is that of the handler's last response, or 0.
@@ -180,12 +180,13 @@ pub trait Driver {
     /// Number of records on the process's disk.
     fn records(&self) -> u64;
 
-    /// The term in which this process is the leader, or `None`. An unreplicated process counts as a leader.
+    /// The term in which this process is the leader; `None` (the default) if it does not lead. An unreplicated store returns `Some(0)`.
     fn leads(&self) -> Option<u64> {
         None
     }
 
-    /// For a call that delivers an event: whether its batch has an earlier event, and whether it has a later one.
+    /// For a broker's call that delivers one event of a batch, returns `(has_previous, has_next)`: whether the batch has an event before
+    /// and after it.
     #[doc(hidden)]
     fn batch_neighbours(&self, _route: u16, _key: u32, _value: u32) -> (bool, bool) {
         (false, false)
@@ -213,7 +214,8 @@ pub trait Driver {
         Vec::new()
     }
 
-    /// The events that a broker has yet to deliver, or that a projection has applied, as `(route index, event number)` pairs.
+    /// The events that this process stores, as `(route index, event number)` pairs. A broker returns its undelivered events; a
+    /// projection (read model) returns those that it has applied.
     #[doc(hidden)]
     fn stored_events(&self) -> Vec<(u16, u32)> {
         Vec::new()
@@ -262,7 +264,7 @@ pub trait Runtime {
         self.reply(task, Outcome::Error, 0);
     }
 
-    /// Attaches a log position to a task's response. Later reads of the same session must include that position.
+    /// Attaches a log position to the response to `task`, as a session token. Later reads of the session must reflect the log up to that position.
     fn note_seen(&mut self, task: TaskId, position: u32);
 
     /// Attaches the key's version to a task's response. Later requests of the same user carry that version.
@@ -271,19 +273,21 @@ pub trait Runtime {
     /// The newest version of the key that this node has returned to the task's user; 0 if none.
     fn version_seen(&self, task: TaskId) -> u64;
 
-    /// The simulation-wide table of sequence numbers of published events. Packets have no room to carry them.
+    /// The simulation-wide table of the sequence numbers of published events, from which consumers restore the order of events.
     fn sequences(&mut self) -> &mut Sequences;
 
     /// Releases the thread of a waiting task. The task continues without a thread.
     fn park(&mut self, task: TaskId);
 
-    /// Calls another node, with the policies of that call. [`Driver::called`] follows, unless the process crashes before.
+    /// Calls another node, applying the configured call policies such as timeouts and retries. [`Driver::called`] receives the result,
+    /// unless the process crashes first.
     ///
-    /// A call with the verb and value of its task's request forwards that request's payload and endpoint. Any other value is decoded by
-    /// the verb and the callee: a write to a database with transactions is an [`Order`](crate::packet::Order).
+    /// If `errand` has the same verb and value as its task's request, the call forwards that request's payload and API endpoint.
+    /// Otherwise the verb and the callee determine how the value is decoded. For example, a write to a database with transactions is
+    /// decoded as an [`Order`](crate::packet::Order).
     fn call(&mut self, errand: &Errand);
 
-    /// Like [`Runtime::call`], with a payload in place of the value, to a named endpoint of the callee (0 for none).
+    /// Like [`Runtime::call`], but sends `payload` instead of `errand.value`. `_endpoint` is the id of the callee's named API endpoint; 0 for none.
     fn call_with(&mut self, errand: &Errand, payload: Payload, _endpoint: u16) {
         let (_, value) = payload.split();
         self.call(&Errand { value, ..*errand });
@@ -301,8 +305,8 @@ pub trait Runtime {
         None
     }
 
-    /// Idempotency check before a database primary runs a transaction. Returns the outcome to respond with if the transaction belongs
-    /// to an idempotent saga step and must be skipped.
+    /// Checks idempotency before a database primary runs a saga step's transaction. Returns `None` to run the transaction, or
+    /// `Some(outcome)` to skip it and respond with that outcome.
     ///
     /// `timeline` is the primary's leadership epoch.
     #[doc(hidden)]
@@ -333,7 +337,9 @@ pub trait Runtime {
         self.start(program, &request.with_payload(payload));
     }
 
-    /// The number of jobs of a kind that the process can run at once; 0 if such jobs take no time, and need not be started.
+    /// The number of jobs of the given kind that the process can run concurrently.
+    ///
+    /// The sentinel 0 means that such jobs take no time, so the driver need not call [`Runtime::start_job`].
     fn job_threads(&self, _: Job) -> u32 {
         0
     }
@@ -360,8 +366,9 @@ pub trait Runtime {
     /// Records named state values, such as the current term, for display in the UI's inspector panel.
     fn report(&mut self, parts: &[(ReportName, u64)]);
 
-    /// Counts an attempt that the driver sends itself in the statistics of a route (caller-to-callee edge). `original` is true if the
-    /// attempt is neither a retry nor caused by one.
+    /// Adds one attempt to the statistics of a route (caller-to-callee edge). Use it for attempts that bypass [`Runtime::call`].
+    ///
+    /// `original` is true if the attempt is neither a retry nor caused by one.
     fn attempt(&mut self, route: u16, original: bool);
 
     /// Records the outcome of an attempt counted with [`Runtime::attempt`].
@@ -370,7 +377,7 @@ pub trait Runtime {
     /// Adds an operation that holds no thread to the process's in-flight count. Call [`Runtime::left`] when the operation ends.
     fn entered(&mut self);
 
-    /// Counts the completion of work that [`Runtime::entered`] counted at time `arrived`.
+    /// Removes an operation from the process's in-flight count. `arrived` is the time at which [`Runtime::entered`] added the operation.
     fn left(&mut self, arrived: Instant);
 
     /// Records the process's load. Call it after [`Runtime::entered`] or [`Runtime::left`].
@@ -379,7 +386,7 @@ pub trait Runtime {
     /// The current simulation time, without clock skew. Use it for the arrival time passed to [`Runtime::left`].
     fn now(&self) -> Instant;
 
-    /// Draws a service time, including the process's current slowdown.
+    /// Samples a service time from `sampler` and scales it by the process's current slowdown. `key` selects the random number.
     fn work(&self, key: DrawKey, sampler: &Sampler) -> Span;
 
     /// Records that the driver works on a request for `duration`, so that a latency breakdown does not count it as waiting.
@@ -389,7 +396,7 @@ pub trait Runtime {
     #[doc(hidden)]
     fn note_deduplicated(&mut self, _task: TaskId) {}
 
-    /// True if error injection fails the operation. `key` selects the random number that decides.
+    /// Decides at random whether an operation fails, given the node's error rate and any injected errors. `key` selects the random number.
     fn errs(&self, key: DrawKey) -> bool;
 
     /// A deterministic random number, derived from the seed, this process, `purpose` and `key`.
@@ -403,7 +410,8 @@ pub trait Runtime {
         self.lasting_draw(purpose, key)
     }
 
-    /// The random number that [`Runtime::shared_draw`] returns at the callee of a route (caller-to-callee edge).
+    /// Returns the random number that another node gets from [`Runtime::shared_draw`]. That node is the target of the outgoing edge with
+    /// index `_route`.
     #[doc(hidden)]
     fn callee_draw(&self, _route: u16, purpose: Purpose, key: DrawKey) -> Draw {
         self.shared_draw(purpose, key)
@@ -420,7 +428,7 @@ pub fn begin_sync<R, W>(disk: &mut Disk<R, W>, run: &mut dyn Runtime) {
     }
 }
 
-/// The address of a message between two nodes: its route (caller-to-callee edge), direction and calling process.
+/// The address of a message between two nodes: the call-graph edge that it travels on, its direction, and the process at the calling end.
 #[doc(alias = "Address")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Way {
@@ -447,7 +455,7 @@ pub enum Leadership {
 #[doc(alias = "ConsistencyLevel")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum ReadPromise {
-    /// No guarantee beyond that of the replication mode.
+    /// No additional read guarantee: reads are only as consistent as the store's replication protocol makes them.
     #[default]
     Unsaid,
     /// Read-your-writes: users see their own writes.
@@ -464,10 +472,10 @@ pub enum ReadPromise {
 
 /// The configuration and factory of a node's [`Driver`] (its stateful part). The settings may be replaced during a run.
 pub trait MachineSettings: Any + Debug + Send + Sync {
-    /// Creates the driver of process `number` in a node with `processes` processes.
+    /// Creates the driver of one process. `number` is the process's index within its node, and `processes` is the node's process count.
     fn driver(&self, number: u32, processes: u32) -> Box<dyn Driver>;
 
-    /// An estimate of the simulation events that one request causes inside the node, after its service time.
+    /// The estimated number of simulation events that the node's drivers cause per request, such as replication messages and disk syncs.
     fn expected_events(&self) -> f64;
 
     /// True if the driver may cause an operation to execute more than once.
@@ -510,7 +518,9 @@ pub trait MachineSettings: Any + Debug + Send + Sync {
         Payload::Value(value)
     }
 
-    /// The columns that a database transaction writes, as ascending `(column, delta)` pairs. The delta is the change to a row in its initial state.
+    /// The columns that a database transaction writes, as `(column index, delta)` pairs sorted by column.
+    ///
+    /// The delta is the amount by which the transaction changes the column, when run on a row that still has its initial values.
     #[doc(hidden)]
     fn column_changes(&self, _transaction: u32) -> Vec<(u32, i64)> {
         Vec::new()

@@ -34,7 +34,7 @@ impl Relay {
         self.events.len() as u64
     }
 
-    /// Adds an event that has become durable. `poll` is the polling interval.
+    /// Queues a durably committed event for publication. `number` is the event's id in the outbox, and `poll` is the polling interval.
     pub fn add(&mut self, number: u32, event: Outgoing, poll: Span, run: &mut dyn Runtime) {
         self.events.insert(number, (event, 0));
         self.step(OutboxInput::Committed(number), poll, run);
@@ -57,7 +57,7 @@ impl Relay {
         }
     }
 
-    /// Handles the result of a publish attempt. Returns the number of the event to mark as published, if any.
+    /// Handles the result of a publish attempt. Returns the id of the event to mark as published, if any. `poll` is the polling interval.
     pub fn finished(&mut self, outcome: Outcome, poll: Span, run: &mut dyn Runtime) -> Option<u32> {
         let confirmed = outcome.is_success();
         self.step(OutboxInput::Published { confirmed }, poll, run)

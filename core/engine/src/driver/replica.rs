@@ -35,7 +35,7 @@ pub trait Protocol: Sized {
     /// The state machine's inputs.
     type Input;
 
-    /// Restores the state machine from its durable records. `life` is the number of crashes so far.
+    /// Restores the state machine from the durable records in `log`, and appends its outputs to `doing`. `life` is the number of crashes so far.
     fn recover(&mut self, life: u32, log: &[Self::Record], doing: &mut Vec<Effect<Self>>);
 
     /// Handles an input at local time `now`, and appends the outputs to `doing`.
@@ -58,7 +58,8 @@ pub trait Protocol: Sized {
         Incoming::Free(message)
     }
 
-    /// The log entries, counted from 0, that a follower could apply now. Empty if applying takes no time in this protocol.
+    /// The 0-based indices of the log entries that this follower is ready to apply but has not applied yet. Empty if the protocol does
+    /// not model the cost of applying entries.
     fn unapplied(&self) -> Range<u64> {
         0..0
     }
@@ -66,18 +67,21 @@ pub trait Protocol: Sized {
     /// Allows a follower to apply only the first `entries` entries of its log.
     fn limit_apply(&mut self, _entries: u64, _: &mut Vec<Effect<Self>>) {}
 
-    /// True if the request releases its thread while it awaits the reply, because the replica jobs that it waits for need threads too.
+    /// True if the request releases its thread while it waits for the state machine's reply.
+    ///
+    /// Waiting requests could otherwise occupy the threads that are needed for the replication work on which they depend.
     fn frees_thread(&self, _: &Request) -> bool {
         false
     }
 
-    /// The input for a completed sync: `records` have become durable since the last restart, `new` of them in this sync.
+    /// Creates the input that reports a completed disk sync. `records` counts the records made durable since the last restart; `new`
+    /// counts those of this sync alone.
     fn synced(&mut self, records: u64, new: u64) -> Self::Input;
 
     /// The input for an expired timer; `None` if the timer has since been reset.
     fn expired(&mut self, key: TimerKey) -> Option<Self::Input>;
 
-    /// Starts a new generation of a timer when it is set or cancelled, which invalidates its earlier keys.
+    /// Returns a new key for `timer` and invalidates its earlier keys. Called whenever the state machine sets or cancels the timer.
     fn setting(&mut self, timer: Self::Timer) -> TimerKey;
 
     /// The kind of a message, for the trace.
@@ -91,7 +95,8 @@ pub trait Protocol: Sized {
         0
     }
 
-    /// The key version in a reply, as an increasing number that the user's later requests carry; 0 if versions are not tracked.
+    /// The version of the key that a reply returns to the user; 0 if versions are not tracked. Newer versions have higher numbers, and
+    /// the user's later requests carry the number.
     fn shown(&self, _: &Self::Reply) -> u64 {
         0
     }
@@ -142,7 +147,7 @@ pub struct Replica<P: Protocol> {
 }
 
 impl<P: Protocol> Replica<P> {
-    /// Creates replica `number` with an empty disk.
+    /// Creates a replica with an empty disk. `number` is the replica's index within its node.
     pub fn new(number: u32, protocol: P) -> Self {
         Self {
             protocol,

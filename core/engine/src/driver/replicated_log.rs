@@ -80,7 +80,7 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
         self.raft().leader().map_or(0, |leader| leader + 1)
     }
 
-    /// True if this replica leads and knows all committed entries.
+    /// True if this replica is the leader and has committed an entry of its own term, as of the last poll by [`Self::turn`].
     pub fn serves(&self) -> bool {
         self.serves.is_some()
     }
@@ -122,7 +122,7 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
         self.turn_from(&mut Cursor::default())
     }
 
-    /// Like [`Self::turn`], but a new leader gets only the commands after the cursor, which advances.
+    /// Like [`Self::turn`], but reports to a new leader only the committed commands after `cursor`, and moves `cursor` past them.
     #[doc(hidden)]
     pub fn turn_from(&mut self, cursor: &mut Cursor) -> Option<Turn<C>> {
         let raft = self.raft();
@@ -167,7 +167,7 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
     }
 }
 
-/// An empty state machine: the leader reads the log directly.
+/// A no-op state machine, for a replicated log whose owner reads the committed entries directly instead of applying them.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Nothing;
 
@@ -184,7 +184,7 @@ impl<C> StateMachine<C> for Nothing {
     }
 }
 
-/// One member of the Raft group that replicates the log, with its timers.
+/// One replica of a [`ReplicatedLog`]: its Raft state machine and timers.
 pub struct Member<C> {
     raft: Raft<C, Nothing, TaskId>,
     timers: Timers<3>,

@@ -11,7 +11,7 @@ pub enum Effect {
     HostDown,
     /// Processes freeze, as in a GC pause.
     Pause,
-    /// Caches drop all entries, once.
+    /// The targeted caches drop all their entries when the fault starts.
     Flush,
     /// Service times are multiplied by this factor.
     Slow(f64),
@@ -44,7 +44,7 @@ impl Effect {
         matches!(self, Self::Crash | Self::HostDown)
     }
 
-    /// False for a neutral effect, such as a slowdown by a factor of 1.
+    /// True if the effect changes anything; false for a no-op, such as a slowdown by a factor of 1.
     pub fn has_magnitude(self) -> bool {
         match self {
             Self::Crash | Self::HostDown | Self::Pause | Self::Flush | Self::Cut => true,

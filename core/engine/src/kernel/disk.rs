@@ -36,7 +36,8 @@ impl<R, W> Disk<R, W> {
         self.log.push(record);
     }
 
-    /// Queues `waiter` until all records appended so far are durable. Returns the waiter at once if they already are.
+    /// Queues `waiter` until all records appended so far are durable, and returns `None`. If they are already durable, returns
+    /// `Some(waiter)` instead.
     pub fn wait(&mut self, waiter: W) -> Option<W> {
         if self.log.len() == self.durable {
             return Some(waiter);
@@ -83,7 +84,7 @@ impl<R, W> Disk<R, W> {
         self.waiting.clear();
     }
 
-    /// Drops the durable records that `is_needed` rejects. Compaction takes no simulated time.
+    /// Drops the durable records for which `is_needed` returns false. Compaction takes no simulated time.
     pub fn compact(&mut self, is_needed: impl Fn(&R) -> bool) {
         let (before, durable) = (self.log.len(), self.durable);
         let mut place = 0;

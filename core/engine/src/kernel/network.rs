@@ -15,7 +15,7 @@ pub struct LinkProfile {
     pub latency: Sampler,
     /// The fraction of transmissions that are lost.
     pub loss: f64,
-    /// Probability of an additional loss, independent of `loss` and of faults.
+    /// The probability that a transmission is lost to a second source of packet loss, which is independent of `loss` and of faults.
     pub added_loss: f64,
     /// The fraction of datagrams that are duplicated.
     pub duplicate: f64,
@@ -27,7 +27,7 @@ pub struct LinkProfile {
     pub bandwidth: Option<u64>,
     /// True for a TCP-like stream, which retransmits lost messages; false for UDP-like datagrams.
     pub stream: bool,
-    /// First retransmission timeout of a stream.
+    /// The initial retransmission timeout (RTO), which doubles with each retransmission. Applies only if `stream` is true.
     pub retransmit: Span,
 }
 
@@ -54,7 +54,7 @@ pub struct MessageLuck {
     pub fortune: Fortune,
     /// The attempt number of the message's call.
     pub attempt: u16,
-    /// True for a response.
+    /// True if the message is a response; false if it is a request.
     pub answer: bool,
 }
 
@@ -64,12 +64,12 @@ pub(super) const TRIES: u32 = 10;
 /// The simulated network: it decides whether and when a message `M` arrives.
 ///
 /// ```text
-/// send --> wait for the line (bandwidth) --> latency (drawn, plus what faults add) --> receive
+/// send --> queue for bandwidth --> latency (sampled, plus injected delay) --> receive
 ///             stream:   a loss costs a retransmission timeout, doubled each time
-///             datagram: a loss is a loss; may arrive twice, may be overtaken
+///             datagram: never retransmitted; may be duplicated or reordered
 /// ```
 ///
-/// Each message has a connection to itself, so it shares only the bandwidth with other messages of its link. During a partition, a stream
+/// Each message has a dedicated connection, so it shares only the bandwidth with other messages of its link. During a partition, a stream
 /// keeps its messages and retransmits until the link heals or the stream gives up. The timeout doubles as in TCP (RFC 6298, section 5.5).
 #[derive(Clone, Debug)]
 pub struct Network<M> {
@@ -203,8 +203,10 @@ impl<M> Network<M> {
         self.now_held += 1;
     }
 
-    /// Takes the messages held for healed links, oldest first, each with the time of its next retransmission, or `None` if the stream has
-    /// given up. `healed` pairs each link with its initial retransmission timeout.
+    /// Removes and returns the messages that were buffered on partitioned links that have now healed, oldest first.
+    ///
+    /// `healed` lists `(link index, initial retransmission timeout)` pairs. Each message is returned with the time of its next
+    /// retransmission, or with `None` if the sender has stopped retransmitting it.
     pub fn release(
         &mut self,
         now: Instant,
@@ -224,7 +226,7 @@ impl<M> Network<M> {
             .collect()
     }
 
-    /// Removes and returns the held messages of a crashed sender, oldest first.
+    /// Removes and returns the messages that a crashed process has buffered on partitioned links, oldest first. `sender` is its process index.
     pub fn forget(&mut self, sender: u32) -> impl Iterator<Item = M> {
         let its_own = self.held.range((sender, 0)..=(sender, u32::MAX));
         let places: Vec<_> = its_own.map(|(place, _)| *place).collect();

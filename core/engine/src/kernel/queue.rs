@@ -27,8 +27,8 @@ pub enum Class {
 /// ```
 ///
 /// Most events are scheduled to happen soon: the next arrival, a message in flight. So the soonest are kept sorted, where
-/// the next one is taken without a comparison and a new one finds its place after a few. Their number is limited, since
-/// an insertion moves keys; the rest wait in a heap. Events stay where they were put, and only their keys move.
+/// the next one is taken without a comparison and an insertion needs only a few comparisons. The sorted list is bounded, since
+/// an insertion shifts its entries; later events wait in a heap. Only sort keys move, never the events themselves.
 ///
 /// While the heap is large, new keys go to a timing wheel instead, whose bucket width follows the density of events.
 #[derive(Clone, Debug)]

@@ -68,8 +68,9 @@ impl<'a> Facts<'a> {
         Rc::clone(found).downcast().ok()
     }
 
-    /// The start and end of the measurement window, clamped to the end of the run. A truncated run excludes the last arrivals, whose
-    /// outcomes are unknown.
+    /// The start and end of the measurement window, clamped to the end of the run.
+    ///
+    /// In a truncated run the window ends earlier still, to exclude the last requests, whose outcomes are unknown.
     pub fn window(&self) -> (Instant, Instant) {
         let (from, to) = self.plan.window;
         let to = to.min(self.recording.end).min(self.known_until);

@@ -46,7 +46,7 @@ impl Judgement {
         }
     }
 
-    /// Neither passed nor failed; `says` gives the reason.
+    /// An inconclusive result: the check neither passed nor failed. `says` gives the reason.
     pub fn inconclusive(says: String) -> Self {
         Self {
             holds: Holds::Undecided,

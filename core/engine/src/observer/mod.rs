@@ -41,7 +41,7 @@ pub struct Observer {
     pub charts: &'static [ChartDefinition],
     /// Plots whose x-axis is not time.
     pub curves: &'static [CurveDefinition],
-    /// Analytical predictions for curves.
+    /// Analytical predictions that are drawn beside the measured plots in `curves`.
     pub expectations: &'static [ExpectationDefinition],
     /// Timelines of discrete states, such as the states of a circuit breaker.
     pub timelines: &'static [TimelineDefinition],
@@ -82,7 +82,7 @@ impl Observer {
 pub struct Loss {
     /// The time of the loss.
     pub at: Instant,
-    /// A process that should have the write.
+    /// Index of a process that should hold the write but does not.
     pub process: u32,
     /// The key of the lost write.
     pub key: u32,
@@ -91,7 +91,7 @@ pub struct Loss {
 }
 
 impl Loss {
-    /// The id of the client request that made the write, identified by its unique value.
+    /// The id of the client request that made the write, derived from the unique value that it wrote; `None` if the value is 0.
     pub fn request(&self) -> Option<u32> {
         self.value.checked_sub(written_by(0))
     }

@@ -11,12 +11,12 @@ const MOST: u64 = 5;
 
 /// The time axis of a run's charts. Its sample points are the bin boundaries and the end of the run.
 ///
-/// Each value covers a fixed window that ends at its sample point (a *moment*). Nothing shows before it has happened, and the diagram,
-/// tiles and charts agree.
+/// Each value covers a fixed window that ends at its sample point (a *moment*). A value thus never includes later events, and the
+/// UI's diagram, metric tiles and charts agree.
 ///
 /// ```text
 /// bins      |  0  |  1  |  2  |  3  |  4  |  5  |
-/// moments   0     1     2     3     4     5     6        value 5 is of the bins 0 to 4, value 6 of the bins 1 to 5
+/// moments   0     1     2     3     4     5     6        moment 5 covers bins 0 to 4; moment 6 covers bins 1 to 5
 /// ```
 #[doc(alias = "TimeAxis")]
 #[derive(Clone, Copy, Debug)]
@@ -56,7 +56,7 @@ impl Course {
         0..self.bins() + 1
     }
 
-    /// The last sample point at or before `at`.
+    /// Index of the last chart sample point at or before the time `at`.
     pub fn before(&self, at: Instant) -> usize {
         if at >= self.end {
             self.bins()
@@ -65,13 +65,13 @@ impl Course {
         }
     }
 
-    /// The bin that contains `at`. A boundary belongs to the later bin.
+    /// Index of the time bin that contains `at`. A boundary belongs to the later bin, and times past the end belong to the last bin.
     #[inline]
     pub fn bin_of(&self, at: Instant) -> usize {
         ((at.0 / self.bin.0) as usize).min(self.bins() - 1)
     }
 
-    /// The bins in the window that ends at a sample point. Early windows have fewer bins.
+    /// The indices of the time bins in the sliding window that ends at sample point `moment`. Near the start of the run the window has fewer bins.
     pub fn bins_before(&self, moment: usize) -> Range<usize> {
         moment.saturating_sub(self.wide)..moment
     }
@@ -90,12 +90,12 @@ impl Course {
         (Instant(from), Instant(until))
     }
 
-    /// The sum of `of_bin` over the window that ends at a sample point.
+    /// Sums `of_bin(bin index)` over the time bins in the sliding window that ends at sample point `moment`.
     pub fn sum(&self, moment: usize, of_bin: impl Fn(usize) -> u64) -> f64 {
         self.bins_before(moment).map(of_bin).sum::<u64>() as f64
     }
 
-    /// Converts counts per bin to a rate per second at each sample point.
+    /// Converts counts per time bin to a rate per second at each sample point. The first rate is NaN, because no time has elapsed.
     pub fn rates(&self, counts: &[u64]) -> Vec<f64> {
         let rate = |moment| {
             let seconds = self.time_before(moment) / 1e9;
@@ -107,7 +107,8 @@ impl Course {
         self.moments().map(rate).collect()
     }
 
-    /// The ratio of `parts` to `wholes` in the window of each sample point.
+    /// For each sample point, the sum of `parts` divided by the sum of `wholes` over its sliding window; NaN if the divisor is 0. Both
+    /// slices hold one count per time bin.
     pub fn shares(&self, parts: &[u64], wholes: &[u64]) -> Vec<f64> {
         let share = |moment| {
             ratio(

@@ -4,7 +4,7 @@ use netsplit_base::time::Instant;
 
 use super::{Change, Plan};
 
-/// The concurrency limit of each process of a node over time: each limit with the time from which it applies.
+/// The history of a node's per-process concurrency limit, as `(start time, limit)` pairs.
 #[doc(hidden)]
 pub struct Capacity(Vec<(Instant, u32)>);
 
@@ -27,8 +27,10 @@ impl Capacity {
         Some(Self(limits))
     }
 
-    /// Utilisation of `processes` processes in a time range, given their busy thread-nanoseconds; `None` if the range is empty. Requests
-    /// that outlast a lowered limit count as full utilisation.
+    /// The thread utilisation, from 0 to 1, in a time range; `None` if the range is empty.
+    ///
+    /// `slot_area` is the total busy time, in thread-nanoseconds, and `processes` is the number of processes that it covers. The result
+    /// is capped at 1, because running requests can exceed a concurrency limit that was just lowered.
     #[doc(hidden)]
     pub fn utilisation(
         &self,

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::{Op, Settings, Shape};
 use crate::vocabulary::{RequestKind, Verb};
 
-/// The caches and backends on the path of one type of request.
+/// The caches and backends (nodes that persist writes) that one type of request can reach.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[doc(hidden)]
 pub struct DataPath {
@@ -68,7 +68,7 @@ impl DataPath {
         self.has_values
     }
 
-    /// True if both paths have backends, and share no backend and no cache.
+    /// True if the two paths access separate data: each reaches a backend (a node that persists writes), and they share no backend or cache.
     #[doc(hidden)]
     pub fn is_unrelated_to(&self, other: &Self) -> bool {
         !self.backends.is_empty()

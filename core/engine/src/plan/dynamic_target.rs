@@ -20,7 +20,7 @@ pub struct LeaderTarget {
     pub text: String,
     /// Index of the store among the nodes.
     pub store: u16,
-    /// Number of additional replicas: those after the leader in index order, wrapping around.
+    /// Number of replicas to target in addition to the leader. They are the replicas that follow the leader in index order, wrapping around.
     pub beside: u32,
     /// For a fault between two groups of processes, such as a partition: true if the target is in the second group.
     #[doc(hidden)]
@@ -54,7 +54,7 @@ pub struct Sides {
 pub struct ResolvedTarget {
     /// Index of the fault in the plan's `faults`.
     pub fault: u32,
-    /// The processes selected by each leader target; empty if the store had no leader.
+    /// For each `leader:` target of the fault, the indices of the processes that it selected; empty if that store had no leader.
     pub found: Vec<Vec<u32>>,
     /// Indices of the affected processes.
     pub processes: Vec<u32>,
@@ -120,7 +120,8 @@ impl LeaderTarget {
     }
 }
 
-/// The links from one side to the other, and the reverse links unless the fault is one-way.
+/// The indices of the network links from the first group of processes in `sides` to the second. Includes the reverse links unless the
+/// fault is one-way.
 #[doc(hidden)]
 pub fn links_between(shape: &Shape, sides: &Sides) -> Vec<u32> {
     let within =

@@ -19,8 +19,9 @@ pub struct PlannedFault {
     pub from: Instant,
     /// End time; [`Instant::NEVER`] if the fault is permanent.
     pub to: Instant,
-    /// For a `set` fault (a settings change): when a later `set` overrides it, or `from` if it only restores the initial value.
-    /// Otherwise [`Instant::NEVER`].
+    /// The time at which a later `set` fault (settings change) overrides this one.
+    ///
+    /// Equals `from` if this fault only restores the initial value. [`Instant::NEVER`] if it is never overridden or is not a `set` fault.
     pub replaced: Instant,
     /// The fault's effect; `None` for a `set`, which changes settings instead.
     pub effect: Option<Effect>,
@@ -30,7 +31,7 @@ pub struct PlannedFault {
     pub links: Vec<u32>,
     /// The part of the target that is resolved only when the fault starts, such as a leader.
     pub dynamic_target: Option<DynamicTarget>,
-    /// The schedule of a fault that takes its processes down and up individually.
+    /// For random outages and rolling updates, the schedule by which individual processes stop and restart; `None` for other faults.
     pub turns: Option<Turns>,
 }
 
@@ -65,8 +66,9 @@ pub struct Outages {
 }
 
 impl PlannedFault {
-    /// False if the fault cannot change anything, because its effect is neutral or its target is empty. For a dynamic target, also check
-    /// the resolved target.
+    /// True if the fault can affect the run; false if it has no target or is a no-op, such as a slowdown by a factor of 1.
+    ///
+    /// A dynamic target counts as a target here, although it may resolve to nothing during the run.
     pub fn does_something(&self) -> bool {
         let Some(effect) = self.effect else {
             return self.from != Instant::NEVER;

@@ -12,7 +12,7 @@ use netsplit_base::unit::Unit;
 pub struct Catalogue {
     /// The id and unit of each metric.
     pub metrics: Vec<(&'static str, Unit)>,
-    /// The metrics that are also available per request type: `p99 of search`.
+    /// The ids of the metrics that can also be measured for a single request type, as in `p99 of search`.
     pub of_types: Vec<&'static str>,
     /// The ids of the verdicts (correctness checks).
     pub verdicts: Vec<&'static str>,

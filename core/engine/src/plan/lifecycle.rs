@@ -10,9 +10,9 @@ use super::{Settings, Shape};
 pub struct LifecycleSettings {
     /// True if replicas can be added to and removed from load balancing. False if callers address fixed replicas, as with a store.
     pub has_endpoints: bool,
-    /// The time that the removal of an endpoint takes to reach the callers.
+    /// The propagation delay from a replica's removal from load balancing until callers stop selecting it.
     pub endpoint_delay: Span,
-    /// True if a replica whose process is down is removed even without a readiness probe.
+    /// True if a replica is removed from load balancing when its process is down, even if it has no readiness probe.
     pub remove_exited: bool,
     /// True if a startup probe checks the process while it boots.
     pub startup_probe: bool,

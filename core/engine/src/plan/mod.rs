@@ -94,7 +94,7 @@ pub struct Plan {
     pub limits: RunLimits,
 }
 
-/// Trace sampling settings. They depend on the expected load and never on faults, so an intervention cannot change the trace before it.
+/// Trace sampling settings. They depend only on the fault-free load estimate, so adding a fault does not change the trace before that fault starts.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Tracing {
     /// The fraction of requests that are traced.
@@ -134,7 +134,7 @@ impl Plan {
             .filter_map(|(node, settings)| Some((node, settings.machine_as()?)))
     }
 
-    /// The stores that have a leader, each with its condition for leadership.
+    /// Iterates over the stores that have a leader, each with the quorum, if any, that its leader must reach.
     pub fn led_stores(&self) -> impl Iterator<Item = (&NodeShape, Leadership)> {
         let nodes = self.shape.topology.nodes.iter();
         let leadership = |settings: &NodeSettings| settings.machine.as_ref()?.leadership();

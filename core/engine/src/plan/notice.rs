@@ -89,7 +89,7 @@ impl Notice {
         self.problem.ends_with(VANISHED) || self.problem.ends_with(EMPTY_AREA)
     }
 
-    /// Warns that a rolling update cannot replace any process, because all must keep serving.
+    /// Warns that a rolling update cannot replace any process, because its minimum number of serving processes leaves none to spare.
     #[doc(hidden)]
     pub fn irreplaceable(path: &Path, processes: usize) -> Self {
         let problem = format!(
@@ -98,7 +98,7 @@ impl Notice {
         Self::new(path, problem, "lower `serve` or add a replica")
     }
 
-    /// Warns if an objective is trivial: every run of this length meets it, or none can.
+    /// Returns a warning if an objective (SLO) always passes or always fails, given the possible range of its metric; otherwise `None`.
     #[doc(hidden)]
     pub fn settled(
         path: &Path,

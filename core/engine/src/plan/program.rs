@@ -35,7 +35,7 @@ pub enum Op {
     Lock(u16),
     /// Releases the key's lock without waiting for a response.
     Unlock(u16),
-    /// Fails with the outcome of the last failed instruction.
+    /// Fails again with the outcome of the most recent failed instruction, like rethrowing an exception.
     Raise,
     /// Puts a value into the cache on this route (caller-to-callee edge).
     Put {
@@ -55,7 +55,7 @@ pub enum Op {
         /// True if the handler waits for the broker's acknowledgement.
         waits: bool,
     },
-    /// Publishes an event to this topic, together with the acknowledgement of the event being handled.
+    /// A transactional publish: emits an event to this topic atomically with the acknowledgement of the event being consumed.
     Enclose(RequestKind),
     /// Forwards the request unchanged on this route (caller-to-callee edge).
     #[doc(alias = "forward")]
@@ -69,7 +69,7 @@ pub enum Op {
         /// How long to wait for all responses before settling for `need`.
         within: Option<Span>,
     },
-    /// Fails at random.
+    /// Fails the request at random, with the given outcomes and probabilities.
     Fail(Failures),
     /// Passes the request to the process's driver (stateful component), which replies.
     Act,
@@ -91,7 +91,8 @@ pub enum Op {
         /// The id of the callee's API endpoint; see [`super::Shape::endpoint`].
         endpoint: u16,
     },
-    /// Spends a sampled time like [`Self::Work`], but the time can be correlated within a request and need not use the CPU.
+    /// Takes a sampled amount of time. Unlike [`Self::Work`], the time can be spent waiting off the CPU, and can be correlated with the
+    /// request's other durations.
     Timed {
         /// The distribution of the duration.
         time: Sampler,
@@ -100,7 +101,7 @@ pub enum Op {
         /// True if the time is CPU work; false if the thread only waits.
         uses_cpu: bool,
     },
-    /// Jumps to a random arm. Each arm has its cumulative probability and its first instruction.
+    /// Jumps to a randomly chosen branch arm. Each arm is a `(cumulative probability, index of its first instruction)` pair.
     Branch(Vec<(f64, u16)>),
     /// Ends an arm of a branch, and jumps to the instruction after the last arm.
     EndArm(u16),
@@ -121,7 +122,7 @@ pub struct Fork {
     pub count: u32,
     /// Maximum number of subtasks that run at once.
     pub concurrency: u32,
-    /// False if the handler continues at once and ignores the results.
+    /// True if the handler waits for the subtasks; false if it continues at once and ignores their results.
     pub waits: bool,
     /// Index of the instruction at which the parent handler continues.
     pub next: u16,
@@ -132,7 +133,7 @@ pub struct Fork {
 pub struct Failures {
     /// Permanent failures, which recur on every attempt of a request, each with its cumulative probability.
     pub lasting: Vec<(Outcome, f64)>,
-    /// Transient failures, which are drawn again for each attempt.
+    /// Transient failures, as `(outcome, cumulative probability)` pairs. Each attempt is decided independently, so a retry may succeed.
     pub passing: Vec<(Outcome, f64)>,
 }
 
@@ -217,21 +218,21 @@ impl Op {
 /// else [ call c ]             2  call b          fails -> 4
 ///                             3  jump 5
 ///                             4  call c
-///                             5  (the end: answer)
+///                             5  (end: send the response)
 ///
 /// cached c, load [ call d ]   0  read c          fails -> 2
 ///                             1  jump 4
 ///                             2  call d
 ///                             3  put into c      fails -> 4
-///                             4  (the end: answer)
+///                             4  (end: send the response)
 ///
 /// locked l, do [ call d ]     0  lock l
 ///                             1  call d          fails -> 4
 ///                             2  unlock l
 ///                             3  jump 6
 ///                             4  unlock l
-///                             5  fail as 1 did
-///                             6  (the end: answer)
+///                             5  rethrow the failure of 1
+///                             6  (end: send the response)
 ///
 /// branch [ a ] or [ b ]       0  branch 1 or 3
 ///                             1  a
@@ -266,7 +267,7 @@ pub struct Usage {
     pub mean: f64,
     /// Maximum number of executions.
     pub max: u32,
-    /// True inside an `async` step.
+    /// True if the instruction is inside an `async` step, which the handler does not wait for.
     pub is_async: bool,
 }
 
@@ -343,8 +344,10 @@ impl Program {
         &self.ops
     }
 
-    /// Creates a compiled program. `handlers` has each instruction's jump target on failure; `tried` lists the `try` blocks whose fallback
-    /// gives a degraded response.
+    /// Creates a program from compiled instructions.
+    ///
+    /// `handlers[i]` is the index to jump to if instruction `i` fails. `tried` holds the instruction ranges of the `try` blocks whose
+    /// fallback gives a degraded response.
     #[doc(hidden)]
     pub fn compiled(ops: Vec<Op>, handlers: Vec<Option<u16>>, tried: Vec<Range<u16>>) -> Self {
         Self {
@@ -410,7 +413,9 @@ impl Handlers {
         Self { types, ..self }
     }
 
-    /// Sets the `[read, write]` handlers of named API endpoints. A request whose type is in `rejected` runs its type's handler instead.
+    /// Sets the `[read, write]` handlers of named API endpoints, by endpoint id.
+    ///
+    /// Requests of the types in `rejected` bypass these handlers and run the handler of their request type.
     #[must_use]
     pub fn with_endpoints(
         self,

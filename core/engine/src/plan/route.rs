@@ -30,7 +30,7 @@ pub struct RouteSettings {
     pub retried: Outcomes,
     /// True if the callee deduplicates retried writes.
     pub knows_repetitions: bool,
-    /// True if any replica can serve reads, not only the leader.
+    /// True if reads may go to any replica of the callee, not only to its leader.
     pub spreads_reads: bool,
     /// True if the callee has several processes, of which only the leader takes writes.
     pub has_primary: bool,
@@ -90,7 +90,7 @@ pub enum Selection {
     Weighted(Vec<u32>),
     /// Consistent hashing of the request's key.
     ConsistentHash,
-    /// Consistent hashing with each process's outstanding requests bounded by this percentage of the mean.
+    /// Consistent hashing with bounded loads. The field caps each instance's outstanding requests, as a percentage of the mean over all instances.
     BoundedHash(u32),
 }
 
@@ -102,9 +102,10 @@ pub struct HostRules {
     pub retry: RetryHost,
     /// Number of backup instances. They are the callee's last instances, and are used only when no other is available.
     pub backups: u32,
-    /// The redispatch interval: one retry in this many picks its instance by the `retry` rule, and the others stay on the same instance.
+    /// How often retries may switch instance. With a value of `n`, every `n`th retry picks an instance by the `retry` rule; other
+    /// retries reuse the previous instance unless it is out of load balancing.
     pub redispatch: u32,
-    /// The outcomes after which a retry waits for its backoff; all if `None`.
+    /// The failure outcomes for which the backoff delay applies; other failures are retried at once. If `None`, the delay applies to every outcome.
     pub backoff_on: Option<Outcomes>,
     /// True if an error response counts for outlier detection only when it is retried.
     pub ejects_retried_only: bool,
@@ -127,7 +128,7 @@ impl HostRules {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum RetryHost {
-    /// Any instance but that of the previous attempt, if there is another.
+    /// The retry goes to a different instance than the previous attempt, unless no other is available.
     Other,
     /// The load balancer's next choice.
     Any,

@@ -31,7 +31,7 @@ pub struct Settings {
     pub profiles: Vec<LinkProfile>,
     /// The extra delays by message kind, for each route (caller-to-callee edge).
     pub message_times: Vec<MessageTimes>,
-    /// The priority of each request type, by index. The first entry is for untyped requests.
+    /// The queueing priority of each request type, by type id; higher values are served first. Entry 0 is for untyped requests.
     pub priorities: Vec<u8>,
 }
 
@@ -40,7 +40,7 @@ pub struct Settings {
 pub struct NodeSettings {
     /// The thread pool and queue of each process.
     pub pool: PoolSettings,
-    /// The contention and warm-up model, if either lengthens service times.
+    /// The model of how contention and warm-up lengthen service times; `None` if neither applies.
     pub pace: Option<Pace>,
     /// The CPU that the work of each process shares. If `None`, every thread has a core of its own.
     pub cpu: Option<CpuSettings>,
@@ -64,8 +64,8 @@ pub struct NodeSettings {
     pub max_requests: Option<u32>,
     /// Probability that a request fails, independently of faults.
     pub error_rate: f64,
-    /// The request types that the scenario marks as `forged`. Executing one successfully is recorded as a violation. Empty for nodes
-    /// that only forward.
+    /// The request types that carry no valid credentials (`forged` in the scenario). Executing such a request successfully is recorded
+    /// as a violation. Empty for nodes that only forward requests.
     pub forged: Vec<RequestKind>,
 }
 
@@ -171,7 +171,7 @@ impl Settings {
         machine.is_some_and(|machine| machine.deduplicates_attempts())
     }
 
-    /// True if any route (caller-to-callee edge) hedges with tied requests.
+    /// True if any call is hedged with tied requests, where the first attempt to start executing cancels the others.
     pub fn may_tie(&self) -> bool {
         let mut hedges = self.routes.iter().filter_map(|route| route.hedge);
         hedges.any(|hedge| hedge.tied)

@@ -26,13 +26,13 @@ pub struct Shape {
     pub distances: Vec<(u16, Distance)>,
     /// The outgoing routes (caller-to-callee edges) of each node.
     pub routes_of: Vec<Vec<u16>>,
-    /// The route (caller-to-callee edge) of each client node; `None` for other nodes.
+    /// For each node, the index of the route (caller-to-callee edge) on which it sends its workload; `None` if the node is not a client.
     pub client_routes: Vec<Option<u16>>,
-    /// The route between each node's own replicas; `None` if they exchange no messages.
+    /// For each node, the index of the route (call-graph edge) that carries messages between its own replicas; `None` if they exchange none.
     pub peer_routes: Vec<Option<u16>>,
     /// The names of the event topics. Topics and request types share one id space, in which the topics come last.
     pub topics: Vec<String>,
-    /// The handler names that calls give as their `endpoint`, sorted.
+    /// The names of all API endpoints that calls refer to, sorted. An endpoint's id is its position in this list, from 1.
     pub endpoints: Vec<String>,
     /// Number of request types.
     pub request_types: u8,
@@ -61,9 +61,9 @@ pub struct Traits {
     pub is_aside: bool,
     /// The node is an in-process cache, with one instance inside each process of its only caller.
     pub is_in_process: bool,
-    /// The node persists writes, so a fallback would acknowledge a write that was never stored.
+    /// The node persists the writes that it receives.
     pub keeps_writes: bool,
-    /// The node is not a store, but a read returns the last written value, as in a table.
+    /// A read from the node returns the last written value, although the node is not a key-value store (see `is_store`).
     pub returns_values: bool,
     /// The node is a lock service.
     pub grants_locks: bool,
@@ -89,9 +89,9 @@ pub struct Traits {
     pub refuses_calls: Option<&'static str>,
     /// The node has event handlers.
     pub takes_events: bool,
-    /// The node makes its calls asynchronously, so they may form a cycle.
+    /// The node calls other nodes asynchronously, so its calls are allowed to form a cycle in the call graph.
     pub calls_later: bool,
-    /// The node uses its own protocol and timeouts, to which call policies do not apply.
+    /// The node talks to other nodes through its own protocol, with its own timeouts. Call policies such as retries do not apply to those messages.
     pub has_protocol: bool,
 }
 
@@ -121,7 +121,7 @@ pub struct RoutePlan {
     pub callees: u32,
     /// The half-open index range of the callee's processes that accept calls.
     pub endpoints: (u32, u32),
-    /// Index of the first calling process's client-side load balancer. Those of the other calling processes follow consecutively.
+    /// The simulation-wide index of this edge's first client-side load balancer. Each calling process has one, and their indices are consecutive.
     pub first_load_balancer: u32,
 }
 
@@ -137,7 +137,8 @@ pub enum Distance {
 }
 
 impl RoutePlan {
-    /// The link for requests from `caller` to `callee`. Responses use the next link index.
+    /// Index of the network link that carries requests between two processes, each given by its index within its node. Responses use
+    /// that link index plus 1.
     #[inline]
     pub fn link(&self, caller: u32, callee: u32) -> u32 {
         self.first_link + (caller * self.callees + callee) * 2
@@ -145,8 +146,8 @@ impl RoutePlan {
 }
 
 impl Shape {
-    /// True if a route (caller-to-callee edge) carries a protocol between the processes of one node. A service that calls itself has
-    /// an ordinary route.
+    /// True if the call-graph edge with index `route` carries protocol messages between the replicas of one node. False for a service
+    /// that calls itself.
     pub fn is_between_peers(&self, route: u16) -> bool {
         let from = self.routes[route as usize].from;
         self.peer_routes[from as usize] == Some(route)
@@ -162,8 +163,9 @@ impl Shape {
         self.topology.nodes[node as usize].replicas
     }
 
-    /// For each client-side load balancer, the index range of the callee instances that it balances over. Each calling process has one
-    /// per route (caller-to-callee edge).
+    /// Iterates over all client-side load balancers, yielding the index range of the instances that each one chooses from.
+    ///
+    /// A process has one load balancer for each outgoing route (call-graph edge).
     pub fn load_balancers(&self) -> impl Iterator<Item = Range<u32>> {
         let each = |route: &RoutePlan| {
             let endpoints = route.endpoints.0..route.endpoints.1;
@@ -172,8 +174,8 @@ impl Shape {
         self.routes.iter().flat_map(each)
     }
 
-    /// The distance from a caller to each callee instance of a route (caller-to-callee edge): 0 for the same zone, 1 for the same
-    /// region, 2 for another region.
+    /// The distance from the instance with index `caller` to each target instance of the call-graph edge `route`: 0 for the same zone, 1
+    /// for the same region, 2 for another region.
     ///
     /// For an in-process cache, it is 0 for the caller's own instance and 1 for the others.
     pub fn distances(&self, route: u16, caller: u32) -> Vec<u8> {
@@ -211,7 +213,7 @@ impl Shape {
         u16::try_from(place.ok()? + 1).ok()
     }
 
-    /// Looks up a topic's id by its name.
+    /// Looks up a topic's id by its name. An unknown name gives the id after that of the last topic.
     pub fn topic(&self, name: &str) -> RequestKind {
         let place = self.topics.iter().take_while(|known| *known != name);
         RequestKind(self.request_types + 1 + place.count() as u8)

@@ -8,7 +8,7 @@ use crate::driver::TaskId;
 use crate::payload::Payload;
 use crate::vocabulary::{Outcome, Verb};
 
-/// An extra event recorded for a request that was selected for detailed tracing, or for a process that may serve such a request.
+/// An additional detail, such as a payload or CPU throttling, that is recorded when requests are selected for detailed tracing.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Annotation {

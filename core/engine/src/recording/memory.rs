@@ -10,7 +10,7 @@ const OBSERVATION: u64 = 40;
 const GUARDED: u64 = 64;
 
 impl Recording {
-    /// The estimated size in bytes, excluding fixed-length series.
+    /// The estimated memory use of the recording, in bytes. Time series are excluded, because their size is fixed.
     pub fn memory(&self) -> u64 {
         self.entries.len() as u64 * ENTRY
             + self.operations.len() as u64 * OPERATION

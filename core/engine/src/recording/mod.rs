@@ -132,7 +132,7 @@ pub struct ClientRequest {
     pub value: u32,
     /// The outcome; `None` if still in flight at the end of the run.
     pub outcome: Option<Outcome>,
-    /// The number of times that the request completed. More than one is an accounting violation.
+    /// The number of completions recorded for the request: 0 while it is in flight, then 1. A higher count indicates a simulator bug.
     pub endings: u8,
 }
 
@@ -185,7 +185,7 @@ impl ClientRequest {
 }
 
 impl Recording {
-    /// True if a fault had an effect in this run, taking its resolved dynamic target into account.
+    /// True if the fault with index `fault` could affect this run: it is not a no-op, and its target did not resolve to nothing.
     pub fn does_something(&self, plan: &Plan, fault: u32) -> bool {
         let mut resolved = self.resolved_targets.iter();
         let resolved = resolved.find(|resolved| resolved.fault == fault);

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::{Observation, StoreCall};
 use crate::vocabulary::Observed;
 
-/// The calls to a store, with each two-key write followed by a duplicate for its second key.
+/// Returns `calls` with each write that committed two keys expanded into two calls, one per key. The second keys come from the events in `observed`.
 pub fn with_second_keys<'a>(
     calls: &[&StoreCall],
     observed: impl Iterator<Item = &'a Observation>,

@@ -179,7 +179,7 @@ impl Recorder {
         }
     }
 
-    /// The type of a request.
+    /// The request type of the client request with this id; type 0 if the request is untyped.
     #[inline]
     pub fn kind_of(&self, request: u32) -> RequestKind {
         if !self.keeps_all() {
@@ -236,7 +236,7 @@ impl Recorder {
         }
     }
 
-    /// The client, user and arrival time of a request.
+    /// The `(client node index, user index, arrival time)` of a client request; all zero if the recorder does not hold the request.
     pub fn sender_of(&self, request: u32) -> (u16, u32, Instant) {
         self.request(request)
             .map_or((0, 0, Instant::ZERO), |request| {
@@ -486,14 +486,15 @@ impl Recorder {
         self.probe_time[process as usize] += u128::from((now - arrived).0);
     }
 
-    /// Adds completed work to a node's total. It counts as wasted unless a caller still `waits` for the result.
+    /// Adds the service time `work` to the total of the process's node. If `waits` is false, the caller has given up, so the time also
+    /// counts as wasted work.
     pub fn worked(&mut self, process: u32, work: Span, waits: bool) {
         let node = &mut self.recording.nodes[self.nodes[process as usize] as usize];
         node.worked += u128::from(work.0);
         node.wasted += if waits { 0 } else { u128::from(work.0) };
     }
 
-    /// True if a client's request has ended.
+    /// True if the client request has completed, or if the recorder does not hold a request with this id.
     pub fn has_ended(&self, request: u32) -> bool {
         self.request(request)
             .is_none_or(|request| request.outcome.is_some())

@@ -19,7 +19,9 @@ pub struct ProcessSeries {
 pub struct ProcessBin {
     /// The time integral of requests in progress, with or without a thread, in request-nanoseconds.
     pub busy_area: u64,
-    /// Busy thread-nanoseconds. Lock waiters and a broker's backlog hold no thread. Excluded from the recording's digest (hash).
+    /// The time integral of busy threads, in thread-nanoseconds. Excluded from the recording's digest (hash).
+    ///
+    /// Unlike `busy_area`, it omits work that holds no thread, such as requests waiting for a lock and events waiting in a broker.
     pub slot_area: u64,
     /// The time integral of the queue length, in request-nanoseconds.
     pub queue_area: u64,
@@ -74,12 +76,16 @@ pub struct NodeWindow {
     pub left: u64,
     /// The count and total residence time, in nanoseconds, of requests that arrived in the window and have left.
     pub stays: (u64, u128),
-    /// Like `stays`, for unfinished requests that are already older than the mean residence time.
+    /// The count and total age, in nanoseconds, of requests that arrived in the window and are unfinished at the end of the run.
+    ///
+    /// Only requests older than the mean residence time in `stays` are counted.
     pub longer: (u64, u128),
 }
 
 impl NodeWindow {
-    /// The mean residence time of a request, in seconds. Unfinished requests count only if they exceed the mean.
+    /// The mean time that a request spends in the node, in seconds; `None` if no request finished.
+    ///
+    /// An unfinished request is included, with its age, only if that age exceeds the mean of the finished requests.
     pub fn mean_stay(&self) -> Option<f64> {
         let count = self.stays.0 + self.longer.0;
         let time = self.stays.1 + self.longer.1;

@@ -24,7 +24,7 @@ pub struct Unfinished {
     pub(crate) retried_writes: Vec<RetriedWrite>,
 }
 
-/// A request that submitted a write to a replicated store more than once. Only the store's data shows how often it was applied.
+/// A client request that retried a write to a replicated store, so the write may have been applied more than once.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 #[doc(hidden)]
@@ -62,7 +62,7 @@ impl Unfinished {
         events.is_some_and(|events| events.binary_search(&(route, event)).is_ok())
     }
 
-    /// The writes whose number of executions is in doubt.
+    /// The writes to replicated stores that were retried, and so may have been applied more than once.
     #[doc(hidden)]
     pub fn retried_writes(&self) -> &[RetriedWrite] {
         &self.retried_writes

@@ -83,7 +83,7 @@ pub enum Event {
     Synced {
         /// Index of the process, among all processes of the simulation.
         process: u32,
-        /// The incarnation of the process that started the sync.
+        /// The incarnation (crash count) of the process when it started the sync, to detect a stale event.
         life: u32,
     },
     /// A driver's timer expires.
@@ -269,7 +269,7 @@ pub enum ControllerTimer {
     Reconcile,
     /// The autoscaler evaluates its metric.
     Autoscale,
-    /// Rollout analysis (an error-rate test) checks the version with this number.
+    /// The controller checks the error rate of a software version that is being rolled out. The field is the version number.
     Analyse(u32),
 }
 

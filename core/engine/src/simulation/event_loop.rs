@@ -29,9 +29,9 @@ use crate::recording::{Budget, Level, Recorder, Recording};
 /// Whether a run has ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Progress {
-    /// Events remain.
+    /// The run has not reached its end yet; call [`Simulation::advance`] again.
     Running,
-    /// The run has ended.
+    /// The run has reached its planned end or a resource limit, or has no events left.
     Ended,
 }
 
@@ -91,7 +91,7 @@ impl Simulation {
         self
     }
 
-    /// Simulates up to `moment`, then reseeds the run.
+    /// Simulates up to the time `moment`, then derives all further random numbers from `seed`.
     ///
     /// Earlier draws stand even if they take effect later: the arrival of a message in flight, the end of work in progress, a running
     /// timer, or a client's next request.
@@ -114,7 +114,7 @@ impl Simulation {
         self
     }
 
-    /// Simulates at most `events` more events.
+    /// Simulates up to `events` more events, and reports whether the run has ended.
     pub fn advance(&mut self, events: u32) -> Progress {
         for _ in 0..events {
             let is_over = self.over_budget().is_some();
@@ -131,7 +131,7 @@ impl Simulation {
         Progress::Running
     }
 
-    /// Simulates to the end and returns the recording.
+    /// Simulates until the planned end of the run, or until the event or memory limit truncates it. Returns the recording.
     pub fn run(mut self) -> Recording {
         while self.advance(u32::MAX) == Progress::Running {}
         self.finish()

@@ -27,7 +27,7 @@ impl BallotId {
 /// A value proposed in a Paxos instance.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct DecreeValue {
-    /// The ballot in which the value was first proposed, which identifies it.
+    /// The ballot in which the value was first proposed. It serves as the value's unique id.
     pub proposed: BallotId,
     /// The value of the proposal's first write; 0 if the proposal has no write.
     pub writes: u32,

@@ -23,7 +23,7 @@ pub enum DeploymentChange {
         /// The new replica count.
         to: u32,
     },
-    /// The autoscaler has measured the ready replicas.
+    /// The autoscaler sampled the utilisation of the ready replicas.
     Measured {
         /// The utilisation of the ready replicas, in percent.
         percent: u32,
@@ -44,7 +44,7 @@ pub enum DeploymentChange {
     },
     /// A rollout or its rollback is complete.
     Completed {
-        /// The version of all replicas.
+        /// The software version that all replicas now run.
         version: u32,
     },
     /// The replica stops, to restart with the same identity and disk.
@@ -52,7 +52,8 @@ pub enum DeploymentChange {
         /// Number of in-flight requests that were aborted.
         aborted: u32,
     },
-    /// The creation of a replica is postponed, because terminating replicas still occupy the node's remaining process slots.
+    /// The creation of a replica is postponed, because the node has reached its maximum number of processes, counting replicas that are
+    /// still terminating.
     Postponed,
 }
 

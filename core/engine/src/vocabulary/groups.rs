@@ -5,7 +5,8 @@
 pub struct GroupMembers {
     /// The voting members, as a bit set of replica indices.
     pub members: u16,
-    /// During joint consensus, the old members, whose majority is also required; otherwise 0.
+    /// During joint consensus, the voters of the old configuration, as a bit set of replica indices; otherwise 0. A quorum needs a
+    /// majority of them too.
     pub outgoing: u16,
     /// The learners (non-voting replicas that are catching up), as a bit set of replica indices. Only the leader tracks them.
     pub learners: u16,
@@ -34,7 +35,7 @@ impl GroupMembers {
         }
     }
 
-    /// True if `replicas` form a quorum: a majority of the members and, during joint consensus, of the old members.
+    /// True if `replicas`, a bit set of replica indices, is a quorum: a majority of the members and, during joint consensus, of the old members.
     pub const fn is_decided_by(self, replicas: u16) -> bool {
         let Self {
             members, outgoing, ..
@@ -44,7 +45,7 @@ impl GroupMembers {
         has_new && (has_old || outgoing == 0)
     }
 
-    /// Packs the membership into one number, for reports.
+    /// Packs the three bit sets into one `u64`, so that a driver can report the membership as a single state value.
     pub const fn packed(self) -> u64 {
         self.members as u64 | (self.outgoing as u64) << 16 | (self.learners as u64) << 32
     }

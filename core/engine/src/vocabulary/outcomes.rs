@@ -71,7 +71,7 @@ impl Outcome {
         !self.is_success() && !matches!(self, Self::Miss | Self::Declined | Self::Cancelled)
     }
 
-    /// True if the outcome is final, so a retry would not change it.
+    /// True for a definitive result: a success, a fallback, a cache miss, or a compensated, aborted or declined transaction.
     pub const fn is_settled(self) -> bool {
         matches!(
             self,
@@ -84,7 +84,7 @@ impl Outcome {
         )
     }
 
-    /// True if the outcome does not indicate an unhealthy callee: it is final, a client error or a cancellation.
+    /// True if the outcome is no sign of an unhealthy callee: a definitive result (see [`Self::is_settled`]), a client error or a cancellation.
     pub const fn is_sound(self) -> bool {
         self.is_settled() || self.is_of_asker() || matches!(self, Self::Cancelled)
     }

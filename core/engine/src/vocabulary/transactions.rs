@@ -26,7 +26,7 @@ pub enum TransactionChange {
     Read {
         /// The item: one column of one row.
         item: u32,
-        /// The commit that wrote the value; 0 for the initial value.
+        /// The sequence number of the commit that wrote the value; 0 for the initial value.
         commit: u32,
     },
     /// The transaction wrote an item.
@@ -38,19 +38,20 @@ pub enum TransactionChange {
     },
     /// The transaction committed.
     Committed {
-        /// Number of the commit; 0 if it wrote nothing.
+        /// The commit's sequence number in its database; 0 if the transaction wrote nothing.
         commit: u32,
     },
     /// The transaction was aborted and rolled back.
     Aborted(Abort),
-    /// The transaction overwrites a row that `commit` last wrote. Recorded only if a failover can undo commits.
+    /// A write-write dependency: the transaction overwrote a row last written by the commit with sequence number `commit`. Recorded only
+    /// if a failover can lose commits.
     Follows {
-        /// The number of the commit; 0 for the initial state.
+        /// The sequence number of the commit that last wrote the row; 0 if the row was in its initial state.
         commit: u32,
     },
     /// The transaction committed, but was lost in a failover.
     Lost {
-        /// Number of the commit; 0 for a plain write.
+        /// The sequence number of the lost commit; 0 for a plain write outside a named transaction.
         commit: u32,
     },
 }
@@ -75,14 +76,14 @@ pub enum CommitmentChange {
     Part {
         /// The incarnation of the coordinator that started the transaction.
         life: u16,
-        /// Index of the branch, from 0.
+        /// Index of the transaction branch (one participant's part of the transaction), from 0.
         part: u16,
         /// The branch's new state.
         turn: Turn,
     },
-    /// A branch was routed to the shard that owns its account.
+    /// A transaction branch (one participant's part of a money transfer) was routed to the shard that owns the bank account that it updates.
     Routed {
-        /// Index of the branch, from 0.
+        /// Index of the transaction branch (one participant's part of the transaction), from 0.
         part: u16,
         /// Index of the route (caller-to-callee edge) to the shard.
         route: u16,
@@ -91,7 +92,7 @@ pub enum CommitmentChange {
     Lost {
         /// The incarnation of the coordinator that started the transaction.
         life: u16,
-        /// Index of the branch, from 0.
+        /// Index of the transaction branch (one participant's part of the transaction), from 0.
         part: u16,
     },
 }
@@ -109,7 +110,7 @@ pub enum SagaChange {
         step: u32,
         /// The effect that the command had at the participant.
         effect: Effect,
-        /// The change in the account's balance, in dollars; at most one million.
+        /// The signed change in the balance of the bank account that the step debits or credits, in dollars; at most one million in magnitude.
         change: i32,
     },
 }

@@ -44,7 +44,7 @@ impl<K: Copy + Ord> Alarms<K> {
         }
     }
 
-    /// Returns the key of an expired timer; `None` if it was cancelled or replaced.
+    /// Maps the [`TimerKey`] of an expired timer to the key `K` that it was set for; `None` if the timer was cancelled or replaced.
     pub fn ran_out(&mut self, key: TimerKey) -> Option<K> {
         let thing = self.things.remove(&key.setting)?;
         self.running.remove(&thing);

@@ -33,7 +33,7 @@ pub struct CallTarget {
     pub endpoint: u16,
     /// The index of the transaction, if the callee is a database.
     pub transaction: Option<u32>,
-    /// The longest time that the call's own policies allow; `None` if they set no timeout or deadline.
+    /// The maximum duration of the call under its timeout, retry and deadline settings; `None` if it has no timeout or deadline.
     pub limit: Option<Span>,
 }
 
@@ -49,7 +49,7 @@ pub struct StepCall {
     pub target: CallTarget,
     /// True for a compensation.
     pub compensates: bool,
-    /// The key of the client's request.
+    /// The data key of the client request that started the saga.
     pub request_key: u32,
 }
 

@@ -31,7 +31,7 @@ impl Sender {
         (!run.errs(draw_key(packet))).then_some(Self { route, process })
     }
 
-    /// Encodes the sender as an address for a state machine.
+    /// Packs the sender into the `u32` address by which a state machine refers to it: `process` in the high 16 bits, `route` in the low 16.
     pub fn address(self) -> u32 {
         self.process << u16::BITS | u32::from(self.route)
     }
@@ -94,7 +94,7 @@ impl<K: Copy + Ord> Unanswered<K> {
         }
     }
 
-    /// Fails all attempts, because the sender has crashed or was deposed.
+    /// Records a failure for every unanswered command and forgets them all. Call it when the sender crashes or loses leadership.
     pub fn clear(&mut self, run: &mut dyn Runtime) {
         for route in std::mem::take(&mut self.0).into_values() {
             run.attempt_ended(route, Outcome::Refused);
@@ -120,7 +120,9 @@ impl<C> Default for InService<C> {
 }
 
 impl<C> InService<C> {
-    /// Starts processing a command. When its service time has elapsed, timer 0 expires with the command's number in [`TimerKey::setting`].
+    /// Starts processing a command, with a service time sampled from `work`.
+    ///
+    /// When that time has elapsed, the driver's timer with id 0 expires. Its [`TimerKey::setting`] holds the command id to pass to [`Self::finish`].
     pub fn start(&mut self, command: C, packet: &Packet, work: &Sampler, run: &mut dyn Runtime) {
         let work = run.work(draw_key(packet), work);
         self.count += 1;
@@ -131,7 +133,7 @@ impl<C> InService<C> {
         run.note_load();
     }
 
-    /// The command with that number, unless it has finished or was lost in a crash.
+    /// The in-progress command with the id `number`; `None` if it has finished or was lost in a crash.
     pub fn get(&self, number: u32) -> Option<&C> {
         self.commands.get(&number).map(|(_, command)| command)
     }

@@ -32,9 +32,9 @@ pub enum LogEvent<P, O> {
     Leading(u32, Vec<P>),
     /// This process is no longer the leader.
     Deposed,
-    /// A log record has become durable, so this observation of it can now be recorded.
+    /// A log record has become durable. The field is the protocol event that was held back until then, and should now be recorded.
     Durable(Observed),
-    /// The records that this output waited for are durable.
+    /// A state machine output that can now be executed, because the log records before it are durable.
     Ready(O),
 }
 
@@ -74,7 +74,7 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         self.next_event_from(&mut Cursor::default(), run)
     }
 
-    /// Like [`Self::next_event`], but a new leader gets only the records after the cursor, which advances.
+    /// Like [`Self::next_event`], but reports to a new leader only the records after `cursor`, and moves `cursor` past them.
     #[doc(hidden)]
     pub fn next_event_from(
         &mut self,
@@ -240,7 +240,8 @@ impl<P> Default for Archive<P> {
 }
 
 impl<P: Clone> Archive<P> {
-    /// Indexes the `new` records. Returns the records to replay: all those of each transaction that is unfinished or appears in `new`.
+    /// Adds the records in `new` to the index. Returns the records to replay: the full history of every transaction that is unfinished
+    /// or has a record in `new`.
     pub fn catch_up(&mut self, new: Vec<P>, transaction_of: fn(&P) -> u64) -> Vec<P> {
         if self.cursor.is_rewound {
             self.records.clear();

@@ -28,7 +28,7 @@ pub enum Scope {
     Commit,
     /// The compensation must run once for each execution of the step's action.
     Action,
-    /// Other transactions undo the action; this one accompanies them, as an audit record does.
+    /// The transaction is part of the compensation but undoes nothing itself, such as one that writes an audit record.
     Auxiliary,
 }
 

@@ -21,13 +21,13 @@ pub struct OrchestratorSettings {
     /// The timeouts and retry limits of commands.
     #[doc(alias = "timeouts")]
     pub patience: saga::SagaSettings,
-    /// The saga timeout: the time from its start until it begins to compensate.
+    /// The saga timeout: a saga that is still running after this duration begins to compensate. `None` for no timeout.
     pub limit: Option<Span>,
     /// True if all steps run in parallel.
     pub at_once: bool,
     /// The steps that each saga executes, in order.
     pub steps: Vec<OrderPlan>,
-    /// The amount that each step debits or credits.
+    /// The amount of money that each step debits from or credits to a bank account held by its participant.
     pub amount: u32,
     /// For each step, its action and compensation calls; `None` if the step sends a command to a participant node instead.
     pub calls: Vec<Option<CallStep>>,
@@ -41,18 +41,18 @@ pub struct OrchestratorSettings {
 pub struct OrderPlan {
     /// Index of the route (caller-to-callee edge) from the orchestrator to the step's participant.
     pub route: u16,
-    /// The step's effect on the account.
+    /// Whether the step debits or credits a bank account held by its participant, or moves no money.
     pub moves: Moves,
-    /// Number of accounts at the participant.
+    /// Number of bank accounts that the participant holds. The step uses account `key % accounts`, where `key` is the request's data key.
     pub accounts: u32,
 }
 
-/// Effect of a step on the account of its participant.
+/// How a saga step changes the balance of a bank account held by its participant. Such steps model the parts of a money transfer.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Moves {
-    /// Debits the amount.
+    /// Withdraws the saga's transfer amount from a bank account at the participant.
     Debit,
-    /// Credits the amount.
+    /// Deposits the saga's transfer amount into a bank account at the participant.
     Credit,
     /// Moves no money.
     Nothing,
@@ -70,7 +70,8 @@ impl Moves {
 }
 
 impl OrderPlan {
-    /// The command to the participant, for a request with this key.
+    /// Builds the step's command, which debits or credits `amount` on the participant's bank account `key % accounts`. A step that moves
+    /// no money credits 0.
     pub fn command(&self, key: u32, amount: u32) -> saga::Command {
         let account = key % self.accounts;
         match self.moves {
@@ -84,9 +85,9 @@ impl OrderPlan {
 /// The resolved settings of a saga participant.
 #[derive(Clone, Debug)]
 pub struct ParticipantSettings {
-    /// Number of accounts.
+    /// Number of bank accounts that the participant holds, which saga steps debit and credit.
     pub accounts: u32,
-    /// The opening balance of each account.
+    /// The opening balance of each of the participant's bank accounts, in dollars.
     pub balance: u32,
     /// The fraction of sagas that the participant rejects.
     pub refuse: f64,
@@ -148,7 +149,7 @@ impl ParticipantSettings {
         StoredParticipant { base, route, pause }
     }
 
-    /// Each account with its opening balance.
+    /// The initial state of the participant's bank accounts, as `(account index, opening balance)` pairs.
     #[doc(hidden)]
     pub fn opened(&self) -> Vec<(u32, i64)> {
         let accounts = 0..self.accounts;
@@ -207,7 +208,7 @@ impl Plan {
         self.settings[0].nodes[node as usize].machine_as()
     }
 
-    /// The process that receives a step's command.
+    /// Index of the participant process that receives the command of the saga step `order`.
     pub fn participant(&self, order: OrderPlan) -> u32 {
         let node = self.shape.routes[order.route as usize].to;
         self.shape.topology.nodes[node as usize].first

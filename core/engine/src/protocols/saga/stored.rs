@@ -77,7 +77,7 @@ impl StoredLog {
         self.call(Verb::Write, self.made, written_by(request), run);
     }
 
-    /// Begins to read the log. Returns false if there is nothing to read.
+    /// Starts reading the log back from the remote store, for recovery. Returns false if there is nothing to read.
     pub fn read(&mut self, run: &mut dyn Runtime) -> bool {
         self.unread = 0..self.segments.len();
         for _ in 0..READS {
@@ -107,7 +107,9 @@ impl StoredLog {
         run.call_with(&errand, Payload::Value(value), 0);
     }
 
-    /// Handles the result of a call to the store. A failed call is always retried after `pause`, since the participant needs its log.
+    /// Handles the result of the store call with the id `number`. Returns the log write or recovery read that the result completes, if any.
+    ///
+    /// A failed call is retried after the delay `pause`, without limit, because the participant cannot proceed without its log.
     pub fn called(
         &mut self,
         number: u32,
@@ -135,14 +137,14 @@ impl StoredLog {
         self.calls.is_empty().then_some(Completed::Reading)
     }
 
-    /// Retries a failed call after its pause.
+    /// Retries the failed store call with the id `number`. Call it when the retry timer expires.
     pub fn call_again(&mut self, number: u32, run: &mut dyn Runtime) {
         if let Some(failed) = self.calls.remove(&number) {
             self.call(failed.verb, failed.key, failed.value, run);
         }
     }
 
-    /// Splits the acknowledged records into those that the store returned and those that it lost.
+    /// After a recovery read, splits the acknowledged records of the full log `all` into `(returned by the store, lost by the store)`.
     pub fn returned<R: Copy>(&mut self, all: &[R]) -> (Vec<R>, Vec<R>) {
         let (mut kept, mut lost) = (Vec::new(), Vec::new());
         for segment in &self.segments {

@@ -27,8 +27,10 @@ pub fn next_output<R, O>(disk: &mut Disk<R, Waiting<O>>, run: &mut dyn Runtime) 
     }
 }
 
-/// Appends the records in `doing` to the disk and queues the outputs that must wait for them. Returns the outputs to execute now. `fact`
-/// gives the observation to record once a record is durable.
+/// Appends the `Persist` records among the state machine outputs `doing` to `disk`, and returns the outputs that can be executed now.
+///
+/// Outputs that must wait for a record to become durable are queued on the disk. `fact` maps a log record to the protocol event, if any,
+/// to report once the record is durable.
 pub fn part<M, P, T, R, V>(
     disk: &mut DiskOf<M, P, T, R, V>,
     doing: Vec<Output<M, P, T, R, V>>,

@@ -9,7 +9,8 @@ use crate::simulation::state::listings::{Unlisted, restrict};
 use crate::vocabulary::Outcome;
 
 impl Simulation {
-    /// Removes a process from load balancing for `reason`, or clears that reason if `listed` is true. The process returns once no reason remains.
+    /// Adds (`listed` is false) or clears (`listed` is true) a reason to exclude a process from load balancing. The process stays
+    /// excluded while any reason remains.
     #[doc(hidden)]
     pub fn set_listed(&mut self, process: u32, reason: Unlisted, listed: bool) {
         let plan = self.shape.processes[process as usize];
