@@ -134,7 +134,7 @@ impl Plan {
             .filter_map(|(node, settings)| Some((node, settings.machine_as()?)))
     }
 
-    /// Iterates over the stores that have a leader, each with the quorum, if any, that its leader must reach.
+    /// Iterates over the stores that have a leader, each with the condition that a process must meet to count as its leader.
     pub fn led_stores(&self) -> impl Iterator<Item = (&NodeShape, Leadership)> {
         let nodes = self.shape.topology.nodes.iter();
         let leadership = |settings: &NodeSettings| settings.machine.as_ref()?.leadership();
