@@ -47,7 +47,7 @@ class Guidance extends HTMLElement {
 class Advice extends Guidance {
   async show() {
     const scenario = this.getAttribute("scenario");
-    const { seeds, failures, advice } = await ask("advise", scenario);
+    const { seeds, failures, advice, assumptions } = await ask("advise", scenario);
     const hint = (textContent) => element("p", { className: "hint", textContent });
     const list = element("ol", { className: "advice" }, ...advice.map((one) => this.#finding(one)));
     const failed = element("ol", { className: "advice failures" }, ...failures.map((one) => this.#failure(scenario, one)));
@@ -58,7 +58,7 @@ class Advice extends Guidance {
     const says = advice.length
       ? "These findings are risks; a lab may include one on purpose. Select a fix to apply it and compare the results with the current design."
       : "No common design mistakes were found.";
-    this.replaceChildren(...checked, element("h3", { textContent: "Recommendations, ranked by measured benefit" }), hint(says), list);
+    this.replaceChildren(...checked, ...assumptions.map(hint), element("h3", { textContent: "Recommendations, ranked by measured benefit" }), hint(says), list);
     const measured = [];
     for (const [place, item] of [...list.children].entries()) {
       if (!this.isConnected) return;
@@ -84,12 +84,13 @@ class Advice extends Guidance {
   }
 
   /** A change is not offered before it is measured. */
-  #finding({ path, problem, lab: id, source }) {
+  #finding({ path, problem, lab: id, source, alike }) {
     return element(
       "li",
       {},
       element("p", {}, element("code", { textContent: path }), ` ${problem}.`),
       element("ul", { className: "remarks worth" }, element("li", { textContent: "Measuring the effect of the fix…" })),
+      ...(alike.length ? [element("p", { className: "hint", textContent: `Also found at ${alike.join(", ")}.` })] : []),
       element("p", { className: "source" }, lab(id), `. ${source}`),
     );
   }

@@ -506,7 +506,7 @@ export type Scenario = {
     breaker?: {
       /** Whether the circuit breaker counts every attempt, including retries, or only the final outcome of each call. Default: `"attempts"`. */
       counts?: "attempts" | "calls";
-      /** Enables the circuit breaker. Whether the circuit breaker is enabled; a disabled breaker lets every call through. Default: `true`. */
+      /** Enables the circuit breaker. A disabled breaker lets every call through. Default: `true`. */
       enabled?: boolean;
       /** Number of failed trial calls (probes) that reopen a half-open circuit breaker. Range: 1 to 100. Default: `1`. */
       failed_probes?: number;
@@ -559,7 +559,7 @@ export type Scenario = {
     circuit_breaker?: {
       /** Whether the circuit breaker counts every attempt, including retries, or only the final outcome of each call. Default: `"attempts"`. */
       counts?: "attempts" | "calls";
-      /** Enables the circuit breaker. Whether the circuit breaker is enabled; a disabled breaker lets every call through. Default: `true`. */
+      /** Enables the circuit breaker. A disabled breaker lets every call through. Default: `true`. */
       enabled?: boolean;
       /** Number of failed trial calls (probes) that reopen a half-open circuit breaker. Range: 1 to 100. Default: `1`. */
       failed_probes?: number;

@@ -19,7 +19,7 @@ function announce(source, settings) {
  * by a `change` event: `settings` has paths and values then.
  */
 class Configuration extends HTMLElement {
-  static observedAttributes = ["call", "policies"];
+  static observedAttributes = ["call", "scenario"];
 
   #product = element("select", { ariaLabel: "Product", onchange: () => this.#write() });
   #out = element("pre", { tabIndex: 0, ariaLabel: "Configuration" });
@@ -64,7 +64,7 @@ class Configuration extends HTMLElement {
       const products = pairs(formats());
       this.#product.replaceChildren(...products.map(([value, textContent]) => element("option", { value, textContent })));
     }
-    const [text, ...remarks] = exported(this.getAttribute("call"), this.getAttribute("policies"), this.#product.value);
+    const [text, ...remarks] = exported(this.getAttribute("call"), this.getAttribute("scenario"), this.#product.value);
     this.#out.textContent = text;
     this.#copy.textContent = "Copy";
     this.#remarks.replaceChildren(...remarks.map((textContent) => element("li", { textContent })));

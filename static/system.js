@@ -5,6 +5,7 @@
  * @typedef {object} Model
  * @property {string} scenario
  * @property {{ name: string, contents: string }[]} files
+ * @property {string | null} coverage
  * @property {string[]} services
  * @property {Record<string, number>} edges
  * @property {Record<string, number>} leaf_calls
@@ -14,8 +15,8 @@
 
 /**
  * @typedef {{ remedy: string, passes: boolean, warning?: string, effects: string[], design?: string, experiment?: string }} Fix
- * @typedef {{ label: string, title: string, broken: string[], evidence: string[], scenario: string, fix?: Fix | null }} Finding
- * @typedef {{ findings: Finding[], survived: string[], inconclusive: string[], notes: string[] }} StressReport
+ * @typedef {{ label: string, title: string, sentences: string[], scenario: string, fix?: Fix | null }} Finding
+ * @typedef {{ headline: string, findings: Finding[], top: number[], survived: string[], untested: string[], assumptions: string[], notes: string[] }} StressReport
  */
 
 /** @typedef {File | FileSystemEntry | null} Source */
@@ -36,6 +37,9 @@ const EXAMPLE = "examples/chain.otlp.jsonl.gz";
 
 /** The files that are read from a folder, as in the CLI. */
 const ENDINGS = /\.(json|jsonl|ndjson|yaml|yml|gz)$/i;
+
+/** The header of `kubectl top pods`, whose output has no usual file ending. */
+const POD_USAGE = /^.*CPU\(cores\) +MEMORY/;
 
 /** Entry points whose charts are expanded at first. */
 const EXPANDED = 3;
@@ -176,7 +180,7 @@ class SystemImport extends Analysis {
       "div",
       // The page takes a `change` event as a model to open.
       { onchange: (/** @type {Event} */ event) => event.stopPropagation() },
-      element("p", {}, "Choose or drop traces (OTLP, Tempo, Jaeger or Zipkin JSON, with or without gzip) and Kubernetes or Compose manifests. Nothing is uploaded: the model is built in your browser."),
+      element("p", {}, "Choose or drop traces (OTLP, Tempo, Jaeger or Zipkin JSON, with or without gzip) and Kubernetes or Compose manifests. To measure capacity, add the output of kubectl top pods. Nothing is uploaded: the model is built in your browser."),
       element("div", { className: "buttons" }, ...buttons, button("Try an example", () => this.#example())),
       element("label", { className: "sampling" }, "Sampling (%) ", this.#sampling),
       hint("The percentage of requests that were traced. It corrects the request rate of traces that do not state it."),
@@ -220,12 +224,14 @@ class SystemImport extends Analysis {
     if (this.isConnected) this.#build();
   }
 
-  #build() {
+  async #build() {
     this.result.replaceChildren();
     const { value, valueAsNumber, validity } = this.#sampling;
     if (!validity.valid || valueAsNumber === 0) return this.fail(`Sampling: expected a percentage above 0 and at most 100, found ${value || "no number"}.`);
+    const heads = await Promise.all(this.#files.map(([, file]) => file.slice(0, 512).text().catch(() => "")));
+    const usage = this.#files.filter((_, index) => POD_USAGE.test(heads[index])).map(([path]) => path);
     /** @param {[string, File]} file */
-    const isRead = ([path]) => !path.includes("/") || ENDINGS.test(path);
+    const isRead = ([path]) => !path.includes("/") || ENDINGS.test(path) || usage.includes(path);
     const files = this.#files.filter(isRead);
     if (!files.length) return this.fail("Expected JSON, YAML or gzip files in the folder, found none.");
     const skipped = this.#files.filter((file) => !isRead(file)).map(([path]) => `Skipped ${path}: it is not JSON, YAML or gzip.`);
@@ -242,12 +248,12 @@ class SystemImport extends Analysis {
   }
 
   /** @type {(model: Model, skipped: string[]) => void} */
-  #show({ scenario, files, services, edges, leaf_calls, entries, notes }, skipped) {
+  #show({ scenario, coverage, files, services, edges, leaf_calls, entries, notes }, skipped) {
     /** @param {Record<string, number>} counts */
     const calls = (counts) => Object.entries(counts).map(([call, count]) => `${call}: ${counted(count, "call")}`);
     const matching = entries.filter(({ matches }) => matches).length;
     const summary = entries.length
-      ? `The model matches the traces at ${matching} of ${counted(entries.length, "entry point")}.`
+      ? `${coverage} The model matches the traces at ${matching} of ${counted(entries.length, "entry point")}.`
       : "There are no traces to compare the model with.";
     const open = button("Open the model", () => this.choose(scenario), "primary");
     this.result.replaceChildren(
@@ -298,41 +304,45 @@ class StressTest extends Analysis {
     let runs = 0;
     /** @type {Finding[] | undefined} */
     let findings;
-    this.start({ method: "stressTest", scenario }, ({ ran, report, rank, fix }) => {
+    this.start({ method: "stressTest", scenario }, ({ ran, found, report, rank, fix }) => {
       if (report) {
         findings = report.findings;
         lastTest = { scenario, report };
         this.#show(scenario, report);
         this.stage.textContent = "Searching for fixes…";
-        Object.assign(this.bar, { max: report.findings.length || 1, value: 0 });
+        Object.assign(this.bar, { max: report.top.length || 1, value: 0 });
+      } else if (found) {
+        this.result.append(element("p", {}, element("b", {}, "Harm: "), `${found}.`));
       } else if (!findings) {
         this.stage.textContent = `Running the experiments: ${counted(++runs, "run")} done…`;
       } else if (!ran) {
         findings[rank].fix = fix;
         this.#fixes[rank].replaceChildren(...this.#fix(scenario, findings[rank]));
-        this.bar.value = rank + 1;
+        this.bar.value += 1;
       }
     });
   }
 
   /** @type {(scenario: string, report: StressReport) => void} */
-  #show(scenario, { findings, survived, inconclusive, notes }) {
+  #show(scenario, { headline, findings, top, survived, untested, assumptions, notes }) {
     this.#fixes = findings.map((finding) => element("div", { className: "fix" }, ...this.#fix(scenario, finding)));
     /** @type {(finding: Finding, rank: number) => HTMLElement} */
-    const item = ({ label, title, broken, evidence, scenario: experiment }, rank) =>
+    const item = ({ label, title, sentences, scenario: experiment }, rank) =>
       element(
         "li",
         {},
         element("p", {}, element("b", {}, `${label}: `), `${title}. `, button("Open this run", () => this.choose(scenario, experiment), "do")),
-        list([...broken.map((slo) => `Breaks the SLO ${slo}.`), ...evidence]),
-        this.#fixes[rank],
+        list(sentences),
+        ...(top.includes(rank) ? [this.#fixes[rank]] : []),
       );
-    const total = findings.length + survived.length + inconclusive.length;
+    const others = hint("The search for fixes covers the three worst findings and the first bottleneck. For another finding, open its run and choose Advice.");
     this.result.replaceChildren(
-      element("h3", {}, `${findings.length} of ${counted(total, "experiment")} did harm`),
+      element("h3", {}, headline),
+      ...section("Assumptions", assumptions, true),
       element("ol", { className: "findings" }, ...findings.map(item)),
+      ...(findings.length > top.length ? [others] : []),
+      ...section("Not tested", untested, true),
       ...section("Notes", notes, true),
-      ...section("Inconclusive, because the run was truncated", inconclusive, true),
       ...section("No harm", survived),
     );
   }

@@ -2,6 +2,7 @@
 
 mod check;
 mod completions;
+mod groups;
 mod guidance;
 mod import;
 mod latency;
@@ -64,7 +65,7 @@ impl Arguments {
     }
 
     fn program() -> clap::Command {
-        limits::declare(Self::command())
+        groups::declare(limits::declare(Self::command()))
     }
 }
 
@@ -97,9 +98,9 @@ pub(crate) enum Command {
     Link(Address),
     /// Prints the scenario in a link as JSON.
     Open(Open),
-    /// Checks a scenario for errors, ineffective settings and design risks, and suggests fixes.
+    /// Finds errors, ineffective settings and design risks, and suggests fixes.
     Lint(Lint),
-    /// Crashes and slows down each dependency, raises the load, and ranks the resulting failures.
+    /// Crashes and slows down each dependency, raises the load, and ranks the failures.
     Report(Report),
     /// Recommends design decisions from your answers to a few questions.
     Guide(Guide),
@@ -107,7 +108,7 @@ pub(crate) enum Command {
     New(New),
     /// Exports call policies as Envoy, Istio, gRPC, resilience4j or Polly configuration.
     Export(Export),
-    /// Imports call policies from Envoy, Istio, gRPC, resilience4j or Polly configuration.
+    /// Imports call policies from Envoy, Istio, gRPC, nginx, HAProxy, resilience4j or Polly.
     Import(Import),
     /// Lists the default call policies of real products.
     Products(Products),
@@ -119,7 +120,7 @@ pub(crate) enum Command {
     Schema,
     /// Prints a hash of each run; identical runs have identical digests.
     Digest(Digest),
-    /// Checks a history, such as a Jepsen log, for linearizability or another consistency model.
+    /// Checks a history, such as a Jepsen log, for linearizability or another model.
     Check(Check),
     /// Compares simulation results with published figures and formulas.
     Validate(Validate),

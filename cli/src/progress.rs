@@ -118,6 +118,11 @@ impl Progress {
         self.0.suspend(print)
     }
 
+    /// Prints an interim result above the bar, if the bar is drawn.
+    pub(crate) fn announce(&self, line: &str) {
+        self.0.println(crate::output::one_line(line));
+    }
+
     /// Erases the bar permanently.
     pub(crate) fn clear(&self) {
         if !self.0.is_finished() {

@@ -80,7 +80,7 @@ pub use netsplit_engine::{driver, gate, kernel, letters, observer, packet, paylo
 #[doc(hidden)]
 pub use netsplit_interop::block;
 #[doc(hidden)]
-pub use netsplit_model::planner;
+pub use netsplit_model::{assumptions, planner};
 
 // Released names of renamed modules.
 

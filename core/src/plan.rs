@@ -27,7 +27,7 @@ pub type Kinds = crate::plan::MessageTimes;
 #[deprecated = "use `plan::Program`"]
 pub type Handler = Vec<StepPlan>;
 
-/// The kind of a node. A plan does not contain it.
+/// The kind of a node. Kept only for API compatibility; plans no longer use this type.
 #[doc(hidden)]
 #[deprecated = "use `Shape::traits` or `NodeShape::kind`"]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -40,7 +40,7 @@ pub enum Role {
     Participant,
 }
 
-/// The replication mode of a store. A plan does not contain it.
+/// The replication mode of a store. Kept only for API compatibility; plans no longer use this type.
 #[doc(hidden)]
 #[deprecated = "use `NodeSettings::machine_as`"]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

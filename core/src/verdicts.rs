@@ -9,7 +9,7 @@ use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 
-/// The verdicts of the first release.
+/// IDs of the correctness checks that existed in the first release.
 #[doc(hidden)]
 #[deprecated = "use `evaluation::verdicts`, which lists all"]
 pub const IDS: [&str; 11] = [

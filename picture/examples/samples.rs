@@ -1,4 +1,4 @@
-//! Writes every sample as a file of its own, and a sheet of all of them, into the folder that is named.
+//! Writes each sample picture, and an overview page, into the given folder.
 //!
 //! `cargo run -p netsplit-picture --example samples -- <folder>`
 

@@ -1,12 +1,12 @@
-//! Smooth curves through points, and what lies on them.
+//! Cubic Bézier splines, parameterised by arc length.
 
 use crate::geometry::Point;
 use crate::number::append;
 
-/// Straight pieces that a cubic piece is measured by.
+/// Number of line segments that approximate one cubic segment.
 const PIECES: usize = 20;
 
-/// A line that bends smoothly, made of cubic pieces.
+/// A cubic Bézier spline.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Curve {
     /// Start, two controls and end of each piece; a piece starts where the one before it ends.
@@ -34,7 +34,7 @@ impl Curve {
         self.marks.last().map_or(0.0, |mark| mark.0)
     }
 
-    /// The point at a share of its length.
+    /// The point at a fraction of the arc length.
     pub(crate) fn at(&self, share: f64) -> Point {
         let target = share.clamp(0.0, 1.0) * self.length();
         let after = self.marks.partition_point(|mark| mark.0 < target);
@@ -51,7 +51,7 @@ impl Curve {
         start.1.towards(end.1, within)
     }
 
-    /// Its direction at a share of its length, as a vector of length one.
+    /// The unit tangent at a fraction of the arc length.
     pub(crate) fn direction(&self, share: f64) -> Point {
         let (from, to) = match (self.pieces.first(), self.pieces.last()) {
             (Some(first), _) if share <= 0.0 => (first[0], apart(first, [1, 2, 3], first[0])),
@@ -70,14 +70,14 @@ impl Curve {
         }
     }
 
-    /// The point at a share of its length, moved by `distance` to the right of its direction.
+    /// The point at a fraction of the arc length, offset to the right by `distance`.
     pub(crate) fn beside(&self, share: f64, distance: f64) -> Point {
         let direction = self.direction(share);
         self.at(share)
             .shifted(-direction.y * distance, direction.x * distance)
     }
 
-    /// Points along it, close enough to each other to test what it touches.
+    /// Sample points for collision tests.
     pub(crate) fn points(&self) -> impl Iterator<Item = Point> + '_ {
         self.marks.iter().map(|mark| mark.1)
     }

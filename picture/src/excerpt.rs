@@ -1,11 +1,11 @@
-//! Part of a history: operations as bars in the lanes of their processes, as wide as their words need.
+//! Draws a history excerpt with one lane per process. Each operation is a bar that is wide enough for its label.
 //!
 //! ```text
 //! client 0  |- write 1 -|  |- write 2 -|
-//! client 1                                |- read -> 1 ^ -|        what shows the verdict is bright, the rest steps back
+//! client 1                                |- read -> 1 ^ -|        evidence is highlighted, the rest is dimmed
 //! ```
 //!
-//! Where transactions depend on each other in a circle, numbered arrows lead around it.
+//! Numbered arrows show a dependency cycle between transactions.
 
 use netsplit_analysis::views::{Bar, Because, Excerpt, Lane};
 use netsplit_base::panel::Tone;
@@ -16,22 +16,22 @@ use crate::number::print;
 use crate::operations::{end, outline, triangle};
 use crate::scene::{Anchor, Element, Group, Scene};
 
-/// Height of a line of words.
+/// Height of a line of text.
 const LINE: f64 = 16.0;
-/// Space around words in a bar.
+/// Padding around a bar's label.
 const PAD: f64 = 8.0;
-/// Space between lanes, and with arrows between them.
+/// Space between lanes, without and with arrows.
 const GAP: (f64, f64) = (12.0, 34.0);
-/// Narrowest way between two moments.
+/// Minimum distance between consecutive events.
 const STEP: f64 = 13.0;
-/// Space for the mark of the operation that does not fit.
+/// Space for the marker of the violating operation.
 const MARK: f64 = 15.0;
-/// Most letters of a line in a bar.
+/// Maximum number of characters per line in a bar.
 const LETTERS: usize = 34;
-/// Most space for the names of processes.
+/// Maximum width of the process names.
 const NAMES: f64 = 110.0;
 
-/// Draws an excerpt; the scene is wider than asked for where its words need more.
+/// Draws an excerpt of an operation history. The scene is wider than `width` pixels if its labels need more space.
 pub fn draw(excerpt: &Excerpt, width: f64) -> Scene {
     let names = excerpt
         .lanes
@@ -67,8 +67,8 @@ fn label(excerpt: &Excerpt) -> String {
     format!("Operations that prove the violation. {}.", says.join(". "))
 }
 
-/// The x of each moment, and behind them the right end: far enough apart for all words, or if there is no room, for those of the evidence, and at
-/// least as wide as asked for.
+/// The x coordinate of each event, then of the right edge, filling at least `width`. If not all labels fit, only those of the evidence get
+/// space.
 fn moments(excerpt: &Excerpt, left: f64, width: f64) -> Vec<f64> {
     let wanted = width - 6.0 - left;
     let all = apart(excerpt, |_| true);
@@ -83,7 +83,7 @@ fn moments(excerpt: &Excerpt, left: f64, width: f64) -> Vec<f64> {
     moments.into_iter().map(|x| left + x * stretch).collect()
 }
 
-/// Moments as near to each other as the words of some operations allow.
+/// The tightest event positions that fit the labels of the bars that `is_read` selects.
 fn apart(excerpt: &Excerpt, is_read: impl Fn(&Bar) -> bool) -> Vec<f64> {
     let places = excerpt.places as usize;
     let bars: Vec<&Bar> = excerpt.lanes.iter().flat_map(|lane| &lane.bars).collect();
@@ -98,12 +98,12 @@ fn apart(excerpt: &Excerpt, is_read: impl Fn(&Bar) -> bool) -> Vec<f64> {
     moments
 }
 
-/// The place at which a bar ends; one without an end goes on.
+/// The event index at which a bar ends. An incomplete operation extends to the right edge.
 fn end_of(bar: &Bar, places: usize) -> usize {
     bar.to.map_or(places, |to| to as usize)
 }
 
-/// The width that the words of a bar need.
+/// The width that a bar's label needs.
 fn room(bar: &Bar, excerpt: &Excerpt) -> f64 {
     let mark = if excerpt.last == Some(bar.request) {
         MARK
@@ -141,7 +141,7 @@ impl Sketch<'_> {
         tops
     }
 
-    /// The space above a lane. Arrows stand there if they come from another lane, or lead from one of its transactions to another.
+    /// The space above a lane, which is larger if dependency arrows pass through it.
     fn gap(&self, lane: &Lane, is_first: bool) -> f64 {
         let has = |request: u32| lane.bars.iter().any(|bar| bar.request == request);
         let mut circle = self.excerpt.circle.iter();
@@ -170,7 +170,7 @@ impl Sketch<'_> {
         all
     }
 
-    /// The place of a bar; one without an end goes on until the process does something else.
+    /// The bounds of a bar. An incomplete operation extends to its process's next operation.
     fn rect(&self, bar: &Bar, next: Option<&Bar>, top: f64, height: f64) -> Rect {
         let x = self.moments[bar.from as usize];
         let end = self.moments[end_of(bar, self.excerpt.places as usize)];
@@ -221,7 +221,7 @@ impl Sketch<'_> {
         format!("p-operation {look}{weight}")
     }
 
-    /// The place of an operation, and the number of its lane.
+    /// The bounds and lane index of an operation.
     fn find(&self, request: u32, tops: &[f64]) -> Option<(usize, Rect)> {
         let lanes = self.excerpt.lanes.iter().zip(tops).enumerate();
         let mut found = lanes.flat_map(|(number, (lane, top))| {
@@ -233,8 +233,8 @@ impl Sketch<'_> {
         Some((number, rect))
     }
 
-    /// An arrow with its number. Those that lead down are on the left of what they join and those that lead up on the right, so that two between
-    /// the same transactions stay apart.
+    /// A numbered dependency arrow. Downward arrows attach on the left and upward arrows on the right, so that opposite arrows do not
+    /// overlap.
     fn arrow(&self, because: &Because, number: u32, tops: &[f64]) -> Vec<Element> {
         let found = (self.find(because.from, tops), self.find(because.to, tops));
         let (Some((one, from)), Some((other, to))) = found else {
@@ -266,7 +266,7 @@ impl Sketch<'_> {
 /// Length of the head of an arrow.
 const HEAD: f64 = 8.0;
 
-/// A curve that leaves and arrives upright; `bow` says where it bends, upwards or downwards, at both ends.
+/// An arrow with vertical tangents. `bow` gives the vertical direction of the control point at each end.
 fn arrow(start: Point, end: Point, bow: (f64, f64), number: u32) -> Vec<Element> {
     let neck = end.shifted(0.0, HEAD * bow.1);
     let reach = ((neck.y - start.y).abs() * 0.5).max(14.0);

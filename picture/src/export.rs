@@ -20,7 +20,7 @@ use crate::scene::{Anchor, Element, Scene};
 /// The default size of a figure or chart, in pixels.
 const SIZE: (f64, f64) = (840.0, 380.0);
 
-/// The height that [`with_timestamp`] adds.
+/// The height of the footer that [`with_timestamp`] adds, in pixels.
 pub const FOOTER_HEIGHT: f64 = 26.0;
 
 /// Draws the diagram, figures and charts of one run.
@@ -32,7 +32,8 @@ pub struct Renderer<'a> {
 }
 
 impl<'a> Renderer<'a> {
-    /// Figures and charts are laid out for the given size. The diagram has its own size, and takes the direction that fits best.
+    /// Creates a renderer whose figures and charts are `width` by `height` pixels. The architecture diagram keeps its
+    /// natural size, in the orientation that fits best.
     ///
     /// # Errors
     /// If the run was truncated.
@@ -66,7 +67,7 @@ impl<'a> Renderer<'a> {
         })
     }
 
-    /// A figure, or the architecture diagram for [`DIAGRAM`], `at` seconds into the run.
+    /// Draws the figure `id` as of `at` seconds into the run. The id [`DIAGRAM`] selects the architecture diagram.
     ///
     /// # Errors
     /// If the run has no such figure.
@@ -121,7 +122,7 @@ fn not_found(noun: &str, id: &str, known: impl Iterator<Item = String>) -> Issue
     ))
 }
 
-/// The largest factor by which a size stays within the given limits; 1 without any.
+/// The largest scale factor at which `size` fits within `width` and `height`; 1 if both are `None`.
 pub fn scale_to_fit(size: (f64, f64), width: Option<f64>, height: Option<f64>) -> f64 {
     let factors = [
         width.map(|max| max / size.0),

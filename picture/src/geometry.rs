@@ -2,25 +2,25 @@
 
 use crate::steps;
 
-/// A point.
+/// A 2D point in pixels, with the origin at the top left.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Point {
-    /// Distance from the left.
+    /// Distance from the left edge, in pixels.
     pub x: f64,
-    /// Distance from the top.
+    /// Distance from the top edge, in pixels.
     pub y: f64,
 }
 
-/// A rectangle with its sides along the axes.
+/// An axis-aligned rectangle.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Rect {
-    /// Left side.
+    /// The x coordinate of the left edge, in pixels.
     pub x: f64,
-    /// Top side.
+    /// The y coordinate of the top edge, in pixels.
     pub y: f64,
-    /// Extent to the right.
+    /// Width in pixels.
     pub width: f64,
-    /// Extent downwards.
+    /// Height in pixels.
     pub height: f64,
 }
 
@@ -30,7 +30,7 @@ impl Point {
         Self { x, y }
     }
 
-    /// This point, moved.
+    /// Returns this point translated by `(dx, dy)`.
     #[must_use]
     pub fn shifted(self, dx: f64, dy: f64) -> Self {
         Self::new(self.x + dx, self.y + dy)
@@ -41,7 +41,7 @@ impl Point {
         libm::hypot(other.x - self.x, other.y - self.y)
     }
 
-    /// The point that lies at this share of the way to another.
+    /// Interpolates linearly: a `share` of 0 gives this point, and 1 gives `other`.
     #[must_use]
     pub fn towards(self, other: Self, share: f64) -> Self {
         self.shifted((other.x - self.x) * share, (other.y - self.y) * share)
@@ -49,7 +49,7 @@ impl Point {
 }
 
 impl Rect {
-    /// The rectangle with this corner and these extents.
+    /// A rectangle from its top left corner and its size.
     pub const fn new(x: f64, y: f64, width: f64, height: f64) -> Self {
         Self {
             x,
@@ -59,7 +59,7 @@ impl Rect {
         }
     }
 
-    /// The rectangle of these extents around a point.
+    /// A rectangle from its centre and its size.
     pub fn around(center: Point, width: f64, height: f64) -> Self {
         Self::new(
             center.x - width / 2.0,
@@ -69,22 +69,22 @@ impl Rect {
         )
     }
 
-    /// Right side.
+    /// The x coordinate of the right edge.
     pub fn right(&self) -> f64 {
         self.x + self.width
     }
 
-    /// Bottom side.
+    /// The y coordinate of the bottom edge.
     pub fn bottom(&self) -> f64 {
         self.y + self.height
     }
 
-    /// The point in the middle.
+    /// The centre of the rectangle.
     pub fn center(&self) -> Point {
         Point::new(self.x + self.width / 2.0, self.y + self.height / 2.0)
     }
 
-    /// This rectangle, moved.
+    /// Returns this rectangle translated by `(dx, dy)`.
     #[must_use]
     pub fn shifted(&self, dx: f64, dy: f64) -> Self {
         Self {
@@ -99,7 +99,7 @@ impl Rect {
         Self::new(self.y, self.x, self.height, self.width)
     }
 
-    /// This rectangle, larger by a margin on each side.
+    /// Returns this rectangle expanded by `margin` on each side.
     #[must_use]
     pub fn grown(self, margin: f64) -> Self {
         Self::new(
@@ -110,7 +110,7 @@ impl Rect {
         )
     }
 
-    /// The smallest rectangle that holds both.
+    /// The bounding box of both rectangles.
     #[must_use]
     pub fn united(self, other: Self) -> Self {
         let (x, y) = (self.x.min(other.x), self.y.min(other.y));
@@ -119,7 +119,7 @@ impl Rect {
         Self::new(x, y, right - x, bottom - y)
     }
 
-    /// True if the insides share a point.
+    /// True if the interiors intersect.
     pub fn overlaps(&self, other: &Self) -> bool {
         steps::count(1);
         self.x < other.right()

@@ -1,11 +1,11 @@
-//! Faces of text, how wide text is, and names as they may be shown.
+//! Text styles, width estimates and sanitising of names.
 //!
-//! Nobody can ask a font here, so widths are estimated by a table of a wide system font: what fits by the estimate
-//! fits on every platform.
+//! No font metrics are available here, so widths come from a table for a wide system font. Text that fits by this estimate fits on every
+//! platform.
 
 use std::borrow::Cow;
 
-/// Characters of a name that are shown; a longer one ends in an ellipsis.
+/// The maximum number of characters shown for a name. A longer name is truncated with an ellipsis.
 pub const NAME_LIMIT: usize = 40;
 
 /// Size and weight of a line of text.
@@ -15,18 +15,18 @@ pub enum Face {
     Title,
     /// Name of a node.
     Name,
-    /// Other words of a diagram.
+    /// Diagram text other than titles and node names, such as a node's subtitle.
     Detail,
-    /// Words on a span or a call that must be seen.
+    /// The style of an emphasised label, such as one on a time range or on a diagram edge.
     Notice,
-    /// Words at an axis.
+    /// An axis label.
     Small,
     /// A number or a letter in a circle, a cell or a badge.
     Digit,
 }
 
 impl Face {
-    /// Size of its letters in pixels.
+    /// The font size in pixels.
     pub fn size(self) -> f64 {
         match self {
             Self::Title => 14.0,
@@ -36,7 +36,7 @@ impl Face {
         }
     }
 
-    /// Its CSS class, which gives its weight.
+    /// The CSS class of this text style, which sets the font weight.
     pub fn class(self) -> &'static str {
         match self {
             Self::Title => "p-title",
@@ -56,13 +56,13 @@ impl Face {
         }
     }
 
-    /// Width of a text in it, in pixels.
+    /// The estimated width of a text in this style, in pixels.
     pub fn width(self, text: &str) -> f64 {
         let units: u32 = text.chars().map(advance).sum();
         f64::from(units) * self.size() * self.stretch() / 1000.0
     }
 
-    /// The text, or as much of it as fits into a width, with an ellipsis.
+    /// Returns `text`, truncated with an ellipsis if it is wider than `width` pixels in this style.
     pub fn fit(self, text: &str, width: f64) -> Cow<'_, str> {
         if self.width(text) <= width {
             return Cow::Borrowed(text);
@@ -83,12 +83,12 @@ fn ended(kept: &[char]) -> String {
     format!("{}\u{2026}", text.trim_end())
 }
 
-/// A name as it may be shown: one line, nothing invisible, at most [`NAME_LIMIT`] characters.
+/// Sanitises a name for display: one line, no invisible characters, and at most [`NAME_LIMIT`] characters.
 pub fn name(text: &str) -> String {
     shown(text, NAME_LIMIT)
 }
 
-/// A text as it may be shown: one line, nothing invisible, at most `limit` characters.
+/// Sanitises a text for display: one line, no invisible characters, and at most `limit` characters.
 pub fn shown(text: &str, limit: usize) -> String {
     if text.len() <= limit && text.bytes().all(|byte| byte.is_ascii_graphic()) {
         return text.to_owned();
@@ -115,7 +115,7 @@ fn cut(kept: &[char], whole: &str, limit: usize) -> String {
     }
 }
 
-/// The letter, a space for what breaks lines, or nothing for what controls or turns the text around it.
+/// Maps line breaks to spaces, and drops control and formatting characters.
 fn visible(letter: char) -> Option<char> {
     match letter {
         '\t' | '\n' | '\r' | '\u{85}' | '\u{2028}' | '\u{2029}' => Some(' '),
@@ -124,21 +124,21 @@ fn visible(letter: char) -> Option<char> {
     }
 }
 
-/// True if a letter has no form of its own: it controls or joins its neighbours, or is none.
+/// True for zero-width characters, bidirectional controls and noncharacters.
 fn turns(letter: char) -> bool {
     matches!(letter, '\u{ad}' | '\u{61c}' | '\u{180e}' | '\u{feff}' | '\u{fffe}' | '\u{ffff}'
         | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{206f}'
         | '\u{fff0}'..='\u{fffb}' | '\u{e0000}'..='\u{e0fff}')
 }
 
-/// True if a letter is drawn over the one before it.
+/// True for a combining mark.
 fn is_mark(letter: char) -> bool {
     matches!(letter, '\u{300}'..='\u{36f}' | '\u{483}'..='\u{489}' | '\u{591}'..='\u{5bd}'
         | '\u{610}'..='\u{61a}' | '\u{64b}'..='\u{65f}' | '\u{1ab0}'..='\u{1aff}'
         | '\u{1dc0}'..='\u{1dff}' | '\u{20d0}'..='\u{20ff}' | '\u{fe00}'..='\u{fe0f}' | '\u{fe20}'..='\u{fe2f}')
 }
 
-/// Width of a letter in thousandths of the size.
+/// A character's advance width, in thousandths of the font size.
 fn advance(letter: char) -> u32 {
     match letter {
         'i' | 'j' | 'l' | 'I' | 'J' | '\'' => 296,
@@ -156,7 +156,7 @@ fn advance(letter: char) -> u32 {
     }
 }
 
-/// Width of a letter beyond ASCII: the widest of its script that is common.
+/// The width of a non-ASCII character, estimated as the widest common character of its script.
 fn foreign(letter: char) -> u32 {
     match u32::from(letter) {
         0xa0..=0x2af => 820,

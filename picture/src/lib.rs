@@ -1,7 +1,7 @@
-//! Frames to scenes of shapes to SVG text.
+//! Draws the diagrams, figures and charts of a run as scenes of shapes, and renders scenes as SVG.
 //!
-//! The page, static exports and the command line share this crate: it knows neither a browser nor the simulation,
-//! only what a run came to ([`netsplit_base::topology`], [`netsplit_base::frame`], [`netsplit_base::summary`]).
+//! The page, static exports and the command line share this crate. It needs no browser, and draws from the results of a run
+//! ([`netsplit_base::topology`], [`netsplit_base::frame`], [`netsplit_base::summary`]).
 //!
 //! ```text
 //! Topology -> layout::Layout --+
@@ -13,7 +13,7 @@
 //! Operations, SpaceTime, Excerpt, Why --> the drawer of that name -+
 //! ```
 //!
-//! Colours and weights come from [`STYLE`] alone; sizes of letters and places come from here alone.
+//! [`STYLE`] sets all colours and font weights; the code sets all font sizes and positions.
 //!
 //! # Example
 //!

@@ -1,4 +1,4 @@
-//! Numbers in attributes and in words.
+//! Number formatting for SVG attributes and labels.
 
 /// A coordinate as text: at most two decimals, never `NaN`, never `-0`.
 pub fn print(value: f64) -> String {
@@ -25,7 +25,7 @@ pub(crate) fn append(text: &mut String, value: f64) {
     }
 }
 
-/// A share from 0 to 1 in words: `41 %`, `0.3 %`; only exact shares read as 0 % or 100 %.
+/// Formats a ratio as a percentage: `41 %`, `0.3 %`. Only exactly 0 and 1 give 0 % and 100 %.
 pub fn percent(share: f64) -> String {
     let hundredth = if share.is_finite() {
         share * 100.0
@@ -41,7 +41,7 @@ pub fn percent(share: f64) -> String {
     }
 }
 
-/// A number of things in words: `1 replica`, `3 replicas`.
+/// Formats a count with its noun: `1 replica`, `3 replicas`.
 pub fn plural(count: usize, thing: &str) -> String {
     if count == 1 {
         format!("1 {thing}")
@@ -50,7 +50,7 @@ pub fn plural(count: usize, thing: &str) -> String {
     }
 }
 
-/// A decimal number without the zeros that say nothing: `2.50` is `2.5`, `3.0` is `3`.
+/// Removes trailing zeros from a decimal number: `2.50` becomes `2.5`, and `3.0` becomes `3`.
 pub fn trimmed(text: &str) -> &str {
     if text.contains('.') {
         text.trim_end_matches('0').trim_end_matches('.')

@@ -1,7 +1,7 @@
 //! Operations as bars in lanes, from invocation to completion.
 //!
-//! Kinds, outcomes and evidence are told apart by letters and shapes too: `r` and `w`, a cross at the end of what
-//! failed, an open end where nobody knows, a triangle at what proves a verdict.
+//! The picture does not rely on colour: `r` and `w` mark reads and writes, a cross a failure, an open end an unknown outcome, and a
+//! triangle the evidence for a verdict.
 
 use netsplit_analysis::views::{Bar, Lane, Operations};
 use netsplit_base::panel::Tone;
@@ -23,16 +23,16 @@ const BAR: f64 = 17.0;
 /// Narrowest bar.
 const THIN: f64 = 4.0;
 
-/// Operations that stand out.
+/// The operations to highlight.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Highlight<'a> {
-    /// Requests that prove a verdict; all others step back.
+    /// Ids of the requests that demonstrate a check's result, such as a consistency violation. All others are dimmed.
     pub evidence: &'a [u32],
-    /// The request that is chosen.
+    /// The id of the request that the user has selected, if any.
     pub chosen: Option<u32>,
 }
 
-/// Operations in lanes; the scene is as high as its lanes need.
+/// Draws an operation timeline, with one bar per operation. The height depends on the number of rows.
 pub fn draw(
     operations: &Operations,
     highlight: Highlight<'_>,
@@ -77,7 +77,7 @@ fn label(operations: &Operations, highlight: Highlight<'_>) -> String {
     )
 }
 
-/// The request that the keyboard comes to first.
+/// The request that is the tab stop: the selected one, else the first evidence, else the earliest.
 fn first(operations: &Operations, highlight: Highlight<'_>) -> Option<u32> {
     let bars = || operations.lanes.iter().flat_map(|lane| &lane.bars);
     let there = |request: &u32| bars().any(|bar| bar.request == *request);
@@ -201,13 +201,13 @@ impl Sketch<'_> {
     }
 }
 
-/// Area that a finger may hit: as high as the lane.
+/// A bar's touch target, which is as high as its lane.
 fn touch(bar: Rect) -> Rect {
     let wide = bar.width.max(8.0);
     Rect::around(bar.center(), wide, LANE)
 }
 
-/// A bar; without its right side where nobody knows how it ended.
+/// A bar's outline, open on the right if the outcome is unknown.
 pub(crate) fn outline(bar: &Bar, rect: Rect) -> Element {
     if !bar.open {
         return Element::rect("p-operation-bar", rect, 3.0);
@@ -220,7 +220,7 @@ pub(crate) fn outline(bar: &Bar, rect: Rect) -> Element {
     )
 }
 
-/// A cross at the end of what failed.
+/// A cross at the end of a failed operation.
 pub(crate) fn end(bar: &Bar, rect: Rect) -> Option<Element> {
     (bar.tone == Tone::Bad && bar.to.is_some()).then(|| {
         let (x, y) = (print(rect.right() - 3.5), print(rect.center().y - 3.5));

@@ -10,115 +10,115 @@ use crate::geometry::{Point, Rect};
 use crate::lettering::Face;
 use crate::number::print;
 
-/// Shapes and the size of the sheet that they stand on.
+/// A picture: a list of shapes and the canvas size.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Scene {
     /// Width in pixels.
     pub width: f64,
     /// Height in pixels.
     pub height: f64,
-    /// CSS classes of the whole.
+    /// CSS classes of the root element.
     pub class: Cow<'static, str>,
-    /// Description for those who do not see the picture.
+    /// The text alternative for screen readers.
     pub label: String,
-    /// True if parts of it can be chosen; otherwise it is one image.
+    /// True if the scene has selectable parts; otherwise it is a single image.
     pub interactive: bool,
     /// Elements from back to front.
     pub elements: Vec<Element>,
 }
 
-/// A shape with its classes.
+/// An element of a scene: a shape with its CSS classes.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Element {
     /// CSS classes.
     pub class: Cow<'static, str>,
-    /// Identity from frame to frame, for a virtual DOM.
+    /// A key that identifies the element across animation frames, for virtual DOM diffing.
     pub key: Option<String>,
-    /// Text that is shown when a pointer rests on it.
+    /// The tooltip text.
     pub title: Option<String>,
-    /// Form and position.
+    /// The geometry.
     pub shape: Shape,
 }
 
-/// Form and position of an element.
+/// The geometry of an element.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Shape {
     /// A rectangle, with rounded corners if the radius is not zero.
     Rect {
-        /// Its sides.
+        /// The position and size.
         rect: Rect,
-        /// Radius of its corners.
+        /// The corner radius, in pixels.
         radius: f64,
     },
     /// A circle.
     Circle {
-        /// Its middle.
+        /// The centre.
         center: Point,
-        /// Its radius.
+        /// The radius, in pixels.
         radius: f64,
     },
     /// A straight line.
     Line {
-        /// One end.
+        /// The start point.
         from: Point,
-        /// The other end.
+        /// The end point.
         to: Point,
     },
-    /// Any outline.
+    /// An SVG path.
     Path {
-        /// Path data of SVG.
+        /// SVG path data.
         data: String,
-        /// Width of its stroke, where that carries meaning.
+        /// An explicit stroke width in pixels; `None` to use the width from the CSS class.
         stroke: Option<f64>,
     },
     /// One line of text.
     Text {
-        /// Point on its base line: the start, middle or end of the text, as the anchor says.
+        /// The anchor point on the text's baseline.
         at: Point,
-        /// Part of the text that stands there.
+        /// The alignment relative to `at`.
         anchor: Anchor,
-        /// Size and weight.
+        /// The font size and weight.
         face: Face,
-        /// Text.
+        /// The text to display.
         content: String,
     },
-    /// Several elements as one.
+    /// A group of elements.
     Group(Group),
 }
 
-/// Part of a text that stands at its point.
+/// Horizontal text alignment, as in SVG's `text-anchor`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Anchor {
-    /// Its start.
+    /// The text starts at the anchor point.
     #[default]
     Start,
-    /// Its middle.
+    /// The text is centred on the anchor point.
     Middle,
-    /// Its end.
+    /// The text ends at the anchor point.
     End,
 }
 
-/// Several elements as one.
+/// A group of elements, rendered as an SVG `g` element.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Group {
-    /// An attribute that says what it stands for: `("data-node", "app")`.
+    /// A data attribute that identifies the group, such as `("data-node", "app")`.
     pub data: Option<(&'static str, String)>,
-    /// Role for assistive technology: `button`.
+    /// The ARIA role, such as `button`.
     pub role: Option<&'static str>,
-    /// Description in a sentence, for assistive technology.
+    /// The `aria-label`: a one-sentence description for assistive technology.
     pub label: Option<String>,
-    /// Place in keyboard navigation: `Some(0)` in the order of the page, `Some(-1)` only for focus by a program.
+    /// The `tabindex`: `Some(0)` for a tab stop, or `Some(-1)` for programmatic focus only.
     pub tabindex: Option<i32>,
-    /// True for a pressed button: the selected one.
+    /// The `aria-pressed` state of a button, which is true if the group is selected.
     pub pressed: Option<bool>,
-    /// True if assistive technology passes over it.
+    /// True if the group is hidden from assistive technology.
     pub hidden: bool,
-    /// Its elements, from back to front.
+    /// The child elements, from back to front.
     pub children: Vec<Element>,
 }
 
 impl Scene {
-    /// An empty sheet.
+    /// An empty scene.
     pub fn new(class: &'static str, width: f64, height: f64) -> Self {
         Self {
             width: width.max(1.0),
@@ -142,7 +142,7 @@ impl Scene {
         ]
     }
 
-    /// Puts an element in front of all others.
+    /// Appends an element, which is drawn on top of all earlier ones.
     pub fn push(&mut self, element: Element) {
         self.elements.push(element);
     }
@@ -173,18 +173,18 @@ impl Element {
         Self::new(class, Shape::Line { from, to })
     }
 
-    /// An outline whose stroke is as wide as its class says.
+    /// A path whose stroke width comes from its CSS class.
     pub fn path(class: impl Into<Cow<'static, str>>, data: String) -> Self {
         Self::new(class, Shape::Path { data, stroke: None })
     }
 
-    /// An outline whose stroke has this width.
+    /// A path with an explicit stroke width.
     pub fn stroke(class: impl Into<Cow<'static, str>>, data: String, width: f64) -> Self {
         let stroke = Some(width);
         Self::new(class, Shape::Path { data, stroke })
     }
 
-    /// A line of text; its face adds a class of its own.
+    /// Creates a single-line text element. The CSS class of `face` is added to `class`.
     pub fn words(
         class: impl Into<Cow<'static, str>>,
         face: Face,
@@ -204,26 +204,26 @@ impl Element {
         )
     }
 
-    /// A group.
+    /// Creates an element that renders `group` as an SVG `g` element.
     pub fn group(class: impl Into<Cow<'static, str>>, group: Group) -> Self {
         Self::new(class, Shape::Group(group))
     }
 
-    /// This element, with a key that identifies it from frame to frame.
+    /// Sets the key that identifies this element across animation frames, for virtual DOM diffing.
     #[must_use]
     pub fn keyed(mut self, key: impl Into<String>) -> Self {
         self.key = Some(key.into());
         self
     }
 
-    /// This element, with a title.
+    /// Sets this element's tooltip text.
     #[must_use]
     pub fn titled(mut self, title: impl Into<String>) -> Self {
         self.title = Some(title.into());
         self
     }
 
-    /// Name of its element in SVG.
+    /// The SVG tag name.
     pub fn tag(&self) -> &'static str {
         match self.shape {
             Shape::Rect { .. } => "rect",
@@ -235,7 +235,7 @@ impl Element {
         }
     }
 
-    /// Every attribute that an element of its tag may have, so that two elements can be compared attribute by attribute.
+    /// The names of all attributes that an element with this SVG tag can have, for diffing two elements.
     pub fn names(&self) -> &'static [&'static str] {
         match self.shape {
             Shape::Rect { .. } => &["class", "x", "y", "width", "height", "rx"],
@@ -263,7 +263,7 @@ impl Element {
         }
     }
 
-    /// Its attributes in SVG, with its classes, without its key and title.
+    /// The element's SVG attributes as `(name, value)` pairs. They include `class`, but not the key or the tooltip.
     pub fn attributes(&self) -> Vec<(&'static str, String)> {
         let mut all = vec![("class", self.classes())];
         all.retain(|(_, value)| !value.is_empty());

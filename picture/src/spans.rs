@@ -10,12 +10,12 @@ use crate::lettering::{Face, shown};
 use crate::scene::{Anchor, Element, Group};
 use crate::time_axis::TimeAxis;
 
-/// Narrowest span: a short fault is seen too.
+/// The minimum width of a span, which keeps short faults visible.
 const THIN: f64 = 1.5;
-/// Most shades over each other: a chart can be read however many faults there are.
+/// The maximum number of overlapping shades, which keeps a chart with many faults legible.
 const LAYERS: usize = 3;
 
-/// The parts of spans that are shaded, each with the place of its span.
+/// The shaded parts of the spans, each with its span's index.
 pub(crate) fn layers(spans: &[(f64, f64)]) -> Vec<(usize, f64, f64)> {
     let mut order: Vec<usize> = (0..spans.len()).collect();
     sort::by(&mut order, |one, other| {
@@ -59,12 +59,12 @@ pub(crate) fn shades(
     layers(&spans).into_iter().map(shade).collect()
 }
 
-/// The faults that change anything: a clock that is set right is none.
+/// The faults that are active at some time in the run.
 fn active(faults: &[FaultSpan]) -> impl Iterator<Item = &FaultSpan> {
     faults.iter().filter(|fault| fault.is_ever_active())
 }
 
-/// A fault in a sentence.
+/// The description of a fault.
 pub(crate) fn sentence(fault: &FaultSpan) -> String {
     let label = shown(&fault.label, 80);
     format!("{label}, from {:.2} s to {:.2} s", fault.from, fault.to)
@@ -80,7 +80,7 @@ fn ends(axis: &TimeAxis, fault: &FaultSpan) -> (f64, f64) {
     (one.min(other), one.max(other))
 }
 
-/// A label that must stand near a place, in one of several rows.
+/// Places labels in rows without overlaps.
 pub(crate) struct Labels {
     rows: Vec<(f64, Vec<(f64, f64)>)>,
     left: f64,
@@ -88,13 +88,13 @@ pub(crate) struct Labels {
 }
 
 impl Labels {
-    /// No label yet in rows with these base lines, the first one to be filled first.
+    /// Empty rows at these baselines, which are filled in order.
     pub(crate) fn new(base_lines: &[f64], left: f64, right: f64) -> Self {
         let rows = base_lines.iter().map(|base| (*base, Vec::new())).collect();
         Self { rows, left, right }
     }
 
-    /// Puts words at x, or nothing if no row has room for them.
+    /// Places a label at `x`, unless no row has room for it.
     pub(crate) fn put(&mut self, class: &'static str, x: f64, words: &str) -> Option<Element> {
         let width = Face::Notice.width(words);
         let start = x.min(self.right - width).max(self.left);
@@ -137,8 +137,7 @@ pub(crate) fn labels_inside(axis: &TimeAxis, faults: &[FaultSpan], base: f64) ->
         .collect()
 }
 
-/// The labels of faults above the timeline: from where each begins, in as many rows as there are. Each says which fault it is, so that
-/// it can be held.
+/// The fault labels above the timeline, each at its fault's start. A label identifies its fault, so that it can be dragged.
 pub(crate) fn labels_above(
     axis: &TimeAxis,
     faults: &[FaultSpan],

@@ -1,4 +1,4 @@
-//! The line under a number: how it went over the run, without axes.
+//! Sparklines: small charts of a metric over the run, without axes.
 
 use crate::chart::Scale;
 use crate::chart::thin_line;
@@ -7,10 +7,10 @@ use crate::scene::{Element, Scene};
 use crate::spans;
 use netsplit_base::unit::Unit;
 
-/// Space around the line, for its own width.
+/// Padding for the stroke width.
 const EDGE: f64 = 2.0;
 
-/// The course of values; cursor and faults are given as shares of the whole time, from 0 to 1.
+/// Draws a sparkline. The cursor and faults are given as fractions of the run, from 0 to 1.
 pub fn draw(
     values: &[f64],
     width: f64,

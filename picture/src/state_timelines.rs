@@ -1,4 +1,4 @@
-//! States over time as spans in rows, on the axis of the charts: who led when, when a breaker was open.
+//! Rows of states over time, such as leadership or a circuit breaker's state, on the charts' time axis.
 
 use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
 use netsplit_base::summary::FaultSpan;
@@ -15,10 +15,10 @@ const ROW: f64 = 20.0;
 const SPAN: f64 = 14.0;
 /// Space beside a label.
 const ROOM: f64 = 10.0;
-/// Space below the rows, for the words of the axis.
+/// Space below the rows for the axis labels.
 const FOOT: f64 = 18.0;
 
-/// A state timeline; the scene is as high as their rows need.
+/// Draws a state timeline: rows of coloured intervals that show states over time. The height depends on the number of rows.
 pub fn draw(
     state_timelines: &StateTimeline,
     width: f64,
@@ -55,7 +55,7 @@ pub fn draw(
     scene
 }
 
-/// Space for the labels: as a rule the same for all state timelines, and more on a phone that would cut them.
+/// The width of the label column. It is the same for all state timelines, unless that would truncate labels on a phone.
 fn left(state_timelines: &StateTimeline, width: f64) -> f64 {
     let labels = state_timelines.rows.iter().map(|row| &row.label);
     let widest = labels.map(|label| Face::Small.width(&name(label)) + ROOM);
@@ -82,7 +82,7 @@ fn state(span: &StateTimelineSpan, axis: &TimeAxis, top: f64) -> Element {
     Element::rect(class(span.tone), place(span, axis, top), 2.0).titled(title)
 }
 
-/// The state in words, where the span has room for them.
+/// The state's label, if it fits in the span.
 fn words(span: &StateTimelineSpan, axis: &TimeAxis, top: f64) -> Option<Element> {
     let place = place(span, axis, top);
     let words = shown(&span.says, 60);

@@ -1,4 +1,4 @@
-//! Steps of a layout, counted in tests only: they show how its cost grows, which no clock of a busy machine can.
+//! Counts layout steps in tests, to measure cost without depending on timing.
 
 #[cfg(test)]
 use std::cell::Cell;

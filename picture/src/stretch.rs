@@ -1,4 +1,4 @@
-//! Parts that all pictures of a stretch of a run have: the axis with room for names, the faults, and the cursor.
+//! The parts shared by all pictures of a time range: the axis, faults and cursor.
 
 use netsplit_base::summary::FaultSpan;
 
@@ -7,30 +7,30 @@ use crate::scene::{Element, Scene};
 use crate::spans;
 use crate::time_axis::TimeAxis;
 
-/// Space above the rows: a line of words.
+/// Space above the rows for a line of text.
 pub(crate) const HEAD: f64 = 20.0;
-/// Space below the rows: the words of the axis.
+/// Space below the rows for the axis labels.
 pub(crate) const FOOT: f64 = 22.0;
 
-/// Options for drawing a stretch of a run.
+/// Options for drawing a time range of a run.
 #[derive(Clone, Copy, Debug)]
 pub struct StretchOptions<'a> {
     /// Width in pixels.
     pub width: f64,
-    /// Start of what is shown, in seconds.
+    /// Start of the time range, in seconds.
     pub from: f64,
-    /// End of what is shown, in seconds.
+    /// End of the time range, in seconds.
     pub to: f64,
-    /// The moment of the cursor in seconds; a page that plays draws [`cursor`] on top instead.
+    /// The cursor time in seconds. During playback, pass `None` and draw [`cursor`] as an overlay instead.
     pub cursor: Option<f64>,
     /// Time span of each fault.
     pub faults: &'a [FaultSpan],
-    /// True if parts can be chosen.
+    /// True if the user can select elements of the picture.
     pub interactive: bool,
 }
 
 impl StretchOptions<'_> {
-    /// The axis: as much space on the left as names need, less on a phone.
+    /// The time axis for this range. It leaves a left margin for row labels, which is smaller in narrow pictures.
     pub fn axis(&self) -> TimeAxis {
         let left = (self.width * 0.16).clamp(62.0, 132.0);
         TimeAxis::between(self.width, left, self.from, self.to)
@@ -42,7 +42,7 @@ impl StretchOptions<'_> {
         Rect::new(axis.left, HEAD, axis.right - axis.left, height)
     }
 
-    /// True if a span of time is to be seen.
+    /// True if a time range is at least partly visible.
     pub(crate) fn shows(&self, from: f64, to: f64) -> bool {
         from <= self.to && to >= self.from
     }
@@ -70,7 +70,7 @@ impl StretchOptions<'_> {
         self.faults.iter().filter(shown).cloned().collect()
     }
 
-    /// The line of the cursor, if it is to be seen.
+    /// The cursor line, if it is within the time range.
     pub(crate) fn cursor_line(&self, plot: Rect) -> Option<Element> {
         let at = self.cursor.filter(|at| self.shows(*at, *at))?;
         let x = self.axis().x(at);
@@ -82,8 +82,8 @@ impl StretchOptions<'_> {
     }
 }
 
-/// The cursor alone, to lie on a picture of this height that was drawn without one; `below` its rows and its
-/// axis stands something else, such as a legend.
+/// Draws only the cursor, as an overlay for a picture of this height. `below` is the height of any content under the axis, such as a
+/// legend.
 pub fn cursor(options: &StretchOptions<'_>, height: f64, below: f64) -> Scene {
     let mut scene = Scene::new("p-over-stretch", options.width, height);
     let plot = options.plot(height - below - HEAD - FOOT);

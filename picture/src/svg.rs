@@ -7,27 +7,27 @@ use crate::number::print;
 use crate::scene::{Element, Scene};
 use crate::theme::{self, Theme};
 
-/// The scene as an `svg` element that takes its look from the style sheet of the page.
+/// Renders the scene as an inline `svg` element, which relies on the host page's style sheet.
 pub fn to_text(scene: &Scene) -> String {
     written(scene, 1.0, |out| shapes(out, scene))
 }
 
-/// The scene as a file of its own: on a ground, with the style sheet inside, every colour resolved.
+/// Renders a standalone SVG file, with a background and an embedded style sheet.
 ///
-/// Programs that set papers know no variables of CSS, so none are left.
+/// CSS variables are replaced by their values, because typesetting tools do not support them.
 pub fn standalone(scene: &Scene, theme: Theme) -> String {
     styled(scene, &theme::resolved(theme), 1.0, |out| {
         shapes(out, scene);
     })
 }
 
-/// The same for browsers: light or dark, as the page around it.
+/// Like [`standalone`], but follows the browser's light or dark colour scheme.
 pub fn in_both_themes(scene: &Scene) -> String {
     styled(scene, &both_themes(), 1.0, |out| shapes(out, scene))
 }
 
-/// A file that plays its frames in a loop, and shows the frame at index `still` where nothing may move. A single frame gives a
-/// static picture. Without a theme, it follows the reader's colour scheme.
+/// Renders a looping SVG animation, which shows frame `still` where animation is disabled. A single frame gives a static picture. Without a
+/// theme, it follows the reader's colour scheme.
 #[doc(hidden)]
 pub fn file(frames: &[Scene], still: usize, theme: Option<Theme>, scale: f64) -> String {
     let style = theme.map_or_else(both_themes, theme::resolved);
@@ -111,7 +111,7 @@ fn attributes(out: &mut String, all: &[(&'static str, String)]) {
     }
 }
 
-/// Writes text so that no reader of XML takes it for markup, without what XML forbids.
+/// Escapes text for XML, and drops the characters that XML forbids.
 fn escape(out: &mut String, text: &str) {
     for letter in text.chars() {
         match letter {

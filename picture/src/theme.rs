@@ -5,17 +5,17 @@ use crate::STYLE;
 /// Comment in the style sheet between the variables and the classes.
 const CLASSES: &str = "/* Shapes. */";
 
-/// A set of colours.
+/// A colour theme.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Theme {
-    /// Dark on light.
+    /// Dark text on a light background.
     Light,
-    /// Light on dark.
+    /// Light text on a dark background.
     Dark,
 }
 
 impl Theme {
-    /// Beginning of its rule in the style sheet.
+    /// The theme's CSS selector.
     fn selector(self) -> &'static str {
         match self {
             Self::Light => ":root {",
@@ -23,7 +23,7 @@ impl Theme {
         }
     }
 
-    /// Names and values of its variables, the longest name first.
+    /// The theme's CSS variables as `(name, value)` pairs, longest name first.
     pub fn variables(self) -> Vec<(&'static str, &'static str)> {
         let rule = STYLE.split_once(self.selector()).map_or("", |(_, r)| r);
         let body = rule.split('}').next().unwrap_or_default();
@@ -35,7 +35,7 @@ impl Theme {
     }
 }
 
-/// The classes of the style sheet with the value of the theme in place of every variable.
+/// The style sheet's rules, with every CSS variable replaced by its value in `theme`.
 pub fn resolved(theme: Theme) -> String {
     let classes = STYLE.split_once(CLASSES).map_or(STYLE, |(_, rest)| rest);
     let mut text = classes.trim().to_owned();

@@ -1,4 +1,4 @@
-//! The axis of time that charts and the timeline share, so that the same moment stands at the same x.
+//! The time axis, which charts and the timeline share so that they line up.
 
 use netsplit_base::unit::Unit;
 
@@ -7,21 +7,21 @@ use crate::lettering::Face;
 use crate::number::trimmed;
 use crate::scene::{Anchor, Element};
 
-/// Space on the left of every picture over time: the values at a chart stand there.
+/// The left margin of a picture with a time axis, in pixels. It holds a chart's y-axis labels.
 pub const LEFT: f64 = 50.0;
-/// Space on the right.
+/// The right margin of a picture with a time axis, in pixels.
 pub const RIGHT: f64 = 18.0;
 
-/// The axis of time.
+/// A linear mapping between time and x coordinates.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct TimeAxis {
-    /// Its left end, in pixels.
+    /// The x coordinate of the axis's left end, in pixels.
     pub left: f64,
-    /// Its right end, in pixels.
+    /// The x coordinate of the axis's right end, in pixels.
     pub right: f64,
-    /// The moment at its start, in seconds: 0 where the whole run is shown.
+    /// The start time in seconds; 0 if the whole run is shown.
     pub from: f64,
-    /// Length of the time that it shows, in seconds.
+    /// The visible duration in seconds.
     pub duration: f64,
 }
 
@@ -31,7 +31,7 @@ impl TimeAxis {
         Self::between(width, LEFT, 0.0, duration)
     }
 
-    /// The axis of a picture of this width that shows a stretch of the run, with `left` pixels of space on the left.
+    /// The axis for a time range in a picture of this width, with a margin of `left` pixels.
     pub fn between(width: f64, left: f64, from: f64, to: f64) -> Self {
         let from = if from.is_finite() { from } else { 0.0 };
         let duration = to - from;
@@ -47,17 +47,17 @@ impl TimeAxis {
         }
     }
 
-    /// The moment at its end, in seconds.
+    /// The end time in seconds.
     pub fn to(&self) -> f64 {
         self.from + self.duration
     }
 
-    /// Position of a moment, in pixels; a moment outside the axis is placed at the nearer end.
+    /// The x coordinate of a time, clamped to the axis.
     pub fn x(&self, seconds: f64) -> f64 {
         self.beyond(seconds).clamp(self.left, self.right)
     }
 
-    /// Position of a moment, in pixels, as if the axis had no ends.
+    /// The x coordinate of a time, without clamping.
     pub(crate) fn beyond(&self, seconds: f64) -> f64 {
         let share = if seconds.is_finite() {
             (seconds - self.from) / self.duration
@@ -67,13 +67,13 @@ impl TimeAxis {
         self.left + (self.right - self.left) * share
     }
 
-    /// The moment that stands at x, within what is shown.
+    /// The time at an x coordinate, clamped to the visible range.
     pub fn seconds(&self, x: f64) -> f64 {
         let share = (x - self.left) / (self.right - self.left);
         self.from + share.clamp(0.0, 1.0) * self.duration
     }
 
-    /// Round moments, each with its words, as many as stand apart.
+    /// Round tick times and their labels, spaced so that the labels do not overlap.
     pub fn ticks(&self) -> Vec<(f64, String)> {
         let room = self.right - self.left;
         let widest = Face::Small.width(&moment(self.to(), self.duration / 10.0)) + 22.0;
@@ -87,7 +87,7 @@ impl TimeAxis {
             .collect()
     }
 
-    /// The words of the ticks, on this base line, within the picture.
+    /// The tick labels on this baseline, kept within the picture.
     pub(crate) fn words(&self, base: f64) -> Vec<Element> {
         let word = |(seconds, words): (f64, String)| {
             let x = self.x(seconds);
@@ -104,7 +104,7 @@ impl TimeAxis {
     }
 }
 
-/// A moment in words, as exact as the steps between ticks.
+/// Formats a time to the precision of the tick step.
 fn moment(seconds: f64, step: f64) -> String {
     match step {
         s if s >= 1.0 => format!("{seconds:.0} s"),
@@ -126,7 +126,7 @@ fn moment(seconds: f64, step: f64) -> String {
     }
 }
 
-/// The step, no smaller than this, that people count in: in tens below a minute, in minutes above.
+/// The smallest round tick step of at least `least` seconds: decimal below a minute, and in minutes above.
 fn round_step(least: f64) -> f64 {
     const LONG: [f64; 9] = [
         30.0, 60.0, 120.0, 300.0, 600.0, 1200.0, 1800.0, 3600.0, 7200.0,
@@ -138,7 +138,7 @@ fn round_step(least: f64) -> f64 {
     nice(least)
 }
 
-/// The smallest of 1, 2, 5, 10, 20, 50 and so on, in either direction, that is not below this.
+/// Rounds up to 1, 2 or 5 times a power of ten.
 pub(crate) fn nice(least: f64) -> f64 {
     let decade = libm::pow(10.0, libm::floor(libm::log10(least.max(1e-12))));
     let found = [1.0, 2.0, 5.0].into_iter().map(|step| step * decade);

@@ -1,4 +1,4 @@
-//! The timeline: the whole run as a bar, with its faults, its cues, what proves a verdict, and the playhead.
+//! The timeline: the whole run as a bar, with faults, story cues, verdict evidence and the playhead.
 
 use netsplit_base::summary::FaultSpan;
 
@@ -11,33 +11,33 @@ use crate::time_axis::{RIGHT, TimeAxis};
 
 /// Height of the bar.
 const BAR: f64 = 8.0;
-/// Space below the bar, for the ticks and their words.
+/// Space below the bar for ticks and their labels.
 const BELOW: f64 = 24.0;
 /// More faults than this share one row of labels.
 const MANY: usize = 3;
 
-/// Content of a timeline.
+/// The size and content of a run's playback timeline.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct TimelineOptions<'a> {
     /// Width in pixels.
     pub width: f64,
-    /// Height in pixels; two rows of labels fit from 76 on, one from 62 on.
+    /// Height in pixels. One row of labels needs 62, and two rows need 76.
     pub height: f64,
     /// Length of the run in seconds.
     pub duration: f64,
-    /// The moment that is shown, in seconds.
+    /// The playhead time in seconds.
     pub cursor: f64,
     /// Time span of each fault.
     pub faults: &'a [FaultSpan],
-    /// Moments of the story, in seconds, with what to see there.
+    /// The notable events to mark on the timeline, as `(seconds, caption)` pairs.
     pub cues: &'a [(f64, String)],
-    /// Moments that prove a verdict, in seconds.
+    /// The times to mark as violations found by a check, in seconds.
     pub evidence: &'a [f64],
     /// The window in which requests are measured, in seconds.
     pub window: (f64, f64),
 }
 
-/// The timeline of a run.
+/// Draws a run's playback timeline, with its faults, notable events and playhead.
 pub fn draw(options: &TimelineOptions<'_>) -> Scene {
     let axis = TimeAxis::new(options.width, options.duration);
     let top = (options.height - BELOW - BAR).max(BAR);
@@ -94,7 +94,7 @@ fn track(axis: &TimeAxis, bar: Rect, options: &TimelineOptions<'_>) -> Vec<Eleme
     all
 }
 
-/// A bracket under the bar from the start to the end of what is measured.
+/// A bracket under the bar that marks the measurement window.
 fn window(axis: &TimeAxis, bar: Rect, window: (f64, f64)) -> Option<Element> {
     let (from, to) = (axis.x(window.0), axis.x(window.1));
     let whole = from <= bar.x && to >= bar.right();
@@ -119,7 +119,7 @@ fn ticks(axis: &TimeAxis, bar: Rect) -> Vec<Element> {
     all
 }
 
-/// Diamonds for cues, triangles for what proves a verdict.
+/// Diamonds for cues, and triangles for verdict evidence.
 fn points(axis: &TimeAxis, bar: Rect, options: &TimelineOptions<'_>) -> Vec<Element> {
     let middle = bar.center().y;
     let inside = |at: &f64| (0.0..=axis.duration).contains(at);

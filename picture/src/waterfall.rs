@@ -163,7 +163,7 @@ impl Rows {
     }
 }
 
-/// The colour of a way to spend time.
+/// The CSS class of a latency component.
 pub(crate) fn class(spent: Spent) -> &'static str {
     match spent {
         Spent::Queue => "p-fill-2",

@@ -1,6 +1,6 @@
-//! Where time went: slow requests beside usual ones as bars of parts, and one request as a waterfall.
+//! The latency breakdown: stacked bars that compare slow and typical requests, and a waterfall of one request.
 //!
-//! Parts are told apart by their numbers too, and each row says what it is.
+//! Components are numbered and rows are labelled, so the picture does not rely on colour.
 
 use netsplit_analysis::views::{Group, Part, Row, Waterfall, Why};
 use netsplit_base::panel::Tone;
@@ -23,7 +23,7 @@ const ROW: f64 = 20.0;
 /// Width of a column of numbers.
 const NUMBER: f64 = 62.0;
 
-/// Both groups as bars on one scale, and their parts with numbers.
+/// Draws the latency of slow and typical requests as stacked bars on one scale, with numbered components.
 pub fn bars(why: &Why, width: f64) -> Scene {
     let rows = 3.0 + why.parts.len() as f64;
     let top = 2.0 * (ROW + BAR + 6.0);
@@ -70,7 +70,7 @@ fn in_words(part: &Part) -> String {
     format!("{}: {slow}, typically {usual}. ", part.says)
 }
 
-/// The parts of one group beside each other, with their numbers where there is room.
+/// The stacked bar of one group. Components are numbered where there is room.
 fn stack(why: &Why, time: fn(&Part) -> f64, scale: f64, top: f64) -> Vec<Element> {
     let mut x = SPACE;
     let mut all = Vec::new();
@@ -94,7 +94,7 @@ fn stack(why: &Why, time: fn(&Part) -> f64, scale: f64, top: f64) -> Vec<Element
     all
 }
 
-/// A number on a ground on which it can be read.
+/// A number on a contrasting background.
 fn numbered(center: Point, number: String) -> [Element; 2] {
     let words = Element::words(
         "p-live",
@@ -109,10 +109,10 @@ fn numbered(center: Point, number: String) -> [Element; 2] {
     ]
 }
 
-/// Width up to which the difference is left to the reader, so that the words have room.
+/// Up to this width, the legend omits the difference column to leave room for labels.
 const NARROW: f64 = 480.0;
 
-/// Every part with its means and their difference.
+/// Lists each latency component with its mean in both groups and their difference.
 fn legend(why: &Why, width: f64, top: f64) -> Vec<Element> {
     let shown_columns = if width < NARROW { 2.0 } else { 3.0 };
     let places = [1.0, 2.0, 3.0].into_iter();
@@ -170,7 +170,7 @@ fn times(slow: f64, usual: f64) -> [String; 3] {
     [slow, usual, slow - usual].map(|seconds| Unit::Seconds.print(seconds))
 }
 
-/// One request: a row for each attempt, and below it rows for what it waited for.
+/// Draws a request as a waterfall: a row for each attempt, with its waits in the rows below.
 pub fn waterfall(request: &Waterfall, width: f64) -> Scene {
     let height = request.rows.len() as f64 * ROW;
     let left = (width * 0.36).clamp(140.0, 250.0);

@@ -27,22 +27,24 @@ const RECORDINGS = [
 const [USERS, RATE, SECONDS, KILL_AT, TIMEOUT] = [48, 30, 40, 15, 6];
 
 /** Starts the chain, and warms it up. The result has its port, its span file, and a function that kills a replica of `orders`. */
-async function start(sandbox) {
+export async function start(sandbox, services = SERVICES) {
   const file = path.join(sandbox.folder, "spans.jsonl");
   const signals = {};
+  const portsByService = Object.create(null);
   let next = [];
-  for (const service of SERVICES.toReversed()) {
+  for (const service of services.toReversed()) {
     const ports = await freePorts(service.replicas);
     const replica = (port, place) => sandbox.start(process.execPath, [SERVICE, JSON.stringify({ ...service, port, replica: place + 1, next, file })]);
     signals[service.name] = ports.map(replica);
     await Promise.all(ports.map(listening));
+    portsByService[service.name] = ports;
     next = ports;
   }
   await offer(next[0], { rate: RATE, seconds: 5, timeout: TIMEOUT });
-  return { port: next[0], file, kill: () => signals.orders[0]("SIGKILL") };
+  return { port: next[0], ports: portsByService, file, kill: () => signals.orders[0]("SIGKILL") };
 }
 
-async function record(chain, { rate, seconds, file }) {
+export async function record(chain, { rate, seconds, file }) {
   await delay(2000);
   writeFileSync(chain.file, "");
   await offer(chain.port, { rate, seconds, timeout: TIMEOUT });

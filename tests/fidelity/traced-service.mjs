@@ -12,7 +12,7 @@ import { BasicTracerProvider, BatchSpanProcessor } from "@opentelemetry/sdk-trac
 import { exponential } from "./load.mjs";
 import { HOST } from "./processes.mjs";
 
-const { name, route, port, replica, workers, work, spread, next, file } = JSON.parse(process.argv[2]);
+const { name, route, port, replica, workers, compute = 0, work, spread, next, file } = JSON.parse(process.argv[2]);
 
 const exporter = {
   export(spans, done) {
@@ -49,11 +49,22 @@ async function call(parent) {
 const queue = [];
 let idle = workers;
 
-createServer(async ({ headers }, response) => {
+function cpuSeconds() {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1e6;
+}
+
+createServer(async ({ headers, url }, response) => {
+  if (url === "/usage") {
+    response.end(JSON.stringify({ seconds: cpuSeconds(), memory: process.memoryUsage.rss() }));
+    return;
+  }
   const parent = propagator.extract(ROOT_CONTEXT, headers, defaultTextMapGetter);
   const span = tracer.startSpan(`GET ${route}`, { kind: SpanKind.SERVER }, parent);
   if (idle > 0) idle -= 1;
   else await new Promise((resolve) => queue.push(resolve));
+  const computed = cpuSeconds() + compute / 1000;
+  while (cpuSeconds() < computed);
   await delay(work + exponential(spread));
   const ok = next.length === 0 || (await call(span));
   if (queue.length > 0) queue.shift()();

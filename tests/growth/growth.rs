@@ -460,3 +460,23 @@ fn with_the_restarts_of_a_store() {
         grows_by(TWICE, &with(1000), &with(2000));
     }
 }
+
+/// The new leader of a database, lock service, orchestrator or coordinator reads only the records since its last recovery.
+#[test]
+#[ignore = "needs a build that counts"]
+fn with_the_failovers_of_a_log() {
+    let all: Vec<Value> = serde_json::from_str(include_str!("recovering.json")).expect("JSON");
+    for mut nodes in all {
+        nodes["users"] = json!({ "kind": "client" });
+        let with = |seconds: u32| {
+            json!({
+                "v": 1,
+                "duration": format!("{seconds}s"),
+                "nodes": nodes,
+                "workload": { "users": { "loop": "open", "to": "app", "rate": "10/s", "mix": { "reads": "0%", "keys": 1000 } } },
+                "faults": [{ "fault": "outages", "at": "0s", "target": "log", "mttf": "2s", "mttr": "100ms" }],
+            })
+        };
+        grows_by(TWICE, &with(1000), &with(2000));
+    }
+}

@@ -2,7 +2,9 @@
 
 mod failures;
 mod fixes;
+mod planted;
 mod steps;
+mod stress;
 
 use netsplit_core::guidance::{Job, Simulator};
 use netsplit_core::scenario::Document;

@@ -127,3 +127,21 @@ fn a_lag_metric_subscribes_the_workload_to_the_broker() {
         );
     }
 }
+
+#[test]
+fn only_a_deployment_replaces_a_pod_that_is_still_terminating() {
+    for (kind, waits) in [
+        ("StatefulSet", true),
+        ("DaemonSet", true),
+        ("Deployment", false),
+    ] {
+        let mut app = plain("app");
+        app["kind"] = json!(kind);
+        let (nodes, _) = import(&[&app]);
+        assert_eq!(
+            nodes["app"]["rollout"]["wait_for_exit"] == true,
+            waits,
+            "{kind}"
+        );
+    }
+}

@@ -85,6 +85,8 @@ fn a_frozen_server_holds_only_its_own_slots() {
         nginx(location, "max_conns=4 max_fails=0"),
     ] {
         assert_availability(&text, &[fault("pause")], 0.984);
+        let pool = ("calls.lb->app.connections", json!({ "least": 4 }));
+        assert_availability(&text, &[fault("pause"), pool], 0.984);
     }
 }
 

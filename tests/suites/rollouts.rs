@@ -1,6 +1,6 @@
 //! Rolling updates replace every process of their target, and let enough of them serve at any time.
 
-use netsplit_core::vocabulary::{Observed, StartupChange};
+use netsplit_core::vocabulary::{DeploymentChange, Observed, StartupChange};
 use netsplit_tests::labs;
 use serde_json::json;
 
@@ -40,5 +40,36 @@ fn all_are_replaced_and_enough_serve() {
             assert_eq!(rolled(serve, seed), (5, serve as usize), "seed {seed}");
         }
         assert_eq!(rolled(5, seed), (0, 5), "seed {seed}");
+    }
+}
+
+/// Each replica takes 4 s to exit and 1 s to boot. Spare capacity for the autoscaler must not let a replacement start early.
+#[test]
+fn a_replacement_can_wait_for_the_exit_of_its_predecessor() {
+    for (waits, max, seconds) in [(false, 3, 3), (true, 3, 15), (true, 9, 15)] {
+        let document = labs::document(json!({
+            "v": 1,
+            "duration": "30s",
+            "nodes": {
+                "users": { "kind": "client" },
+                "app": {
+                    "kind": "service", "replicas": 3, "shutdown": { "delay": "4s" }, "autoscale": { "min": 3, "max": max },
+                    "rollout": { "max_surge": 0, "max_unavailable": 1, "wait_for_exit": waits },
+                },
+            },
+            "workload": { "users": { "loop": "open", "to": "app", "rate": "1/s" } },
+            "faults": [{ "fault": "rollout", "at": "1s", "target": "app", "boot": "1s" }],
+        }));
+        let recording = labs::record(&document, 1);
+        let completed = recording.observations.iter().find(|seen| {
+            matches!(
+                seen.what,
+                Observed::Deployment(DeploymentChange::Completed { .. })
+            )
+        });
+        assert_eq!(
+            completed.map(|seen| seen.at.0 / 1_000_000_000),
+            Some(1 + seconds)
+        );
     }
 }

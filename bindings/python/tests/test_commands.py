@@ -48,7 +48,8 @@ def test_compare_takes_two_dicts(service: Path) -> None:
 def test_optimize_finds_the_winner_of_the_cli(service: Path) -> None:
     flags = ["--over=nodes.app.replicas=1..4", "--set=workload.users.rate=300/s", "--seeds=2", "--confirm=3", "--json"]
     over, load = {"nodes.app.replicas": range(1, 5)}, {"workload.users.rate": "300/s"}
-    result = netsplit.optimize(service, over, set=load, seeds=2, confirm=3)
+    with pytest.warns(netsplit.NetsplitWarning, match="placeholder prices"):
+        result = netsplit.optimize(service, over, set=load, seeds=2, confirm=3)
     assert result == json.loads(cli("optimize", service, *flags).stdout)
     assert result.passed
     assert list(result.to_polars()["settings.nodes.app.replicas"]) == ["1", "2", "3", "4"]

@@ -9,7 +9,7 @@ use super::{SOURCES, setting};
 #[derive(Args)]
 #[command(after_help = "Examples:
   netsplit lint mine.json
-  jq '.nodes.app.replicas = 5' mine.json | netsplit lint -
+  netsplit lint mine.json --set nodes.app.replicas=5
   netsplit lint mine.json --json | jq '.[].path'
   netsplit lint mine.json --fix > fixed.json     apply the fixes that cause no regression
 
@@ -24,9 +24,16 @@ original design, and lists the most beneficial fixes first.
 
 Exit codes: 0 if every setting has an effect, 1 if a setting has no effect, 2 if the scenario is invalid. A failed SLO does not change the exit code:
 use `netsplit run` to gate a build on SLOs.")]
+#[expect(clippy::struct_excessive_bools, reason = "each is an independent flag")]
 pub(crate) struct Lint {
     #[arg(value_name = "FILE|-", help = SOURCES)]
     pub(crate) source: String,
+    /// Sets a control ("rate=400/s") or a parameter by path ("nodes.app.replicas=4"); may be repeated.
+    #[arg(long, value_name = "NAME=VALUE", value_parser = setting)]
+    pub(crate) set: Vec<(String, String)>,
+    /// Explains and measures every finding. By default, one finding stands for three or more of the same rule.
+    #[arg(long)]
+    pub(crate) all: bool,
     /// Also exits with 1 if a common design mistake is found.
     #[arg(long)]
     pub(crate) strict: bool,

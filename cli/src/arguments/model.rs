@@ -7,8 +7,10 @@ use clap::Args;
 #[command(after_help = "Formats (detected automatically, plain or gzip):
   Traces     OTLP JSON and JSON lines, Tempo exports, Jaeger JSON, Zipkin v2 JSON
   Manifests  Kubernetes and Istio resources, Compose files; YAML or JSON
+  CPU usage  The output of `kubectl top pods`, taken while the traces were recorded
 
 Manifests add replicas, CPU, probes, autoscalers, rollouts and call policies to the traced services of the same name.
+CPU usage gives each service its CPU time per request, and with its CPU limit a capacity.
 Manifests without traces produce nodes but no calls; connect the nodes in the editor.
 
 The scenario goes to standard output. The fit report, which compares simulated latency with traced latency, goes to standard error.
@@ -16,6 +18,7 @@ The scenario goes to standard output. The fit report, which compares simulated l
 Examples:
   netsplit model traces.json.gz > system.json
   netsplit model traces.json.gz k8s/ > system.json
+  netsplit model traces.json.gz k8s/ top.txt > system.json
   netsplit model compose.yaml > system.json
   netsplit model traces/ --sampling 10% > system.json")]
 pub(crate) struct Model {

@@ -13,7 +13,8 @@ use super::{Selection, seeds};
 #[command(
     after_help = "Each combination of values runs once, to find the Pareto frontier of cost and latency. Designs then run on shared seeds, cheapest
 first, and are dropped as soon as they fail. The cheapest remaining design must also pass on new seeds, or the search continues.
-A run passes if `netsplit run` would exit with 0. Among designs of equal cost, the first in the order of --over wins.
+A run passes if `netsplit run` would exit with 0 and no backlog keeps growing.
+Among designs of equal cost, the first in the order of --over wins.
 
 Examples:
   netsplit optimize mine.json --over nodes.app.replicas=1..40

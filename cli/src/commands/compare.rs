@@ -7,7 +7,7 @@ use netsplit_core::summary::Holds;
 use rayon::prelude::*;
 use serde::Serialize;
 
-use super::study::{conclude, note_notices, note_unused_seed, print};
+use super::study::{conclude, note_assumptions, note_notices, note_unused_seed, print};
 use crate::arguments::Compare;
 use crate::output;
 use crate::progress::Progress;
@@ -61,7 +61,10 @@ pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     };
     products::apply_settings(&mut other, &compare.with)?;
     let designs = [Design::new(&link.document)?, Design::new(&other)?];
-    note_notices(["A", "B"].map(str::to_owned).into_iter().zip(&designs));
+    let named = || ["A", "B"].map(str::to_owned).into_iter().zip(&designs);
+    note_notices(named());
+    // A lab describes no real system, so its prices need no notice.
+    note_assumptions(named(), link.document.get("id").is_none());
     let progress = Progress::bar("comparing", designs.len() * compare.seeds as usize, "runs");
     let [a, b] = designs
         .each_ref()

@@ -18,6 +18,7 @@ use crate::trials::conduct;
 /// The problems of the scenario, or if its run does not fail.
 pub(super) fn inevitable(asked: &arguments::Inevitable) -> Result<Holds, Issues> {
     let link = asked.selection.load()?;
+    super::study::note_caveats(&link.document);
     let extent = Extent {
         moments: asked.moments,
         lucks: asked.lucks,

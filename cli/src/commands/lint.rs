@@ -6,6 +6,8 @@ use netsplit_core::guidance::{self, Assessment, Failure, Fixed, Job, Rating, Sim
 use netsplit_core::params::Issues;
 use netsplit_core::params::counted;
 use netsplit_core::plan::{Notice, Plan};
+use netsplit_core::products;
+use netsplit_core::scenario::Document;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
@@ -25,7 +27,9 @@ const SEARCH_EVENTS: f64 = 4e7;
 /// The problems of the scenario.
 pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     let (link, original) = source::open_with_text(&lint.source)?;
-    let document = link.document;
+    let mut document = link.document;
+    products::apply_settings(&mut document, &lint.set)?;
+    let assumptions = advisor::assumptions(&document)?;
     let (plan, notices) = experiment::lint(&document)?;
     let is_clean = notices.is_empty() && (!lint.strict || advisor::advise(&document)?.is_empty());
     let seeds = lint
@@ -51,30 +55,92 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
                 "No fix was applied to the scenario. {not_run}, so no fix could be tested for regressions."
             ));
         }
-        fix_notes(&fixed).for_each(|note| output::note(&note));
+        fix_notes(&fixed)
+            .chain(assumptions)
+            .for_each(|note| output::note(&note));
         return Ok(is_clean);
     }
     let failures = guidance::diagnose(&document, &simulator)?;
-    let advice = guidance::ranked(&document, &simulator)?;
+    let print = |text: &str| progress.suspend(|| output::print(&output::harmless(text)));
+    if !lint.json {
+        print(&headline(&plan, &notices, &failures, not_run))?;
+        if !assumptions.is_empty() {
+            print(&format!("\nAssumptions:\n  {}\n", assumptions.join("\n  ")))?;
+        }
+        print(&failures.iter().map(failure_text).collect::<String>())?;
+    }
+    let groups = measure(&document, lint.all, &simulator, &progress)?;
     progress.clear();
     if lint.json {
-        let notices = notices.iter().map(|notice| json!(notice));
-        let all = notices.chain(failures.iter().map(failure_json));
-        output::print_json(&all.chain(advice.iter().map(advice_json)).collect::<Value>())?;
-        return Ok(is_clean);
-    }
-    let mut text = headline(&plan, &notices, &failures, not_run);
-    text.extend(failures.iter().map(failure_text));
-    if !advice.is_empty() {
-        text += if seeds == 0 {
-            "\nAdvice, not measured:\n"
+        output::print_json(&all_json(&notices, &failures, &groups, &assumptions))?;
+    } else if !groups.is_empty() {
+        let order = if seeds == 0 {
+            "not measured"
         } else {
-            "\nAdvice, by measured benefit:\n"
+            "by measured benefit"
         };
-        text.extend(advice.iter().map(advice_text));
+        let advice: String = groups.iter().map(advice_text).collect();
+        print(&format!("\nAdvice, {order}:\n{advice}"))?;
     }
-    output::print(&output::harmless(&text))?;
     Ok(is_clean)
+}
+
+/// A measured finding, and the unmeasured findings that it stands for.
+type Group = (Assessment, Vec<Advice>);
+
+/// The advice, by measured benefit.
+fn measure(
+    document: &Document,
+    is_ungrouped: bool,
+    simulator: &Simulator<'_>,
+    progress: &Progress,
+) -> Result<Vec<Group>, Issues> {
+    let groups = if is_ungrouped {
+        let advice = advisor::advise(document)?.into_iter();
+        advice.map(|one| (one, Vec::new())).collect()
+    } else {
+        advisor::grouped(document)?
+    };
+    let mut measured = Vec::new();
+    for (first, alike) in groups {
+        progress.announce(&format!("Found: {} [{}]", first.path, first.rule));
+        measured.push((guidance::assess(document, &first, simulator), alike));
+    }
+    measured.sort_by(|one, other| one.0.order(&other.0));
+    Ok(measured)
+}
+
+fn all_json(
+    notices: &[Notice],
+    failures: &[Failure],
+    groups: &[Group],
+    assumptions: &[String],
+) -> Value {
+    let mut all: Vec<_> = notices.iter().map(|notice| json!(notice)).collect();
+    all.extend(failures.iter().map(failure_json));
+    for (first, alike) in groups {
+        all.push(advice_json(first));
+        all.extend(
+            alike
+                .iter()
+                .map(|one| advice_json(&Assessment::unmeasured(one))),
+        );
+    }
+    let remedy = Some("Supply the real values");
+    all.extend(
+        assumptions
+            .iter()
+            .map(|text| without_fix("assumption", "provenance", text, remedy)),
+    );
+    all.into()
+}
+
+/// An entry with every field of advice, and an empty `fix`.
+fn without_fix(rule: &str, path: &str, problem: &str, remedy: Option<&str>) -> Value {
+    json!({
+        "rule": rule, "path": path, "problem": problem, "remedy": remedy, "fix": [],
+        "lab": "", "source": "", "differences": [], "rating": null, "benefit": 0.0, "warning": null,
+    })
 }
 
 /// The notices, or one line on the scenario. It is called fine only if it ran and passed every check.
@@ -140,14 +206,22 @@ fn failure_text(failure: &Failure) -> String {
     format!("\n{path} [{rule}]: {problem}.\n  {}\n", lines.join("\n  "))
 }
 
-fn advice_text(assessment: &Assessment) -> String {
+fn advice_text((assessment, alike): &Group) -> String {
     let Advice {
         rule,
         path,
         problem,
         ..
     } = &assessment.advice;
-    let lines = change_lines("", assessment).join("\n  ");
+    let mut lines = change_lines("", assessment);
+    if !alike.is_empty() {
+        let paths: Vec<_> = alike.iter().map(|one| one.path.as_str()).collect();
+        lines.push(format!(
+            "Also found at {}. Use --all for the details.",
+            paths.join(", ")
+        ));
+    }
+    let lines = lines.join("\n  ");
     format!("\n{path} [{rule}]: {problem}.\n  {lines}\n")
 }
 
@@ -221,12 +295,7 @@ fn failure_json(failure: &Failure) -> Value {
         problem,
         ..
     } = failure;
-    let without_cure = || {
-        json!({
-            "rule": rule, "path": path, "problem": problem, "remedy": failure.no_cure, "fix": [],
-            "lab": "", "source": "", "differences": [], "rating": null, "benefit": 0.0, "warning": null,
-        })
-    };
+    let without_cure = || without_fix(rule, path, problem, failure.no_cure.as_deref());
     let mut value = failure.cure.as_ref().map_or_else(without_cure, advice_json);
     value["check"] = json!(failure.check);
     value["holds"] = json!(failure.holds);

@@ -54,7 +54,7 @@ pub(crate) fn obey(command: &Command) -> Result<Holds, Issues> {
         Command::Inevitable(inevitable) => return inevitable::inevitable(inevitable),
         Command::Latency(latency) => latency::latency(latency),
         Command::Model(model) => model::model(model),
-        Command::Report(report) => report::report(report),
+        Command::Report(report) => return report::report(report),
         Command::Link(address) => link::link(address),
         Command::Open(open) => open::open(open),
         Command::Lint(lint) => lint::lint(lint),

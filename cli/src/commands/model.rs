@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fs;
+use std::io::Read;
 use std::path::Path;
 
 use netsplit_core::params::{Issue, Issues, counted};
@@ -35,7 +36,7 @@ pub(super) fn model(model: &Model) -> Result<bool, Issues> {
         for file in files(source, &mut skipped)? {
             let name = source::name(&file);
             progress.set_message(&format!("reading {name}"));
-            importer.add(name, progress.read(source::stream(&file)?))?;
+            importer.add_or_skip(name, progress.read(source::stream(&file)?))?;
         }
     }
     progress.spin("fitting the model");
@@ -74,9 +75,10 @@ fn files(source: &str, skipped: &mut Vec<String>) -> Result<Vec<String>, Issues>
         if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
             found.extend(files(&name, skipped)?);
         } else if path.is_file()
-            && ENDINGS
+            && (ENDINGS
                 .iter()
                 .any(|known| ending.eq_ignore_ascii_case(known))
+                || is_pod_usage(&path))
         {
             found.push(name);
         } else {
@@ -86,11 +88,21 @@ fn files(source: &str, skipped: &mut Vec<String>) -> Result<Vec<String>, Issues>
     Ok(found)
 }
 
+/// True for the output of `kubectl top pods`, which has no usual file ending. That of `kubectl top nodes` has percentages.
+fn is_pod_usage(path: &Path) -> bool {
+    let mut start = Vec::new();
+    let read = fs::File::open(path).and_then(|file| file.take(512).read_to_end(&mut start));
+    let start = String::from_utf8_lossy(&start);
+    let header = start.lines().next().unwrap_or_default();
+    read.is_ok() && header.contains("CPU(cores)") && !header.contains('%')
+}
+
 fn lines(report: &FitReport) -> Vec<String> {
     let read = |file: &netsplit_core::system_import::FileRead| {
         format!("Read {}: {}.", file.name, file.contents)
     };
-    let mut lines: Vec<_> = report.files.iter().take(LISTED).map(read).collect();
+    let mut lines = Vec::from_iter(report.coverage());
+    lines.extend(report.files.iter().take(LISTED).map(read));
     if report.files.len() > LISTED {
         lines.push(format!(
             "Read {}.",

@@ -2,10 +2,11 @@
 
 use std::fmt::Write as _;
 
-use netsplit_core::guidance::{self, Assessment, Finding, Job, Simulator, StressReport};
+use netsplit_core::guidance::{self, Assessment, Finding, Job, Simulator, StressReport, Weakness};
 use netsplit_core::link::Link;
-use netsplit_core::params::{Issue, Issues, counted};
+use netsplit_core::params::{Issue, Issues};
 use netsplit_core::run_export::markdown_text;
+use netsplit_core::summary::Holds;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
@@ -16,6 +17,9 @@ use crate::progress::Progress;
 /// Text output does not print longer links.
 const READABLE: usize = 2000;
 
+/// Every design has a bottleneck. It fails `--fail-on-harm` at up to this multiple of the load.
+const HEADROOM: f64 = 2.0;
+
 /// A finding with what the report adds to it.
 struct Entry<'a> {
     finding: &'a Finding,
@@ -25,11 +29,11 @@ struct Entry<'a> {
     fix: Option<(Assessment, bool)>,
 }
 
-/// Prints the report. Findings are its purpose, so they do not fail the command.
+/// Prints the report. Findings are its purpose, so they fail the command only with `--fail-on-harm`.
 ///
 /// # Errors
 /// The problems of the scenario.
-pub(super) fn report(options: &Report) -> Result<bool, Issues> {
+pub(super) fn report(options: &Report) -> Result<Holds, Issues> {
     let link = options.selection.load()?;
     if link.seed != netsplit_core::link::DEFAULT_SEED {
         let problem = format!(
@@ -45,36 +49,100 @@ pub(super) fn report(options: &Report) -> Result<bool, Issues> {
             .collect()
     };
     let simulator = Simulator::for_stress_test(&run);
-    let report = guidance::stress_test(&link.document, &simulator)?;
-    let mut entries = Vec::new();
-    for (rank, finding) in report.findings.iter().enumerate() {
-        let is_searched = options.fixes.is_none_or(|fixes| rank < fixes);
+    let announce = |finding: &Finding| progress.announce(&format!("Harm: {}", finding.title));
+    let report = guidance::stress_test_with(&link.document, &simulator, &announce)?;
+    let entries = report.findings.iter().enumerate().map(|(rank, finding)| {
+        let is_searched = options
+            .fixes
+            .map_or(report.is_top(rank), |fixes| rank < fixes);
         let address = Link::to(finding.document.clone()).address();
-        entries.push(Entry {
+        Entry {
             finding,
             link: Link::follow(&address)
                 .is_ok()
                 .then(|| format!("{}{address}", options.base)),
             is_searched,
             fix: is_searched.then(|| finding.fix(&simulator)).flatten(),
-        });
-    }
-    progress.clear();
+        }
+    });
     if options.json {
         let mut value = json!(report);
-        value["findings"] = entries.iter().map(Entry::json).collect();
+        value["findings"] = entries.map(|entry| entry.json()).collect();
+        progress.clear();
         output::print_json(&value)?;
     } else {
-        output::print(&output::harmless(&text(
-            &report,
-            &entries,
-            options.markdown,
-        )))?;
+        print_text(&report, entries, options, &progress)?;
     }
-    Ok(true)
+    Ok(options
+        .fail_on_harm
+        .as_ref()
+        .map_or(Holds::Yes, |kinds| gate(&report, kinds)))
 }
 
-fn text(report: &StressReport, entries: &[Entry<'_>], is_markdown: bool) -> String {
+/// The result of `--fail-on-harm`.
+fn gate(report: &StressReport, kinds: &[Weakness]) -> Holds {
+    let is_selected =
+        |kind| kinds.contains(&kind) || kinds.is_empty() && kind != Weakness::HardDependency;
+    let fails =
+        |own: &Finding| is_selected(own.weakness) && own.load.is_none_or(|load| load <= HEADROOM);
+    if report.findings.iter().any(fails) {
+        Holds::No
+    } else if report
+        .not_tested
+        .iter()
+        .any(|own| is_selected(own.weakness))
+    {
+        Holds::Undecided
+    } else {
+        Holds::Yes
+    }
+}
+
+/// Prints each entry as soon as the search for its fix has ended.
+fn print_text<'a>(
+    report: &StressReport,
+    entries: impl Iterator<Item = Entry<'a>>,
+    options: &Report,
+    progress: &Progress,
+) -> Result<(), Issues> {
+    let print = |text: String| progress.suspend(|| output::print(&output::harmless(&text)));
+    let print_section =
+        |title: &str, lines: &[String], link| print(section(title, lines, link, options.markdown));
+    print(format!("{}.\n", report.headline()))?;
+    print_section("Assumptions", &report.assumptions, None)?;
+    let (mut notes, mut omitted) = (report.notes.clone(), None);
+    for (rank, entry) in (1..).zip(entries) {
+        let title = format!(
+            "{rank}. {}: {}",
+            entry.finding.weakness.label(),
+            entry.finding.title
+        );
+        let link = match &entry.link {
+            Some(link) if options.markdown => Ok(format!("[Open this run](<{link}>)")),
+            Some(link) if link.len() <= READABLE => Ok(format!("Run: {link}")),
+            Some(_) => Err("The URLs of the runs are too long to print; use --markdown or --json."),
+            None => Err(
+                "The scenario is too large for a shareable URL; use --json to get the scenario of each run.",
+            ),
+        };
+        omitted = omitted.or(link.as_ref().err().copied());
+        print_section(&title, &entry.lines(), link.ok())?;
+    }
+    notes.extend(omitted.map(str::to_owned));
+    let all = report.findings.len();
+    if options.fixes.is_none() && !(0..all).all(|rank| report.is_top(rank)) {
+        notes.push(format!(
+            "Use --fixes {all} to search for a fix for every finding."
+        ));
+    }
+    print_section("Not tested", &report.not_tested_by_reason(), None)?;
+    print_section("No harm", &report.survived, None)?;
+    print_section("Notes", &notes, None)?;
+    Ok(())
+}
+
+/// Empty if there are no lines. Only the link is not escaped.
+fn section(title: &str, lines: &[String], link: Option<String>, is_markdown: bool) -> String {
     let (heading, item) = if is_markdown {
         ("## ", "- ")
     } else {
@@ -87,57 +155,19 @@ fn text(report: &StressReport, entries: &[Entry<'_>], is_markdown: bool) -> Stri
             output::one_line(text)
         }
     };
-    let all = entries.len() + report.survived.len() + report.inconclusive.len();
-    let mut text = format!(
-        "{} of {} did harm.\n",
-        entries.len(),
-        counted(all, "experiment")
-    );
-    let mut section = |title: &str, lines: &[String], link: Option<String>| {
-        if !lines.is_empty() {
-            let _ = writeln!(text, "\n{heading}{}", plain(title));
-            for line in lines.iter().map(|line| plain(line)).chain(link) {
-                let _ = writeln!(text, "{item}{line}");
-            }
+    let mut text = String::new();
+    if !lines.is_empty() {
+        let _ = writeln!(text, "\n{heading}{}", plain(title));
+        for line in lines.iter().map(|line| plain(line)).chain(link) {
+            let _ = writeln!(text, "{item}{line}");
         }
-    };
-    for (rank, entry) in (1..).zip(entries) {
-        let title = format!(
-            "{rank}. {}: {}",
-            entry.finding.weakness.label(),
-            entry.finding.title
-        );
-        let link = match &entry.link {
-            Some(link) if is_markdown => format!("[Open this run](<{link}>)"),
-            Some(link) if link.len() <= READABLE => format!("Run: {link}"),
-            Some(_) => "This run's URL is too long to print; use --markdown or --json.".to_owned(),
-            None => {
-                "The scenario is too large for a shareable URL; use --json to get the scenario."
-                    .to_owned()
-            }
-        };
-        section(&title, &entry.lines(), Some(link));
     }
-    section("No harm", &report.survived, None);
-    section(
-        "Inconclusive experiments (the run was truncated)",
-        &report.inconclusive,
-        None,
-    );
-    section("Notes", &report.notes, None);
     text
 }
 
 impl Entry<'_> {
     fn lines(&self) -> Vec<String> {
-        let broken = self
-            .finding
-            .broken
-            .iter()
-            .map(|slo| format!("Breaks the SLO {slo}."));
-        let mut lines: Vec<_> = broken
-            .chain(self.finding.evidence.iter().cloned())
-            .collect();
+        let mut lines = self.finding.sentences();
         match &self.fix {
             Some((fix, passes)) => {
                 let label = if *passes {

@@ -23,6 +23,7 @@ pub(super) fn search(asked: &arguments::Search) -> Result<Holds, Issues> {
         &[("--save", asked.save.as_deref())],
     )?;
     let link = asked.selection.load()?;
+    super::study::note_caveats(&link.document);
     let title = link.document.scenario()?.title.clone();
     let bounds = Bounds {
         runs: asked.runs,

@@ -2,8 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use netsplit_core::assumptions::Assumptions;
 use netsplit_core::experiment::seeds::{Answers, Design, Domain, Estimate};
 use netsplit_core::link::DEFAULT_SEED;
+use netsplit_core::scenario::Document;
 use netsplit_core::summary::Holds;
 use netsplit_core::unit::Unit;
 
@@ -35,6 +37,37 @@ pub(super) fn note_notices<'a>(designs: impl Iterator<Item = (String, &'a Design
             _ => format!("Notice for {first} and {} more: {notice}.", count - 1),
         });
     }
+}
+
+/// Prints each kind of assumption once, for the first of some named designs that has it.
+pub(super) fn note_assumptions<'a>(
+    designs: impl Iterator<Item = (String, &'a Design)>,
+    shows_cost: bool,
+) {
+    let mut is_done = [false, false, false, !shows_cost];
+    for (index, (name, design)) in designs.enumerate() {
+        let own = Assumptions::of(design.plan());
+        for (text, is_done) in [&own.fit, &own.capacity, &own.slos, &own.prices]
+            .into_iter()
+            .zip(&mut is_done)
+        {
+            if let Some(text) = text.as_ref().filter(|_| !*is_done) {
+                let scope = if index == 0 {
+                    String::new()
+                } else {
+                    format!(" for {name}")
+                };
+                output::note(&format!("Notice{scope}: {text}"));
+                *is_done = true;
+            }
+        }
+    }
+}
+
+/// Prints the assumptions of a scenario. The command itself reports an invalid one.
+pub(super) fn note_caveats(document: &Document) {
+    let design = Design::new(document);
+    note_assumptions(design.iter().map(|design| (String::new(), design)), false);
 }
 
 /// The result of a study over many runs. If it is inconclusive, a note says why.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use netsplit_core::assumptions::is_cost;
 use netsplit_core::experiment::seeds::{Answers, Design, Domain, Estimate};
 use netsplit_core::experiment::space::{Axis, Space, label};
 use netsplit_core::experiment::sweep::Limit;
@@ -11,7 +12,7 @@ use netsplit_core::summary::{Holds, Metric};
 use rayon::prelude::*;
 use serde_json::{Map, Value, json};
 
-use super::study::{conclude, note_notices, note_unused_seed, print};
+use super::study::{conclude, note_assumptions, note_notices, note_unused_seed, print};
 use crate::arguments::{Output, Sweep};
 use crate::output;
 use crate::progress::Progress;
@@ -59,7 +60,9 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
     let designs = designs.collect::<Result<Vec<_>, Issues>>()?;
     if sweep.batch.is_none() {
         note_unused_seed(link.seed, sweep.seeds);
-        note_notices(designs.iter().map(|(own, design)| (label(own), design)));
+        let named = designs.iter().map(|(own, design)| (label(own), design));
+        note_notices(named.clone());
+        note_assumptions(named, sweep.metrics.iter().any(|id| is_cost(id)));
     }
     let tasks = designs
         .iter()
@@ -198,7 +201,12 @@ fn tip(
     series: &[Vec<(String, String)>],
     groups: &Groups<'_>,
 ) -> String {
-    let means = series.iter().map(|one| mean(metric, one, groups));
+    let confirmed = |settings: &Settings| {
+        let mut runs = groups.get(settings)?.iter();
+        let is_open = runs.any(|run| limit.is_inconclusive(&run.answers));
+        mean(metric, settings, groups).filter(|own| !(is_open && limit.holds(own.mean)))
+    };
+    let means = series.iter().map(|one| confirmed(one));
     let values = series.iter().filter_map(|one| Some(one.last()?.1.clone()));
     let says = limit.says(&values.collect::<Vec<_>>(), &means.collect::<Vec<_>>());
     let constant = series.first().and_then(|one| one.split_last());

@@ -17,6 +17,7 @@ use crate::table::Table;
 /// The problems of the scenario, or if there is no such request.
 pub(super) fn why(asked: &arguments::Why) -> Result<bool, Issues> {
     let link = asked.selection.load()?;
+    super::study::note_caveats(&link.document);
     let run = super::run::with_progress(&link)?;
     let progress = Progress::spinner("tracing requests");
     if let Some(number) = asked.request {

@@ -75,3 +75,28 @@ fn lint_says_what_a_change_is_worth() {
     assert!(!without.contains("As configured: "), "{without}");
     assert_eq!(with_input(&["lint", "-", "--seeds", "-1"], b"{}").code, 2);
 }
+
+#[test]
+fn report_fails_only_on_the_selected_harm() {
+    let mut scenario = json!({
+        "v": 1, "duration": "7s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "app": { "kind": "service", "concurrency": 1, "handlers": { "any": [{ "work": "5ms" }] } },
+        },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "10/s" } },
+        "objectives": [{ "want": "p99 <= 1s" }],
+    });
+    let code = |scenario: &serde_json::Value, flag| {
+        with_input(
+            &["report", flag, "-", "--fixes", "0"],
+            scenario.to_string().as_bytes(),
+        )
+        .code
+    };
+    let passing = "--fail-on-harm=slow-dependency,bottleneck";
+    let flags = ["--json", "--fail-on-harm", passing, "--fail-on-harm=all"];
+    assert_eq!(flags.map(|flag| code(&scenario, flag)), [0, 1, 0, 2]);
+    scenario["nodes"]["idle"] = json!({ "kind": "service" });
+    assert_eq!(code(&scenario, passing), 3);
+}

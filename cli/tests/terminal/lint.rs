@@ -283,3 +283,56 @@ fn shared_data_field_scenarios_get_the_expected_diagnostics() {
         );
     }
 }
+
+#[test]
+fn a_rollout_counts_against_the_connection_limit() {
+    let text = json!({
+        "v": 1,
+        "nodes": {
+            "users": { "kind": "client" },
+            "app": { "kind": "service", "replicas": 4, "handlers": { "any": [{ "call": "db" }] } },
+            "db": { "kind": "database", "connections": { "most": 50 } },
+        },
+        "calls": { "app->db": { "connections": { "size": 10 } } },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "5/s" } },
+    });
+    for (rollout, total) in [
+        ("{}", None),
+        (r#"{"max_surge":"50%"}"#, Some("60")),
+        (r#"{"max_surge":3}"#, Some("70")),
+        (r#"{"strategy":"blue-green"}"#, Some("80")),
+    ] {
+        let set = format!("nodes.app.rollout={rollout}");
+        let said = with_input(
+            &["lint", "-", "--seeds", "0", "--set", &set],
+            text.to_string().as_bytes(),
+        );
+        let found = said
+            .out
+            .split_once("db can get ")
+            .map(|(_, rest)| &rest[..2]);
+        assert_eq!((found, &*said.err), (total, ""), "{rollout}");
+    }
+}
+
+#[test]
+fn findings_of_one_rule_are_grouped_and_assumptions_are_not_findings() {
+    let mut scenario = scenario();
+    scenario["nodes"]["app"]["handlers"] = json!({ "any": [{ "parallel": ["a", "b"] }] });
+    for name in ["a", "b"] {
+        scenario["nodes"][name] = json!({ "kind": "service" });
+    }
+    let out = |scenario: &Value, flags: &[&str]| {
+        let arguments = [&["lint", "-", "--seeds", "1"], flags].concat();
+        with_input(&arguments, scenario.to_string().as_bytes()).out
+    };
+    let counts = [&[][..], &["--all"], &["--json"]]
+        .map(|flags| out(&scenario, flags).matches("has no timeout").count());
+    assert_eq!(counts, [1, 3, 3]);
+    scenario["provenance"] = json!({ "nodes.users": "measured", "nodes.app": "measured" });
+    let imported = out(&scenario, &[]);
+    assert!(
+        !imported.contains("has no timeout") && imported.contains("were not checked"),
+        "{imported}"
+    );
+}

@@ -1,5 +1,6 @@
 //! The command line as people, scripts and pipelines use it: the tests run the binary and import nothing.
 
+mod assumptions;
 mod cases;
 mod check;
 mod ci;

@@ -270,7 +270,7 @@ fn measured_latencies_become_a_distribution_of_a_scenario() {
     assert_eq!((said.code, said.out.as_str()), (0, wanted));
     assert!(
         said.err
-            .contains("The highest percentile in the data is 99.0000 %"),
+            .contains("The highest percentile in the data is 99 %"),
         "{}",
         said.err
     );

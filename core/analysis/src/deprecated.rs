@@ -6,7 +6,7 @@ pub(crate) mod experiment {
 
     use crate::experiment::{ClaimGroup, ClaimResult, claim_results};
 
-    /// Tests a claim on the seeds from 1 to `seeds`, and calls `begins` before each run.
+    /// Tests one of a lab's claims (expected results) on seeds 1 to `seeds`, and calls `begins` before each run.
     #[deprecated = "use `ClaimGroup` and `claim_results`"]
     pub fn check_claim(
         document: &Document,

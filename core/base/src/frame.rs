@@ -4,29 +4,29 @@ use serde::{Deserialize, Serialize};
 
 use crate::panel::Mark;
 
-/// The whole system at one moment.
+/// A snapshot of the simulated system at one instant: its processes, traffic and active faults.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Frame {
-    /// The moment, in seconds since the start of the run.
+    /// Time of the snapshot, in seconds since the start of the run.
     pub at: f64,
     /// Length in seconds of the trailing window over which rates and utilisation are measured. It covers only completed time bins.
     pub window: f64,
-    /// Each process, in the order of the topology.
+    /// State of each process, indexed like `Topology::processes`.
     pub processes: Vec<ProcessFrame>,
-    /// Each route, in the order of the topology.
+    /// Traffic on each route (caller-to-callee edge), indexed like `Topology::routes`.
     pub routes: Vec<RouteFrame>,
     /// Messages in flight.
     pub messages: Vec<Flight>,
     /// Indices of the faults that are active, in the order of the scenario.
     pub faults: Vec<u32>,
-    /// Indices of the partitioned links within a node. [`RouteFrame::cut`] covers the links between nodes.
+    /// Indices of the partitioned links between processes of the same node. [`RouteFrame::cut`] covers the links between nodes.
     pub cut: Vec<u32>,
 }
 
-/// A process at one moment.
+/// A snapshot of one process's status and load.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct ProcessFrame {
-    /// `up`, `paused`, `crashed`, `host down`.
+    /// Status label, such as `up`, `paused`, `crashed` or `host down`.
     pub status: String,
     /// Number of running requests.
     pub busy: u32,
@@ -34,24 +34,24 @@ pub struct ProcessFrame {
     pub queued: u32,
     /// Mean fraction of busy workers over the window, from 0 to 1; 0 without a concurrency limit.
     pub utilisation: f64,
-    /// Values that its machine reports, for the inspector.
+    /// Labelled values that the process's state machine reports, shown in the UI's inspector panel.
     pub rows: Vec<Row>,
-    /// A badge that distinguishes the process from its node's other replicas.
+    /// A status badge that distinguishes this process from the other replicas, such as a leader badge; `None` if there is none.
     pub mark: Option<Mark>,
     /// The faults that degrade the process without stopping it.
     pub impairments: Vec<Impairment>,
 }
 
-/// Effect of a fault on a process or a call that keeps working.
+/// A degradation, such as added latency, that a fault causes in a process or call without stopping it.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Impairment {
-    /// Kind.
+    /// The type of degradation.
     pub kind: Kind,
     /// Description in a few words: `work takes 10 times as long`.
     pub says: String,
 }
 
-/// Kind of an impairment.
+/// The way in which a fault degrades a process or call.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Kind {
@@ -65,7 +65,7 @@ pub enum Kind {
     Lossy,
 }
 
-/// A line of the inspector.
+/// A labelled value in the UI's inspector panel.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Row {
     /// Name of the value.
@@ -74,7 +74,7 @@ pub struct Row {
     pub value: String,
 }
 
-/// A route at one moment, over the window before it.
+/// Traffic on a route (caller-to-callee edge) at one instant. Rates cover the trailing [`Frame::window`].
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct RouteFrame {
     /// Attempts per second, or messages per second on a route between protocol state machines.
@@ -83,9 +83,9 @@ pub struct RouteFrame {
     pub failed: f64,
     /// Fraction of the route's links that are partitioned, from 0 to 1.
     pub cut: f64,
-    /// A badge for the most significant state among the route's callers.
+    /// A status badge for the most significant state of the caller's resilience policies on this edge, if any.
     pub mark: Option<Mark>,
-    /// The faults that degrade the route, each as measured on its worst link.
+    /// The faults that degrade this caller-to-callee edge, each measured on the worst affected network link.
     pub impairments: Vec<Impairment>,
 }
 
@@ -96,10 +96,10 @@ pub struct Flight {
     pub link: u32,
     /// Fraction of the link travelled, from 0 to 1.
     pub progress: f64,
-    /// `read`, `write`, `success`, `failure`.
+    /// Message type, such as `read`, `write`, `success` or `failure`.
     pub kind: String,
-    /// The client request that the message belongs to.
+    /// ID of the client request that the message belongs to; `u32::MAX` if it belongs to no request.
     pub request: u32,
-    /// Attempt of the call that it belongs to, from 1.
+    /// Number of the call attempt that the message belongs to, starting at 1.
     pub attempt: u16,
 }

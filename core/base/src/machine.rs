@@ -8,35 +8,35 @@
 
 use crate::time::Span;
 
-/// An effect that a machine asks for. `M` is its message, `P` the record it persists, `T` its timers, `R` identifies a
-/// request and `V` is the value of an answer.
+/// An effect that a state machine asks its driver to perform. The type parameters are the message `M`, persistent record `P`, timer ID `T`,
+/// request ID `R` and response `V`.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Output<M, P, T, R, V> {
     /// Send a message to another replica, by its index among the replicas.
     Send {
-        /// The receiver.
+        /// Index of the destination replica.
         to: u32,
-        /// The message.
+        /// The message to send.
         message: M,
     },
     /// Write a record to stable storage.
     Persist(P),
-    /// Start or restart a timer. The driver draws the duration from the range.
+    /// Start or restart a timer. The driver picks a random duration between `min` and `max`.
     SetTimer {
-        /// The timer.
+        /// ID of the timer to start.
         timer: T,
-        /// The shortest time, by the local clock.
+        /// Minimum duration, on the local clock.
         min: Span,
-        /// The longest time, by the local clock.
+        /// Maximum duration, on the local clock.
         max: Span,
     },
     /// Stop a timer.
     CancelTimer(T),
-    /// Answer a request.
+    /// Respond to a client request.
     Reply {
-        /// The request.
+        /// ID of the request being answered.
         request: R,
-        /// The answer.
+        /// The response to send.
         answer: V,
     },
 }

@@ -1,137 +1,136 @@
-//! Generic forms of a state machine's state: marks, tables and timelines. Views draw these, and so need not know any pattern.
+//! Protocol-independent display data: badges, state tables, state timelines and the event log.
 
 use serde::{Deserialize, Serialize};
 
 #[doc(hidden)]
 pub use crate::deprecated::panel::*;
 
-/// Tone of a part of a picture. It is shown by shape or letter too, never by colour alone.
+/// The status category that determines how a UI element is styled. It is shown by shape or letter too, never by colour alone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Tone {
-    /// Nothing special.
+    /// Neutral: no highlighting.
     #[default]
     Plain,
-    /// As it should be: a leader, a confirmed entry, a closed breaker.
+    /// Healthy, such as a leader, a committed entry or a closed breaker.
     Good,
-    /// On its way: a candidate, an entry that is not committed, a half-open breaker.
+    /// In transition, such as a candidate, an uncommitted entry or a half-open breaker.
     Busy,
-    /// Costly or wrong: an open breaker, a stale copy, a failed step.
+    /// Degraded or failed, such as an open breaker, a stale replica or a failed step.
     Bad,
 }
 
-/// A mark on a process or on a route: a leader, an open breaker.
+/// A status badge on a process or an edge of the diagram, such as for a leader or an open breaker.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Mark {
-    /// One or two letters.
+    /// The badge's label: one or two letters.
     pub letter: String,
-    /// Meaning in a few words: `leader of term 3`.
+    /// Short description of the badge, such as `leader of term 3`.
     pub says: String,
-    /// Its tone.
+    /// Status category, which determines the badge's style.
     pub tone: Tone,
 }
 
-/// Rows of cells under each other, as they are at one moment: the logs of replicas, the versions that they
-/// hold, the steps of sagas.
+/// A table of protocol state at one instant, such as replica logs, stored versions or saga steps.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct StateTable {
-    /// Title: `Logs`.
+    /// Title of the table, such as `Logs`.
     pub title: String,
-    /// How to read it, in one sentence.
+    /// One sentence that explains how to read the table.
     pub help: String,
-    /// The rows.
+    /// The table's rows, from top to bottom.
     pub rows: Vec<StateTableRow>,
 }
 
 /// One row of a state table.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct StateTableRow {
-    /// Name of its owner: `db/2`, `saga 17`.
+    /// Row heading that names the process or object described, such as `db/2` or `saga 17`.
     pub label: String,
-    /// The cells, from left to right; cells of one column belong together.
+    /// The cells, from left to right. Cells with the same index in different rows form a column.
     pub cells: Vec<Cell>,
 }
 
 /// One cell of a state table.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Cell {
-    /// A few letters; empty where there is nothing.
+    /// Short label shown in the cell; empty for a blank cell.
     pub text: String,
-    /// Full description in one sentence.
+    /// One-sentence description of the cell's contents.
     pub says: String,
-    /// Cells of one group look alike: entries of one term, copies of one version.
+    /// Style group: cells with the same number look alike, such as log entries of the same term.
     pub group: u32,
-    /// Its tone.
+    /// Status category, which determines the cell's style.
     pub tone: Tone,
 }
 
-/// States over time, as spans in rows: who led when, when a breaker was open.
+/// A Gantt-style chart of states over time, such as when each replica was leader or a breaker was open.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct StateTimeline {
-    /// Name: `breakers`.
+    /// Identifier of the timeline, such as `breakers`.
     pub id: String,
     /// Title as displayed.
     pub title: String,
-    /// Exact definition in one sentence.
+    /// One sentence that defines what the timeline shows.
     pub definition: String,
-    /// The rows.
+    /// One row for each component whose state is tracked.
     pub rows: Vec<StateTimelineRow>,
 }
 
-/// One row of state timelines.
+/// The state history of one component in a [`StateTimeline`].
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct StateTimelineRow {
-    /// Name of the owner of the states.
+    /// Name of the component whose states the row shows.
     pub label: String,
-    /// The states, one after the other; gaps are allowed.
+    /// The state intervals, in chronological order. There may be gaps between them.
     pub spans: Vec<StateTimelineSpan>,
 }
 
-/// A state and the time during which it lasted.
+/// A time interval that a component spent in one state.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct StateTimelineSpan {
     /// Start, in seconds.
     pub from: f64,
     /// End, in seconds.
     pub to: f64,
-    /// The state: `open`, `leader of term 3`.
+    /// Label of the state, such as `open` or `leader of term 3`.
     pub says: String,
-    /// Its tone.
+    /// Status category, which determines the interval's style.
     pub tone: Tone,
 }
 
-/// Selection of lines of the log.
+/// A filter for a run's event log.
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
 pub struct Sought {
-    /// Words that all stand in the line, in the place or in what it says; case does not matter.
+    /// Whitespace-separated search terms. Each must occur in the line's location or description, ignoring case.
     pub text: String,
-    /// Node that they are about, by its index; none for all.
+    /// Index of the node whose events to keep; `None` keeps those of all nodes.
     pub node: Option<u32>,
-    /// Kind of event.
+    /// The category of events to keep.
     pub kind: EventKind,
 }
 
-/// Kinds of events that the log is searched for.
+/// An event category by which the log can be filtered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum EventKind {
-    /// All of them.
+    /// Every event.
     #[default]
     All,
-    /// Those that went wrong or changed something: no message that arrives, and no request that succeeds.
+    /// Failures and state changes. Excludes delivered messages and successful requests.
     Notable,
-    /// Messages.
+    /// Network message events.
     Message,
-    /// Beginnings and ends of requests.
+    /// Request starts and completions.
     Request,
-    /// Faults, and states of processes.
+    /// Injected faults and process status changes.
     Fault,
-    /// Steps of machines, such as a vote or a rebalance.
+    /// Protocol state machine transitions, such as a vote or a rebalance.
     Step,
 }
 
 impl EventKind {
-    /// All kinds with their words, in the order of a list.
+    /// Every event category with its display label, in menu order.
     pub const ALL: [(Self, &'static str); 6] = [
         (Self::All, "all events"),
         (Self::Notable, "failures and changes"),
@@ -143,7 +142,7 @@ impl EventKind {
 }
 
 impl Sought {
-    /// True for a line that has all the words.
+    /// True if `line` contains every search term in `text`, ignoring case. Does not apply the `node` and `kind` filters.
     pub fn has(&self, line: &LogLine) -> bool {
         let mut words = self.text.split_whitespace().peekable();
         if words.peek().is_none() {
@@ -154,17 +153,17 @@ impl Sought {
     }
 }
 
-/// One line of the log.
+/// One entry of a run's event log, formatted for display.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct LogLine {
-    /// Moment, in seconds.
+    /// Time of the event, in seconds since the start of the run.
     pub at: f64,
-    /// Place: the name of a process, of a route, or of a client.
+    /// Where the event occurred: the name of a process, route (caller-to-callee edge) or client.
     pub place: String,
-    /// Event in a few words.
+    /// Short description of the event.
     pub says: String,
-    /// True if something went wrong.
+    /// True if the event is a failure.
     pub bad: bool,
-    /// Number of the request that it belongs to, if it belongs to one.
+    /// ID of the client request that the event belongs to, if any.
     pub request: Option<u32>,
 }

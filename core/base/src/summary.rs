@@ -6,65 +6,65 @@ use crate::panel::StateTimeline;
 use crate::topology::Topology;
 use crate::unit::Unit;
 
-/// Summary of a run.
+/// The results of a simulation run: metrics, charts, correctness checks and SLO outcomes.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Summary {
-    /// Version of the engine that ran.
+    /// Version of the simulation engine that produced the run.
     pub engine: String,
-    /// Nodes, processes, routes and links.
+    /// Structure of the simulated system: its nodes, processes and the connections between them.
     pub topology: Topology,
     /// Length of the run in seconds.
     pub duration: f64,
-    /// The window in which requests are measured, by their intended arrival, in seconds.
+    /// Start and end of the measurement window, in seconds. A request is measured if its scheduled arrival time is in the window.
     pub window: (f64, f64),
     /// Metrics of the whole run.
     pub metrics: Vec<Metric>,
     /// Metrics of each node.
     pub nodes: Vec<NodeSummary>,
-    /// Metrics of each route.
+    /// Metrics of each route (caller-to-callee edge).
     pub routes: Vec<RouteSummary>,
-    /// Metrics over time.
+    /// Time-series charts of the metrics.
     pub charts: Vec<Chart>,
-    /// Curves over something other than time.
+    /// Plots whose x-axis is not simulation time.
     pub curves: Vec<Curve>,
-    /// States over time.
+    /// Timelines of component states, such as when each replica was leader.
     pub state_timelines: Vec<StateTimeline>,
     /// Histogram of latencies of all requests in the window, successful or not.
     pub latencies: Histogram,
-    /// Results of all checks.
+    /// Results of the correctness checks, such as linearizability.
     pub verdicts: Vec<Verdict>,
-    /// Results of the user's objectives.
+    /// Results of the scenario's objectives (SLOs).
     pub objectives: Vec<ObjectiveResult>,
     /// Time span of each fault, in the order of the scenario.
     pub faults: Vec<FaultSpan>,
-    /// Notices, such as one about an intervention whose target is gone.
+    /// Warnings for the user, such as about an injected fault whose target no longer exists.
     pub notices: Vec<String>,
-    /// Sentence that says why the run was cut short, if a budget was used up.
+    /// Why the run stopped early, if it reached a resource limit; `None` for a complete run.
     pub truncated: Option<String>,
     /// Number of simulated events.
     pub events: u64,
-    /// Digest of the whole recording, equal on every platform; only there if it was asked for.
+    /// Hash of the run's recorded events, identical on every platform; `None` unless it was requested.
     pub digest: Option<String>,
 }
 
 /// One metric of a run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Metric {
-    /// Name in objectives and on the command line: `availability`, `p99`.
+    /// Identifier used in SLOs and on the command line, such as `availability` or `p99`.
     pub id: String,
     /// Name as displayed.
     pub name: String,
-    /// Value in the base unit; `None` if there was nothing to measure.
+    /// The measured value, in `unit`; `None` if there was nothing to measure.
     pub value: Option<f64>,
     /// Unit of the value.
     pub unit: Unit,
-    /// Exact definition.
+    /// Help text that defines how the metric is computed.
     pub definition: String,
     /// Direction in which the value improves.
     pub better: Better,
-    /// Sentence on the failed requests that the value includes or leaves out, if they are many.
+    /// A caveat on whether the value includes failed requests; present only if many requests failed.
     pub note: Option<String>,
-    /// Id of the chart and name of the line that show it over time, if there is one.
+    /// The `(chart ID, line name)` of this metric's time series, if it has one.
     pub line: Option<(String, String)>,
 }
 
@@ -76,7 +76,7 @@ pub enum Better {
     Higher,
     /// Less is better.
     Lower,
-    /// Neither.
+    /// Neither direction is better: the metric is informational.
     Neither,
 }
 
@@ -85,121 +85,122 @@ pub enum Better {
 pub struct NodeSummary {
     /// Name of the node.
     pub node: String,
-    /// Mean share of its slots that held a request, from 0 to 1; `None` where slots are without limit.
+    /// Mean fraction of the node's workers that were busy, from 0 to 1; `None` without a concurrency limit.
     pub utilisation: Option<f64>,
-    /// Mean number of requests that waited in all its processes.
+    /// Mean number of queued requests, summed over the node's processes.
     pub queue_mean: f64,
-    /// Largest number that waited in all its processes at once.
+    /// Peak number of requests queued at the same time across the node's processes.
     pub queue_max: u32,
-    /// Requests that left it, per second.
+    /// Requests that left the node per second.
     pub throughput: f64,
-    /// Mean time in seconds that a request spent in it, of those that came in. One that is still inside when the run ends
-    /// counts only if it has been there for longer than the mean of those that left.
+    /// Mean residence time of the requests that entered the node, in seconds.
+    ///
+    /// A request still in the node at the end of the run counts only if it has already stayed longer than the mean of the finished requests.
     pub time_in_node: Option<f64>,
 }
 
-/// Metrics of a route, over the whole run.
+/// Metrics of a route (caller-to-callee edge), over the whole run.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct RouteSummary {
-    /// Name of the route.
+    /// Name of the route, written `caller->callee`.
     pub route: String,
-    /// Number of messages, if the route is one between machines: those are not attempts, and have no outcome.
+    /// Number of protocol messages, if this edge connects protocol state machines. Such messages count in neither `attempts` nor `outcomes`.
     pub messages: Option<u64>,
-    /// Attempts.
+    /// Number of call attempts, including retries.
     pub attempts: u64,
-    /// Attempts that neither were retries nor were caused by one.
+    /// Number of attempts that were neither retries nor caused by an upstream retry.
     pub originals: u64,
     /// Number of attempts by outcome, in the order success, fallback, error, rejected, refused, timeout, not leader, deposed,
     /// breaker open, unavailable, compensated, conflict.
     pub outcomes: Vec<u64>,
 }
 
-/// Lines over time.
+/// A time-series chart with one or more lines.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Chart {
-    /// Name: `latency`.
+    /// Identifier of the chart, such as `latency`.
     pub id: String,
     /// Title as displayed.
     pub title: String,
     /// Unit of the values.
     pub unit: Unit,
-    /// Time between two values in seconds: value `i` belongs to the moment `i * bin`, the last value to the end of the run.
+    /// Sampling interval, in seconds. The value at index `i` is for time `i * bin`; the last value is for the end of the run.
     pub bin: f64,
-    /// Length in seconds of the window that each value covers, up to its moment.
+    /// Length of the trailing window that each value aggregates, in seconds.
     pub window: f64,
-    /// The lines.
+    /// The chart's time series.
     pub lines: Vec<Line>,
 }
 
-/// One line of a chart.
+/// One time series of a [`Chart`].
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Line {
     /// Name in the legend.
     pub name: String,
-    /// One value per moment; NaN where there was nothing to measure. Travels as bulk data, see [`Summary::detach`].
+    /// One value per sampling interval; NaN where there was nothing to measure. [`Summary::detach`] extracts the values for bulk transfer.
     #[serde(skip)]
     pub values: Vec<f64>,
 }
 
-/// One quantity as a function of another, where that is not the time of the run.
+/// A plot of one quantity against another, where the x-axis is not simulation time.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Curve {
-    /// Name: `freshness`.
+    /// Identifier of the curve, such as `freshness`.
     pub id: String,
     /// Title as displayed.
     pub title: String,
-    /// Exact definition.
+    /// Help text that defines what the curve shows.
     pub definition: String,
-    /// Unit of the numbers on the axis.
+    /// Unit of the x-axis.
     pub x: Unit,
-    /// Unit of the values.
+    /// Unit of the y-axis.
     pub unit: Unit,
-    /// Pairs of number and value, in ascending order of the number.
+    /// The `(x, y)` points, in ascending order of `x`.
     pub points: Vec<(f64, f64)>,
-    /// The same by a model, if there is one.
+    /// A theoretical model's prediction of the curve, if there is one.
     pub expected: Option<Expected>,
 }
 
-/// Values of a curve as a model expects them.
+/// A theoretical model's prediction of a [`Curve`], for comparison with the measured points.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Expected {
-    /// Name of the line.
+    /// Name of the predicted line in the legend.
     pub name: String,
     /// The assumptions of the model, in a sentence.
     pub says: String,
-    /// The value at each point of the curve.
+    /// The predicted y value for each of the [`Curve::points`].
     pub values: Vec<f64>,
 }
 
-/// Counts of latencies in bins whose bounds grow by equal ratios.
+/// A latency histogram with logarithmically spaced bins.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Histogram {
-    /// Bounds of the bins in seconds; one more than there are counts.
+    /// Bin edges, in seconds. Has one more element than `counts`.
     pub bounds: Vec<f64>,
     /// Requests in each bin.
     pub counts: Vec<u64>,
 }
 
-/// Result of a check.
+/// Result of a correctness check on a run, such as linearizability.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Verdict {
-    /// Name in objectives: `conservation`.
+    /// Identifier by which a scenario's objectives refer to the check, such as `conservation`.
     pub id: String,
     /// Name as displayed.
     pub name: String,
-    /// Outcome.
+    /// Whether the check passed, failed or was inconclusive.
     pub holds: Holds,
     /// One sentence on what was checked and found.
     pub says: String,
-    /// Evidence, if it does not hold.
+    /// The counterexample, if the check failed.
     pub evidence: Option<Evidence>,
 }
 
-/// Outcome of every verdict, objective, claim and report: passed, failed or inconclusive.
+/// Outcome of a check or an SLO: passed, failed or inconclusive.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Holds {
-    /// Passed: cases were examined, and none violates it.
+    /// Passed: at least one case was checked, and no violation was found.
     Yes,
     /// Failed: there is a violation.
     No,
@@ -208,7 +209,7 @@ pub enum Holds {
 }
 
 impl Holds {
-    /// The outcome of requiring all of them: failed if any failed, else inconclusive if any is.
+    /// Combines outcomes: failed if any failed, otherwise inconclusive if any is inconclusive, otherwise passed.
     pub fn all(outcomes: impl IntoIterator<Item = Self>) -> Self {
         let worse = |one, other| match (one, other) {
             (Self::No, _) | (_, Self::No) => Self::No,
@@ -219,25 +220,25 @@ impl Holds {
     }
 }
 
-/// Evidence that something does not hold.
+/// The counterexample of a failed check: when the violation occurred, and the requests and processes involved.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Evidence {
-    /// The moment to look at, in seconds.
+    /// Time of the violation, in seconds. For a history without timestamps, a line number or event index.
     pub at: f64,
-    /// The requests that show it.
+    /// IDs of the requests involved in the violation.
     pub requests: Vec<u32>,
-    /// The processes that show it.
+    /// Indices of the processes involved in the violation.
     pub processes: Vec<u32>,
-    /// Explanation in one sentence.
+    /// One-sentence explanation of the violation.
     pub says: String,
 }
 
-/// Result of an objective of the user.
+/// Result of evaluating one of the scenario's objectives (SLOs).
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct ObjectiveResult {
-    /// The objective as written.
+    /// The SLO expression, as written in the scenario.
     pub want: String,
-    /// Outcome.
+    /// Whether the SLO passed, failed or was inconclusive.
     pub holds: Holds,
     /// One sentence on what was measured.
     pub says: String,
@@ -246,18 +247,18 @@ pub struct ObjectiveResult {
 /// Time span during which a fault is active.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct FaultSpan {
-    /// Place in the scenario of the fault, or of the chaos that it is a part of.
+    /// Index in the scenario's fault list of this fault, or of the chaos (random faults) entry that generated it.
     pub origin: u32,
     /// Effect in a few words: `app/1 crashes`.
     pub label: String,
     /// Start, in seconds.
     pub from: f64,
-    /// End, in seconds: that of the run if the fault lasts, and equal to the start if the fault changes nothing.
+    /// End time, in seconds. Equals the end of the run if the fault never heals, and `from` if the fault has no effect.
     pub to: f64,
 }
 
 impl Line {
-    /// A line of that name.
+    /// Creates a time series from its legend name and values.
     pub fn new(name: impl Into<String>, values: Vec<f64>) -> Self {
         Self {
             name: name.into(),
@@ -267,7 +268,7 @@ impl Line {
 }
 
 impl Chart {
-    /// Index of the value for a moment in seconds: the last one that is not later.
+    /// Index of the last sample at or before `seconds`; `None` if the time is negative or not finite. The index is not bounds-checked.
     pub fn place(&self, seconds: f64) -> Option<usize> {
         // Rounding may leave a moment in seconds just short of a multiple of the bin.
         let place = seconds / self.bin + 1e-6;
@@ -276,20 +277,20 @@ impl Chart {
 }
 
 impl FaultSpan {
-    /// True if it is active at any time of the run.
+    /// True if the fault is active at some time during the run.
     pub fn is_ever_active(&self) -> bool {
         self.from != self.to
     }
 }
 
 impl Summary {
-    /// The outcome of all objectives together. A truncated run does not pass.
+    /// The combined outcome of all objectives (SLOs). A run that stopped early is at best inconclusive.
     pub fn outcome(&self) -> Holds {
         let truncated = self.truncated.as_ref().map(|_| Holds::Undecided);
         Holds::all(self.objectives.iter().map(|one| one.holds).chain(truncated))
     }
 
-    /// Objectives that the run violates, and verdicts that are none of these.
+    /// The expressions of the failed objectives (SLOs), followed by the IDs of the failed checks that are not also objectives.
     pub fn violated(&self) -> impl Iterator<Item = &str> {
         let objectives = self.objectives.iter().filter(|one| one.holds == Holds::No);
         let is_wanted = |id: &str| self.objectives.iter().any(|one| one.want == id);
@@ -299,7 +300,7 @@ impl Summary {
         objectives.map(|one| one.want.as_str()).chain(verdicts)
     }
 
-    /// Takes the values out of every line, as one array that can be transferred at no cost.
+    /// Moves the values of every chart line into one flat array, which can be transferred without serialisation.
     ///
     /// The array starts with the number of lines and the length of each; then come the values.
     pub fn detach(&mut self) -> Vec<f64> {
@@ -312,7 +313,7 @@ impl Summary {
         bulk
     }
 
-    /// Puts back what [`Summary::detach`] took; an array of another shape leaves the lines empty.
+    /// Restores the chart values that [`Summary::detach`] removed. If `bulk` is too short, the last lines are truncated or empty.
     pub fn attach(&mut self, bulk: &[f64]) {
         let Some((count, rest)) = bulk.split_first() else {
             return;
@@ -326,12 +327,12 @@ impl Summary {
         }
     }
 
-    /// The metric of that name.
+    /// Looks up a metric by its ID.
     pub fn metric(&self, id: &str) -> Option<&Metric> {
         self.metrics.iter().find(|metric| metric.id == id)
     }
 
-    /// The line over time that a metric has, if it has one, with its chart.
+    /// The chart and line that plot `metric` over time, if any.
     pub fn line_of(&self, metric: &Metric) -> Option<(&Chart, &Line)> {
         let (chart, line) = metric.line.as_ref()?;
         let chart = self.charts.iter().find(|one| one.id == *chart)?;
@@ -339,7 +340,7 @@ impl Summary {
         Some((chart, line))
     }
 
-    /// The verdict of that name.
+    /// Looks up the result of a correctness check by its ID.
     pub fn verdict(&self, id: &str) -> Option<&Verdict> {
         self.verdicts.iter().find(|verdict| verdict.id == id)
     }

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::ops::{Add, AddAssign, Mul, Sub};
 use std::str::FromStr;
+use std::time::Duration;
 
 use crate::params::shorten;
 
@@ -14,12 +15,33 @@ use crate::params::shorten;
 pub const SECOND: u64 = 1_000_000_000;
 
 /// A moment of simulated time, in nanoseconds since the start of the run.
+///
+/// Outside the simulator, choose an origin on a monotonic clock and convert the time elapsed since then.
+///
+/// ```
+/// use netsplit_base::time::Instant;
+///
+/// let origin = std::time::Instant::now();
+/// let now = || Instant::from(origin.elapsed());
+/// assert!(now() <= now());
+/// ```
 #[derive(
     Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug, Serialize, Deserialize,
 )]
 pub struct Instant(pub u64);
 
 /// A duration of simulated time, in nanoseconds.
+///
+/// It converts to and from [`Duration`], and saturates at 584 years.
+///
+/// ```
+/// use netsplit_base::time::Span;
+/// use std::time::Duration;
+///
+/// assert_eq!(Span::from(Duration::from_millis(250)), Span::from_millis(250));
+/// assert_eq!(Duration::from(Span::from_nanos(7)), Duration::from_nanos(7));
+/// assert_eq!(Span::from(Duration::MAX), Span(u64::MAX));
+/// ```
 #[doc(alias = "Duration")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug)]
 pub struct Span(pub u64);
@@ -27,20 +49,20 @@ pub struct Span(pub u64);
 impl Instant {
     /// Start of the run.
     pub const ZERO: Self = Self(0);
-    /// Later than every event: "not yet".
+    /// A sentinel later than every event, for something that has not happened or is not scheduled.
     pub const NEVER: Self = Self(u64::MAX);
 
-    /// Seconds since the start, for display; never for ordering.
+    /// Seconds since the start of the run, for display. The conversion may round, so do not use it for ordering.
     pub fn as_secs(self) -> f64 {
         self.0 as f64 / SECOND as f64
     }
 
-    /// The nearest instant to a number of seconds, clamped to what can be represented.
+    /// The instant `seconds` after the start of the run, rounded to the nanosecond and clamped to the representable range.
     pub fn from_secs(seconds: f64) -> Self {
         Self(Span::from_secs(seconds).0)
     }
 
-    /// Time since `earlier`, or zero if that is later.
+    /// Time elapsed since `earlier`, saturating at zero.
     pub fn since(self, earlier: Self) -> Span {
         Span(self.0.saturating_sub(earlier.0))
     }
@@ -55,7 +77,7 @@ impl Span {
         Self(nanos)
     }
 
-    /// The nearest span to a number of nanoseconds; negative and NaN become zero, the rest is clamped.
+    /// Rounds `nanos` to whole nanoseconds. Negative values and NaN become zero, and overflow saturates.
     #[inline]
     pub fn nearest(nanos: f64) -> Self {
         Self(nearest(nanos))
@@ -66,25 +88,44 @@ impl Span {
         Self(millis * 1_000_000)
     }
 
-    /// The nearest span to a number of seconds; negative and NaN become zero, the rest is clamped.
+    /// Converts seconds to a span, rounded to the nanosecond. Negative values and NaN become zero, and overflow saturates.
     pub fn from_secs(seconds: f64) -> Self {
         Self(nearest(seconds * SECOND as f64))
     }
 
-    /// Seconds, for display; never for ordering.
+    /// The duration in seconds, for display. The conversion may round, so do not use it for ordering.
     pub fn as_secs(self) -> f64 {
         self.0 as f64 / SECOND as f64
     }
 
-    /// Milliseconds, for display.
+    /// The duration in milliseconds, for display.
     pub fn as_millis(self) -> f64 {
         self.0 as f64 / 1e6
     }
 
-    /// This span scaled by a factor that is not negative, rounded to the nanosecond.
+    /// Multiplies this duration by a non-negative `factor`, rounding to the nanosecond.
     #[must_use]
     pub fn scaled(self, factor: f64) -> Self {
         Self(nearest(self.0 as f64 * factor))
+    }
+}
+
+impl From<Duration> for Span {
+    fn from(duration: Duration) -> Self {
+        Self(u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX))
+    }
+}
+
+impl From<Span> for Duration {
+    fn from(span: Span) -> Self {
+        Self::from_nanos(span.0)
+    }
+}
+
+impl From<Duration> for Instant {
+    /// The instant that is `elapsed` after [`Instant::ZERO`]. Saturates at [`Instant::NEVER`].
+    fn from(elapsed: Duration) -> Self {
+        Self::ZERO + Span::from(elapsed)
     }
 }
 

@@ -1,33 +1,33 @@
 //! Topology: nodes, the processes they expand into, the calls between nodes, and the links between processes.
 //!
-//! The fixed part of a picture. A [`crate::frame::Frame`] adds what changes.
+//! The topology is the static part of the diagram. A [`crate::frame::Frame`] adds the state at one instant.
 
 use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
-/// Everything in the diagram.
+/// The static structure of a simulated system: its nodes, their processes and the connections between them.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Topology {
-    /// Nodes, in the order of their names.
+    /// The nodes (components such as services and stores), sorted by name.
     pub nodes: Vec<NodeShape>,
-    /// Processes, node by node.
+    /// All processes, grouped by node.
     pub processes: Vec<ProcessShape>,
-    /// Calls between nodes.
+    /// The routes: caller-to-callee edges between nodes.
     pub routes: Vec<RouteShape>,
     /// Links between processes, one for each direction.
     pub links: Vec<LinkShape>,
 }
 
 impl Topology {
-    /// The way of a link in words: `app/1 to db`.
+    /// Describes the link with this index by its sender's and receiver's labels, such as `app/1 to db`.
     pub fn way(&self, link: u32) -> String {
         let link = &self.links[link as usize];
         let name = |process: u32| &self.processes[process as usize].label;
         format!("{} to {}", name(link.from), name(link.to))
     }
 
-    /// True if a node, a process or a call has that name.
+    /// True if a node, process or route (`caller->callee`) is named `name`.
     pub fn has(&self, name: &str) -> bool {
         self.nodes.iter().any(|node| node.name == name)
             || self.processes.iter().any(|process| process.name == name)
@@ -35,64 +35,64 @@ impl Topology {
     }
 }
 
-/// A node of the diagram.
+/// A node of the topology: a component, such as a service or store, that runs as one or more processes.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct NodeShape {
-    /// Its name, as in the scenario.
+    /// The node's name in the scenario.
     pub name: String,
     /// Label in the diagram.
     pub label: String,
-    /// Kind: `client`, `balancer`, `service`, `store`, `orchestrator`, `participant`.
+    /// The node's kind, such as `client`, `balancer`, `service` or `store`.
     pub kind: String,
-    /// A few words under the label: `3 replicas, 8 slots each`.
+    /// A short configuration summary shown under the label, such as the replica count.
     pub detail: String,
-    /// Index of its first process.
+    /// Index of the node's first process in [`Topology::processes`].
     pub first: u32,
-    /// Number of its processes.
+    /// Number of processes in the node, including auxiliary processes.
     pub replicas: u32,
-    /// The last of its processes, which keep no data.
+    /// The node's auxiliary processes, such as coordinators. They store no data and come last in its process range.
     pub auxiliaries: Auxiliaries,
-    /// Requests that one process works on at once, where that is limited.
+    /// Maximum number of concurrent requests per process; `None` if unlimited.
     pub concurrency: Option<u32>,
-    /// Column and row in the diagram, where the author placed it.
+    /// The node's `(column, row)` in the diagram, if the scenario specifies it.
     pub place: Option<(f64, f64)>,
 }
 
-/// Processes of a node in addition to those that keep its data.
+/// A node's auxiliary processes, such as coordinators, which run alongside its replicas and store no data.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Auxiliaries {
-    /// Word for one of them: `coordinator`; its first letter is in their names, `db/c1`.
+    /// Role name, such as `coordinator`. Its first letter appears in the process names, as in `db/c1`.
     pub role: String,
-    /// Number of them.
+    /// Number of auxiliary processes.
     pub count: u32,
-    /// True if they take the calls on behalf of those that keep the data.
+    /// True if incoming calls go to the auxiliary processes instead of the data replicas.
     pub take_calls: bool,
 }
 
 impl Auxiliaries {
-    /// The letter in their names.
+    /// The first letter of the role, as used in process names: `c` in `db/c1`.
     pub fn letter(&self) -> &str {
         self.role.get(..1).unwrap_or_default()
     }
 }
 
 impl NodeShape {
-    /// Indices of its processes.
+    /// Indices of the node's processes in [`Topology::processes`].
     pub fn processes(&self) -> Range<u32> {
         self.first..self.first + self.replicas
     }
 
-    /// Number of processes that keep the data, or do the work.
+    /// Number of the node's processes, excluding auxiliary ones such as coordinators.
     pub fn members(&self) -> u32 {
         self.replicas.saturating_sub(self.auxiliaries.count)
     }
 
-    /// Indices of the processes that keep the data, or do the work.
+    /// Indices in [`Topology::processes`] of the node's processes, excluding auxiliary ones such as coordinators.
     pub fn member_processes(&self) -> Range<u32> {
         self.first..self.first + self.members()
     }
 
-    /// The processes that take calls, counted from 0.
+    /// Indices of the processes that accept incoming calls, relative to the node's first process.
     pub fn endpoints(&self) -> Range<u32> {
         if self.auxiliaries.take_calls && self.auxiliaries.count > 0 {
             self.members()..self.replicas
@@ -102,25 +102,25 @@ impl NodeShape {
     }
 }
 
-/// A process of a node.
+/// One process (instance) of a node in the topology.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct ProcessShape {
-    /// Its name: `app/2`, or just `app` if the node has one process; `db/c1` is an auxiliary.
+    /// The process's name: `app/2`, or just `app` if the node has one process. An auxiliary process has a role letter, as in `db/c1`.
     pub name: String,
-    /// Its name for people: `Database 2`, or the same as `name` if its node has no label.
+    /// Display label, such as `Database 2`. Equals `name` if the node has no label.
     pub label: String,
-    /// Index of its node.
+    /// Index of the process's node in [`Topology::nodes`].
     pub node: u32,
     /// The zone of its host, written `region/zone`.
     pub zone: String,
 }
 
-/// A call from one node to another.
+/// A route: the edge from a calling node to the node that it calls.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct RouteShape {
-    /// Its name: `caller->callee`.
+    /// The route's name, written `caller->callee`.
     pub name: String,
-    /// Its name for people: `Shop → Database`, or the same as `name` if neither node has a label.
+    /// Display label, such as `Shop → Database`. Equals `name` if neither node has a label.
     pub label: String,
     /// Index of the calling node.
     pub from: u32,
@@ -129,19 +129,19 @@ pub struct RouteShape {
 }
 
 impl RouteShape {
-    /// True if it leads from processes of a node to others of the same node.
+    /// True if this edge connects processes of the same node, such as a store's replicas.
     pub fn is_between_peers(&self) -> bool {
         self.from == self.to
     }
 }
 
-/// One direction between two processes.
+/// A one-way network link between two processes.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct LinkShape {
     /// Index of the sending process.
     pub from: u32,
     /// Index of the receiving process.
     pub to: u32,
-    /// Index of the route it belongs to.
+    /// Index of the route (caller-to-callee edge) that the link belongs to.
     pub route: u32,
 }

@@ -2,19 +2,19 @@
 
 use serde::{Deserialize, Serialize};
 
-/// Unit of a number.
+/// The unit of a metric value, which determines how it is formatted.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Unit {
-    /// A part of a whole, from 0 to 1.
+    /// A fraction from 0 to 1, displayed as a percentage.
     Share,
     /// Seconds.
     Seconds,
     /// A rate per second.
     PerSecond,
-    /// A number of things.
+    /// A count, displayed as an integer.
     Count,
-    /// A ratio.
+    /// A multiplier, displayed with the suffix `x`.
     Times,
     /// US dollars.
     Dollars,
@@ -31,7 +31,7 @@ impl Unit {
         }
     }
 
-    /// Printed number and unit of a value, apart.
+    /// Formats a value and returns the number and unit symbol separately, such as `("412", "ms")`.
     pub fn parts(self, value: f64) -> (String, &'static str) {
         match self {
             Self::Share => (digits(value * 100.0, share_digits(value)), "%"),

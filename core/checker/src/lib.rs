@@ -5,10 +5,10 @@
 //! | [`history`] | the history model, and parsers for JSON, EDN and `jepsen.log` |
 //! | [`verdicts`] | the checkers; [`verdicts::judge::check`] parses a file and selects the checker for it |
 //!
-//! A check ends in a [`Holds`]. A search that exhausts its step budget is undecided, never a pass. Invalid input is an [`Issue`]
-//! that names the line.
+//! A check passes, fails or is inconclusive ([`Holds`]). A search that exhausts its step budget is inconclusive, never a pass. Invalid
+//! input returns an [`Issue`] with the line number.
 //!
-//! This crate does not know the simulator or scenarios: a history may come from any system.
+//! This crate does not depend on the simulator: a history may come from any system.
 //!
 //! # Example
 //!

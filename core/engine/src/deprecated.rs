@@ -17,7 +17,7 @@ use crate::plan::{Catalogue, Goal, NodeSettings, Notice, Plan, Program, Resolved
 use crate::recording::Recorder;
 use crate::vocabulary::{BreakerState, MessageKind, Outcome, ReportName, Status};
 
-/// A `Document`.
+/// Stands in for the `Document` type of `netsplit-model`, which this crate cannot name, in deprecated methods.
 pub trait DocumentSource {
     fn to_plan(&self) -> Result<Plan, Issues>;
 }
@@ -28,7 +28,7 @@ impl<T: Deref<Target: DocumentSource>> DocumentSource for T {
     }
 }
 
-/// A `Scenario`.
+/// Stands in for the `Scenario` type of `netsplit-model`, which this crate cannot name, in deprecated methods.
 pub trait ScenarioSource {
     fn to_plan(&self, catalogue: &Catalogue) -> Result<Plan, Issues>;
 
@@ -53,7 +53,7 @@ impl<T: Deref<Target: ScenarioSource>> ScenarioSource for T {
     }
 }
 
-/// A `Resolver`.
+/// Stands in for the `Resolver` type of `netsplit-model`, which this crate cannot name, in deprecated methods.
 pub trait StepCompiler {
     type Step;
 
@@ -199,7 +199,7 @@ fn snake_case(name: &str) -> String {
 }
 
 impl crate::packet::Request {
-    /// The verb and value of the calls that it causes.
+    /// The verb and value of the downstream calls that this request causes.
     #[deprecated(note = "use `forwarded`")]
     pub fn passed_on(&self) -> (crate::vocabulary::Verb, u32) {
         let (verb, payload) = self.forwarded();

@@ -1,4 +1,4 @@
-//! Gates that every attempt of a call must pass before it is sent, and their contract with the caller.
+//! Client-side admission control: the gates, such as circuit breakers and bulkheads, that each attempt of a call must pass before it is sent.
 //!
 //! ```text
 //! attempt -> [ gate | gate | ... ] -> an endpoint is chosen -> sent -> ended
@@ -7,8 +7,8 @@
 //!                +- refused: the attempt has failed, and nothing was sent
 //! ```
 //!
-//! Each calling process has gates of its own for each route. A gate holds one policy, and reaches only what [`Caller`] offers. One
-//! that holds connections decides which process of the callee an attempt goes to: the one that its connection leads to.
+//! Each calling process has its own gates for each route. A gate implements one policy and can use only [`Caller`]. A connection pool also
+//! binds an attempt to the callee instance at the other end of its connection.
 
 use std::any::Any;
 use std::fmt::Debug;
@@ -21,24 +21,26 @@ use netsplit_base::time::{Instant, Span};
 use crate::packet::CallId;
 use crate::vocabulary::{BreakerState, Cause, EndpointChange, Feedback, Outcome};
 
-/// The most gates that a call may have.
+/// The maximum number of gates (admission control policies) on a call.
 pub const GATES: usize = 4;
 
-/// Index of the bulkhead among the gates of a call.
+/// Index of the bulkhead among the gates (admission control policies) of a call.
 #[doc(hidden)]
 pub const BULKHEAD: usize = 1;
 
 /// Index of the circuit breaker among the gates of a call.
 pub(crate) const BREAKER: usize = 2;
 
-/// The gates of a call, in the order in which an attempt meets them: `None` where it has no such policy.
+/// The admission control policies of a call, in the order in which an attempt passes them; `None` for a policy that is not set.
 pub type Gates = [Option<Arc<dyn GateSettings>>; GATES];
 
-/// Receipt of an attempt that passed a gate, handed back when the attempt ends. The gate chooses the number.
+/// A permit that admission control (a [`Gate`]) issues to an attempt and gets back when the attempt ends. Only the issuer interprets the number.
+#[doc(alias = "Permit")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Ticket(pub u32);
 
-/// Notes of a gate on the attempts that passed it, by their tickets.
+/// A slab of per-attempt data that a gate (admission control policy) keeps, indexed by [`Ticket`].
+#[doc(alias = "Slab")]
 #[derive(Clone, Debug)]
 pub struct Notes<T> {
     notes: Vec<T>,
@@ -56,7 +58,7 @@ impl<T> Default for Notes<T> {
 }
 
 impl<T: Copy> Notes<T> {
-    /// Keeps a note. Returns the ticket for it.
+    /// Stores a value and returns its ticket.
     pub fn keep(&mut self, note: T) -> Ticket {
         if let Some(free) = self.free.pop() {
             self.notes[free as usize] = note;
@@ -66,37 +68,37 @@ impl<T: Copy> Notes<T> {
         Ticket(self.notes.len() as u32 - 1)
     }
 
-    /// The note for a ticket that is out.
+    /// The value stored under a ticket that has not been freed yet.
     pub fn of(&self, ticket: Ticket) -> T {
         self.notes[ticket.0 as usize]
     }
 
-    /// The note for a ticket that is handed back.
+    /// Returns the value of a ticket and frees the ticket for reuse.
     pub fn take(&mut self, ticket: Ticket) -> T {
         self.free.push(ticket.0);
         self.notes[ticket.0 as usize]
     }
 }
 
-/// Answer of a gate to an attempt that asks to pass.
+/// The decision of admission control (a [`Gate`]) on an attempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Admission {
-    /// It may.
+    /// The attempt is admitted.
     Passes(Ticket),
-    /// It may after this time.
+    /// The attempt is admitted after this delay.
     PassesAfter(Span, Ticket),
-    /// Not yet: it waits until [`Gate::next`] names its call, for this long at most.
+    /// The attempt is queued until [`Gate::next`] admits it. The field is the maximum waiting time.
     Waits(Span),
-    /// It may not, and ends with this outcome.
+    /// The attempt is rejected with this outcome.
     Refused(Outcome),
 }
 
 /// A connection to a process of a callee.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Connection {
-    /// Its name: that of the call that opens it.
+    /// The call that opened the connection, which serves as its id.
     pub call: CallId,
-    /// The process, counted among those of the callee.
+    /// Index of the instance within the callee.
     pub callee: u32,
 }
 
@@ -112,157 +114,165 @@ pub enum Assignment {
     Unavailable,
 }
 
-/// A policy that attempts must pass, of one calling process on one route.
+/// Admission control for the attempts of one calling process on one route (caller-to-callee edge), such as a circuit breaker or a bulkhead.
 pub trait Gate {
-    /// Takes the settings that hold now.
+    /// Applies new settings during a run.
     fn configure(&mut self, settings: &dyn GateSettings);
 
-    /// An attempt of a call asks to pass.
+    /// Decides whether to admit an attempt.
     fn admit(&mut self, call: CallId, run: &mut dyn Caller) -> Admission;
 
-    /// An attempt that passed has ended.
+    /// Handles the outcome of an admitted attempt.
     fn ended(&mut self, ticket: Ticket, outcome: Outcome, run: &mut dyn Caller);
 
-    /// The call that waits and may pass now, if there is one.
+    /// Takes the next queued call that can now be admitted.
     fn next(&mut self) -> Option<(CallId, Ticket)> {
         None
     }
 
-    /// A call stops waiting. Returns its outcome, or `None` if it did not wait.
+    /// Removes a waiting call from the admission queue. Returns the failure to report, such as [`Outcome::BulkheadFull`]; `None` if the
+    /// call was not queued.
     fn give_up(&mut self, _: CallId) -> Option<Outcome> {
         None
     }
 
-    /// The process is gone, and the gate with it.
+    /// Handles a crash of the calling process.
     fn crash(&mut self, _: &mut dyn Caller) {}
 
-    /// The process begins, and may open connections.
+    /// Handles the start of the calling process. The gate (admission control policy) may open connections.
     fn start(&mut self, _: &mut dyn Caller) {}
 
-    /// The run begins, and the process has been up for long.
+    /// Warms up the gate (admission control policy) of a process that is already running when the run starts.
     fn resume(&mut self, _: &mut dyn Caller) {}
 
-    /// True if the process has all that this gate needs before it can serve.
+    /// True if the gate (admission control policy) has the resources, such as connections, that the process needs to finish starting.
     fn is_complete(&self) -> bool {
         true
     }
 
-    /// The process of the callee that an attempt must go to, if the gate has bound it to one.
+    /// The callee instance to which the ticket's attempt is pinned, as by a pooled connection; `None` if it is not pinned.
     fn bound_to(&self, _: Ticket) -> Option<u32> {
         None
     }
 
-    /// The connection that an attempt uses, if the gate has given it one.
+    /// The id of the connection assigned to the ticket's attempt, if any.
     fn connection_of(&self, _: Ticket) -> Option<CallId> {
         None
     }
 
-    /// False if the process that an attempt is bound to refuses connections. The attempt then fails without being sent.
+    /// False if the ticket's attempt is pinned to an instance that refuses connections. The attempt then fails without being sent.
     fn is_connected(&self, _: Ticket) -> bool {
         true
     }
 
-    /// A connection that [`Caller::connect`] began is open, or it was refused.
+    /// Handles the result of [`Caller::connect`]: the connection is open or was refused.
     fn connected(&mut self, _: Connection, _open: bool, _: &mut dyn Caller) {}
 
-    /// True if the attempt that asks can use the connection of a ticket that its request has kept.
+    /// True if the current attempt can reuse the ticket's connection, which the same request still holds from an earlier call.
     fn can_reuse(&self, _: Ticket, _: &mut dyn Caller) -> bool {
         false
     }
 
-    /// The callee has closed a connection.
+    /// Called when the callee closes a connection.
     fn disconnected(&mut self, _: CallId, _: &mut dyn Caller) {}
 
-    /// It is time to look after what the gate holds, by the number given to [`Caller::wake_after`].
+    /// The instances that load balancing should skip because their connections are broken, in ascending order.
+    #[doc(hidden)]
+    fn broken(&self) -> Vec<u32> {
+        Vec::new()
+    }
+
+    /// Handles a timer that was set with [`Caller::wake_after`].
     fn woken(&mut self, _number: u32, _: &mut dyn Caller) {}
 }
 
-/// Services that a gate may ask of the process that makes the calls.
+/// The services that the calling process offers a [`Gate`] (admission control policy).
 pub trait Caller {
-    /// The clock of the caller's host.
+    /// The current time on the caller's clock, including skew and drift.
     fn local_now(&self) -> Instant;
 
-    /// Time that the attempt may still wait, by the deadline of its call.
+    /// Time left until the deadline of the current call; `Span(u64::MAX)` if the call has no deadline.
     fn time_left(&self) -> Span;
 
-    /// A draw for the attempt that asks.
+    /// A deterministic random number for the current attempt.
     fn draw(&self) -> Draw;
 
-    /// Records that an attempt asked a breaker, and whether it passed. Returns the number of the record.
+    /// Records whether a circuit breaker admitted an attempt. Returns the index of the record.
     fn asked(&mut self, passed: bool) -> u32;
 
-    /// Records what the end of an attempt that passed a breaker shows.
+    /// Records the result of an attempt that a circuit breaker admitted. `number` is the record index that [`Self::asked`] returned.
     fn told(&mut self, number: u32, shows: Feedback);
 
-    /// Begins to open a connection; [`Gate::connected`] follows, unless the process crashes before.
+    /// Starts opening a connection to the callee. [`Gate::connected`] receives the result, unless the calling process crashes first.
     fn connect(&mut self);
 
-    /// A connection that was opened before the run began, if the callee has room for it.
+    /// Creates a pre-warmed connection, treated as opened before the run began; `None` if the callee cannot accept it.
     fn connected_before(&mut self) -> Option<Connection>;
 
     /// Closes a connection.
     fn disconnect(&mut self, connection: Connection);
 
-    /// Lets [`Gate::woken`] follow after so much time, unless the process crashes before. The number tells the gate what it was for.
+    /// Starts a timer that calls [`Gate::woken`] after the delay `span`, passing the timer id `number`. A crash cancels the timer.
     fn wake_after(&mut self, span: Span, number: u32);
 
-    /// Records a change of a breaker's state at that time of the caller's clock.
+    /// Records a state change of a circuit breaker. `at` is the time on the caller's clock.
     fn breaker_changed(&mut self, to: BreakerState, at: Instant, cause: Cause);
 
-    /// The processes of the callee that take calls.
+    /// The index range of the callee instances that accept calls.
     fn instances(&self) -> Range<u32> {
         0..1
     }
 
-    /// The instances that the caller must not use now, such as ejected or unlisted ones, in ascending order.
+    /// The callee instances that are out of load balancing, such as those ejected by outlier detection, in ascending order.
     fn excluded(&mut self) -> Vec<u32> {
         Vec::new()
     }
 
-    /// Picks the instance for the attempt that asks, if any is listed. It is one of `broken` only if there is no other.
+    /// Picks a callee instance for the current attempt by load balancing. An instance in `broken` is picked only as a last resort.
     fn choose(&mut self, _broken: &[u32]) -> Option<u32> {
         Some(0)
     }
 
-    /// Picks an instance outside `saturated` for a call. Backups replace saturated instances only if the call cannot wait.
+    /// Picks a callee instance, skipping those in `_saturated`, which are at their concurrency limit. The call overflows to backup
+    /// instances only if `_may_wait` is false.
     #[doc(hidden)]
     fn assign(&mut self, _: CallId, _saturated: &[u32], _may_wait: bool) -> Assignment {
         Assignment::Instance(0)
     }
 
-    /// The client and the user behind the attempt that asks, unless that user sends only one request.
+    /// The `(client node, user)` indices of the user who caused the current attempt; `None` if that user sends only one request.
     #[doc(hidden)]
     fn returning_user(&self) -> Option<(u16, u32)> {
         None
     }
 
-    /// True if the attempt that asks is a retry or a hedged attempt.
+    /// True if the current attempt is a retry or a hedge.
     fn is_repeat(&self) -> bool {
         false
     }
 
-    /// As [`Self::connect`], to one instance. Returns the name of the connection.
+    /// Like [`Self::connect`], but connects to the callee instance with the given index. Returns the connection's id.
     fn connect_to(&mut self, _instance: u32) -> CallId {
         self.connect();
         CallId::default()
     }
 
-    /// As [`Self::connected_before`], to one instance.
+    /// Like [`Self::connected_before`], but the pre-warmed connection leads to the callee instance with the given index.
     fn connected_before_to(&mut self, _instance: u32) -> Option<Connection> {
         self.connected_before()
     }
 
-    /// The instance that the callee's DNS name resolves to, once the callee has elected a primary.
+    /// Resolves the callee's DNS name and returns the index of the instance that DNS names as primary; `None` if DNS names no primary.
     fn primary(&mut self) -> Option<u32> {
         None
     }
 
-    /// False if a follower may serve the attempt that asks.
+    /// True if the current attempt must go to the callee's primary; false if a follower may serve it.
     fn needs_primary(&self) -> bool {
         true
     }
 
-    /// A new draw that belongs to no attempt.
+    /// A fresh random number for jitter, independent of any attempt.
     fn jitter(&mut self) -> Draw {
         self.draw()
     }
@@ -271,21 +281,21 @@ pub trait Caller {
     fn endpoint_changed(&mut self, _instance: u32, _: EndpointChange) {}
 }
 
-/// The live values of a gate.
+/// The configuration and factory of a [`Gate`] (admission control policy). The settings may be replaced during a run.
 pub trait GateSettings: Any + Debug + Send + Sync {
-    /// A new gate, at that time of the caller's clock.
+    /// Creates a gate (admission control policy). `local` is the time on the caller's clock.
     fn gate(&self, local: Instant) -> Box<dyn Gate>;
 
-    /// True if the gate holds connections, and so acts before any attempt does.
+    /// True if the gate (admission control policy) pools connections, so it must start before the first attempt.
     fn holds_connections(&self) -> bool {
         false
     }
 
-    /// True if its connections carry several attempts at once, whose messages then keep their order.
+    /// True if each connection multiplexes concurrent attempts, as in HTTP/2. Their messages are then delivered in order.
     fn multiplexes(&self) -> bool {
         false
     }
 
-    /// The settings as any value, to be downcast to their type.
+    /// The settings as [`Any`], for downcasting.
     fn as_any(&self) -> &dyn Any;
 }

@@ -17,23 +17,25 @@ new_key_type! {
     struct Place;
 }
 
-/// A letter on its way, as a packet carries it.
+/// A handle to the payload of an in-flight protocol message.
+#[doc(alias = "PayloadHandle")]
 #[derive(Clone, Copy, Debug)]
 pub struct Letter {
     place: Place,
     tray: u8,
 }
 
-/// All letters on their way.
+/// The payload store for all in-flight protocol messages.
+#[doc(alias = "PayloadStore")]
 #[derive(Default)]
 pub struct Letters {
-    /// A tray for each type of message.
+    /// One table for each message type.
     trays: Vec<(TypeId, Box<dyn Tray>)>,
-    /// By node.
+    /// The shared storage of each node.
     shared: BTreeMap<u16, Rc<dyn Any>>,
 }
 
-/// The letters of one type.
+/// The table of in-flight messages of one type.
 trait Tray: Any {
     fn copy(&mut self, place: Place) -> Option<Place>;
     fn discard(&mut self, place: Place);
@@ -61,7 +63,7 @@ impl<M: Clone + 'static> Tray for SlotMap<Place, M> {
 }
 
 impl Letters {
-    /// Takes a message to be sent.
+    /// Stores a message and returns the handle to send.
     pub fn post<M: Clone + 'static>(&mut self, message: M) -> Letter {
         let own = TypeId::of::<M>();
         let known = self.trays.iter().position(|(other, _)| *other == own);
@@ -78,28 +80,29 @@ impl Letters {
         }
     }
 
-    /// The message of a letter that has arrived, if it is one of that type.
+    /// Removes and returns a message; `None` if the handle is stale or the message has another type.
     pub fn open<M: 'static>(&mut self, letter: Letter) -> Option<M> {
         let (_, tray) = self.trays.get_mut(letter.tray as usize)?;
         let own: &mut SlotMap<Place, M> = tray.as_any().downcast_mut()?;
         own.remove(letter.place)
     }
 
-    /// The same letter once more.
+    /// Duplicates a message and returns the new handle.
     pub fn copy(&mut self, letter: Letter) -> Option<Letter> {
         let (_, tray) = self.trays.get_mut(letter.tray as usize)?;
         let place = tray.copy(letter.place)?;
         Some(Letter { place, ..letter })
     }
 
-    /// Nobody will read it.
+    /// Drops a message that will not be delivered.
     pub fn discard(&mut self, letter: Letter) {
         if let Some((_, tray)) = self.trays.get_mut(letter.tray as usize) {
             tray.discard(letter.place);
         }
     }
 
-    /// Storage that the processes of a node share, for content that their messages refer to by number. A node has one type of it.
+    /// Storage shared by all processes of a node, for data that their messages refer to by id. Created on first use; always use the
+    /// same `T` for a node.
     #[doc(hidden)]
     pub fn shared<T: Default + 'static>(&mut self, node: u16) -> Rc<T> {
         let own = self.shared.entry(node);
@@ -107,7 +110,7 @@ impl Letters {
         Rc::clone(own).downcast().unwrap_or_default()
     }
 
-    /// Number of letters.
+    /// Number of stored messages.
     pub fn count(&self) -> usize {
         self.trays.iter().map(|(_, tray)| tray.len()).sum()
     }

@@ -11,7 +11,7 @@
 //! | [`recording`] | the output: trace, requests, observations, time series and digest |
 //! | [`observer`] | the types that declare metrics, verdicts and charts |
 //!
-//! This crate does not know the scenario format or any node kind. `netsplit-model` builds the plans.
+//! This crate does not know the scenario format. `netsplit-model` defines the node kinds and builds the plans.
 //!
 //! # Design notes
 //!
@@ -62,5 +62,5 @@ pub mod recording;
 pub mod simulation;
 pub mod vocabulary;
 
-/// Version of the engine: it increases whenever the same scenario and seed may give another recording.
+/// The engine version. It increases whenever a change may make the same scenario and seed produce a different recording.
 pub const ENGINE: &str = "3";

@@ -1,12 +1,12 @@
-//! Packets: everything that travels on a link, whatever it says.
+//! Packets: the messages that travel on links.
 //!
 //! ```text
-//! packet = header (link, luck, request, kind) + body
-//! body   = request of a call | response to it | letter, which is kept apart because it is large
+//! packet = header (link, random key, request, kind) + body
+//! body   = request | response | handle to a large protocol message
 //! ```
 //!
-//! A packet is copied often, from queue to queue, so its body holds only what nearly every call needs. What a protocol says
-//! beyond that (entries of a log, versions, tokens, topics) is a [letter](crate::letters), and the packet carries its number.
+//! Packets are copied often, so the body holds only the fields that nearly every call needs. Larger content, such as log entries, is
+//! [stored separately](crate::letters), and the packet carries a handle.
 
 use netsplit_base::luck::Fortune;
 use netsplit_base::time::Span;
@@ -17,97 +17,98 @@ use crate::payload::{PayloadTag, SessionVersions};
 use crate::vocabulary::{EventId, MessageKind, Outcome, Verb, written_by};
 
 new_key_type! {
-    /// A call that somebody waits for.
+    /// The id of a call in flight.
     pub struct CallId;
 }
 
 /// Link numbers from this one on name no link of the topology, but a probe on the process's own host.
 pub(crate) const LOOPBACK: u32 = 1 << 31;
 
-/// Something that travels between two processes. It carries all that its receiver needs: the sender may have given up.
+/// A message between two processes. It is self-contained, because the sender may have given up before it arrives.
 #[derive(Clone, Copy, Debug)]
 pub struct Packet {
-    /// The luck of what it belongs to.
+    /// The key from which the packet's random numbers, such as its latency, derive. It comes from the packet's call or distributed transaction.
     pub fortune: Fortune,
-    /// The link that it travels on.
+    /// Index of the network link that carries the packet.
     pub link: u32,
-    /// The request of a client that it is about; `NO_REQUEST` if none.
+    /// The id of the client request that the packet belongs to; `NO_REQUEST` if none.
     pub request: u32,
-    /// Attempt of the call, from 1. Tells letters in flight on one link apart.
+    /// For a call, the attempt number, from 1. For a protocol message, a sequence number that distinguishes it from others in flight on the link.
     pub attempt: u16,
     /// Kind of the message.
     pub kind: MessageKind,
-    /// True if it is written to the trace.
+    /// True if the packet is traced.
     pub traced: bool,
-    /// Its content.
+    /// The request, response or protocol message that the packet carries.
     pub body: Body,
 }
 
-/// Content of a packet.
+/// The body of a packet: a request, a response, a control message or a handle to a protocol message.
 #[derive(Clone, Copy, Debug)]
 pub enum Body {
-    /// A request of a call.
+    /// The request that one attempt of a call sends.
     Request {
-        /// The call, at the caller.
+        /// The caller's id for the call.
         call: CallId,
-        /// The key.
+        /// The data key that is read or written.
         key: u32,
-        /// See [`Request::value`].
+        /// The value to write, or another encoded payload; see [`Request::value`].
         value: u32,
-        /// See [`Request::tag`].
+        /// The type of payload that `value` encodes; see [`Request::tag`].
         tag: PayloadTag,
-        /// See [`Request::endpoint`].
+        /// The 1-based id of the callee's named API endpoint; 0 for none.
         endpoint: u16,
-        /// Time that the caller will still wait.
+        /// The time left until the caller's deadline.
         left: TimeLeft,
-        /// The operation.
+        /// The kind of operation, such as a read or a write.
         verb: Verb,
-        /// True if it is neither a retry nor caused by one.
+        /// True if the request is neither a retry nor caused by one.
         original: bool,
     },
     /// A response to a request.
     Response {
-        /// The call, at the caller.
+        /// The caller's id for the call.
         call: CallId,
         /// The value that was read; 0 if none.
         value: u32,
         /// How the attempt ended.
         outcome: Outcome,
-        /// The position in a log that later reads of the session must include; 0 if it does not matter.
+        /// The log position that the session's later reads must reflect; 0 for no requirement.
         seen: Seen,
-        /// See [`Request::versions`].
+        /// The versions of the key that the user's session has seen; see [`Request::versions`].
         versions: SessionVersions,
     },
-    /// Nobody waits for an attempt any more.
+    /// Cancels an attempt.
     Cancel {
-        /// The call, at the caller.
+        /// The caller's id for the call.
         call: CallId,
     },
     /// The callee has begun to work on an attempt.
     Begun {
-        /// The call, at the caller.
+        /// The caller's id for the call.
         call: CallId,
     },
     /// A connection is closed, by either side.
     Close {
-        /// The call that opened it, at the caller.
+        /// The caller's id for the call that opened the connection.
         call: CallId,
     },
-    /// A message of a protocol.
+    /// A handle to a protocol message.
     Letter(Letter),
 }
 
-/// A call of a named transaction of a database.
+/// A request to execute one of a database's predefined transactions, like a stored procedure call.
+#[doc(alias = "TransactionCall")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Order {
-    /// Place of the transaction among those of the database.
+    /// Index of the transaction in the database's list.
     pub transaction: u32,
-    /// Token of the lock that the caller has; 0 if none.
+    /// The fencing token of the caller's lock; 0 if none.
     pub token: u32,
 }
 
 impl Order {
-    /// The order as [`Request::value`] holds it: the transaction in the low byte, below the low 24 bits of the token.
+    /// Encodes the call for [`Request::value`]: the transaction in the low byte, and the low 24 bits of the token above it.
     pub fn value(self) -> u32 {
         self.token << 8 | self.transaction
     }
@@ -121,7 +122,8 @@ impl Order {
     }
 }
 
-/// Position in a log as a response carries it: in 24 bits, so that packets stay small. No run has room for as many writes.
+/// A log position in a response, packed into 24 bits to keep packets small. No run has enough writes to exceed that.
+#[doc(alias = "LogPosition")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Seen([u8; 3]);
 
@@ -129,27 +131,28 @@ impl Seen {
     /// The highest position that fits.
     const MOST: u32 = (1 << 24) - 1;
 
-    /// That position.
+    /// Packs a position, saturating at the 24-bit maximum.
     pub fn new(position: u32) -> Self {
         let [_, high, middle, low] = position.min(Self::MOST).to_be_bytes();
         Self([high, middle, low])
     }
 
-    /// The position.
+    /// The unpacked log position.
     pub fn position(self) -> u32 {
         let [high, middle, low] = self.0;
         u32::from_be_bytes([0, high, middle, low])
     }
 }
 
-/// Write or state that a read must include, as its session says.
+/// A session token: the write or log position that a read must reflect.
+#[doc(alias = "SessionToken")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Token {
-    /// The session does not say, or there is none.
+    /// No requirement, or no session.
     Nothing,
-    /// The write of that value.
+    /// The read must reflect a specific earlier write, identified by the unique value that it wrote.
     Write(u32),
-    /// All up to that position in the log of a store.
+    /// The read must reflect the store's log up to this position.
     Position(u32),
 }
 
@@ -157,7 +160,7 @@ impl Token {
     /// The bit that tells a position from the value of a write.
     const POSITION: u32 = 1 << 31;
 
-    /// The token as [`Request::value`] holds it. A position has 31 bits.
+    /// Encodes the token for [`Request::value`]. A log position is limited to 31 bits.
     #[inline]
     pub fn value(self) -> u32 {
         match self {
@@ -177,7 +180,8 @@ impl Token {
         }
     }
 
-    /// The position in a log that a replica must have reached. Nobody there knows a write by its value: only the leader has all that there is.
+    /// The log position that a replica must have reached to serve the read; 0 for no requirement. A [`Self::Write`] token gives
+    /// `u64::MAX`, so only the leader qualifies.
     pub fn position(self) -> u64 {
         match self {
             Self::Nothing => 0,
@@ -186,7 +190,7 @@ impl Token {
         }
     }
 
-    /// The token of a session that has seen a position since. One that names a write stays.
+    /// Returns a token that requires at least the log position `seen`. A [`Self::Write`] token is returned unchanged.
     #[must_use]
     pub fn after(self, seen: u32) -> Self {
         match self {
@@ -197,42 +201,42 @@ impl Token {
     }
 }
 
-/// A request of a call, as its receiver keeps it.
+/// A request, as the callee receives it.
 #[derive(Clone, Copy, Debug)]
 pub struct Request {
-    /// The luck of the call.
+    /// The key from which the call's random numbers derive.
     pub fortune: Fortune,
-    /// The call, at the caller.
+    /// The caller's id for the call.
     pub call: CallId,
-    /// The link that it came on.
+    /// Index of the network link on which the request arrived.
     pub link: u32,
-    /// The request of a client that it is about.
+    /// The id of the client request that caused this request.
     pub request: u32,
-    /// The key.
+    /// The data key that is read or written.
     pub key: u32,
     /// The value that is written or that a compare-and-set expects; 0 if none. Other content is encoded, as by [`Token::value`]
     /// and [`Order::value`]; [`Self::payload`] decodes it.
     pub value: u32,
-    /// What `value` holds.
+    /// The type of payload that `value` encodes.
     pub tag: PayloadTag,
-    /// The versions of the key that the user's session has seen. The response returns them.
+    /// A handle to the newest version of the key that the user's session has seen at each store. The response carries this state back to the caller.
     pub versions: SessionVersions,
-    /// The named endpoint of the callee, from 1; 0 if the request names none.
+    /// The 1-based id of the callee's named API endpoint; 0 for none.
     pub endpoint: u16,
-    /// Attempt of the call, from 1.
+    /// The attempt number within the call, from 1.
     pub attempt: u16,
-    /// Time that the caller will still wait.
+    /// The time left until the caller's deadline.
     pub left: TimeLeft,
-    /// The operation.
+    /// The kind of operation, such as a read or a write.
     pub verb: Verb,
-    /// True if it is neither a retry nor caused by one.
+    /// True if the request is neither a retry nor caused by one.
     pub original: bool,
-    /// True if it is written to the trace.
+    /// True if the request is traced.
     pub traced: bool,
 }
 
 impl Request {
-    /// An untraced read that belongs to no call or client request: the base of probes, jobs and handshakes.
+    /// Creates an untraced read that belongs to no call or client request, as a template for probes, replica jobs and handshakes.
     #[doc(hidden)]
     pub fn internal(fortune: Fortune) -> Self {
         Self {
@@ -259,7 +263,7 @@ impl Request {
         self.link >= LOOPBACK
     }
 
-    /// The packet that carries it. The simulation adds the session versions when it sends the packet.
+    /// Wraps the request in a packet. The simulation adds the session versions when it sends the packet.
     pub fn packet(&self) -> Packet {
         Packet {
             fortune: self.fortune,
@@ -285,7 +289,7 @@ impl Request {
         }
     }
 
-    /// The news that it is being worked on, on the link back.
+    /// The packet that tells the caller that work on this request has started.
     pub fn begun(&self) -> Packet {
         Packet {
             fortune: self.fortune,
@@ -298,12 +302,12 @@ impl Request {
         }
     }
 
-    /// The response to it, on the link back, that says nothing to its session.
+    /// Creates the response packet for this request. Unlike [`Self::answer`], it sets no minimum log position for the session's later reads.
     pub fn response(&self, outcome: Outcome, value: u32) -> Packet {
         self.answer(outcome, value, 0)
     }
 
-    /// The response to it, and the position in a log that later reads of the session must include.
+    /// The response packet for this request. `seen` is the log position that later reads of the session must include.
     pub fn answer(&self, outcome: Outcome, value: u32, seen: u32) -> Packet {
         let kind = if outcome.is_success() {
             MessageKind::Success
@@ -328,7 +332,7 @@ impl Request {
         }
     }
 
-    /// The value to be written.
+    /// The value that this request writes: `value` for a plain write, or the client request's unique value for a compare-and-set or an event.
     pub fn written(&self) -> u32 {
         match self.verb {
             Verb::Read | Verb::Write => self.value,
@@ -336,33 +340,34 @@ impl Request {
         }
     }
 
-    /// The event that it tells of, if a broker has numbered it.
+    /// The id of the event that this request carries; `None` if it carries no event, or no broker has assigned an event number yet.
     pub fn event(&self) -> Option<EventId> {
         (self.verb == Verb::Event)
             .then(|| self.event_id())
             .filter(|event| event.number() > 0)
     }
 
-    /// The value that a compare-and-set expects; `None`: the key must have none.
+    /// The value that a compare-and-set expects; `None` if it expects the key to be absent.
     pub fn expected(&self) -> Option<u32> {
         (self.value != 0).then_some(self.value)
     }
 }
 
-/// Time that a caller will still wait, as a message carries it: in 16 bits, rounded down by less than a thousandth.
+/// A propagated deadline: the time that the caller will still wait, rounded down by less than 0.1 %.
 ///
-/// A floating number without a sign, `mantissa x 2^exponent` nanoseconds with 11 bits and 5: up to 73 minutes.
+/// It is stored as `mantissa x 2^exponent` nanoseconds, with an 11-bit mantissa and a 5-bit exponent: up to 73 minutes.
+#[doc(alias = "Deadline")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct TimeLeft(u16);
 
 impl TimeLeft {
-    /// The caller does not say.
+    /// No deadline is propagated.
     pub const UNSAID: Self = Self(u16::MAX);
 
     /// Bits of the mantissa.
     const BITS: u32 = 11;
 
-    /// So much time.
+    /// Encodes the remaining time; `None` gives [`Self::UNSAID`].
     pub fn new(left: Option<Span>) -> Self {
         let Some(Span(nanos)) = left else {
             return Self::UNSAID;
@@ -376,7 +381,7 @@ impl TimeLeft {
         Self(((exponent as u16) << Self::BITS | (nanos >> exponent) as u16).min(most))
     }
 
-    /// The time, if the caller says.
+    /// The remaining time, if the caller propagates its deadline.
     pub fn span(self) -> Option<Span> {
         let mantissa = u64::from(self.0) & ((1 << Self::BITS) - 1);
         (self != Self::UNSAID).then(|| Span(mantissa << (self.0 >> Self::BITS)))

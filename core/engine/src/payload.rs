@@ -13,17 +13,17 @@ use crate::driver::MachineSettings;
 use crate::packet::{Order, Request, Token};
 use crate::vocabulary::{DROP, EventId, Verb};
 
-/// The content of a request, beside its verb and key.
+/// The typed body of a request: its data other than the operation and the key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Payload {
     /// The value to write, or the value that a compare-and-set expects; 0 if there is none.
     Value(u32),
-    /// A value that the request loaded after a cache miss. It does not replace a newer entry.
+    /// A cache fill: the value loaded after a miss. It does not replace a newer cache entry.
     Loaded(u32),
     /// Removes the key from a cache.
     Invalidate,
-    /// The oldest state that a read may return.
+    /// A session token, which sets the oldest state that a read may return.
     Session(Token),
     /// An event to publish or to deliver.
     Event(EventId),
@@ -42,11 +42,13 @@ pub enum Payload {
         /// The log position that the replica must have reached; `u32::MAX` requires the primary.
         position: u32,
     },
-    /// The value of a write from [`Runtime::start`](crate::driver::Runtime::start). The first callee with a driver decodes it.
+    /// An untyped write value, passed to [`Runtime::start`](crate::driver::Runtime::start). The first stateful node that receives the
+    /// write decodes it.
     Encoded(u32),
 }
 
-/// The newest version of a request's key that the user's session has seen at each store: a handle to an immutable version vector.
+/// A handle to an immutable version vector. For each store, the vector holds the newest version of the request's key that the user's
+/// session has seen.
 ///
 /// Requests and responses carry it, so a lost response tells its caller nothing. Drivers use
 /// [`Runtime::version_seen`](crate::driver::Runtime::version_seen) and [`Runtime::note_version`](crate::driver::Runtime::note_version).
@@ -63,7 +65,7 @@ impl SessionVersions {
     }
 }
 
-/// The part of a [`Payload`] that says what the `value` field holds.
+/// The type tag of an encoded [`Payload`], which says how to decode a request's `value` field.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct PayloadTag(Tag);
 
@@ -116,7 +118,7 @@ impl PayloadTag {
 }
 
 impl Payload {
-    /// No content.
+    /// The empty payload.
     pub const NONE: Self = Self::Value(0);
 
     /// The two parts that a packet carries.
@@ -180,7 +182,7 @@ impl Payload {
         }
     }
 
-    /// The session token, if it is one.
+    /// The session token in the payload, or [`Token::Nothing`].
     #[inline]
     pub fn session(self) -> Token {
         match self {
@@ -204,13 +206,13 @@ impl Payload {
 }
 
 impl Request {
-    /// The content of the request.
+    /// Decodes the request's typed payload.
     #[inline]
     pub fn payload(&self) -> Payload {
         Payload::join(self.tag, self.value)
     }
 
-    /// The same request with other content.
+    /// Returns the request with its payload replaced.
     #[must_use]
     #[inline]
     pub fn with_payload(self, payload: Payload) -> Self {
@@ -241,7 +243,8 @@ impl Request {
         }
     }
 
-    /// The event that it publishes or delivers. The number is 0 until a broker assigns one.
+    /// The id of the event that the request publishes or delivers; `EventId(0)` if there is none. The id's event number is 0 until a
+    /// broker assigns one.
     pub fn event_id(&self) -> EventId {
         EventId(if self.tag.0 == Tag::Event {
             self.value
@@ -258,7 +261,7 @@ impl Request {
         }
     }
 
-    /// The verb and payload of the calls that it causes: an event causes writes.
+    /// The operation and payload of the downstream calls made while handling this request. Calls made for an event are writes.
     #[inline]
     pub fn forwarded(&self) -> (Verb, Payload) {
         match self.verb {
@@ -270,7 +273,7 @@ impl Request {
 
 /// The command in the 2PC prepare message to a database: run this transaction, then hold its locks until the decision arrives.
 ///
-/// All letters from a coordinator to a database have the type `two_phase::Order<PreparedTransaction>`.
+/// All messages from a coordinator to a database have the type `two_phase::Order<PreparedTransaction>`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[doc(hidden)]
 pub struct PreparedTransaction {

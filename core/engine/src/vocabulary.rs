@@ -18,10 +18,10 @@ pub use verbs::VerbTraits;
 
 use netsplit_base::time::{Instant, Span};
 
-/// In place of a request: the message is about none.
+/// The sentinel request id of a message that belongs to no client request.
 pub const NO_REQUEST: u32 = u32::MAX;
 
-/// Declares an enum of words, with the list of all and the word of each.
+/// Declares a fieldless enum with a list of all variants and a display text for each.
 macro_rules! words {
     (
         $(#[doc = $about:literal])+
@@ -37,13 +37,13 @@ macro_rules! words {
         }
 
         impl $name {
-            /// Number of words.
+            /// Number of variants.
             pub const COUNT: usize = [$(Self::$variant),+].len();
 
-            /// All of them, in the order of their numbers.
+            /// All variants, in declaration order.
             pub const ALL: [Self; Self::COUNT] = [$(Self::$variant),+];
 
-            /// The word for it.
+            /// The variant's display text.
             pub const fn word(self) -> &'static str {
                 match self { $( Self::$variant => $word, )+ }
             }
@@ -72,57 +72,57 @@ words! {
         Read = "read",
         /// A request for a write.
         Write = "write",
-        /// A request for a write of what still has the expected value.
+        /// A compare-and-set request.
         CompareAndSet = "compare-and-set",
-        /// A response with what was asked for.
+        /// A successful response.
         Success = "success",
-        /// A response that says no, or a connection that was refused.
+        /// An error response, or a refused connection.
         Failure = "failure",
         /// A replica asks whether it would be elected.
         PreVote = "pre-vote",
         /// A candidate asks for votes.
         Vote = "vote request",
-        /// A replica gives its vote, or would.
+        /// A replica grants a vote or pre-vote.
         Granted = "vote",
-        /// A replica refuses its vote, or would.
+        /// A replica denies a vote or pre-vote.
         Denied = "no vote",
-        /// A heartbeat: of a leader, or of anybody who is up.
+        /// A heartbeat from a leader or another live process.
         Heartbeat = "heartbeat",
-        /// A leader's entries.
+        /// Log entries from a leader.
         Entries = "entries",
-        /// A replica has what its leader sent.
+        /// A replica acknowledges replicated data.
         Acknowledge = "acknowledgement",
-        /// A replica cannot take what was sent: its log differs before it, or the sender's term is over.
+        /// A replica rejects entries, because its preceding log differs or the sender's term is stale.
         Mismatch = "mismatch",
         /// A replica's value of a key.
         Value = "value",
-        /// An orchestrator orders a step of a saga.
+        /// An orchestrator's command to execute a saga step.
         Act = "act",
-        /// An orchestrator orders a step to be compensated.
+        /// An orchestrator's command to compensate a saga step.
         Compensate = "compensate",
         /// A participant has done a step.
         Acted = "acted",
-        /// A participant will never do a step.
+        /// A participant permanently rejects a step.
         Refused = "refused",
         /// A participant has compensated a step.
         Compensated = "compensated",
-        /// A cache is told to drop a key.
+        /// A cache invalidation.
         Drop = "drop",
-        /// A callee is told that nobody waits any more.
+        /// A caller cancels its request.
         Cancel = "cancel",
-        /// A coordinator asks whether a part of a transaction can be promised, a proposer whether its ballot can.
+        /// The prepare request of a 2PC coordinator or a Paxos proposer.
         Prepare = "prepare",
-        /// A participant promises its part, an acceptor to take part in no lower ballot.
+        /// A 2PC participant's yes vote, or a Paxos acceptor's promise to ignore lower ballots.
         Promise = "promise",
-        /// A coordinator says that a transaction is to be carried out, a leader that entries are.
+        /// A coordinator's commit decision, or a leader's notice that entries are committed.
         Commit = "commit",
-        /// A coordinator says that a transaction is to be forgotten.
+        /// A coordinator's abort decision.
         Abort = "abort",
-        /// Somebody asks what was decided.
+        /// A query for another process's state, such as a missed decision or the leader's log position.
         Inquiry = "inquiry",
-        /// A replica says which writes it has, to get the rest.
+        /// An anti-entropy digest: a replica summarises its writes to receive the missing ones.
         Digest = "digest",
-        /// Somebody tells what has happened.
+        /// A published or delivered event.
         Event = "event",
         /// A caller opens a connection.
         Connect = "connect",
@@ -134,32 +134,32 @@ words! {
         Accept = "accept",
         /// An acceptor has accepted a value.
         Accepted = "accepted",
-        /// An acceptor has promised a higher ballot.
+        /// An acceptor rejects a ballot, because it has promised a higher one.
         Overtaken = "overtaken",
-        /// Somebody says which values were chosen.
+        /// An announcement of the values that Paxos has chosen.
         Decided = "decided",
-        /// Somebody asks whether somebody else is up.
+        /// A liveness probe.
         Ping = "ping",
-        /// Somebody is up, and answers.
+        /// The acknowledgement of a ping.
         Pong = "pong",
-        /// Somebody asks others to ask.
+        /// A request to ping a third process on the sender's behalf (an indirect probe).
         PingRequest = "ping request",
-        /// A leader's state, in place of entries that it no longer has.
+        /// A leader's snapshot, which replaces compacted log entries.
         Snapshot = "snapshot",
-        /// A write for a process that is away, to be kept for it.
+        /// A hinted handoff: a write to keep for an unreachable replica.
         Hint = "hint",
-        /// Everybody has promised a part of a transaction: it is about to be carried out.
+        /// The pre-commit of three-phase commit, sent after all participants have voted yes.
         PreCommit = "pre-commit",
     }
 }
 
 impl MessageKind {
-    /// True if it is the response to a request of a call.
+    /// True for the response to a call.
     pub const fn is_response(self) -> bool {
         matches!(self, Self::Success | Self::Failure)
     }
 
-    /// True if it says no.
+    /// True for an error response or a rejected step.
     pub const fn is_bad(self) -> bool {
         matches!(self, Self::Failure | Self::Refused)
     }
@@ -174,336 +174,340 @@ words! {
         Write = "write",
         /// Writes a key if it has the expected value.
         CompareAndSet = "compare-and-set",
-        /// Tells what has happened to a key.
+        /// Publishes or delivers an event about a key.
         Event = "event",
     }
 }
 
-/// The `value` field of a cache invalidation. No request writes it.
+/// The sentinel in a request's `value` field that marks a cache invalidation. It is never written as an ordinary value.
 pub const DROP: u32 = u32::MAX;
 
-/// Type of a client's request: its place among the scenario's types, from 1; 0 if it has none.
+/// A request type: its index among the scenario's types, from 1; 0 for an untyped request.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct RequestKind(pub u8);
 
 impl RequestKind {
-    /// In place of a type: a connection is opened.
+    /// The reserved type of a connection handshake.
     pub const CONNECTION: Self = Self(u8::MAX);
-    /// In place of a type: a replica reads for a coordinator.
+    /// The reserved request type of a read that a replica serves for a quorum coordinator.
     pub const REPLICA_READ: Self = Self(240);
-    /// In place of a type: a replica applies a replicated write.
+    /// The reserved type of a replicated write that a replica applies.
     pub const REPLICA_WRITE: Self = Self(241);
 
-    /// In place of a type: an HTTP health check or probe.
+    /// The reserved type of an HTTP health check or probe.
     pub const HEALTH_CHECK: Self = Self(u8::MAX - 1);
 }
 
-/// The value that a request writes, wherever it writes: one of its own. It is 0 for [`NO_REQUEST`].
+/// The unique value that the client request with this id writes to any store: the id plus 1, or 0 for [`NO_REQUEST`].
 pub const fn written_by(request: u32) -> u32 {
     request.wrapping_add(1)
 }
 
-/// An observation of a machine, for verdicts.
+/// A protocol event that is recorded for verdicts (correctness checks).
 ///
-/// Observations of a log tell all that ever happens to it: folded from the start, they give the log of that moment.
+/// Every change to a log is observed, so replaying the observations rebuilds the log at any instant.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Observed {
-    /// A replica has another role in the election of a leader, or another term.
+    /// A replica's role or term changed.
     Became {
-        /// The role.
+        /// The replica's new role.
         role: ReplicaRole,
-        /// The term.
+        /// The replica's new term.
         term: u32,
     },
-    /// A replica put an entry at the end of its log.
+    /// A replica appended an entry to its log.
     Appended {
-        /// Its index, from 1.
+        /// The entry's index, from 1.
         index: u32,
-        /// The term of the leader that made it.
+        /// The term of the leader that created the entry.
         term: u32,
-        /// The key that it writes.
+        /// The key that the entry writes.
         key: u32,
-        /// The value that it writes; 0 if it writes none.
+        /// The value that the entry writes; 0 if none.
         value: u32,
     },
     /// A replica dropped the entries after an index.
     Truncated {
-        /// The last index that stays.
+        /// The last index that is kept.
         after: u32,
     },
-    /// A replica carried out what it had not, up to an index.
+    /// A replica applied its log up to an index.
     Applied {
-        /// The last index that is carried out.
+        /// The last applied index.
         index: u32,
     },
-    /// A replica crashed. It has carried out nothing, and its log beyond an index is gone; older entries that
-    /// its disk still had in their place follow as appended.
+    /// A replica crashed, which resets its applied index and truncates its log after index `after`.
+    ///
+    /// If the disk still holds entries beyond that index whose overwrite was not yet durable, [`Self::Appended`] events for them follow.
     Crashed {
-        /// The last index that stays.
+        /// The last index that is kept.
         after: u32,
     },
-    /// A replica has a copy for good: no crash can take it away. It counts unless the replica has a newer one.
+    /// A replica durably stored a timestamped version of a key. The version becomes the key's value unless the replica has a newer one.
     Stored {
-        /// The key.
+        /// The key that was written.
         key: u32,
-        /// The value.
+        /// The value that was written.
         value: u32,
-        /// The timestamp of the version: the greater is the newer.
+        /// The version's timestamp; the highest wins.
         timestamp: u64,
-        /// The coordinator of the version, which decides among equal timestamps.
+        /// Index of the process that coordinated the write, which breaks timestamp ties.
         coordinator: u8,
     },
-    /// A saga got further.
+    /// A saga made progress.
     Saga {
-        /// The saga; its low half is the request of a client that it is for.
+        /// The saga's id. The low 32 bits are the id of the client request that started the saga.
         saga: u64,
-        /// How.
+        /// The state change.
         change: SagaChange,
     },
-    /// The breaker of a caller changed its state.
+    /// A caller's circuit breaker changed state.
     Breaker {
-        /// Index of the route that it guards.
+        /// Index of the route (caller-to-callee edge) that the breaker guards.
         route: u16,
-        /// The state from now on; after a crash it is closed whatever it was.
+        /// The new state. A crash always resets it to closed.
         to: BreakerState,
-        /// Why.
+        /// The cause of the transition.
         cause: Cause,
-        /// Time, by the caller's clock.
+        /// The time of the transition on the caller's clock.
         local: Instant,
-        /// Its turn among all that happens to breakers.
+        /// The sequence number among all circuit breaker events, which orders events at the same instant.
         turn: u32,
     },
-    /// A cache was asked for a key.
+    /// A cache lookup.
     Lookup {
-        /// True if it had a value that was not too old.
+        /// True if the cache had an unexpired value.
         hit: bool,
     },
-    /// A write that was confirmed is gone: nobody has it any more, nor a later one of the key.
+    /// An acknowledged write was lost: no process has it or a later write of its key.
     Lost {
-        /// The key.
+        /// The key that was written.
         key: u32,
-        /// The value.
+        /// The value that was written.
         value: u32,
     },
-    /// A caller leaves out a process of a callee that keeps failing.
+    /// Outlier detection ejected an instance of a callee.
     Ejected {
-        /// Index of the process.
+        /// Process index of the ejected instance.
         callee: u32,
-        /// Duration, by the caller's clock.
+        /// The duration of the ejection, on the caller's clock.
         lasts: Span,
     },
-    /// A write was carried out that another attempt of the same call had carried out before.
+    /// A duplicate write: another attempt of the same call had already executed it.
     Repeated {
-        /// The client's request that it is for.
+        /// The id of the client request that caused the operation.
         request: u32,
     },
-    /// A transaction of a database has ended. What it read and wrote comes just before, and is durable.
+    /// A database transaction read an item, wrote an item or ended. Its reads and writes are recorded together, just before its outcome,
+    /// once that is durable.
     Transaction {
-        /// The client's request that it is for.
+        /// The id of the client request that started the transaction.
         request: u32,
-        /// A step of the transaction.
+        /// The read, write or outcome.
         change: TransactionChange,
     },
-    /// A lock got an owner, or lost it.
+    /// A lock was granted, released or expired.
     Lease {
-        /// The client's request that the owner works for.
+        /// The id of the client request on whose behalf the lock is held.
         request: u32,
-        /// The change.
+        /// Whether the lock was granted, released or expired.
         change: LeaseChange,
     },
-    /// A request acts under a lock that another request has acquired since: a transaction at a database, or a `locked` step at a service.
+    /// A stale lock holder ran a database transaction or a `locked` step after another request had acquired the lock.
     Outdated {
-        /// The client's request that it is for.
+        /// The id of the client request that caused the operation.
         request: u32,
-        /// The request of the newer owner.
+        /// The id of the client request that has since acquired the lock.
         newer: u32,
-        /// True if the database rejected it by its fencing token.
+        /// True if the database rejected the request because of its fencing token.
         refused: bool,
     },
-    /// A router wants so many of its keys at a shard from now on.
+    /// A shard router computed a new assignment of keys to shards. One such event is recorded for each shard.
     Placed {
-        /// The place of the shard among its own.
+        /// Index of the shard in the router's list.
         shard: u16,
-        /// The keys.
+        /// Number of keys that the shard will own once rebalancing is complete.
         keys: u32,
     },
-    /// A router begins to write a key at its new shard.
+    /// A router started copying a key to its new shard.
     Copied {
-        /// The key.
+        /// The key being migrated.
         key: u32,
-        /// The place of that shard.
+        /// Index of the new shard.
         to: u16,
     },
-    /// A key is at another shard from now on.
+    /// A key migrated to another shard.
     Moved {
-        /// The key.
+        /// The key being migrated.
         key: u32,
-        /// The place of the shard that had it.
+        /// Index of the old shard.
         from: u16,
-        /// The place of the shard that has it.
+        /// Index of the new shard.
         to: u16,
     },
-    /// All keys of a router are where it wants them.
+    /// A router finished rebalancing.
     Settled,
-    /// A transaction that all parts promise first got further.
+    /// A two-phase or three-phase commit made progress.
     Commitment {
-        /// The transaction; its low half is the request of a client that it is for.
+        /// The transaction's id. The low 32 bits are the id of the client request that started the transaction.
         transaction: u64,
-        /// How.
+        /// The state change.
         change: CommitmentChange,
     },
-    /// A replica of several that all take writes took one of a caller. It has seen what the replica shows now.
+    /// A multi-leader replica accepted a caller's write. The write causally follows the replica's current values.
     Written {
-        /// The key.
+        /// The key that was written.
         key: u32,
-        /// The value.
+        /// The value that was written.
         value: u32,
-        /// Its number among those that the replica took, from 1; one that a crash took away gives its number to the next.
+        /// The replica's sequence number for the write, from 1. If a crash loses the write, a later write reuses the sequence number.
         number: u32,
     },
-    /// Such a replica has carried out a write, of its own or of another one.
+    /// A multi-leader replica applied a local or replicated write.
     Merged {
-        /// The key.
+        /// The key that was written.
         key: u32,
-        /// The value.
+        /// The value that was written.
         value: u32,
-        /// The number of the write.
+        /// The sequence number that the write got at the replica that first accepted it.
         number: u32,
-        /// The replica that took it.
+        /// The replica that first accepted the write.
         replica: u8,
-        /// True if it is a value of the key from now on; false if what is there counts instead.
+        /// True if the write became a value of the key; false if the existing value won.
         counts: bool,
     },
-    /// A write is no value of its key any more at such a replica: another one counts, which is merged next.
+    /// A multi-leader replica discarded a value in favour of another write, which the next [`Self::Merged`] reports.
     Replaced {
-        /// The key.
+        /// The key that was written.
         key: u32,
-        /// The value.
+        /// The discarded value.
         value: u32,
-        /// The number of the write.
+        /// The sequence number that the discarded write got at the replica that first accepted it.
         number: u32,
-        /// The replica that took it.
+        /// The replica that first accepted the write.
         replica: u8,
     },
-    /// Something has become of an event.
+    /// The delivery state of an event changed.
     Event {
-        /// The event.
+        /// The id of the published event.
         event: EventId,
-        /// The change.
+        /// The change in the event's delivery state.
         change: netsplit_machines::events::EventChange,
     },
-    /// A ledger has taken something for an order, refused it, or given it back, for good.
+    /// A ledger (an event consumer that holds stock or funds) durably made, rejected or released a reservation for a customer order.
     Order {
-        /// The client's request that is the order.
+        /// The id of the client request that placed the order.
         order: u32,
-        /// The change.
+        /// Whether the reservation was made, rejected or released.
         change: netsplit_machines::events::Change,
     },
-    /// An event store, or who reads its events, got further.
+    /// An event store or one of its projections made progress.
     Source(netsplit_machines::events::SourceChange),
-    /// Connections to a process have changed, or one was refused.
+    /// A connection to a process was opened, closed or refused.
     Connections {
-        /// Number that are open now.
+        /// Number of open connections.
         open: u32,
-        /// The change.
+        /// Whether the connection was opened, closed or refused.
         change: ConnectionChange,
     },
-    /// A process that is asked whether it is ready has got further.
+    /// A process reached another stage of its startup.
     Startup(StartupChange),
-    /// A process takes part in a decree, or learns the value of it.
+    /// A process took part in a Paxos instance (a decree), or learned its value.
     Decree {
-        /// The decree, from 1.
+        /// The log index of the Paxos instance, from 1.
         decree: u32,
-        /// The ballot; none where a value was learned.
+        /// The Paxos ballot in which the process acted; unset if the event reports a learned value.
         ballot: BallotId,
-        /// How.
+        /// The state change.
         change: DecreeChange,
     },
-    /// A process thinks so of another one from now on; what it says of itself is true: it has crashed, or is back.
+    /// A failure detector changed its view of the process `of`. If `of` is the recording process itself, the event instead marks that
+    /// process's actual crash or restart.
     Thinks {
-        /// Index of the other process.
+        /// Index of the monitored process.
         of: u32,
-        /// The opinion.
+        /// The state that the detector assigns to the process.
         opinion: netsplit_machines::detection::Opinion,
     },
-    /// A process sends a request to one that is down, because it has that one from a list.
+    /// A caller sent a request to a dead instance, because its endpoint list was stale.
     Misdirected {
-        /// Index of the other process.
+        /// Process index of the dead instance.
         callee: u32,
     },
-    /// A replica knows other members of its group than before.
+    /// A replica's view of its group's membership changed.
     Configured(GroupMembers),
-    /// A replica took a state of its leader in place of entries: its log is that of the leader up to an index.
+    /// A replica installed its leader's snapshot, so their logs match up to an index.
     Installed {
-        /// The last index that the state stands for.
+        /// The last index that the snapshot covers.
         index: u32,
-        /// The term of that entry.
+        /// The term of the last entry that the snapshot covers.
         term: u32,
     },
-    /// A process keeps a write for a replica that is away, for good. It counts unless a newer one of the key is there.
+    /// Hinted handoff: a process durably stored a write on behalf of an unreachable replica. If it already holds a newer hint for the
+    /// key, the newer hint wins.
     Hinted {
-        /// The key.
+        /// The key that was written.
         key: u32,
-        /// The value.
+        /// The value that was written.
         value: u32,
-        /// The timestamp of the version, as of [`Self::Stored`].
+        /// The version's timestamp, as in [`Self::Stored`].
         timestamp: u64,
-        /// The coordinator of the version.
+        /// Index of the process that coordinated the write, which breaks timestamp ties.
         coordinator: u8,
-        /// The replica, by its number.
+        /// Index of the replica that the hint is for.
         home: u8,
     },
-    /// That replica has what was kept for it, which is dropped.
+    /// A hint was delivered to its replica and deleted.
     HandedOver {
-        /// The key.
+        /// The key of the hinted write.
         key: u32,
-        /// The replica, by its number.
+        /// Index of the replica that the hint is for.
         home: u8,
     },
-    /// The processes of a subscriber share out the partitions of a topic anew.
+    /// A consumer group rebalances the partitions of a topic.
     Group {
-        /// The topic.
+        /// The id of the topic whose partitions are rebalanced.
         topic: RequestKind,
-        /// The route from the broker to the subscriber.
+        /// Index of the route (caller-to-callee edge) from the broker to the subscriber.
         route: u16,
-        /// The change.
+        /// The progress of the rebalance.
         change: netsplit_machines::events::GroupChange,
     },
-    /// So many replicas of a log are in sync from now on, as its leader knows.
+    /// The leader's set of in-sync replicas (ISR) changed.
     InSync {
-        /// Their number, the leader included.
+        /// Number of in-sync replicas, including the leader.
         replicas: u32,
     },
     /// The write that a replica has just merged was an update of a counter or a set.
     Updated {
-        /// The key.
+        /// The key of the counter or set.
         key: u32,
-        /// The update.
+        /// The operation applied to the counter or set.
         update: netsplit_machines::replication::multi_leader::Update,
-        /// Content of the key there from now on: a count, or a bit for each item.
+        /// The key's new state at this replica: the value of a counter or, for a set, a bit set of its items.
         content: u32,
     },
-    /// A transaction of a router has read one of its two keys.
+    /// A shard router's two-key transaction has read one of its keys.
     Found {
-        /// The client's request that it is for.
+        /// The id of the client request that started the transaction.
         request: u32,
-        /// The key.
+        /// The key that was read.
         key: u32,
-        /// Its value; 0 if none.
+        /// The value read; 0 if none.
         value: u32,
     },
     /// A router has committed a transaction that writes two keys.
     Paired {
-        /// The client's request that it is for.
+        /// The id of the client request that started the transaction.
         request: u32,
-        /// The key of the request, and the second one.
+        /// The two keys written, starting with the request's own key.
         keys: [u32; 2],
-        /// True if they are at different shards.
+        /// True if the keys are on different shards.
         apart: bool,
     },
-    /// A process executed a forged request successfully.
+    /// A process successfully executed a forged request: one without valid credentials.
     Forged {
-        /// The client's request.
+        /// The id of the client request.
         request: u32,
     },
     /// A caller's view of another process, given by its index, has changed.
@@ -512,22 +516,22 @@ pub enum Observed {
     Health {
         /// Index of the checked process.
         of: u32,
-        /// The change.
+        /// The change in the process's health state.
         change: HealthChange,
     },
-    /// A process crashed because of its requests, and will be restarted.
+    /// A process crashed by running out of memory or handling a poison message, and will be restarted.
     Killed(CrashCause),
-    /// A deployment scales, rolls out a version, or creates or removes the process.
+    /// A deployment controller scaled a node, advanced a rollout, or created or removed a replica.
     Deployment(DeploymentChange),
 }
 
 impl Observed {
-    /// True if it follows from the rest of a recording: digests do without it.
+    /// True if the observation can be derived from the rest of the recording, so digests omit it.
     pub const fn is_derived(&self) -> bool {
         matches!(self, Self::Repeated { .. })
     }
 
-    /// The event in a few words, if it marks a moment; `None` for what happens all the time.
+    /// A short description of a notable event; `None` for routine events.
     pub fn says(&self) -> Option<String> {
         match self {
             Self::Became { role, term } => match role {

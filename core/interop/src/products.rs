@@ -6,17 +6,17 @@ use netsplit_model::scenario::{Document, Scenario, canonical_path, change, read_
 use serde_json::{Map, Value};
 
 declare! {
-    /// A policy of a product.
+    /// A product's default for one call policy.
     pub struct Policy {
         /// The product.
         product: String;
         /// Its version.
         version: String;
-        /// The part of a call that it is for: `retry`, `retry.budget`, `timeout`.
+        /// The policy's path within a call, such as `retry`, `retry.budget` or `timeout`.
         part: String;
-        /// The policy, as a call has it.
+        /// The policy as scenario JSON.
         value: Value;
-        /// Its name there, or the condition under which it holds.
+        /// The product's name for the policy, or the condition under which it applies.
         about: String;
         /// Differences from the product.
         not_modelled: Vec<String>;
@@ -43,18 +43,21 @@ declare! {
     }
 }
 
-/// Every policy of every product.
+/// The default call policies, such as retries, of all known third-party products.
 pub fn policies() -> Vec<Policy> {
     read(POLICIES).unwrap_or_default()
 }
 
-/// Every node setting of every product.
+/// The default node settings of all known third-party products.
 pub fn node_defaults() -> Vec<NodeDefault> {
     read(NODE_DEFAULTS).unwrap_or_default()
 }
 
-/// Like [`change`], but a value from [`node_defaults`], even with other numbers, sets only the fields that it lists.
-/// Products have no default for sizes such as `replicas`, so replacing the whole group would reset them.
+/// Applies `(path, value)` settings like [`change`], except that a third-party product's defaults are merged into the existing object
+/// instead of replacing it.
+///
+/// A value counts as product defaults if it equals an entry of [`node_defaults`], or has the same keys as an entry with at least three
+/// keys. Merging preserves fields for which products have no default, such as `replicas`.
 ///
 /// # Errors
 /// Those of [`change`].
@@ -115,7 +118,7 @@ fn read<T: Field>(json: &[u8]) -> Result<Vec<T>, Issues> {
 }
 
 impl NodeDefault {
-    /// The paths that this default applies to within a node, which is given as JSON. A node of another kind has none.
+    /// The paths within `node` (a node's JSON) that this default applies to; empty if the default is for another kind of node.
     pub fn paths(&self, node: &Value) -> Vec<String> {
         if node["kind"] != self.kind.as_str() {
             return Vec::new();
@@ -129,7 +132,7 @@ impl NodeDefault {
 }
 
 impl Policy {
-    /// The policy as it is set, with all that it leaves to defaults.
+    /// The policy formatted as a value for `--set`, with omitted fields filled in from their defaults.
     pub fn text(&self) -> String {
         let groups = self.part.rsplit('.');
         let call = groups.fold(self.value.clone(), |value, name| {

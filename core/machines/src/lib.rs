@@ -16,6 +16,13 @@
 //!
 //! This crate does not know the simulator or scenarios, and has no I/O, clock or random state.
 //!
+//! The `examples` folder drives Raft, a quorum store, a saga and a circuit breaker with real sockets, files and clocks.
+//!
+//! # Features
+//!
+//! `serde` implements `Serialize` and `Deserialize` for protocol messages, client replies, log records and Raft snapshots. It is off by
+//! default. The protocols trust their peers and their disk, so authentication and checksums are the driver's job.
+//!
 //! # Example
 //!
 //! A token bucket admits a burst of two calls, then one call every 100 ms.
@@ -39,6 +46,7 @@
 
 #[doc(hidden)]
 mod deprecated;
+mod errors;
 #[cfg(test)]
 #[path = "../../../tests/shared_data.rs"]
 mod shared_data;

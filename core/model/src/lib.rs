@@ -7,6 +7,7 @@
 //! | [`planner`] | validates a scenario and compiles it to a plan |
 //! | [`runner`] | plans, simulates and evaluates in one call |
 //! | [`evaluation`] | computes metrics, charts and verdicts from a recording |
+//! | `assumptions` | the guesses that a result depends on |
 //! | [`replay`] | reconstructs the state at any instant of a recording |
 //! | [`figures`] | extracts the state of one mechanism, such as a hash ring, for drawing |
 //! | [`presets`], [`link`] | the labs (`core/model/presets`) and shareable links |
@@ -37,6 +38,8 @@
 #[doc(hidden)]
 mod deprecated;
 
+#[doc(hidden)]
+pub mod assumptions;
 pub mod evaluation;
 pub mod figures;
 pub mod link;

@@ -20,52 +20,54 @@ pub use packed::{pack, unpack};
 pub use stem::Stem;
 pub use view::{LONGEST_NAME, VIEW_NAMES};
 
-/// Contents of a link, as far as they could be read.
+/// A parsed shareable link: a scenario, a seed and view settings, plus any problems found.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Link {
-    /// The preset it starts from, if it names one.
+    /// The id of the lab (built-in example scenario) that the link is based on, if any.
     pub lab: Option<String>,
-    /// The scenario without changes, to which "reset" returns.
+    /// The base scenario, without the link's overrides. The playground's reset action restores it.
     pub original: Document,
-    /// The scenario.
+    /// The scenario to run, with the link's overrides applied.
     pub document: Document,
-    /// The seed.
+    /// The random seed of the run.
     pub seed: u32,
-    /// The moment, in seconds.
+    /// The playback position, in seconds.
     pub at: Option<f64>,
-    /// Settings of the view: `embed`, `view`, `theme`, and so on, as written.
+    /// The URL parameters that control presentation, such as `embed` and `theme`, as unparsed `(name, value)` pairs.
     pub view: Vec<(String, String)>,
-    /// Problems of the parts that could not be read; the rest is loaded all the same.
+    /// The errors in the link. Its valid parts are still loaded.
     pub problems: Vec<Issue>,
 }
 
 /// Values of controls and of parameters, and interventions, that differ from the original.
 type Changes = (Vec<(String, String)>, Vec<Value>);
 
-/// The seed of a link that names none.
+/// The seed to use if a link does not specify one.
 pub const DEFAULT_SEED: u32 = 1;
 
-/// The first lab that a newcomer sees.
+/// The id of the introductory lab (built-in example scenario), which opens by default.
 pub const DEFAULT_LAB: &str = "start";
 
-/// Names with a meaning of their own; no control may be called so.
+/// URL parameters that links reserve. A lab's controls (sliders and switches) cannot have these names.
 pub const RESERVED_NAMES: [&str; 5] = ["lab", "seed", "t", "e", "x"];
 
-/// True if no control may have this name.
+/// True if `name` is a reserved URL parameter, which a lab's controls (sliders and switches) cannot use as a name.
 #[doc(hidden)]
 pub fn is_reserved(name: &str) -> bool {
     view::is_reserved(name) || RESERVED_NAMES.contains(&name)
 }
 
 impl Link {
-    /// Opens the parts of an address behind `?` and `#`, each with or without that sign.
+    /// Parses the query and fragment of a URL. The leading `?` and `#` are optional.
     pub fn open(query: &str, fragment: &str) -> Self {
         let revisions = Self::built_in_revisions(query, fragment);
         Self::open_with_revisions(query, fragment, preset, &revisions)
     }
 
-    /// The same, with labs from elsewhere: `find` gives the scenario of a lab, or says what is wrong with its name.
-    /// Such labs have no revisions; see [`Self::open_with_revisions`].
+    /// Like [`Self::open`], but loads labs (example scenarios) through `find`, which maps a lab id to its scenario or to an error
+    /// message.
+    ///
+    /// To support archived versions of a lab, use [`Self::open_with_revisions`].
     pub fn open_with(
         query: &str,
         fragment: &str,
@@ -114,7 +116,7 @@ impl Link {
         link
     }
 
-    /// A link to a scenario that came without one: without a lab, and without changes.
+    /// Creates a link to a standalone scenario, with no lab and no overrides.
     pub fn to(document: Document) -> Self {
         Self {
             lab: None,
@@ -127,7 +129,7 @@ impl Link {
         }
     }
 
-    /// True if a text is meant as a link, not as a name or a file.
+    /// True if the text looks like a link rather than a lab name or a file path.
     pub fn is_meant(text: &str) -> bool {
         text.starts_with(['?', '#'])
             || text.contains("://")
@@ -135,22 +137,21 @@ impl Link {
             || text.contains("#s1=")
     }
 
-    /// Opens a whole link, with or without the address of the page. The page loads the valid parts of a broken link; a program
-    /// that requests one run must not get another.
+    /// Parses a full URL, or just its query and fragment. Unlike [`Self::open`], this fails if any part is invalid.
     ///
-    /// A link from an older engine opens, with [notices](Self::notices). A link from a newer engine is refused: it stores
-    /// differences from a lab that this release may not have.
+    /// A link created by an older engine version opens with [warnings](Self::notices). A link from a newer version is rejected,
+    /// because it stores only the differences from a lab (example scenario) that this release may not have.
     ///
     /// # Errors
-    /// All problems of the link.
+    /// Returns an error for each invalid part of the link.
     pub fn follow(text: &str) -> Result<Self, Issues> {
         Self::strictly(text, Self::open)
     }
 
-    /// The same, with labs from elsewhere, as for [`Self::open_with`].
+    /// Like [`Self::follow`], with a custom lab source as for [`Self::open_with`].
     ///
     /// # Errors
-    /// Everything that is wrong with it.
+    /// Returns an error for each invalid part of the link.
     pub fn follow_with(
         text: &str,
         find: impl FnOnce(&str) -> Result<Document, String>,
@@ -179,14 +180,14 @@ impl Link {
         }
     }
 
-    /// The parts of a whole link behind `?` and `#`, without these signs.
+    /// Splits a URL into its query and fragment, without `?` and `#`.
     pub fn parts(text: &str) -> (&str, &str) {
         let (address, fragment) = text.split_once('#').unwrap_or((text, ""));
         let query = address.split_once('?').map_or("", |(_, query)| query);
         (query, fragment)
     }
 
-    /// The name of the lab that a link starts from, if it starts from one.
+    /// The id of the lab (built-in example scenario) that a URL's query and fragment refer to, if any.
     pub fn lab_of(query: &str, fragment: &str) -> Option<String> {
         if fragment.trim_start_matches('#').starts_with("s1=") {
             return None;
@@ -259,7 +260,7 @@ impl Link {
         self.document.scenario().map(drop).map_err(each)
     }
 
-    /// The link as `?...` or `?...#s1=...`, with the moment and the view.
+    /// Formats the link as `?...` or `?...#s1=...`, including the playback position and view settings.
     pub fn address(&self) -> String {
         self.stem().address(self.seed, self.at, &[])
     }
@@ -304,7 +305,7 @@ fn parameter(query: &str, name: &str) -> Option<String> {
     found.map(|(_, value)| value.into_owned())
 }
 
-/// The issues; those of the document as a whole get the path of the part behind `#`.
+/// Gives document-level issues the path `s1`, the link's fragment.
 fn in_fragment(mut issues: Issues) -> Issues {
     for issue in issues.0.iter_mut().filter(|issue| issue.path.is_empty()) {
         "s1".clone_into(&mut issue.path);
@@ -312,7 +313,7 @@ fn in_fragment(mut issues: Issues) -> Issues {
     issues
 }
 
-/// The problem of a lab that is named beside a whole scenario.
+/// The error for a link that has both a lab name and a whole scenario.
 fn unused(lab: &str) -> Issue {
     let found = shorten(lab);
     Issue {

@@ -17,35 +17,37 @@ use serde::{Deserialize, Serialize};
 
 use crate::scenario::Document;
 
-/// A scenario that comes with the project.
+/// A built-in scenario: a lab (interactive example) or a challenge (graded design exercise).
+#[doc(alias = "Lab")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Preset {
-    /// Name in links, which never changes.
+    /// The stable id that identifies the scenario in URLs.
     pub id: &'static str,
-    /// Family.
+    /// The gallery category, such as `traffic`.
     pub family: &'static str,
     /// The scenario as JSON.
     pub text: &'static str,
 }
 
-/// A lab as a gallery lists it: enough to show it and to find it, without its scenario.
+/// A gallery entry: the text needed to list and search a lab, without its scenario.
+#[doc(alias = "GalleryEntry")]
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Listed {
-    /// Name in links.
+    /// The stable id that identifies the lab in URLs.
     pub id: String,
-    /// Family.
+    /// The gallery category, such as `traffic`.
     pub family: String,
-    /// Title.
+    /// The lab's display title.
     pub title: String,
-    /// Claim of its story.
+    /// The lab's introduction (`story.claim`), which says what the lab demonstrates.
     pub claim: String,
-    /// Labels of its controls.
+    /// The display labels of the lab's controls (sliders and switches).
     pub controls: Vec<String>,
-    /// Names of what it measures.
+    /// The display names of the metrics that the lab measures.
     pub metrics: Vec<String>,
 }
 
-/// The title of a family of labs.
+/// The display title of a gallery category: `Scaling and traffic` for `traffic`.
 pub fn family_title(name: &str) -> String {
     capital(match name {
         "welcome" => "getting started",
@@ -146,17 +148,17 @@ const PRESETS: &[Preset] = presets![
 #[cfg(not(feature = "presets"))]
 const PRESETS: &[Preset] = presets!["welcome" / "start",];
 
-/// Every preset that is here.
+/// Every lab (built-in example scenario) that is compiled into this build.
 pub fn all() -> &'static [Preset] {
     PRESETS
 }
 
-/// The first preset that a newcomer sees.
+/// The introductory lab, which the playground opens by default.
 pub fn first() -> Preset {
     PRESETS[0]
 }
 
-/// The lab or challenge with this name.
+/// The built-in lab or challenge with this id, if there is one.
 pub fn find(id: &str) -> Option<Preset> {
     let lab = PRESETS.iter().copied().find(|preset| preset.id == id);
     if cfg!(feature = "presets") {
@@ -166,10 +168,10 @@ pub fn find(id: &str) -> Option<Preset> {
     }
 }
 
-/// The preset with this name.
+/// Like [`find`], but returns an error for an unknown id.
 ///
 /// # Errors
-/// If there is none; the error gives the nearest match.
+/// If `id` is unknown. The error suggests the closest match.
 pub fn named(id: &str) -> Result<Preset, Issues> {
     find(id).ok_or_else(|| {
         let known = PRESETS.iter().map(|preset| preset.id);
@@ -177,7 +179,7 @@ pub fn named(id: &str) -> Result<Preset, Issues> {
     })
 }
 
-/// The error for an unknown lab, with the nearest match.
+/// The error message for the unknown lab `id`, which suggests the closest match in `known`.
 pub fn unknown<'a>(id: &str, known: impl Iterator<Item = &'a str>) -> String {
     netsplit_base::params::unknown("lab", id, known)
 }
@@ -191,7 +193,7 @@ impl Preset {
         Document::parse(self.text).expect("a test reads every preset")
     }
 
-    /// Its title.
+    /// The scenario's title, or its id if it has none.
     pub fn title(&self) -> String {
         self.document()
             .get("title")

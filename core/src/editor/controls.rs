@@ -1,4 +1,4 @@
-//! Parameters in front: any of them can be a control of the lab, and leave again.
+//! Adds a parameter to the scenario's controls, or removes it from them.
 
 use netsplit_base::params::{Issues, is_name, shorten};
 use netsplit_model::link::is_reserved;
@@ -7,11 +7,11 @@ use serde_json::{Map, Value, json};
 
 use super::{Design, refused};
 
-/// A slider reaches this far from the present value, as a factor, within the range of the parameter.
+/// A new slider spans this factor around the current value, within the parameter's range.
 const REACH: f64 = 10.0;
 
 impl Design {
-    /// Makes a control of the parameter at a path, or takes away the one that there is.
+    /// Adds a control for the parameter at `path`, or removes the existing control.
     pub(super) fn control(&self, path: &str) -> Result<Self, Issues> {
         let mut design = self.clone();
         let all = design.value["controls"].take();
@@ -66,7 +66,7 @@ impl Design {
     }
 }
 
-/// A name for links: the last parts of the path, as many as it takes to be the only one.
+/// A control name for links: the shortest suffix of the path that is not taken.
 fn free(path: &str, taken: &[&str]) -> String {
     let plain = |c: char| {
         if c.is_ascii_alphanumeric() {

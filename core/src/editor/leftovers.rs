@@ -1,4 +1,4 @@
-//! Leftovers: parts of a scenario that are about others that are gone.
+//! Removes the faults, controls, SLOs and other items that an edit has invalidated.
 
 use std::cell::OnceCell;
 
@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::Design;
 
-/// Lists whose items may go, each with the length of the path to an item, and the word for one.
+/// The sections whose items may be dropped: the key, the number of path segments of an item, and the item's noun in messages.
 const LISTS: &[(&str, usize, &str)] = &[
     ("faults", 2, "fault"),
     ("controls", 2, "control"),
@@ -20,7 +20,7 @@ const LISTS: &[(&str, usize, &str)] = &[
 ];
 
 impl Design {
-    /// The design without the parts that the edit has invalidated, if it can be run. A part that was invalid before is never dropped.
+    /// Validates the design, dropping the items that the edit has invalidated. An item that was invalid before is never dropped.
     pub(super) fn tried(mut self) -> Result<Self, Issues> {
         let earlier = OnceCell::new();
         loop {
@@ -53,7 +53,7 @@ impl Design {
         }
     }
 
-    /// Drops the one call policy that a path leads to or through.
+    /// Drops the call policy that contains `path`, and returns its description.
     fn drop_policy(&mut self, path: &str) -> Option<String> {
         let (call, rest) = path.strip_prefix("calls.")?.split_once('.')?;
         let policies = self
@@ -65,7 +65,7 @@ impl Design {
         Some(format!("call policy {policy} of {call}"))
     }
 
-    /// Drops the item that a path leads to or through, if it may go.
+    /// Drops the item that contains `path` if its section is in [`LISTS`], and returns its description.
     fn drop_at(&mut self, path: &str) -> Option<String> {
         let (_, length, word) = LISTS.iter().find(|(list, ..)| section(path) == *list)?;
         let item = path.split('.').nth(length - 1)?;

@@ -30,60 +30,63 @@ use netsplit_model::scenario::{Document, POSITIONS};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
-/// A change of a diagram. Nodes have their names in the scenario, calls `caller->callee`.
+/// An edit of the diagram. Nodes are identified by name, and calls as `caller->callee`.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Edit {
-    /// Adds a part of the palette, by its kind: behind a node, or in front of it where only that makes sense; into a call; or on its own.
+    /// Adds a node from a template.
+    ///
+    /// If `at` names a call, the new node is inserted on that edge. If `at` names a node, the new node is connected downstream of that
+    /// node if possible, and otherwise upstream.
     Add {
-        /// Kind of the part.
+        /// The node kind.
         kind: String,
-        /// The node or the call.
+        /// The selected node or call, if any.
         at: Option<String>,
     },
-    /// Makes a node call another one. One that calls a single node calls the new one instead.
+    /// Adds a call (an edge) between two nodes. If `from` supports only one outgoing call, that call is redirected to `to`.
     Connect {
-        /// The caller.
+        /// Name of the calling node.
         from: String,
-        /// The callee.
+        /// Name of the called node.
         to: String,
     },
-    /// Makes a control of the parameter at a path, or takes it away.
+    /// Adds a UI control, such as a slider, for the parameter at this path, or removes the existing control.
     Control(String),
-    /// Adds a node like another one, with its load and its callers.
+    /// Copies a node with its workload and its incoming calls.
     Duplicate(String),
     /// Removes a node or a call.
     Remove(String),
-    /// Removes every `place` and position, so that the layout is automatic.
+    /// Clears all manual node positions, so that the layout is automatic.
     Tidy,
-    /// Spreads a node over one more zone, or takes it out of one.
+    /// Toggles whether a node is deployed in an availability zone.
     Zone {
-        /// The node.
+        /// Name of the node.
         node: String,
         /// The zone, written `region/zone`.
         zone: String,
     },
 }
 
-/// A document after a change.
+/// The result of a diagram edit: the new scenario document, and the items added or removed.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Edited {
-    /// The document. It can be run.
+    /// The edited, valid document.
     pub document: Document,
-    /// The node that is new.
+    /// The name of the added node, if any.
     pub new: Option<String>,
-    /// Parts that went with one that was removed, in words.
+    /// Descriptions of the faults, controls and other items that the edit invalidated and removed.
     pub dropped: Vec<String>,
 }
 
-/// Carries out a change.
+/// Applies an edit to a copy of the document.
 ///
 /// # Errors
-/// If there is no such part, or the plan refuses what would come of it.
+/// If the edit names an unknown node or kind, or the resulting scenario is invalid.
 pub fn edit(document: &Document, edit: &Edit) -> Result<Edited, Issues> {
     edit_and_plan(document, edit).map(|(edited, _)| edited)
 }
 
-/// The same, with the plan of the edited document if validating the edit has produced it.
+/// Like [`edit`], and also returns the edited document's plan if validation produced it.
 pub(crate) fn edit_and_plan(
     document: &Document,
     edit: &Edit,
@@ -122,12 +125,12 @@ struct Design {
     value: Value,
     /// The document before the edit.
     original: Rc<Document>,
-    /// The last document that was made of `value`. It keeps its parsed scenario.
+    /// The document most recently built from `value`, which caches its parsed scenario.
     parsed: RefCell<Rc<Document>>,
     /// The plan from the last validation, with which every edit of the system ends.
     plan: Option<Arc<Plan>>,
     palette: Rc<Palette>,
-    /// Parts that no longer fitted, in words.
+    /// Descriptions of the items that the edit invalidated and removed.
     dropped: Vec<String>,
 }
 
@@ -194,7 +197,7 @@ impl Design {
         Ok(distinct(callees.map(|(_, callee)| callee)))
     }
 
-    /// Label of a node, or its name if it has none; those of both ends of a call.
+    /// A node's label, or its name if it has no label. For a call, the labels of both ends.
     fn label(&self, name: &str) -> String {
         if let Some((from, to)) = name.split_once("->") {
             return format!("{} \u{2192} {}", self.label(from), self.label(to));
@@ -241,7 +244,7 @@ impl Design {
         Ok((design?, Some(name)))
     }
 
-    /// The call at a place: that call, or the only one of a node that calls no more.
+    /// The call to insert a node into: the selected call, or the call of a selected node that can have only one callee.
     fn call_at(&self, at: Option<&str>) -> Result<Option<(String, String)>, Issues> {
         let Some(at) = at else {
             return Ok(None);
@@ -254,7 +257,7 @@ impl Design {
         Ok(callee.map(|callee| (at.to_owned(), callee)))
     }
 
-    /// Puts a part of the palette into the design; alone, it brings the parts that it cannot do without.
+    /// Adds a palette entry to the design. With `alone`, also adds the nodes that it depends on.
     fn put(&mut self, part: &Part, name: &str, alone: bool) {
         let names = [("$new", name)];
         let like = self.value["workload"]
@@ -273,7 +276,7 @@ impl Design {
         self.value["nodes"][name]["label"] = label.trim_end().into();
     }
 
-    /// A new node stands between two that called each other.
+    /// Inserts the node `new` into the call from `from` to `to`.
     fn between(&self, from: &str, new: &str, to: &str) -> Result<Self, Issues> {
         let mut behind = self.clone();
         behind.wire(new, to)?;
@@ -293,7 +296,7 @@ impl Design {
         })
     }
 
-    /// A new node calls one that is there, and takes its callers if it only stands for what is behind it.
+    /// Makes `new` call `to`. A pass-through node, such as a load balancer, also takes over the callers of `to`.
     fn in_front(&self, new: &str, to: &str) -> Result<Self, Issues> {
         let mut design = self.clone();
         if self.palette.part(self.kind(new)?)?.passes {
@@ -372,7 +375,7 @@ impl Design {
         design.tried()
     }
 
-    /// A name that nobody has, and that no other name begins with.
+    /// An unused node name that is also not the prefix of another name.
     fn free_name(&self, base: &str) -> String {
         let taken = |name: &str| {
             let nodes = self.value["nodes"]
@@ -393,7 +396,7 @@ impl Design {
     }
 }
 
-/// The first way that leads to something that runs, or why the first one does not.
+/// Returns the first alternative that gives a valid design, or else the errors of the first alternative.
 fn first(ways: &[&dyn Fn() -> Result<Design, Issues>]) -> Result<Design, Issues> {
     let mut why = None;
     for way in ways {

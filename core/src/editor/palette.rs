@@ -1,7 +1,4 @@
-//! The palette: parts that a diagram can gain, and how each kind of node comes to call another.
-//!
-//! Both are patches of a scenario, listed in `palette.json`. In a patch `$new`, `$from` and `$to` stand for names, and `$topics of $to` for the
-//! first name in the list `topics` of that node.
+//! The editor's palette of node templates and connection rules.
 
 use netsplit_base::params::{self, Issues, declare, listed, shorten};
 use netsplit_model::scenario::read_json;
@@ -10,55 +7,58 @@ use serde_json::Value;
 use super::refused;
 
 declare! {
-    /// Parts and wires.
+    /// The node templates and connection rules of the editor.
+    ///
+    /// Both are scenario patches, listed in `palette.json`. In a patch, `$new`, `$from` and `$to` are replaced by node names, and `$topics
+    /// of $to` by the first name in that node's `topics`.
     pub struct Palette {
-        /// A scenario to begin with.
+        /// The scenario of a new design.
         blank: Value;
-        /// Parts, in the order in which they are shown.
+        /// The node templates, in display order.
         parts: Vec<Part>;
-        /// Ways to call, of which the first that fits is taken.
+        /// The connection rules. The first rule that gives a valid scenario is used.
         wires: Vec<Wire>;
     }
 }
 
 declare! {
-    /// A part that a diagram can gain.
+    /// A template for a new node.
     pub struct Part {
         /// Kind of the node.
         kind: String;
-        /// Title, which becomes its label.
+        /// The title in the palette, which becomes the node's label.
         title: String;
         /// Its purpose, in a few words.
         says: String;
-        /// Patch that the scenario gets.
+        /// The patch that adds the node.
         adds: Value;
-        /// A further one for a part that finds nobody whom it could call.
+        /// A further patch that adds the node's dependencies, if it has no existing node to call.
         alone: Option<Value> = None;
-        /// The node that others call then.
+        /// The node that callers connect to when `alone` is applied.
         entry: String = "$new".to_owned();
-        /// The part stands for what is behind it: callers go on to that where it is taken away.
+        /// True for a pass-through node, such as a load balancer: removing it connects its callers to its callee.
         passes: bool = false;
     }
 }
 
 declare! {
-    /// A way in which nodes of one kind call others.
+    /// A connection rule: the patch that makes one node kind call another.
     pub struct Wire {
         /// Kind of the caller.
         from: String;
         /// Kind of the callee; any if left out.
         to: Option<String> = None;
-        /// Patch that the scenario gets.
+        /// The patch that adds the call.
         adds: Value;
-        /// The caller calls one node at a time.
+        /// True if the caller can have only one callee.
         only: bool = false;
     }
 }
 
-/// The palette.
+/// The diagram editor's built-in palette: the templates for the nodes that a user can add.
 ///
 /// # Panics
-/// Never: a test reads it.
+/// If the built-in JSON is invalid, which a test rules out.
 pub fn palette() -> Palette {
     read().expect("a test reads the palette")
 }
@@ -68,7 +68,7 @@ fn read() -> Result<Palette, Issues> {
 }
 
 impl Palette {
-    /// The part of a kind.
+    /// The template for a node kind.
     pub(super) fn part(&self, kind: &str) -> Result<&Part, Issues> {
         let found = self.parts.iter().find(|part| part.kind == kind);
         found.ok_or_else(|| {
@@ -80,7 +80,7 @@ impl Palette {
         })
     }
 
-    /// The ways in which a kind calls another, the best first.
+    /// The connection rules from one node kind to another, in order of preference.
     pub(super) fn wires(&self, from: &str, to: &str) -> impl Iterator<Item = &Wire> {
         let fits =
             move |wire: &&Wire| wire.from == from && wire.to.as_ref().is_none_or(|kind| kind == to);

@@ -7,24 +7,14 @@ use serde_json::{Map, Value};
 const KEY: &str = "provenance";
 
 /// Top-level keys that do not describe the system, and so get no marks.
-const UNMARKED: [&str; 5] = [KEY, POSITIONS, "controls", "story", "title"];
+const UNMARKED: [&str; 6] = [KEY, POSITIONS, "controls", "recorded", "story", "title"];
 
-/// The source of the value at a path; `None` if the scenario records no provenance.
+/// The provenance (origin) of the scenario value at `path`; `None` if the scenario records no provenance.
 ///
-/// A default is assumed. A stated value has the mark of its longest marked prefix; without one, the user declared it.
+/// A default value counts as assumed. An explicit value takes the provenance recorded for the longest prefix of its path, or counts as
+/// user-declared if there is none.
 pub fn provenance(document: &Document, path: &str) -> Option<Provenance> {
-    document.get(KEY)?;
-    let scenario = document.scenario().ok()?;
-    if scenario.provenance.is_empty() {
-        return None;
-    }
-    if document.get(path).is_none() {
-        return Some(Provenance::Assumed);
-    }
-    let prefixes = path.rmatch_indices('.').map(|(end, _)| &path[..end]);
-    let mut paths = std::iter::once(path).chain(prefixes);
-    let mark = paths.find_map(|path| scenario.provenance.get(path));
-    Some(mark.copied().unwrap_or(Provenance::Declared))
+    document.provenance(path)
 }
 
 /// Marks the values that differ from `before` as declared, and drops the marks of removed values.

@@ -1,4 +1,4 @@
-//! Names of other nodes within a node: found where a node is named, and nowhere else.
+//! Finds, renames and removes references to other nodes in a node's JSON.
 
 use serde_json::{Map, Value};
 
@@ -22,16 +22,16 @@ const KEYS: &[&str] = &[
     "to",
 ];
 
-/// Keys of steps that other steps are within.
+/// The keys that hold nested steps.
 const WITHIN: &[&str] = &["do", "load"];
 
 /// The key of a database's transactions, whose statements name columns and not nodes.
 const STATEMENTS: &str = "transactions";
 
-/// The work that the palette puts within such a step while it has nothing else to wrap.
+/// The `work` step that the palette nests under each key until there is a real step to wrap.
 const PLACEHOLDERS: [(&str, &str); 2] = [("load", "exp(20ms)"), ("do", "exp(5ms)")];
 
-/// True if the steps under a key are only such work, or none.
+/// True if the steps under `key` are empty or only the placeholder.
 fn is_placeholder(key: &str, steps: &Value) -> bool {
     let work = PLACEHOLDERS.iter().find(|(own, _)| *own == key);
     match (work, steps.as_array().map(Vec::as_slice)) {
@@ -68,7 +68,7 @@ fn weights<'a>(key: &str, value: &'a mut Value) -> Option<&'a mut Map<String, Va
     value.as_object_mut().filter(|_| key == "to")
 }
 
-/// Puts another name in the place of one.
+/// Replaces every reference to the node `old` with `new`.
 pub(super) fn rename(value: &mut Value, old: &str, new: &str) {
     let own = |value: &mut Value| {
         if is(value, old) {
@@ -96,7 +96,7 @@ pub(super) fn rename(value: &mut Value, old: &str, new: &str) {
     }
 }
 
-/// Takes a name away, with the step or the part that is about it. The steps within such a step stay.
+/// Removes every reference to a node, along with the step or section that holds it. Steps nested in a removed step are kept.
 pub(super) fn cut(value: &mut Value, name: &str) {
     match value {
         Value::Object(map) => {
@@ -141,7 +141,7 @@ fn is_hollow(item: &Value) -> bool {
             .any(is_empty)
 }
 
-/// True if an object is about a node: one of its own values is the name.
+/// True if one of the object's own fields refers to this node and no other.
 fn names(value: &Value, name: &str) -> bool {
     let mut own = value.as_object().into_iter().flatten();
     own.any(|(key, value)| {
@@ -152,7 +152,7 @@ fn names(value: &Value, name: &str) -> bool {
     })
 }
 
-/// A step, or the steps within it if it is about a node.
+/// Replaces a step that refers to the node with its nested steps. Any other step is returned unchanged.
 fn without(step: Value, name: &str) -> Vec<Value> {
     if !names(&step, name) {
         return vec![step];

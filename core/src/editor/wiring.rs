@@ -1,4 +1,4 @@
-//! Calls between nodes: made by the patches of the palette, turned to another callee, and cut.
+//! Adds, redirects and removes calls between nodes.
 
 use netsplit_base::params::{self, Field, Issues};
 use netsplit_model::scenario::Node;
@@ -6,11 +6,11 @@ use serde_json::{Map, Value};
 
 use super::{Design, Wire, references, refused};
 
-/// Names that stand for others in a patch.
+/// The placeholders of a patch, each with its replacement.
 type Names<'a> = [(&'a str, &'a str)];
 
 impl Design {
-    /// True if a node calls one other and no more.
+    /// True if the node can have only one callee.
     pub(super) fn calls_one(&self, name: &str) -> Result<bool, Issues> {
         let kind = self.kind(name)?;
         let mut wires = self.palette.wires.iter();
@@ -24,7 +24,7 @@ impl Design {
         weights.filter(|weights| !weights.is_empty())
     }
 
-    /// Makes a node call another one, in the first way that the plan accepts.
+    /// Adds a call with the first connection rule that gives a valid scenario.
     pub(super) fn connect(&self, from: &str, to: &str) -> Result<Self, Issues> {
         if self.callees(from)?.iter().any(|callee| callee == to) {
             let (from, to) = (self.label(from), self.label(to));
@@ -48,7 +48,7 @@ impl Design {
             .unwrap_or_else(|| refused(format!("{} cannot call other nodes", self.label(from)))))
     }
 
-    /// Makes a node call another one in the usual way, whether that runs or not.
+    /// Adds a call with the preferred connection rule, without validating the result.
     pub(super) fn wire(&mut self, from: &str, to: &str) -> Result<(), Issues> {
         if self.ways(from, to)? == 0 {
             return Err(refused(format!(
@@ -64,7 +64,7 @@ impl Design {
         Ok(self.wires(from, to)?.len())
     }
 
-    /// The ways in which a node can call another, without those that need a transaction or a topic that does not exist.
+    /// The connection rules between two nodes, except those that need a missing transaction or topic.
     fn wires(&self, from: &str, to: &str) -> Result<Vec<Wire>, Issues> {
         let wires = self.palette.wires(self.kind(from)?, self.kind(to)?);
         let resolved = wires.filter_map(|wire| {
@@ -112,7 +112,7 @@ impl Design {
         merge(&mut self.value, &wire.adds, &[("$from", from), ("$to", to)]);
     }
 
-    /// The callers of a node that has found its own way to another one call it anew, and leave that to it.
+    /// Rewires the callers of `name` to reach `behind` only through it, as when cache-aside becomes read-through.
     fn call_anew(&mut self, name: &str, behind: &str) -> Result<(), Issues> {
         for caller in self.callers(name)? {
             if !self.calls_one(&caller)? {
@@ -125,7 +125,7 @@ impl Design {
         Ok(())
     }
 
-    /// A node calls another one in place of one that it called, with the same policies.
+    /// Redirects a call from the callee `old` to `new`, and keeps its policies.
     pub(super) fn redirect(&mut self, from: &str, old: &str, new: &str) {
         for all in ["nodes", "workload"] {
             if let Some(own) = self.value[all].get_mut(from) {
@@ -135,7 +135,7 @@ impl Design {
         self.move_policies(from, old, new);
     }
 
-    /// A node does not call another one any more.
+    /// Removes a call and its policies.
     pub(super) fn cut(&mut self, from: &str, to: &str) {
         if let Some(node) = self.value["nodes"].get_mut(from) {
             references::cut(node, to);
@@ -143,7 +143,7 @@ impl Design {
         self.policies(|route| route != format!("{from}->{to}"));
     }
 
-    /// Policies of calls from and to a node are dropped.
+    /// Removes the policies of all calls from and to a node.
     pub(super) fn drop_policies(&mut self, name: &str) {
         self.policies(|route| {
             let ends = route.split_once("->");
@@ -165,7 +165,7 @@ impl Design {
         }
     }
 
-    /// The calls of a new node have the policies of those of an old one.
+    /// Copies the policies of the calls from and to `old` to the matching calls of `new`.
     pub(super) fn copy_policies(&mut self, old: &str, new: &str) {
         for all in self.by_route() {
             let own = all.iter().filter_map(|(route, own)| {
@@ -181,7 +181,7 @@ impl Design {
         }
     }
 
-    /// The parts of the document that have the names of calls.
+    /// The sections that are keyed by `caller->callee`.
     fn by_route(&mut self) -> impl Iterator<Item = &mut Map<String, Value>> {
         let all = self.value.as_object_mut().into_iter().flatten();
         all.filter_map(|(name, part)| match name.as_str() {
@@ -225,7 +225,7 @@ fn filled(text: &str, names: &Names<'_>) -> String {
     })
 }
 
-/// Merges a patch into a value: objects key by key, with `*` for all that are there; lists gain what the patch lists.
+/// Merges a patch into a value. Objects merge by key, where `*` matches every existing key; list items are added.
 pub(super) fn merge(here: &mut Value, patch: &Value, names: &Names<'_>) {
     match patch {
         Value::Object(patch) => {
@@ -256,7 +256,7 @@ pub(super) fn merge(here: &mut Value, patch: &Value, names: &Names<'_>) {
     }
 }
 
-/// A list gains an item: at its end, `first`, or around the rest of it that is not mere work.
+/// Appends an item to a list. An item under `first` is prepended instead, and an item with `rest` wraps the steps after the leading `work`.
 fn gain(items: &mut Vec<Value>, item: &Value, names: &Names<'_>) {
     let mut new = Value::Null;
     if let Some(item) = item.get("first") {

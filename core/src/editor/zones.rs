@@ -1,4 +1,4 @@
-//! Zones of a design, and the nodes that stand in them.
+//! Lists and edits the zones of a node.
 
 use std::collections::BTreeSet;
 
@@ -10,17 +10,17 @@ use serde_json::Value;
 
 use super::{Design, refused};
 
-/// Zones as a node sees them.
+/// The availability zones that the editor offers for one node.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Zones {
-    /// All zones of the design, each written `region/zone`, and whether the node stands there.
+    /// Every zone of the design as `region/zone`, and whether the node is placed in it.
     pub all: Vec<(String, bool)>,
-    /// A name for another one, in the region of the node.
+    /// An unused zone name in the node's region.
     pub next: String,
 }
 
 impl Zones {
-    /// The zones of a design; `None` if it has no such node, or cannot be read.
+    /// The zone choices for `node`; `None` if the node does not exist or the document is invalid.
     pub fn of(document: &Document, node: &str) -> Option<Self> {
         let scenario = document.scenario().ok()?;
         let own = zones(scenario.nodes.get(node)?);
@@ -43,7 +43,7 @@ fn zones(node: &Node) -> &[String] {
 }
 
 impl Design {
-    /// Spreads a node over one more zone, or takes it out of one. If it has no more processes than zones, it leaves the last one for it.
+    /// Adds a zone to a node, or removes it. If the node has too few processes for another zone, the new zone replaces the last.
     pub(super) fn zone(&self, name: &str, zone: &str) -> Result<Self, Issues> {
         self.kind(name)?;
         let scenario = self.document()?.scenario()?;
@@ -68,7 +68,7 @@ impl Design {
     }
 }
 
-/// Writes the zones of a node where its kind has them: as a list, perhaps in one of its parts, or as the only one.
+/// Writes a node's zones to the key that its kind uses: `zones` of a nested section, `zones` or `zone`.
 fn put(node: &mut Value, whole: &Value, zones: Vec<String>) {
     let mut parts = whole.as_object().into_iter().flatten();
     // The list is empty while the node's only zone is in `zone`.

@@ -1,7 +1,10 @@
 //! The results of recent and prefetched runs.
 //!
-//! The cache holds what the page draws first, which takes tens of kilobytes, and not the recording, which takes megabytes. Runs are
-//! pure, so the session can simulate the recording again when a request needs it.
+//! The cache holds what the page draws first, which takes tens of kilobytes, and not the recording, which takes megabytes. Runs are pure,
+//! so the session can simulate the recording again when a request needs it.
+//!
+//! An entry holds the summary and the picture at the cursor, keyed by scenario text, seed, cursor and figure. The least recently used
+//! entries are evicted beyond [`CAPACITY`]. A run that the wall-clock limit truncated is not reproducible, and is never cached.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

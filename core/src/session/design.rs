@@ -1,4 +1,4 @@
-//! A scenario as a page holds it: a text that it only hands back, and what the worker has read in it.
+//! The page's view of a scenario: its text, which the page never parses, and the data that the worker extracted from it.
 
 use std::sync::Arc;
 
@@ -14,26 +14,27 @@ use serde_json::Value;
 use super::steps::{self, TrySetting};
 use super::{Documents, Outline};
 
-/// A scenario with all that a page shows of it. The page keeps these, so a worker that dies takes nothing with it.
+/// A scenario's JSON text with the derived data that the UI displays. The UI thread stores it, so a Web Worker crash loses no edits.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Design {
     text: String,
-    /// Its title, length and story.
+    /// The scenario's title, duration and tutorial text.
     pub outline: Arc<Outline>,
-    /// Its controls, beside the values of the original.
+    /// The scenario's UI controls, such as sliders, with their current and original values.
     pub controls: Vec<ControlState>,
-    /// The standard sliders. One that a control of the lab replaces is in `controls` too.
+    /// The sliders for latency, packet loss, error rate and load. If the scenario defines its own control for one of these, that
+    /// control is listed both here and in `controls`.
     pub standard: Vec<ControlState>,
     /// The sliders of all `global` settings, the replaced ones included.
     global: Vec<ControlState>,
     try_settings: Vec<TrySetting>,
-    /// Number of its faults.
+    /// Number of faults in the scenario.
     pub faults: u32,
-    /// Its faults as written, as a JSON list.
+    /// The scenario's fault definitions, as a JSON array.
     pub fault_list: String,
-    /// Name and label of each of its nodes.
+    /// The `(name, display label)` of each node.
     pub nodes: Vec<(String, String)>,
-    /// True if a node has a `place` or a position.
+    /// True if any node is positioned manually in the diagram.
     pub has_places: bool,
     positions: Vec<(String, [f64; 2])>,
     locks: Option<Locks>,
@@ -46,7 +47,7 @@ impl PartialEq for Design {
 }
 
 impl Design {
-    /// A link may hold values that do not fit together: then the words are those of the original, and the run is refused.
+    /// Extracts the design of a document. If a link's values conflict, the outline comes from the original and the run is refused later.
     pub(super) fn of(
         document: &Document,
         text: String,
@@ -83,23 +84,23 @@ impl Design {
         }))
     }
 
-    /// A control by its name in links: one of the lab's, or a `global` setting even if the lab replaces its slider.
+    /// Looks up a UI control by its URL parameter name: first among the scenario's controls, then among all `global` settings.
     pub fn control(&self, name: &str) -> Option<&ControlState> {
         let mut all = self.controls.iter().chain(&self.global);
         all.find(|control| control.name == name)
     }
 
-    /// The centres of the positioned nodes in diagram pixels, sorted by name.
+    /// The `(name, [x, y])` centre of each manually positioned node, in diagram pixels, sorted by name.
     pub fn positions(&self) -> &[(String, [f64; 2])] {
         &self.positions
     }
 
-    /// The locked settings, if the scenario is a challenge.
+    /// The settings that the user may not change, if the scenario is a challenge (a design exercise).
     pub fn locks(&self) -> Option<&Locks> {
         self.locks.as_ref()
     }
 
-    /// The settings of all tries of its story.
+    /// The parameter assignments of all tutorial steps (tries) in the scenario.
     #[doc(hidden)]
     pub fn try_settings(&self) -> &[TrySetting] {
         &self.try_settings
@@ -111,43 +112,43 @@ impl Design {
     }
 }
 
-/// Something to be opened.
+/// A URL or file from which to load a scenario.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Source {
-    /// A link.
+    /// A shared URL that names or encodes a scenario.
     Link {
-        /// Its part behind `?`.
+        /// The query string, after `?`.
         query: String,
-        /// Its part behind `#`.
+        /// The fragment, after `#`.
         fragment: String,
-        /// Text of the lab that it names, or what is wrong with the name; `None` if the program carries it.
+        /// JSON text of the lab (example scenario) that the URL names, or the lookup error; `None` if the lab is built into the binary.
         lab: Option<Result<String, String>>,
     },
-    /// A link to a lab that has earlier revisions.
+    /// A URL that names a lab (example scenario) with earlier revisions.
     LinkWithRevisions {
-        /// Its part behind `?`.
+        /// The query string, after `?`.
         query: String,
-        /// Its part behind `#`.
+        /// The fragment, after `#`.
         fragment: String,
-        /// Text of the current lab.
+        /// JSON text of the example scenario's current revision.
         lab: String,
-        /// Engine and text of each revision that [`Link::revisions_of`] lists.
+        /// The `(engine version, scenario text)` of each revision that [`Link::revisions_of`] lists.
         revisions: Vec<(u32, String)>,
     },
-    /// A file. It is opened only if it can be run.
+    /// A scenario file. Opening fails unless the scenario is runnable.
     File {
-        /// Its name, for sentences about it.
+        /// The file name, for error messages.
         name: String,
-        /// Its text.
+        /// The file's contents.
         text: String,
     },
 }
 
 impl Source {
-    /// Opens it.
+    /// Parses the link or file.
     ///
     /// # Errors
-    /// All that is wrong with the file, or with the text of the lab.
+    /// Every validation error in the file or the lab.
     pub fn open(&self) -> Result<Opened, Issues> {
         let link = match self {
             Self::Link {
@@ -185,46 +186,47 @@ impl Source {
     }
 }
 
-/// The document of a text, if it can be run.
+/// Parses a scenario and checks that it can be planned.
 pub(super) fn runnable(text: &str) -> Result<Document, Issues> {
     let document = Document::parse(text)?;
     experiment::plan(&document)?;
     Ok(document)
 }
 
-/// A [`Link`] as a page holds it.
+/// The scenarios and view settings loaded from a shared URL ([`Link`]) or a file, in the form that the UI stores.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Opened {
-    /// The lab that it starts from, if it names one. An earlier revision counts as a scenario of its own, so that links
-    /// made from it carry the whole scenario.
+    /// Name of the lab (example scenario) that the URL is based on, if any.
+    ///
+    /// An earlier revision of a lab counts as a custom scenario, so URLs made from it contain the whole scenario.
     pub lab: Option<String>,
-    /// The scenario without changes.
+    /// The base scenario, before the URL's overrides are applied.
     pub original: Arc<Design>,
-    /// The scenario that is run first, and its seed: A, if the link compares.
+    /// The scenario to run first, and its seed. In an A/B comparison, this is A.
     pub first: (Arc<Design>, u32),
-    /// The scenario and the seed of B, if the link compares.
+    /// Scenario B and its seed, if the URL describes an A/B comparison.
     pub second: Option<(Arc<Design>, u32)>,
-    /// The moment that the link names, in seconds.
+    /// The playback position given in the URL, in seconds.
     pub at: Option<f64>,
-    /// The moment that is shown if it names none, in seconds.
+    /// The playback position to use if the URL gives none, in seconds.
     pub first_moment: f64,
-    /// Settings of the view, as written.
+    /// The URL's view settings, as unparsed `(name, value)` pairs.
     pub view: Vec<(String, String)>,
-    /// The stretch of the run that a view shows, in seconds.
+    /// The visible time range, in seconds.
     pub stretch: Option<(f64, f64)>,
-    /// The part of the run that is played, in seconds.
+    /// The time range to play, in seconds.
     pub window: Option<(f64, f64)>,
-    /// Problems of the parts that could not be read, then the notices of the link, in sentences.
+    /// Error messages for the URL's invalid parameters, followed by warnings.
     pub problems: Vec<String>,
-    /// The link without those parts.
+    /// The URL without its invalid parameters.
     pub address: String,
 }
 
 impl Opened {
-    /// Reads all that a page shows of a link.
+    /// Extracts the data that the UI displays from a parsed URL.
     ///
     /// # Errors
-    /// If its original is no scenario.
+    /// If the link's original scenario is invalid.
     pub fn of(link: &Link) -> Result<Self, Issues> {
         let design = |document: &Document| Design::of(document, document.text(), &link.original);
         let own = (design(&link.document)?, link.seed);
@@ -252,24 +254,25 @@ impl Opened {
     }
 }
 
-/// Scenarios that a link is wanted to, as texts of their designs.
+/// The inputs for building a shareable URL. Each scenario is the JSON text of a [`Design`].
+#[doc(alias = "LinkRequest")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct WantedLink {
-    /// The lab that they started from.
+    /// Name of the lab (example scenario) that the scenarios derive from, if any.
     pub lab: Option<String>,
-    /// The scenario without changes.
+    /// JSON text of the scenario before the user's edits.
     pub original: String,
-    /// The scenario.
+    /// JSON text of the current scenario.
     pub scenario: String,
-    /// Scenario and seed of the run that it is compared with.
+    /// Scenario text and seed of the baseline run, in an A/B comparison.
     pub baseline: Option<(String, u32)>,
 }
 
 impl WantedLink {
-    /// The link, with the default seed.
+    /// Builds the shareable link, with the default seed.
     ///
     /// # Errors
-    /// If the texts are not those of designs.
+    /// If a scenario text cannot be parsed.
     pub fn link(&self, documents: &Documents) -> Result<Link, Issues> {
         let read = |text| documents.read(text).map(Arc::unwrap_or_clone);
         let mut link = Link {

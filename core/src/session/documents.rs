@@ -1,4 +1,4 @@
-//! Scenarios that were read last. A page sends their texts again and again.
+//! A cache of parsed scenarios, because the page sends the same texts repeatedly.
 
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -8,10 +8,10 @@ use netsplit_base::params::Issues;
 use netsplit_engine::plan::Plan;
 use netsplit_model::scenario::Document;
 
-/// The original, A, and the scenario before and after a change.
+/// The cache size: the original, baseline A, and the scenario before and after a change.
 const KEPT: usize = 4;
 
-/// The documents of the last few texts, the latest first.
+/// A cache of recently parsed scenario documents, keyed by their text.
 #[derive(Default, Debug)]
 pub struct Documents(RefCell<Vec<Entry>>);
 
@@ -24,7 +24,7 @@ struct Entry {
 }
 
 impl Documents {
-    /// The document of a text, which is parsed only if it is none of the last.
+    /// Parses a scenario text, or returns the cached document.
     ///
     /// # Errors
     /// Those of [`Document::parse`].

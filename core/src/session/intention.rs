@@ -1,4 +1,4 @@
-//! Intentions: a page says what is to become of its scenario, and the worker carries that out.
+//! Edit commands, which the page sends and the worker applies to the scenario.
 
 use std::sync::Arc;
 
@@ -13,55 +13,57 @@ use super::design::runnable;
 use super::{Design, Documents, Opened, Source, settings};
 use crate::editor::{self, Edit};
 
-/// A change of the scenario that a person wants.
+/// An edit command: a change to the scenario that the user requested.
+#[doc(alias = "Command")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Intention {
-    /// Another scenario is opened.
+    /// Opens another scenario.
     Open(Source),
-    /// A control, or a parameter by its path, gets a value as people write it.
+    /// Sets one value, given as `(control name or parameter path, value text)`.
     ///
     /// `title`, `story.claim` and node labels take the text literally. `positions` merges a JSON object, in which `null` removes an entry.
     Set(String, String),
-    /// Several do.
+    /// Sets several controls or parameters at once.
     Change(Vec<(String, String)>),
-    /// The diagram changes.
+    /// Edits the diagram.
     Edit(Edit),
-    /// The whole scenario was typed.
+    /// Replaces the scenario with this text.
     Write(String),
-    /// A try of the story is done, by its place.
+    /// Applies the settings of the tutorial step with this index.
     Try(u32),
-    /// A fault, as JSON without `at`, begins at a moment, in seconds.
+    /// Injects a fault, given as JSON without `at`, at this time in seconds.
     Intervene(String, f64),
-    /// A fault is taken away, by its place.
+    /// Removes the fault with this index.
     Remove(u32),
-    /// Two scenarios, as JSON, are run one after the other.
+    /// Compares two scenarios, given as JSON.
     Compare(String, String),
 }
 
-/// The result of an intention.
+/// The result of an edit command ([`Intention`]).
+#[doc(alias = "EditResult")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Amended {
-    /// Another scenario is open.
+    /// A different scenario was opened.
     Opened(Box<Opened>),
     /// The scenario after the change.
     Changed(Arc<Design>),
     /// The scenario after a change of its diagram.
     Edited {
-        /// The scenario.
+        /// The edited scenario.
         design: Arc<Design>,
-        /// The node that is new.
+        /// The name of the added node, if any.
         new: Option<String>,
-        /// Parts that went with one that was removed, in words.
+        /// Descriptions of the items that the edit invalidated and removed.
         dropped: Vec<String>,
     },
     /// Two scenarios to be compared.
     Compared(Arc<Design>, Arc<Design>),
-    /// Nothing has changed, for these reasons.
+    /// The command was refused with these errors, and the scenario is unchanged.
     Refused(Issues),
 }
 
 impl Intention {
-    /// Carries it out on the texts of a scenario and of its original; opening reads neither.
+    /// Applies the command, given the texts of the current and the original scenario. `Open` reads neither.
     pub(super) fn carry_out(
         &self,
         scenario: &str,
@@ -142,7 +144,7 @@ fn amend(
 }
 
 impl Amended {
-    /// The scenario that the page will run next, and its seed if that is another.
+    /// The scenario that the page will run next, and its seed if the seed changes.
     pub(super) fn next_run(&self) -> Option<(&Design, Option<u32>)> {
         match self {
             Self::Opened(opened) => Some((&opened.first.0, Some(opened.first.1))),
@@ -154,7 +156,7 @@ impl Amended {
     }
 }
 
-/// The settings of a try apply to the original, so that it shows what it says, whatever was done before. Nodes keep their positions.
+/// Applies a try's settings to the original scenario, so that earlier edits cannot change its result. Nodes keep their positions.
 fn try_out(document: &mut Document, original: &Document, place: u32) -> Result<(), Issues> {
     let scenario = document.scenario()?;
     let one = scenario.story.tries.0.get(place as usize);

@@ -15,7 +15,7 @@ use super::Documents;
 /// An early frame pays for its drawing only if at least this many events remain.
 const MIN_REMAINING_EVENTS: f64 = 10_000.0;
 
-/// After this ratio of the run, the result follows too soon for an early frame.
+/// Once this fraction of the run is simulated, the result follows too soon for an early frame.
 const MAX_PROGRESS: f64 = 0.7;
 
 /// Everything that a run depends on, given the engine.

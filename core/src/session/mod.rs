@@ -1,4 +1,4 @@
-//! The protocol between the page and its worker, independent of both.
+//! The message protocol between the browser UI (the page) and the Web Worker that runs simulations. It depends on neither.
 //!
 //! The worker edits the scenario and the page stores it. The page sends an intention with scenario text that it does not parse, and
 //! receives a [`Design`], so a worker crash loses no undo history. The inspector, editor, comparison and studies use a second worker, so
@@ -53,12 +53,12 @@ use prefetch::Prefetcher;
 #[doc(hidden)]
 pub use crate::deprecated::session::*;
 
-/// Reply to the page: an answer, and bulk data that travels beside it.
+/// A response from the simulation worker to the UI, with bulk data that is transferred separately.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Reply {
-    /// The answer.
+    /// The response message, without chart values.
     pub answer: Response,
-    /// Values of the charts, for [`netsplit_base::summary::Summary::attach`]; empty for most answers.
+    /// The chart values, to be restored with [`netsplit_base::summary::Summary::attach`]; empty if the response has no charts.
     pub bulk: Vec<f64>,
 }
 
@@ -69,19 +69,19 @@ impl From<Response> for Reply {
     }
 }
 
-/// How a session has obtained its results.
+/// Statistics of a session's result cache.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize)]
 #[non_exhaustive]
 pub struct Counters {
-    /// Run requests that the cache answered.
+    /// The number of run requests served from the cache.
     pub hits: u32,
-    /// Other valid run requests.
+    /// The number of valid run requests that missed the cache.
     pub misses: u32,
-    /// Results that were cached speculatively.
+    /// The number of results that were computed and cached before being requested.
     pub prefetched: u32,
 }
 
-/// Makes the response to a question from the explanation of a run.
+/// Builds a response from a run's number and its explanation.
 type Answering = fn(u32, Explanation) -> Response;
 
 fn latency_only(run: u32, explanation: Explanation) -> Response {
@@ -94,7 +94,18 @@ fn explained(run: u32, explanation: Explanation) -> Response {
     Response::Explained { run, explanation }
 }
 
-/// The worker's side: takes questions at any time, works in slices, answers.
+/// The request handler of the Web Worker that runs simulations for the UI. It accepts requests at any time, and simulates incrementally.
+///
+/// A run is a pure function, so the session can reuse results and compute them in advance:
+///
+/// | technique | behaviour |
+/// |---|---|
+/// | result cache | Keeps the summary and the picture at the cursor of recent runs. |
+/// | prefetching | While idle, runs the changes that a [`Hint`] predicts. |
+/// | early frame | On a cache miss, sends an [`EarlyFrame`] once the simulation has passed the cursor, unless the run is nearly over. |
+/// | recordings | Keeps the last few. After a cache hit, simulates a missing recording when the slider rests or a request needs it. |
+///
+/// An early frame shows the same state as the complete run, but a figure may sample different messages to draw.
 #[derive(Default)]
 pub struct Session {
     /// The run in progress.
@@ -103,7 +114,7 @@ pub struct Session {
     ahead: Option<Job>,
     /// The last run, if its result came from the cache and its recording is missing.
     restoring: Option<Restoring>,
-    /// The run that is made again for a question, with its number and the form of the answer.
+    /// The rerun that traces requests for an explanation, with its run number and the function that builds the response.
     inquiry: Option<(u32, Box<Inquiry>, Answering)>,
     prefetcher: Prefetcher,
     cache: Cache,
@@ -139,9 +150,10 @@ impl Session {
         Self::default()
     }
 
-    /// Accepts a request. A newer run replaces one that is not done.
+    /// Submits a request. A new run request cancels any unfinished run.
     ///
-    /// [`Response::Ran`] cancels the unanswered requests about earlier runs, and later requests about those runs may be ignored.
+    /// Once a run finishes with [`Response::Ran`], pending queries about older runs are dropped, and new queries about them may get no
+    /// response.
     pub fn ask(&mut self, request: Request) {
         if let Request::Figure { id, .. } = &request {
             self.view.figure.clone_from(id);
@@ -154,7 +166,7 @@ impl Session {
         }
     }
 
-    /// Accepts a hint about the page's next requests.
+    /// Submits a prefetch hint about the UI's likely next requests.
     pub fn hint(&mut self, hint: Hint) {
         self.wants_early_frame = hint.wants_early_frame;
         self.expects_move = hint.expects_move;
@@ -229,7 +241,7 @@ impl Session {
         }
     }
 
-    /// Answers a question about scenarios, and begins the run that will follow unless another is in progress.
+    /// Handles a request that needs no run, and starts the run that will follow unless another is in progress.
     fn read(&mut self, reading: &Reading) {
         let answer = reading.answer(&self.documents);
         if let (Reading::Amend { scenario, seed, .. }, Response::Amended(amended)) =
@@ -294,15 +306,14 @@ impl Session {
         self.ahead = None;
     }
 
-    /// Answers a request about a run, unless that run is no longer kept. Not inlined, so that the page loads it later.
-    #[inline(never)]
+    /// Answers a request about a run, unless that run is no longer kept.
     fn look(&mut self, run: u32, answer: impl FnOnce(&mut Past) -> Response) {
         if let Some(past) = self.past.get(run) {
             self.ready.push_back(answer(past).into());
         }
     }
 
-    /// Begins to make a run again that is still kept.
+    /// Starts to rerun a kept run, to trace the selected requests.
     fn inquire(&mut self, run: u32, wanted: WantedRequests, answering: Answering) {
         self.inquiry = self.past.get(run).map(|past| {
             let inquiry = Inquiry::new(&past.plan, &past.recording, past.key.seed, wanted);
@@ -310,10 +321,16 @@ impl Session {
         });
     }
 
-    /// Simulates about this many events, unless a reply is ready; returns a reply as soon as there is one.
+    /// Returns a pending reply if there is one. Otherwise simulates roughly `events` events, and returns a reply if one has become
+    /// ready.
     ///
-    /// The order of priority is: the next run, a recording that requests wait for, an explanation, prefetching, and a recording that
-    /// no request needs yet.
+    /// Work is done in this order of priority:
+    ///
+    /// 1. Simulating the next run.
+    /// 2. Rebuilding a cached run's event recording that a request is waiting for.
+    /// 3. Computing a latency or failure breakdown.
+    /// 4. Prefetching.
+    /// 5. Rebuilding a recording that no request needs yet.
     pub fn work(&mut self, events: u32) -> Option<Reply> {
         if let Some(reply) = self.next_reply() {
             return Some(reply);
@@ -409,19 +426,20 @@ impl Session {
         }
     }
 
-    /// The number of the run in progress.
+    /// ID of the run in progress, if any.
     pub fn running(&self) -> Option<u32> {
         self.running.as_ref().map(|running| running.run)
     }
 
-    /// Ends the run in progress where it is. The caller has a clock, and decides when a run has taken too long.
+    /// Stops the run in progress early, so that its result is truncated. Call this to enforce a wall-clock time limit; the session has
+    /// no clock of its own.
     pub fn cut_short(&mut self) {
         if let Some(running) = &mut self.running {
             running.job.cut_short();
         }
     }
 
-    /// How the session has obtained its results so far.
+    /// The result cache's hit, miss and prefetch counts so far.
     pub fn counters(&self) -> Counters {
         self.counters
     }
@@ -431,7 +449,7 @@ impl Session {
         restoring.is_some_and(|restoring| !restoring.requests.is_empty())
     }
 
-    /// True if the page waits for the next piece of work; false if that work is speculative or there is none.
+    /// True if the UI is waiting for the pending work; false if that work is speculative or the session is idle.
     pub fn is_awaited(&self) -> bool {
         !self.ready.is_empty()
             || self.ahead.as_ref().is_some_and(|job| !job.is_finished())

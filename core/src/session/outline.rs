@@ -1,59 +1,61 @@
-//! The words of a scenario as plain data: a page shows them without reading the scenario.
+//! A scenario's title and story as plain data, so that the page need not parse the scenario.
 
 use netsplit_base::time::Span;
 use netsplit_model::presets::family_title;
 use netsplit_model::scenario::{Scenario, Shown, SourceTable, Try};
 use serde::{Deserialize, Serialize};
 
-/// Title, length and story of a scenario.
+/// A scenario's title, duration and tutorial text, as the UI displays them.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Outline {
-    /// The title.
+    /// The scenario's title.
     pub title: String,
-    /// Title of its family.
+    /// Title of the scenario's family (topic category).
     pub family: String,
     /// Length of the run, in seconds.
     pub duration: f64,
-    /// The lesson, in one or two sentences.
+    /// The lesson that the scenario demonstrates, in one or two sentences.
     pub claim: String,
-    /// Things to try, in their order.
+    /// The suggested experiments (tries), in order.
     pub tries: Vec<Offer>,
-    /// Titles of the columns of its source's table; empty if there is none.
+    /// Column titles of the table that compares simulated results with the source publication; empty if there is no table.
     pub columns: Vec<String>,
-    /// Rows of that table: a name, and for each column the source's words and the measured value.
+    /// The rows of the table that compares results with the source publication. Each is a row name and one
+    /// `(published claim, simulated value)` pair per column.
     pub rows: Vec<(String, Vec<(String, String)>)>,
-    /// Things to watch.
+    /// Text that tells the user what to watch during playback.
     pub watch: String,
-    /// Things that are not modelled.
+    /// Aspects of real systems that the scenario does not model.
     pub not_modelled: Vec<String>,
-    /// Its source.
+    /// The publication that the scenario is based on.
     pub source: String,
-    /// Moments worth seeing, in seconds, each with its event.
+    /// Timeline annotations (cues), as `(time in seconds, description)`.
     pub cues: Vec<(f64, String)>,
-    /// Start and duration, in seconds, of the cues that have a duration.
+    /// The `(start, duration)`, in seconds, of each annotated event to play in slow motion.
     pub slow_motion: Vec<(f64, f64)>,
-    /// The figure that is shown first.
+    /// Name of the figure (visualisation) that is shown first.
     pub figure: String,
     /// Ids of the metrics to show as tiles; empty for the default tiles.
     pub tiles: Vec<String>,
-    /// Names of the controls that an embed shows; empty for the default controls.
+    /// Names of the controls shown when the scenario is embedded in another page; empty for the default controls.
     pub embed_controls: Vec<String>,
 }
 
-/// A [`Try`] without its settings.
+/// A tutorial step as the UI displays it: a [`Try`] without its parameter settings.
+#[doc(alias = "LabStep")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Offer {
-    /// The step to try and the effect to look at, in words.
+    /// The step's instructions: what to change and which effect to watch.
     pub says: String,
-    /// The answer to its question; empty if it asks none.
+    /// The answer to the step's question; empty if the step asks none.
     pub answer: String,
-    /// The figure to switch to.
+    /// Name of the figure (visualisation) that the step switches to, if any.
     pub figure: Option<String>,
-    /// False if it is only words.
+    /// False if the step is only text, with nothing to apply.
     pub acts: bool,
-    /// Moment that the cursor goes to, in seconds.
+    /// The playback position that the step seeks to, in seconds.
     pub at: Option<f64>,
-    /// Parts of the page that are opened or pointed at.
+    /// The UI elements that the step opens or highlights.
     pub shows: Vec<Shown>,
 }
 

@@ -18,7 +18,7 @@ use super::job::{Job, RunKey};
 /// The most recordings that a session keeps.
 pub(super) const KEPT: usize = 8;
 
-/// Bytes that all of them may take; the last one is kept however large it is.
+/// The memory limit of all kept recordings, in bytes. The latest recording is kept even if it exceeds the limit.
 pub(super) const MEMORY: u64 = 96_000_000;
 
 /// A run that has ended, with its replay and its viewer.
@@ -50,7 +50,7 @@ impl Past {
         }
     }
 
-    /// The run with its summary, which is made again.
+    /// The complete run, with its summary recomputed.
     pub(super) fn whole(&self) -> Run {
         let (plan, recording) = (Arc::clone(&self.plan), Arc::clone(&self.recording));
         let summary = experiment::judge(&plan, &recording);

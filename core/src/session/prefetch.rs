@@ -1,4 +1,8 @@
 //! Speculative runs: while no request waits, the session fills its cache with the changes that the page expects next.
+//!
+//! The page hints at the positions around the slider that is hovered, focused or dragged, in the drag's direction first. In a lab that has
+//! just opened, the sliders take turns. Prefetching advances in short slices, so any request takes priority, and a request for the position
+//! being prefetched continues that simulation.
 
 use std::collections::VecDeque;
 
@@ -16,21 +20,21 @@ const EVENTS_PER_HINT: u64 = 3_000_000;
 /// A longer run ends prefetching, because its evaluation cannot be interrupted and would delay requests.
 const EVENTS_PER_RUN: u64 = 500_000;
 
-/// What the page expects next. A hint has no response, changes no result, and replaces the previous hint.
+/// A prefetch hint: the UI's prediction of its next requests. A hint has no response, changes no result, and replaces the previous hint.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Hint {
     /// True if a run should send an [`EarlyFrame`](super::EarlyFrame) before its result.
     pub wants_early_frame: bool,
-    /// True if another run request is likely soon. A cached result's recording is then simulated only on request.
+    /// True if another run request is likely soon. After a cache hit, the run's event recording is then rebuilt only on demand.
     pub expects_move: bool,
-    /// The cursor, in seconds.
+    /// The playback position, in seconds.
     pub at: f64,
     /// Text of the current scenario.
     pub scenario: String,
     /// The current seed.
     pub seed: u32,
-    /// Alternative changes to that scenario, the most likely first.
+    /// Edits that the user may make next, most likely first. Each is applied to `scenario` separately.
     pub changes: VecDeque<Intention>,
 }
 

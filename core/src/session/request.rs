@@ -15,107 +15,107 @@ use serde::{Deserialize, Serialize};
 
 use super::{Amended, Documents, Intention, WantedLink};
 
-/// Request from the page to the worker.
+/// A request from the browser UI to the Web Worker that runs simulations.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Request {
-    /// Run a scenario. A newer run replaces one that is not done.
+    /// Runs a scenario, and cancels any unfinished run.
     Run {
-        /// Number of the run, growing.
+        /// ID for the new run. It increases with each run request.
         run: u32,
         /// The scenario as JSON text.
         scenario: String,
-        /// The seed.
+        /// The random seed of the run.
         seed: u32,
-        /// The cursor, in seconds: the answer has the frame there.
+        /// The playback position, in seconds. The response includes a snapshot of the system at that time.
         at: f64,
     },
-    /// Frames of a run at these moments, in seconds.
+    /// Requests frames (system snapshots) of a run at the given times.
     Frames {
-        /// Number of the run that is meant.
+        /// ID of the run to query, as given in [`Request::Run`].
         run: u32,
-        /// The moments, in seconds.
+        /// The snapshot times, in seconds.
         at: Vec<f64>,
     },
-    /// The next or the previous moment at which something happens.
+    /// Steps to the next or previous event.
     Step {
-        /// Number of the run that is meant.
+        /// ID of the run to query, as given in [`Request::Run`].
         run: u32,
-        /// Moment to step from, in seconds.
+        /// Simulation time to step from, in seconds.
         at: f64,
-        /// True for the next moment, false for the previous one.
+        /// True to step to the next event, false for the previous event.
         forward: bool,
     },
-    /// Log around a moment, as sentences.
+    /// Requests the event log lines around a given time.
     Log {
-        /// Number of the run that is meant.
+        /// ID of the run to query, as given in [`Request::Run`].
         run: u32,
-        /// The moment, in seconds.
+        /// Simulation time around which to read the log, in seconds.
         at: f64,
-        /// Lines before and after it, at most.
+        /// The maximum number of lines before and after `at`.
         lines: u32,
-        /// Selection of lines.
+        /// The log filter.
         sought: Sought,
     },
-    /// State of the processes of a node at a moment, as tables.
+    /// Requests tables of a node's protocol state, such as replica logs, at a given time.
     Inspect {
-        /// Number of the run that is meant.
+        /// ID of the run to query, as given in [`Request::Run`].
         run: u32,
-        /// The moment, in seconds.
+        /// Simulation time of the snapshot, in seconds.
         at: f64,
         /// Index of the node in the topology.
         node: u32,
     },
-    /// Operations of a stretch, as bars in lanes.
+    /// Requests a timeline of the operations in a time range.
     Operations {
-        /// Number of the run that is meant.
+        /// ID of the run to query, as given in [`Request::Run`].
         run: u32,
-        /// Selection of operations.
+        /// Selects the operations to include.
         wanted: WantedOperations,
     },
-    /// Messages and events of a stretch, with causes and effects.
+    /// Requests the space-time (Lamport) diagram of a time range.
     SpaceTime {
-        /// Number of the run that is meant.
+        /// ID of the run to query, as given in [`Request::Run`].
         run: u32,
-        /// Selection of messages and events.
+        /// Selects the messages and events to include.
         wanted: WantedSpaceTime,
     },
-    /// Where the time of slow requests went. The run is made again for that, unless a newer one comes between.
+    /// Requests the latency breakdown of slow requests. Computing it repeats the simulation; a new run request cancels that work.
     Why {
-        /// Number of the run that is meant.
+        /// ID of the run to query, as given in [`Request::Run`].
         run: u32,
-        /// The requests that are shown one by one.
+        /// The requests to show as waterfalls.
         wanted: WantedRequests,
     },
-    /// A run in a format that other tools read.
+    /// Exports a run in another tool's format.
     Write {
-        /// Number of the run that is meant.
+        /// ID of the run to export.
         run: u32,
-        /// The format.
+        /// The export format.
         format: Format,
     },
-    /// A question that takes no run.
+    /// A request that needs no simulation: editing a scenario or building a URL.
     Read(Reading),
-    /// The same as [`Self::Why`], with the causes of failed requests and the delays of events.
+    /// Like [`Self::Why`], but also requests the causes of request failures and of event delivery delays.
     Explain {
-        /// Number of the run that is meant.
+        /// ID of the run to query, as given in [`Request::Run`].
         run: u32,
-        /// The requests that are shown one by one.
+        /// The requests to show as waterfalls.
         wanted: WantedRequests,
     },
-    /// A mechanism figure at an instant, and the list of all figures.
+    /// Requests one figure (a visualisation of a mechanism's internal state) at a given time, and the list of available figures.
     Figure {
-        /// Number of the run.
+        /// ID of the run to query, as given in [`Request::Run`].
         run: u32,
-        /// The instant, in seconds.
+        /// Simulation time of the snapshot, in seconds.
         at: f64,
-        /// Id or family of the figure.
+        /// ID of the figure, or the name of its family (figure type).
         id: String,
     },
 }
 
 impl Request {
-    /// The number of the run whose recording this request reads.
+    /// ID of the run whose recorded events this request reads, if any.
     pub fn recording(&self) -> Option<u32> {
         match self {
             Self::Frames { run, .. }
@@ -133,32 +133,32 @@ impl Request {
     }
 }
 
-/// A question about scenarios. It brings their texts, so anybody can answer it.
+/// A stateless request that needs no simulation. It carries the scenario texts, so any Web Worker can handle it.
+#[doc(alias = "ScenarioRequest")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Reading {
-    /// The scenario after an intention.
+    /// Applies an edit command.
     Amend {
-        /// The intention.
+        /// The edit command.
         intention: Intention,
-        /// Text of the scenario.
+        /// JSON text of the scenario to edit.
         scenario: String,
-        /// Text of the scenario without changes.
+        /// JSON text of the scenario before any of the user's edits.
         original: String,
         /// The seed with which the result will be run.
         seed: u32,
     },
-    /// The link to the settings of a run.
+    /// Builds a shareable URL for a run's settings.
     Link {
-        /// Number of the run.
+        /// ID of the run to link to.
         run: u32,
-        /// Its scenarios.
+        /// The scenarios to encode in the URL.
         wanted: WantedLink,
     },
 }
 
 impl Reading {
-    /// The answer. Not inlined, so that it is no part of the page's own program.
-    #[inline(never)]
+    /// Computes the response to this request.
     pub fn answer(&self, documents: &Documents) -> Response {
         match self {
             Self::Amend {
@@ -178,129 +178,129 @@ impl Reading {
     }
 }
 
-/// Response of the worker.
+/// A response from the simulation's Web Worker to the browser UI.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Response {
-    /// A run is done. The values of the charts travel beside it, see [`Summary::detach`].
+    /// A run has finished. Its chart values are transferred separately; see [`Summary::detach`].
     Ran {
-        /// Number of the run.
+        /// ID of the run that this response refers to.
         run: u32,
         /// Summary of the run.
         summary: Box<Summary>,
-        /// The frame at the cursor.
+        /// Snapshot of the system at the playback position.
         frame: Frame,
     },
-    /// A scenario was refused.
+    /// The scenario failed validation and was not run.
     Refused {
-        /// Number of the run.
+        /// ID of the run that this response refers to.
         run: u32,
-        /// Everything that is wrong with it.
+        /// Every validation error.
         issues: Issues,
     },
-    /// Frames, in the order of the question.
+    /// The system snapshots requested by [`Request::Frames`].
     Frames {
-        /// Number of the run.
+        /// ID of the run that this response refers to.
         run: u32,
-        /// The frames.
+        /// One snapshot for each requested time, in request order.
         frames: Vec<Frame>,
     },
-    /// The frame at the moment that was stepped to.
+    /// The response to [`Request::Step`]: the system's state at the next or previous event.
     Stepped {
-        /// Number of the run.
+        /// ID of the run that this response refers to.
         run: u32,
-        /// The frame.
+        /// Snapshot of the system at the event reached.
         frame: Frame,
-        /// The event of that moment, in a sentence.
+        /// Description of the event reached, if any.
         says: Option<String>,
     },
     /// Lines of the log, oldest first.
     Log {
-        /// Number of the run.
+        /// ID of the run that this response refers to.
         run: u32,
-        /// The lines.
+        /// The matching log lines, oldest first.
         lines: Vec<LogLine>,
     },
     /// State of the processes of a node, as tables.
     Inspected {
-        /// Number of the run.
+        /// ID of the run that this response refers to.
         run: u32,
         /// Index of the node in the topology.
         node: u32,
-        /// The moment, in seconds.
+        /// Simulation time of the snapshot, in seconds.
         at: f64,
-        /// Their logs, versions or steps, as rows; empty if the node has no such state.
+        /// Tables of the node's protocol state, such as logs or stored versions; empty if the node has no such state.
         state_tables: Vec<StateTable>,
     },
-    /// Operations of a stretch.
+    /// The operation timeline of a time range.
     Operations {
-        /// Number of the run.
+        /// ID of the run that this response refers to.
         run: u32,
-        /// The operations.
+        /// The timeline of the selected operations.
         operations: Operations,
     },
-    /// Messages and events of a stretch.
+    /// The space-time diagram of a time range.
     SpaceTime {
-        /// Number of the run.
+        /// ID of the run that this response refers to.
         run: u32,
-        /// The diagram.
+        /// The space-time (Lamport) diagram of the selected messages and events.
         diagram: SpaceTime,
     },
-    /// Where the time of slow requests went.
+    /// The latency breakdown of slow requests, in response to [`Request::Why`].
     Why {
-        /// Number of the run.
+        /// ID of the run that this response refers to.
         run: u32,
-        /// The answer.
+        /// The latency breakdown.
         why: Why,
     },
     /// A run in a format that other tools read.
     Written {
-        /// Number of the run.
+        /// ID of the run that this response refers to.
         run: u32,
-        /// The format.
+        /// The export format.
         format: Format,
-        /// The text, or why there is none.
+        /// The exported text, or an error message.
         text: Result<String, String>,
     },
-    /// The result of an intention.
+    /// The result of an edit command.
     Amended(Amended),
-    /// The link to the settings of a run.
+    /// A shareable URL for a run's settings.
     Linked {
-        /// Number of the run.
+        /// ID of the run that this response refers to.
         run: u32,
-        /// The link; `None` if the texts were not those of designs.
+        /// The URL prefix that encodes the scenarios; `None` if a scenario text was invalid.
         stem: Option<Stem>,
     },
     /// The answer to [`Request::Explain`].
     Explained {
-        /// Number of the run.
+        /// ID of the run that this response refers to.
         run: u32,
-        /// Slow requests, failed requests and late events.
+        /// The analysis of why requests were slow or failed, and why events were delivered late.
         explanation: Box<Explanation>,
     },
     /// The answer to [`Request::Figure`].
     Figure {
-        /// Number of the run.
+        /// ID of the run that this response refers to.
         run: u32,
-        /// Every figure that the run offers.
+        /// Names of all figures (visualisations) available for the run.
         names: Vec<FigureName>,
         /// The requested figure; `None` if the run has no such figure.
         figure: Option<Box<Figure>>,
     },
-    /// The picture at the cursor of a run that is still in progress. It is sent only if a [`Hint`](super::Hint) asks for it.
+    /// A preview of an unfinished run at the playback position. It is sent only if a [`Hint`](super::Hint) asks for it.
     EarlyFrame(Box<EarlyFrame>),
 }
 
-/// The picture at the cursor, from the part of a run that has been simulated. The result of the run replaces it.
+/// A preview of the system at the playback position, sent before the run finishes. The run's final result replaces it.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct EarlyFrame {
-    /// Number of the run.
+    /// ID of the run being previewed.
     pub run: u32,
     /// The topology that the frame refers to.
     pub topology: Topology,
-    /// The frame at the cursor.
+    /// Snapshot of the system at the playback position.
     pub frame: Frame,
-    /// The figure that was requested last, if the run offers it.
+    /// The most recently requested figure (visualisation), if the run has it.
     pub figure: Option<Figure>,
 }

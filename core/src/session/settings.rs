@@ -31,7 +31,9 @@ fn set_slo(document: &mut Document, path: &str, text: &str) -> Result<(), Issues
     runnable(&document.text()).map(drop)
 }
 
-/// Removes the defaults that [`apply`] wrote out beside these settings, unless the scenario depends on them.
+/// Removes the redundant default values that [`apply`] wrote into a document while assigning the settings in `names`.
+///
+/// `before` and `after` are the document before and after those assignments. A value is kept if removing it would change the scenario.
 pub fn drop_defaults(before: &Document, after: &mut Document, names: &[&str]) {
     let Ok(scenario) = before.scenario() else {
         return;

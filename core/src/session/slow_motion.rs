@@ -2,10 +2,10 @@
 
 use super::Outline;
 
-/// Lowest speed at which a run plays.
+/// Minimum playback speed, in simulated seconds per real second.
 pub const MIN_SPEED: f64 = 0.01;
 
-/// Highest speed at which a run plays.
+/// Maximum playback speed, in simulated seconds per real second.
 pub const MAX_SPEED: f64 = 100.0;
 
 /// Playback time of a whole run at the default speed, without slow motion, in seconds.
@@ -32,22 +32,25 @@ struct Zone {
     is_event: bool,
 }
 
-/// The speed factor at each instant of a run. Where zones overlap, the slowest applies.
+/// The playback speed factor over a run, which slows down around annotated events. Where slow-motion ranges overlap, the slowest applies.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct SpeedProfile(Vec<Zone>);
 
 impl SpeedProfile {
-    /// The speed at which a run of this duration plays by default.
+    /// The default playback speed for a run of `duration` seconds, in simulated seconds per real second.
     pub fn default_speed(duration: f64) -> f64 {
         (duration / RUN_SECONDS).clamp(MIN_SPEED, MAX_SPEED)
     }
 
-    /// The profile of a run with these cues.
+    /// Builds the profile from a scenario's duration and timeline annotations (cues).
     pub fn of(outline: &Outline) -> Self {
         Self::new(outline.duration, &outline.cues, &outline.slow_motion)
     }
 
-    /// `events` holds the start and duration of the cues that have a duration.
+    /// Builds the playback speed profile for a run of length `duration`. All times are in seconds.
+    ///
+    /// Playback slows down around `cues`, the `(time, description)` timeline annotations. `events` gives the `(start, duration)` of
+    /// the cues that span an interval.
     pub fn new(duration: f64, cues: &[(f64, String)], events: &[(f64, f64)]) -> Self {
         let normal = Self::default_speed(duration);
         let mut zones = Vec::new();
@@ -93,14 +96,15 @@ impl SpeedProfile {
         self.segment(at).0 < 1.0
     }
 
-    /// The time range of the event at this instant, with its lead-in and both ends. The last cue wins.
+    /// The inclusive `(start, end)`, in seconds, of the slow-motion range around the event playing at time `at`; `None` if there is no
+    /// such event. If several overlap, returns the last.
     pub fn event(&self, at: f64) -> Option<(f64, f64)> {
         let is_here = |zone: &&Zone| zone.is_event && zone.from <= at && at <= zone.to;
         let zone = self.0.iter().rfind(is_here)?;
         Some((zone.from, zone.to))
     }
 
-    /// The instant reached from `at` while normal playback would cover `distance` seconds of the run.
+    /// Advances the playback position `at` by `distance` simulated seconds, scaled down within slow-motion ranges. Returns the new position.
     pub fn advance(&self, mut at: f64, mut distance: f64) -> f64 {
         loop {
             let (factor, end) = self.segment(at);
@@ -113,14 +117,14 @@ impl SpeedProfile {
         }
     }
 
-    /// The instants of the frames of an animation. They lie closer together around cues, as in playback.
+    /// Returns `count` animation frame times between `from` and `to`, in seconds. They are closer together in slow-motion ranges.
     pub fn instants(&self, (from, to): (f64, f64), count: usize) -> Vec<f64> {
         let step = self.distance(from, to) / (count.max(2) - 1) as f64;
         let instant = |index| self.advance(from, step * index as f64).min(to);
         (0..count).map(instant).collect()
     }
 
-    /// The inverse of [`Self::advance`].
+    /// The `distance` that [`Self::advance`] needs to move the playback position from `from` to `to`, in seconds.
     pub fn distance(&self, mut from: f64, to: f64) -> f64 {
         let mut distance = 0.0;
         while from < to {

@@ -3,7 +3,7 @@
 use netsplit_model::scenario::{ControlState, Document, Try, parameters};
 use serde::{Deserialize, Serialize};
 
-/// The line that introduces Netsplit above the first lab.
+/// The welcome sentence that the UI shows above the introductory scenario.
 pub const WELCOME: &str = "Netsplit simulates distributed systems in your browser.";
 
 const SENTENCES_PER_PAGE: usize = 2;
@@ -24,19 +24,19 @@ pub fn introduction_pages(text: &str) -> Vec<&str> {
     pages
 }
 
-/// One entry of a try's `set`.
+/// One parameter assignment made by a tutorial step (a try).
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct TrySetting {
-    /// Index of the try.
+    /// Index of the tutorial step that makes the assignment.
     pub index: u32,
     /// Name of the control, or path of the parameter.
     pub name: String,
-    /// The value as written.
+    /// The assigned value, as written in the scenario.
     pub value: String,
-    /// True if the previous try sets the same value.
+    /// True if the previous tutorial step assigns the same value.
     pub is_kept: bool,
-    /// The editor of a parameter that is set by its path, while its value differs from the original.
+    /// A UI control for the parameter. Present only if `name` is a path and the current value differs from the original.
     pub parameter: Option<ControlState>,
 }
 

@@ -1,4 +1,4 @@
-//! Charts that are not over time: a histogram of latencies, the share below each latency, and any curve over a number.
+//! Charts without a time axis: latency histograms, cumulative distributions and general curves.
 
 use netsplit_base::sort;
 use netsplit_base::summary::{Curve, Histogram};
@@ -13,10 +13,10 @@ use crate::time_axis::{LEFT, RIGHT, nice};
 
 /// Space above the plot, for one row of marks.
 const TOP: f64 = 20.0;
-/// Space below the plot, for the words of the axis.
+/// Space below the plot for the axis labels.
 const BOTTOM: f64 = 20.0;
 
-/// Latency histogram on a logarithmic axis, with the outline of another run, and marks such as p50 and p99 in seconds.
+/// Draws a latency histogram on a logarithmic axis. `other` adds a second run as an outline. `marks` are `(label, seconds)` markers, such as p99.
 pub fn histogram(
     data: &Histogram,
     other: Option<&Histogram>,
@@ -60,7 +60,7 @@ pub fn histogram(
     scene
 }
 
-/// A column that can be chosen, by its number. The keyboard stops at the highest, and goes from there to the others.
+/// Wraps a histogram column in a button. `stop` makes it the tab stop.
 fn button(column: Element, index: usize, title: String, stop: bool) -> Element {
     let group = Group {
         data: Some(("data-column", index.to_string())),
@@ -72,12 +72,12 @@ fn button(column: Element, index: usize, title: String, stop: bool) -> Element {
     Element::group("", group).titled(title)
 }
 
-/// The line of another run.
+/// The line of the baseline run.
 fn baseline(run: Vec<Point>) -> Element {
     Element::path("p-trace p-baseline p-stroke-1", trace::outline(&[run]))
 }
 
-/// Cumulative distribution of latencies on a logarithmic axis, beside that of another run, with marks in seconds.
+/// Draws a latency CDF on a logarithmic axis, optionally with a second run for comparison. `marks` are `(label, seconds)` markers, such as p99.
 pub fn cdf(
     data: &Histogram,
     other: Option<&Histogram>,
@@ -98,7 +98,7 @@ pub fn cdf(
     scene
 }
 
-/// One quantity as a function of another, on a logarithmic axis; shares are drawn from none to all.
+/// Plots one quantity against another, on a logarithmic x axis. For ratios, the y axis spans 0 to 100%.
 pub fn curve(data: &Curve, width: f64, height: f64) -> Scene {
     let at: Vec<f64> = data.points.iter().map(|point| point.0).collect();
     let sheet = Sheet::over(data.x, &at, width, height);
@@ -150,7 +150,7 @@ pub(super) struct Sheet {
 }
 
 impl Sheet {
-    /// The axis that holds every bin with a request, and every mark.
+    /// A plot whose axis covers every non-empty bin and every mark.
     fn new(
         data: [Option<&Histogram>; 2],
         width: f64,
@@ -168,7 +168,7 @@ impl Sheet {
         Self::over(Unit::Seconds, &all, width, height)
     }
 
-    /// The axis that holds all of these.
+    /// A plot whose axis covers all the values.
     pub(super) fn over(unit: Unit, all: &[f64], width: f64, height: f64) -> Self {
         let valid = || {
             all.iter()
@@ -194,7 +194,7 @@ impl Sheet {
         }
     }
 
-    /// The share of the requests up to the end of each bin, as a line; `None` if there is no request.
+    /// The cumulative distribution as a line; `None` if the histogram is empty.
     fn sums(&self, data: &Histogram, scale: &Scale) -> Option<Vec<Point>> {
         let total: u64 = data.counts.iter().sum();
         let first = data.bounds.first().filter(|_| total > 0)?;
@@ -226,7 +226,7 @@ impl Sheet {
         scene
     }
 
-    /// Powers of ten, with 2 and 5 between them, as many as stand apart. A range that holds fewer than two gets equal steps.
+    /// Ticks at 1, 2 and 5 times each power of ten, as far as their labels fit. A range with fewer than two gets linear ticks.
     fn axis(&self) -> Vec<Element> {
         let low = libm::floor(libm::log10(self.lower)) as i32;
         let high = libm::ceil(libm::log10(self.upper)) as i32;
@@ -267,7 +267,7 @@ impl Sheet {
         vec![stroke, words]
     }
 
-    /// A line for each mark, with its name; marks too near to each other share their words.
+    /// A labelled line for each mark. Nearby marks share a label.
     fn marks(&self, marks: &[(String, f64)]) -> Vec<Element> {
         let mut known: Vec<(f64, String)> = Vec::new();
         let mut all = Vec::new();
@@ -288,7 +288,7 @@ impl Sheet {
     }
 }
 
-/// Words that would collide, as one.
+/// Merges labels that would overlap.
 fn joined(marks: Vec<(f64, String)>) -> Vec<(f64, String)> {
     let mut all: Vec<(f64, String)> = Vec::new();
     for (x, words) in marks {
@@ -303,7 +303,7 @@ fn joined(marks: Vec<(f64, String)>) -> Vec<(f64, String)> {
     all
 }
 
-/// True if words in the middle of these places would touch.
+/// True if labels centred on these positions would overlap.
 fn collide(one: (f64, &str), other: (f64, &str)) -> bool {
     let room = f64::midpoint(Face::Notice.width(one.1), Face::Notice.width(other.1));
     other.0 - one.0 < room + 9.0

@@ -20,7 +20,7 @@ const MARKERS: [(Status, usize, usize); 4] = [
     (Status::Inconclusive, 3, 2),
 ];
 
-/// The designs of the frontier and the winner: cost from left to right, latency upwards.
+/// Plots an optimization's Pareto frontier and winning design, with cost on the x axis and latency on the y axis.
 pub fn frontier(outcome: &Outcome, width: f64, height: f64) -> Scene {
     let ((cost, cost_unit), (latency, unit)) = (&outcome.cost_metric, &outcome.latency_metric);
     let designs = outcome.frontier_with_winner();

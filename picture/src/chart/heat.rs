@@ -1,12 +1,12 @@
-//! A strip whose darkness is a value: how busy something was over time.
+//! A heat strip, which shows a value such as utilisation over time.
 
 use crate::geometry::Rect;
 use crate::scene::{Element, Scene};
 
-/// Steps of darkness.
+/// Number of shades.
 const STEPS: f64 = 7.0;
 
-/// Values from 0 to 1 over time, as a strip; where nothing was measured it stays empty.
+/// Draws values from 0 to 1 over time as a heat strip. Intervals without data stay empty.
 pub fn heat_strip(values: &[f64], width: f64, height: f64) -> Scene {
     let mut scene = Scene::new("p-heat", width, height);
     "Heat map over time; darker cells have larger values".clone_into(&mut scene.label);

@@ -1,4 +1,4 @@
-//! Title and legend of a chart that stands for itself.
+//! The title and legend of a standalone chart.
 
 use netsplit_base::summary::{Chart, Line};
 
@@ -34,7 +34,7 @@ pub(super) fn head(chart: &Chart, options: &ChartOptions<'_>) -> (Vec<Element>, 
     (all, at.y)
 }
 
-/// Index and words of each line that is shown.
+/// The index and label of each visible series.
 fn entries(chart: &Chart, options: &ChartOptions<'_>) -> Vec<(usize, String)> {
     let values = options.cursor.map(|cursor| values_at(chart, cursor));
     let value = |index: usize| {

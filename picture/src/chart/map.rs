@@ -1,4 +1,4 @@
-//! A metric over the values of two settings: a cell for each pair, the darker the larger, and crossed out where an objective is missed.
+//! A heat map of a metric over two settings. Larger values are darker, and cells that fail an SLO are crossed out.
 
 use netsplit_analysis::experiment::seeds::Estimate;
 use netsplit_analysis::experiment::sweep::Limit;
@@ -12,29 +12,29 @@ use crate::scene::{Anchor, Element, Group, Scene};
 const LEFT: f64 = 64.0;
 /// Space for the values below the cells.
 const BOTTOM: f64 = 20.0;
-/// Steps of darkness of a cell, whose words must be read.
+/// Number of shades, limited so that cell labels stay legible.
 const STEPS: f64 = 4.0;
 
-/// Means of a metric at pairs of values.
+/// Heat map data: a metric's mean for each combination of two settings.
 #[derive(Clone, Copy, Debug)]
 pub struct Map<'a> {
     /// Name of the metric.
     pub metric: &'a str,
-    /// Its unit.
+    /// The metric's unit.
     pub unit: Unit,
-    /// The values from left to right, as people write them.
+    /// The column labels, from left to right.
     pub across: &'a [String],
-    /// The values from the bottom up.
+    /// The row labels, from bottom to top.
     pub up: &'a [String],
-    /// The mean at each pair, row by row from the bottom, where it is known.
+    /// The metric's mean for each cell, row by row from the bottom; `None` where it is unknown.
     pub means: &'a [Option<Estimate>],
-    /// Objectives on the metric.
+    /// The SLO thresholds of the metric.
     pub limits: &'a [Limit],
-    /// Places of the present values.
+    /// The `(column, row)` position of the scenario's current settings in the grid, where known.
     pub here: (Option<f64>, Option<f64>),
 }
 
-/// A map of which each cell can be chosen.
+/// Draws a heat map with selectable cells.
 pub fn map(data: &Map<'_>, width: f64, height: f64) -> Scene {
     let mut scene = Scene::new("p-chart", width, height);
     scene.label = format!("{} at each pair of values", name(data.metric));
@@ -60,7 +60,7 @@ pub fn map(data: &Map<'_>, width: f64, height: f64) -> Scene {
     scene
 }
 
-/// The values beside and below the cells.
+/// The row and column labels.
 fn names(data: &Map<'_>, cell: (f64, f64), corner: impl Fn(usize, usize) -> Point) -> Vec<Element> {
     let words = |at, anchor, text: &str, width| {
         let text = Face::Small.fit(&name(text), width).into_owned();
@@ -78,7 +78,7 @@ fn names(data: &Map<'_>, cell: (f64, f64), corner: impl Fn(usize, usize) -> Poin
     across.chain(up).collect()
 }
 
-/// Darkness of a value among all of them.
+/// Maps a value to its shade, relative to all the means.
 fn darkness(data: &Map<'_>) -> impl Fn(f64) -> u8 + use<> {
     let means = data.means.iter().flatten().map(|mean| mean.mean);
     let (least, most) = means.fold((f64::INFINITY, f64::NEG_INFINITY), |(least, most), mean| {

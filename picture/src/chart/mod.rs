@@ -1,4 +1,4 @@
-//! Charts over time: lines, areas or stacks, with the faults and the cursor, in real pixels.
+//! Time series charts: lines, areas or stacks, with faults and the cursor.
 
 mod distribution;
 mod frontier;
@@ -30,9 +30,9 @@ pub use sweep::{Sweep, sweep};
 pub use table::{csv, table};
 pub(crate) use trace::thin_line;
 
-/// Space above the plot, for the upper half of the highest word.
+/// Space above the plot for the upper half of the top tick label.
 const TOP: f64 = 8.0;
-/// Space below the plot, for the words of the axis of time.
+/// Space below the plot for the time axis labels.
 const BOTTOM: f64 = 20.0;
 /// The colours of lines that are neither good nor bad.
 const NEUTRAL: [usize; 5] = [1, 2, 4, 5, 6];
@@ -46,19 +46,19 @@ pub struct ChartOptions<'a> {
     pub width: f64,
     /// Height in pixels.
     pub height: f64,
-    /// The moment of the cursor in seconds.
+    /// The simulated time at which to draw the playback cursor, in seconds; `None` for no cursor.
     pub cursor: Option<f64>,
     /// Length of the run in seconds.
     pub duration: f64,
-    /// The window in which requests are measured, in seconds; what lies outside is hatched.
+    /// The measurement window in seconds. Time outside it is hatched.
     pub window: (f64, f64),
     /// Time span of each fault.
     pub faults: &'a [FaultSpan],
     /// Indices of the lines that are not shown.
     pub hidden: &'a [usize],
-    /// True if the axis of values is logarithmic.
+    /// True if the y axis is logarithmic.
     pub log: bool,
-    /// The same chart of the run to compare with.
+    /// The corresponding chart of the baseline run.
     pub baseline: Option<&'a Chart>,
     /// Style of the lines.
     pub style: Style,
@@ -67,12 +67,12 @@ pub struct ChartOptions<'a> {
 /// Style of the lines of a chart.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Style {
-    /// As lines.
+    /// A line chart.
     #[default]
     Line,
-    /// As lines with the area below them.
+    /// An area chart.
     Area,
-    /// On top of each other.
+    /// A stacked area chart.
     Stacked,
 }
 
@@ -93,12 +93,12 @@ impl Default for ChartOptions<'_> {
     }
 }
 
-/// A chart over time without its legend, which the page makes from [`values_at`].
+/// Draws a time series chart without a legend. To build a separate legend, use [`values_at`].
 pub fn draw(chart: &Chart, options: &ChartOptions<'_>) -> Scene {
     sketch(chart, options, TOP)
 }
 
-/// A chart with its title and its legend, for papers; these add to the height that the options say.
+/// Draws a standalone chart with its title and legend. The scene is taller than `options.height`, to make room for them.
 pub fn figure(chart: &Chart, options: &ChartOptions<'_>) -> Scene {
     let (head, height) = legend::head(chart, options);
     let taller = ChartOptions {
@@ -144,7 +144,7 @@ fn sketch(chart: &Chart, options: &ChartOptions<'_>, top: f64) -> Scene {
     scene
 }
 
-/// The value of each line at a moment, for the legend; `None` where there was nothing to measure.
+/// The value of each series at time `seconds`, for the legend; `None` for a series without data at that time.
 pub fn values_at(chart: &Chart, seconds: f64) -> Vec<Option<f64>> {
     let place = chart.place(seconds);
     let value = |values: &Vec<f64>| values.get(place?).copied();
@@ -155,7 +155,8 @@ pub fn values_at(chart: &Chart, seconds: f64) -> Vec<Option<f64>> {
         .collect()
 }
 
-/// The number in the CSS classes `p-stroke-N` and `p-fill-N` of a line. Green and red are reserved for outcomes.
+/// The palette index `N` of the series `line`, as in the CSS classes `p-stroke-N` and `p-fill-N`. Green and red are reserved
+/// for success and failure.
 pub fn color(chart: &Chart, line: usize) -> usize {
     match chart.lines.get(line).map(|line| line.name.as_str()) {
         Some("success") => GREEN,
@@ -174,7 +175,7 @@ fn label(chart: &Chart, options: &ChartOptions<'_>) -> String {
     format!("{title} over time: {}", names.join(", "))
 }
 
-/// Background of the lines: faults, and the time that is not measured.
+/// The chart background: fault spans, and hatching outside the measurement window.
 fn ground(axis: &TimeAxis, plot: Rect, options: &ChartOptions<'_>) -> Vec<Element> {
     let mut all = spans::shades("p-span", axis, options.faults, plot.y, plot.bottom());
     let (start, end) = (
@@ -220,7 +221,7 @@ fn grid(axis: &TimeAxis, plot: Rect, scale: &Scale) -> Vec<Element> {
     all
 }
 
-/// Values of a scale with their lines across a plot, and the axis below it.
+/// The y-axis labels, their grid lines and the x-axis line.
 fn levels(plot: Rect, scale: &Scale) -> Vec<Element> {
     let mut all = Vec::new();
     for (value, words) in scale.ticks() {

@@ -1,4 +1,4 @@
-//! The axis of values: nice ticks, from zero or logarithmic, with units.
+//! The y axis: linear or logarithmic, with round ticks and units.
 
 use netsplit_base::unit::Unit;
 
@@ -9,7 +9,7 @@ use crate::time_axis::{LEFT, nice};
 /// Height that a tick needs.
 const TICK_HEIGHT: f64 = 30.0;
 
-/// The axis of values of a chart.
+/// The y axis of a chart.
 #[derive(Clone, Debug)]
 pub(crate) struct Scale {
     lower: f64,
@@ -21,7 +21,7 @@ pub(crate) struct Scale {
 }
 
 impl Scale {
-    /// The scale that shows these values between two heights.
+    /// A scale that maps these values to a vertical pixel range.
     pub(crate) fn over(
         unit: Unit,
         values: impl Iterator<Item = f64>,
@@ -50,7 +50,7 @@ impl Scale {
         }
     }
 
-    /// Round values, each with its words.
+    /// The tick values and their labels.
     pub(crate) fn ticks(&self) -> &[(f64, String)] {
         &self.ticks
     }
@@ -71,13 +71,13 @@ impl Scale {
         self.bottom - (self.bottom - self.top) * share
     }
 
-    /// The height that areas stand on.
+    /// The y coordinate of the baseline of filled areas.
     pub(crate) fn base(&self) -> f64 {
         self.y(self.lower.max(0.0))
     }
 }
 
-/// Bounds and ticks in equal steps that hold zero and the values.
+/// The bounds and ticks of a linear axis that includes zero and the values.
 fn linear(unit: Unit, floor: f64, ceiling: f64, most: f64) -> (f64, f64, Vec<f64>) {
     let span = (ceiling - floor).max(smallest(unit));
     let mut step = nice(span / most);
@@ -91,7 +91,7 @@ fn linear(unit: Unit, floor: f64, ceiling: f64, most: f64) -> (f64, f64, Vec<f64
     (first * step, last * step, marks)
 }
 
-/// The least that the axis spans, so that a line of zeros is flat and not noise.
+/// The minimum axis range, so that values near zero are not magnified.
 fn smallest(unit: Unit) -> f64 {
     match unit {
         Unit::Seconds => 0.001,
@@ -121,7 +121,7 @@ fn logarithmic(floor: f64, ceiling: f64, most: f64) -> (f64, f64, Vec<f64>) {
     (libm::pow(10.0, low), libm::pow(10.0, high), marks)
 }
 
-/// Each tick with its words; equal units are said once, at the top.
+/// Labels the ticks. A linear axis shows its unit only on the top tick.
 fn worded(unit: Unit, marks: &[f64], log: bool) -> Vec<(f64, String)> {
     let largest = marks.iter().copied().fold(0.0, |a: f64, b| a.max(b.abs()));
     let step = marks.get(1).map_or(largest, |second| second - marks[0]);
@@ -138,7 +138,7 @@ fn worded(unit: Unit, marks: &[f64], log: bool) -> Vec<(f64, String)> {
     marks.iter().enumerate().map(words).collect()
 }
 
-/// A value that stands for itself: `200 ms`, `1 s`.
+/// Formats a value with its own unit: `200 ms`, `1 s`.
 pub(crate) fn alone(unit: Unit, value: f64) -> String {
     let (number, suffix) = unit.parts(value);
     joined(trimmed(&number), suffix)
@@ -152,7 +152,7 @@ fn joined(number: &str, suffix: &str) -> String {
     }
 }
 
-/// A value among others on an axis: the unit fits the largest, the decimals fit the step.
+/// Formats a tick of a linear axis. The largest tick determines the unit, and the step determines the precision.
 fn in_row(unit: Unit, value: f64, largest: f64, step: f64) -> (String, &'static str) {
     let (factor, suffix) = match unit {
         Unit::Share => (100.0, "%"),
@@ -170,7 +170,7 @@ fn in_row(unit: Unit, value: f64, largest: f64, step: f64) -> (String, &'static 
     (number, suffix)
 }
 
-/// A number as exact as the step, with k or M for thousands and millions where nothing is lost.
+/// Formats a number to the precision of the step, with a k or M suffix if that is lossless.
 fn rounded(value: f64, step: f64) -> String {
     let (value, step, letter) = match step {
         s if s >= 500_000.0 => (value / 1e6, s / 1e6, "M"),

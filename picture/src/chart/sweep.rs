@@ -1,4 +1,4 @@
-//! A metric over the values of a setting: means with their intervals, objectives, and where these tip.
+//! The chart of a parameter sweep: means, confidence intervals, SLO thresholds and their crossing points.
 
 use netsplit_analysis::experiment::seeds::{Domain, Estimate};
 use netsplit_analysis::experiment::sweep::Limit;
@@ -10,7 +10,7 @@ use crate::lettering::{Face, name};
 use crate::scene::{Anchor, Element, Group, Scene};
 use crate::time_axis::{LEFT, RIGHT};
 
-/// Space above the plot, for the words of an objective at its top.
+/// Space above the plot for an SLO label.
 const TOP: f64 = 16.0;
 /// Space below the plot, for the values.
 const BOTTOM: f64 = 20.0;
@@ -19,24 +19,25 @@ const MARGIN: f64 = 14.0;
 /// Ratio of the largest mean to the smallest from which the axis is logarithmic.
 const DECADES: f64 = 50.0;
 
-/// Means of a metric at the values of a setting.
+/// Sweep data: a metric's mean for each value of a setting.
 #[derive(Clone, Copy, Debug)]
 pub struct Sweep<'a> {
     /// Name of the metric.
     pub metric: &'a str,
-    /// Its unit.
+    /// The metric's unit.
     pub unit: Unit,
-    /// The values, as people write them.
+    /// The setting's values, formatted for display.
     pub values: &'a [String],
-    /// The mean at each value, where it is known.
+    /// The metric's mean for each entry of `values`; `None` where it is unknown.
     pub means: &'a [Option<Estimate>],
-    /// Objectives on the metric.
+    /// The SLO thresholds of the metric.
     pub limits: &'a [Limit],
-    /// Place of the present value: 1.5 is in the middle between the second and the third.
+    /// The position of the setting's current value, as a fractional index into `values`: 1.5 is halfway between the second and third
+    /// entries.
     pub here: Option<f64>,
 }
 
-/// A chart of which each value can be chosen.
+/// Plots a parameter sweep: a metric's mean against the values of one setting. The user can select each value.
 pub fn sweep(data: &Sweep<'_>, width: f64, height: f64) -> Scene {
     let sheet = Sheet::new(data, width, height);
     let mut scene = Scene::new("p-chart", width, height);
@@ -83,7 +84,7 @@ impl<'a> Sheet<'a> {
         Self { data, plot, scale }
     }
 
-    /// Horizontal position of a place among the values.
+    /// The x coordinate of a fractional index.
     fn x(&self, place: f64) -> f64 {
         let last = self.data.values.len().max(2) as f64 - 1.0;
         self.plot.x + MARGIN + (self.plot.width - 2.0 * MARGIN) * place / last
@@ -93,7 +94,7 @@ impl<'a> Sheet<'a> {
         Point::new(self.x(place as f64), self.scale.y(value))
     }
 
-    /// Points of values next to each other that have a mean, one list for each stretch of them.
+    /// The line's points, split into segments wherever a mean is missing.
     fn runs(&self, value: impl Fn(&Estimate) -> f64) -> Vec<Vec<Point>> {
         let mut runs = vec![Vec::new()];
         for (place, mean) in self.data.means.iter().enumerate() {
@@ -112,7 +113,7 @@ impl<'a> Sheet<'a> {
         all
     }
 
-    /// The values below the plot, as many as stand apart.
+    /// The x-axis labels that fit without overlapping.
     fn words(&self) -> Vec<Element> {
         let mut free = 0.0;
         let mut all = Vec::new();
@@ -134,7 +135,7 @@ impl<'a> Sheet<'a> {
         all
     }
 
-    /// The intervals of the means.
+    /// The confidence band.
     fn band(&self) -> Vec<Element> {
         let upper = self.runs(|mean| upper(mean, self.data.unit));
         let lower = self.runs(|mean| (mean.mean - margin(mean)).max(mean.mean.min(0.0)));
@@ -199,7 +200,7 @@ impl<'a> Sheet<'a> {
         tips.collect()
     }
 
-    /// A button over the whole height for each value. The arrow keys lead from the present one to the others.
+    /// A full-height button for each value. The current value is the tab stop.
     fn choices(&self) -> Vec<Element> {
         let here = self.data.here.unwrap_or_default();
         let half = (self.x(1.0) - self.x(0.0)) / 2.0;

@@ -1,4 +1,4 @@
-//! Charts as numbers: a table to read, and CSV to work with.
+//! Chart data as a formatted table or as CSV.
 
 use netsplit_analysis::views::csv_cell as cell;
 use netsplit_base::summary::Chart;
@@ -7,7 +7,7 @@ use netsplit_base::unit::Unit;
 use crate::lettering::name;
 use crate::number::trimmed;
 
-/// The values of a chart as displayed: a row of names, then a row for each moment.
+/// A chart's data as a table of formatted text: a header row, then one row per point in time.
 pub fn table(chart: &Chart) -> Vec<Vec<String>> {
     let names = chart.lines.iter().map(|line| name(&line.name));
     let mut rows = vec![["at".to_owned()].into_iter().chain(names).collect()];

@@ -1,4 +1,4 @@
-//! One line of a chart: thinned without losing peaks, broken where nothing was measured.
+//! A chart series, downsampled without losing peaks, with gaps for missing data.
 
 use std::fmt::Write as _;
 
@@ -10,25 +10,25 @@ use crate::number::{append, print};
 use crate::scene::Element;
 use crate::time_axis::TimeAxis;
 
-/// Most points of a line.
+/// Maximum number of points in a series.
 const MOST: usize = 2000;
 
-/// A line of a chart that is shown.
+/// A visible chart series.
 #[derive(Clone, Debug)]
 pub(super) struct Trace {
     /// Its index in the chart.
     pub(super) line: usize,
     pub(super) color: usize,
     bin: f64,
-    /// One value for each end of a bin, from the start on.
+    /// The value at each bin boundary, from the start of the run.
     values: Vec<f64>,
-    /// Line that it stands on, where lines are stacked.
+    /// The lower edge of the series in a stacked chart.
     floor: Vec<f64>,
-    /// Most points that are drawn.
+    /// Maximum number of points to draw.
     most: usize,
 }
 
-/// The lines of a chart that are not hidden, stacked if they are to be.
+/// The visible series, stacked if the chart's style requires it.
 pub(super) fn traces(chart: &Chart, options: &ChartOptions<'_>) -> Vec<Trace> {
     let bin = if chart.bin > 0.0 { chart.bin } else { 1.0 };
     let moments = (options.duration / bin).ceil().clamp(0.0, 1e9) as usize + 1;
@@ -51,7 +51,7 @@ pub(super) fn traces(chart: &Chart, options: &ChartOptions<'_>) -> Vec<Trace> {
     traces
 }
 
-/// Puts each line on top of those before it; what was not measured adds nothing.
+/// Stacks each series on the preceding ones. Missing values count as zero.
 fn stack(traces: &mut [Trace]) {
     let longest = traces.iter().map(|trace| trace.values.len()).max();
     let mut sum = vec![0.0; longest.unwrap_or(0)];
@@ -79,7 +79,7 @@ impl Trace {
         ]
     }
 
-    /// Its value at that place.
+    /// The value at an index, if it is finite.
     pub(super) fn value(&self, place: usize) -> Option<f64> {
         let value = self.values.get(place);
         value.copied().filter(|value| value.is_finite())
@@ -102,14 +102,14 @@ impl Trace {
         area.into_iter().chain([line]).collect()
     }
 
-    /// The line as that of the run to compare with.
+    /// Draws the series in the style of a baseline run.
     pub(super) fn baseline(&self, axis: &TimeAxis, scale: &Scale) -> Option<Element> {
         let runs = self.runs(axis, scale, &self.values);
         let class = format!("p-trace p-baseline p-stroke-{}", self.color);
         (!runs.is_empty()).then(|| Element::path(class, outline(&runs)))
     }
 
-    /// Points without a gap between them, one list for each stretch that was measured.
+    /// The points of the series, split into segments at missing data.
     fn runs(&self, axis: &TimeAxis, scale: &Scale, values: &[f64]) -> Vec<Vec<Point>> {
         runs(values, self.most, |bin, value| {
             let seconds = (bin as f64 * self.bin).min(axis.duration);
@@ -118,7 +118,7 @@ impl Trace {
     }
 }
 
-/// Path data of values, thinned, with gaps.
+/// SVG path data of a downsampled series.
 pub(crate) fn thin_line(
     values: &[f64],
     most: usize,
@@ -139,7 +139,7 @@ fn runs(values: &[f64], most: usize, point: impl Fn(usize, f64) -> Point) -> Vec
     runs
 }
 
-/// At most `most` values, each with its bin: the least and the largest of each bucket; `None` is a gap.
+/// Downsamples to at most `most` values, each with its bin, by keeping the minimum and maximum of each bucket. `None` is a gap.
 fn thinned(values: &[f64], most: usize) -> Vec<Option<(usize, f64)>> {
     if values.len() <= most {
         let all = values.iter().copied().enumerate();
@@ -153,7 +153,7 @@ fn thinned(values: &[f64], most: usize) -> Vec<Option<(usize, f64)>> {
         .collect()
 }
 
-/// The least and the largest value of a bucket, in the order of time.
+/// The minimum and maximum of a bucket, in time order.
 fn peaks(first: usize, bucket: &[f64]) -> Vec<Option<(usize, f64)>> {
     let finite = || {
         let all = bucket.iter().copied().enumerate();
@@ -217,7 +217,7 @@ pub(super) fn between(upper: &[Vec<Point>], lower: &[Vec<Point>]) -> String {
     format!("{}Z", outline(&[ring]))
 }
 
-/// The marker of a line at the cursor: its form tells lines apart where colours do not.
+/// The cursor marker of a series. Its shape identifies the series without relying on colour.
 pub(super) fn marker(line: usize, color: usize, center: Point) -> Element {
     let class = format!("p-marker p-stroke-{color}");
     let corner = |dx: f64, dy: f64| {

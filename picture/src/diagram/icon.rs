@@ -1,10 +1,10 @@
-//! A sign for each kind of node, drawn with lines.
+//! A line icon for each node kind.
 
 use crate::geometry::Point;
 use crate::number::print;
 use crate::scene::Element;
 
-/// A stroke: its start, relative to the middle of the sign, and relative path data.
+/// A stroke's start, relative to the icon's centre, and its relative path data.
 type Stroke = (f64, f64, &'static str);
 
 const CLIENT: &[Stroke] = &[
@@ -96,12 +96,12 @@ const REGISTRY: &[Stroke] = &[
     (-2.4, 4.0, "h7.6"),
 ];
 
-/// The sign of a kind of node, if it has one.
+/// The icon of a node kind, if it has one.
 pub(super) fn icon(kind: &str, middle: Point) -> Option<Element> {
     outline(kind, middle).map(|path| Element::path("p-icon", path))
 }
 
-/// The outline of that sign as path data; it is 12 wide and 12 high.
+/// SVG path data of a node kind's icon, 12 by 12 pixels and centred on `middle`; `None` if the kind has no icon.
 pub fn outline(kind: &str, middle: Point) -> Option<String> {
     let strokes = match kind {
         "client" => CLIENT,

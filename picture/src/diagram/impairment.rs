@@ -1,5 +1,4 @@
-//! Signs for the effects of faults on processes and calls that keep working, and the legend of everything that is out of
-//! order.
+//! Icons for degraded processes and calls, and the legend of active faults.
 //!
 //! ```text
 //! slow: hourglass    errors: exclamation mark    wrong clock: hands    lost messages: a broken line
@@ -13,23 +12,23 @@ use crate::lettering::Face;
 use crate::number::print;
 use crate::scene::{Anchor, Element};
 
-/// Side of a sign.
+/// Width and height of an icon.
 const SIDE: f64 = 14.0;
 /// Space between two entries of the legend.
 const SPACE: f64 = 14.0;
 
-/// The sign of the first of some impairments at a place; nothing without any.
+/// The icon of the first impairment, if any.
 pub(super) fn sign(impairments: &[Impairment], center: Point) -> Vec<Element> {
     let first = impairments.first();
     first.map_or_else(Vec::new, |first| of(first.kind, center))
 }
 
-/// The sign of a kind of impairment.
+/// The icon of an impairment kind.
 pub(super) fn of(kind: Kind, center: Point) -> Vec<Element> {
     vec![ground(center), glyph(kind, center)]
 }
 
-/// The sign where there is room for a dot only.
+/// A dot that replaces the icon where space is short.
 pub(super) fn dot(impairments: &[Impairment], center: Point) -> Option<Element> {
     (!impairments.is_empty()).then(|| Element::circle("p-impaired", center, 3.0))
 }
@@ -58,7 +57,7 @@ fn label(kind: Kind) -> &'static str {
     }
 }
 
-/// The signs that the picture shows, in words, at its lower left; nothing while all is well.
+/// The legend of the visible fault icons, at the lower left. Empty without faults.
 pub(super) fn legend(view: &View<'_>) -> Vec<Element> {
     let mut at = Point::new(10.0, view.layout.height - 5.0);
     // The words on messages that are left out stand at the lower right.
@@ -137,7 +136,7 @@ fn entries(view: &View<'_>) -> Vec<(&'static str, Sample)> {
     all
 }
 
-/// Two strokes across a line, as on a call that is cut.
+/// Two strokes across a line: the symbol of a network partition.
 pub(super) fn cut(at: Point) -> Vec<Element> {
     let stroke = |dx: f64| Element::line("p-break", at.shifted(dx, -5.0), at.shifted(dx, 5.0));
     vec![stroke(-2.5), stroke(2.5)]

@@ -1,4 +1,4 @@
-//! The signs of the diagram, each with its meaning.
+//! The diagram's legend.
 
 use netsplit_base::frame::{Kind, ProcessFrame};
 
@@ -7,7 +7,7 @@ use crate::geometry::Point;
 use crate::lettering::Face;
 use crate::scene::{Anchor, Element, Scene};
 
-/// Height of a row, and width of the column of signs, in pixels.
+/// The row height and the width of the symbol column, in pixels.
 const ROW: (f64, f64) = (36.0, 46.0);
 
 /// Width of the whole in pixels.
@@ -15,7 +15,7 @@ const WIDTH: f64 = 300.0;
 
 type Sign = Box<dyn Fn(Point) -> Vec<Element>>;
 
-/// Every sign with its meaning, below each other.
+/// Draws a legend of every diagram symbol, one per row.
 pub fn key() -> Scene {
     let rows = rows();
     let mut scene = Scene::new("p-key", WIDTH, ROW.0 * rows.len() as f64);

@@ -11,7 +11,7 @@ use crate::lettering::Face;
 use crate::number::print;
 use crate::scene::{Anchor, Element};
 
-/// Most messages that are drawn.
+/// Maximum number of messages to draw.
 const MOST: usize = 150;
 /// Distance of messages from the middle of the curve.
 const LANE: f64 = 4.0;
@@ -36,7 +36,7 @@ pub(super) fn thinning(view: &View<'_>) -> Option<Element> {
     })
 }
 
-/// The messages, or a choice that does not depend on what happens to them.
+/// The messages to draw. Above the limit, they are sampled independently of their outcome.
 fn drawn<'a>(view: &View<'a>) -> Vec<&'a Flight> {
     let mut flights: Vec<&Flight> = view.frame.messages.iter().collect();
     if flights.len() > MOST {
@@ -48,7 +48,7 @@ fn drawn<'a>(view: &View<'a>) -> Vec<&'a Flight> {
     flights
 }
 
-/// A number that looks like chance and is the same for all messages of a request (`SplitMix64`).
+/// A `SplitMix64` hash that is equal for all messages of a request.
 fn scattered(flight: &Flight) -> u64 {
     let mut z = u64::from(flight.request).wrapping_add(0x9e37_79b9_7f4a_7c15);
     z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -85,7 +85,7 @@ pub(super) fn shape(kind: &str, at: Point) -> Element {
     }
 }
 
-/// Position of a message: beside the curve of its call, and against it on the way back to the caller.
+/// The position of a message beside its call's curve. Responses travel in the reverse direction.
 fn place(view: &View<'_>, link: &LinkShape, progress: f64) -> Option<Point> {
     let Some(wire) = view.layout.wires.get(link.route as usize)? else {
         return ring::place(view, link, progress);

@@ -24,25 +24,25 @@ use crate::scene::{Element, Group, Scene};
 
 pub use words::describe;
 
-/// Marks in a diagram.
+/// The selection, highlights and interactivity of a diagram.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Marks {
-    /// Selected part.
+    /// The selected node, process or call, if any.
     pub selected: Option<Selected>,
-    /// Processes that show why a verdict does not hold.
+    /// Indices of the processes to highlight because they are involved in a failed check.
     pub evidence_processes: Vec<u32>,
-    /// True if its parts are buttons; otherwise the diagram is one image.
+    /// True if nodes, processes and calls are rendered as buttons; false if the diagram is a single image.
     pub interactive: bool,
 }
 
 /// Selected part of a diagram.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Selected {
-    /// The node of that name.
+    /// A node, identified by its name.
     Node(String),
-    /// The process of that index.
+    /// A process, identified by its index in the topology.
     Process(u32),
-    /// The route of that name.
+    /// A route (caller-to-callee edge), identified by its name.
     Route(String),
 }
 
@@ -60,7 +60,7 @@ impl Marks {
     }
 }
 
-/// The diagram of a frame.
+/// Draws the architecture diagram for `frame`, the state of the system at one instant.
 pub fn draw(topology: &Topology, layout: &Layout, frame: &Frame, marks: &Marks) -> Scene {
     let view = View {
         topology,
@@ -91,7 +91,7 @@ pub fn draw(topology: &Topology, layout: &Layout, frame: &Frame, marks: &Marks) 
     scene
 }
 
-/// All that a part of the diagram may look at.
+/// The shared inputs for drawing a diagram.
 struct View<'a> {
     topology: &'a Topology,
     layout: &'a Layout,
@@ -99,13 +99,13 @@ struct View<'a> {
     marks: &'a Marks,
 }
 
-/// A part that can be chosen, if parts of this diagram can.
+/// A part that is selectable in an interactive diagram.
 struct Part {
     class: &'static str,
     data: (&'static str, String),
     label: String,
     selected: bool,
-    /// True if the keyboard stops at it.
+    /// True if the part is a tab stop.
     stop: bool,
 }
 
@@ -117,8 +117,8 @@ impl View<'_> {
         node.map_or("", |node| &node.kind)
     }
 
-    /// The elements of a part as one group. Where the diagram is interactive its shapes are a button, and its
-    /// words stand beside them: the name of the button says all that they say, in a sentence.
+    /// Groups the elements of a part. In an interactive diagram its shapes form a button. Its text stays outside the button, whose
+    /// accessible name has the same information.
     fn part(&self, part: Part, children: Vec<Element>) -> Element {
         let key = format!("{}:{}", part.data.0, part.data.1);
         let chosen = if part.selected { " is-selected" } else { "" };

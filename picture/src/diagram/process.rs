@@ -1,4 +1,4 @@
-//! Processes: a state told by hue and by shape, a share of work, a queue.
+//! Draws processes: their status by colour and shape, their utilisation and their queue length.
 //!
 //! ```text
 //! up: number, arc of work    paused: two bars    crashed: cross    host down: cross, dashed outline
@@ -16,7 +16,7 @@ use crate::lettering::Face;
 use crate::number::print;
 use crate::scene::{Anchor, Element, Group};
 
-/// Every process that has a seat.
+/// Draws every process that has a position in the layout.
 pub(super) fn all(view: &View<'_>) -> Vec<Element> {
     let boxes = view.layout.boxes.iter();
     boxes
@@ -64,7 +64,7 @@ fn is_down(state: &ProcessFrame) -> bool {
     matches!(state.status.as_str(), "crashed" | "host down" | "absent")
 }
 
-/// The process of a node that has just one: it bears the sign of the node, not a number.
+/// Draws a node's only process, with the node's icon instead of a number.
 fn lone(view: &View<'_>, seat: &Seat, state: &ProcessFrame) -> Vec<Element> {
     let mut all = disc(seat.center, state);
     let kind = view.kind_of(seat.process);
@@ -76,7 +76,7 @@ fn lone(view: &View<'_>, seat: &Seat, state: &ProcessFrame) -> Vec<Element> {
     all
 }
 
-/// The sign of its impairments, at the lower left of a circle.
+/// The impairment icon, at the lower left of a process.
 fn impaired(center: Point, state: &ProcessFrame) -> Vec<Element> {
     let at = center.shifted(2.0 - RADIUS, RADIUS - 2.0);
     impairment::sign(&state.impairments, at)
@@ -124,7 +124,7 @@ pub(super) fn plain(center: Point, state: &ProcessFrame) -> Vec<Element> {
     vec![Element::group(class(&state.status), Group::of(all))]
 }
 
-/// The circle, and on it the arc of work.
+/// The circle of a process, with its utilisation arc.
 fn disc(center: Point, state: &ProcessFrame) -> Vec<Element> {
     let mut all = vec![Element::circle("p-body", center, RADIUS)];
     let share = words::share(state.utilisation);
@@ -145,7 +145,7 @@ fn number(seat: &Seat, below: f64) -> Element {
     )
 }
 
-/// The sign of a state other than up.
+/// The symbol of a status other than `up`.
 fn glyph(state: &ProcessFrame, center: Point, reach: f64) -> Option<Element> {
     let at = |dx: f64, dy: f64| {
         let point = center.shifted(dx * reach, dy * reach);
@@ -171,7 +171,7 @@ fn glyph(state: &ProcessFrame, center: Point, reach: f64) -> Option<Element> {
     Some(Element::path("p-glyph", data))
 }
 
-/// An arc from the top, clockwise, over a share of the circle.
+/// A clockwise arc from the top, over a fraction of the circle.
 fn arc(center: Point, radius: f64, share: f64) -> String {
     let at = |share: f64| {
         let angle = share * TAU;

@@ -1,4 +1,4 @@
-//! Inside of an open node: lines between its processes, for the messages that travel on them.
+//! The links and messages between the processes of a node that is drawn as a ring.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +15,7 @@ use crate::scene::{Anchor, Element};
 /// Distance of messages from the middle of a line, so that those in both directions pass each other.
 const LANE: f64 = 3.5;
 
-/// The lines of each open node, and on them the names of its zones.
+/// The peer links and zone labels of each ring.
 pub(super) fn all(view: &View<'_>) -> Vec<Element> {
     let routes = view.topology.routes.iter().enumerate();
     let within = routes.filter(|(_, route)| route.is_between_peers());
@@ -68,7 +68,7 @@ fn part(view: &View<'_>, index: u32, route: &RouteShape) -> Option<Element> {
     Some(view.part(part, lines.chain(words_below(&state, told)).collect()))
 }
 
-/// The rate of messages between the processes. It stands for all lines, which would be hard to hit.
+/// The label with the peer message rate. It is also the click target for the links, which are too thin to hit.
 fn words_below(state: &RouteFrame, told: Rect) -> [Element; 2] {
     let rate = format!("{} peer messages", words::rate(state.rate));
     let (class, says) = match words::cut(state) {
@@ -109,7 +109,7 @@ fn line(from: Point, to: Point) -> String {
     format!("M{}L{}", word(from), word(to))
 }
 
-/// Position of a message between two processes of an open node.
+/// The position of a message between two processes of a ring.
 pub(super) fn place(view: &View<'_>, link: &LinkShape, progress: f64) -> Option<Point> {
     let (from, to) = ends(view, link)?;
     let length = from.distance(to).max(1.0);

@@ -1,4 +1,4 @@
-//! Calls: curves as thick as the traffic, what failed, what is cut, and the words beside them.
+//! Draws calls as labelled curves. Thickness shows the request rate, and markers show failures and network partitions.
 
 use netsplit_base::frame::RouteFrame;
 use netsplit_base::panel::Tone;
@@ -11,7 +11,7 @@ use crate::lettering::Face;
 use crate::number::print;
 use crate::scene::{Anchor, Element, Group};
 
-/// Height of a line of words.
+/// Height of a line of text.
 const LINE: f64 = 14.0;
 
 /// The curve of each call.
@@ -21,7 +21,7 @@ pub(super) fn all(view: &View<'_>) -> Vec<Element> {
         .collect()
 }
 
-/// The words beside each call that has room for them.
+/// The label of each call that has room for one.
 pub(super) fn tags(view: &View<'_>) -> Vec<Element> {
     if view.layout.is_compact() || !words::has_rates(view.frame) {
         return trouble_tags(view);
@@ -104,7 +104,7 @@ fn part(view: &View<'_>, shape: &RouteShape, state: &RouteFrame, wire: &Wire) ->
     view.part(part, children)
 }
 
-/// Position of the sign of the callers: on the curve, a little off its start, and never beyond its middle.
+/// The position of the caller's status badge, near the start of the curve.
 fn near_caller(wire: &Wire) -> Point {
     let off = (2.0 * sign::REACH + 2.0) / wire.curve.length().max(1.0);
     wire.at(off.min(0.4))
@@ -124,7 +124,7 @@ fn thickness(rate: f64) -> f64 {
     (1.5 + 1.2 * decades).min(7.5)
 }
 
-/// The tip at the callee.
+/// The arrowhead at the callee.
 fn head(wire: &Wire, thick: f64) -> Element {
     let reach = 5.0 + thick / 2.0;
     let direction = wire.curve.direction(1.0);
@@ -191,7 +191,7 @@ fn tag(shape: &RouteShape, lines: Vec<Line>, tag: Tag) -> Element {
     Element::group("p-tag", Group::of(children)).keyed(format!("tag:{}", shape.name))
 }
 
-/// A smaller rectangle within the room for words, on the side of the curve.
+/// A rectangle within a tag's area, aligned towards the curve.
 fn lean(tag: Tag, width: f64, height: f64) -> Rect {
     let center = tag.rect.center();
     let dx = tag.towards.0 * (tag.rect.width - width).max(0.0) / 2.0;

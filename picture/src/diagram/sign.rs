@@ -1,4 +1,4 @@
-//! Signs that set a process or a call apart: a shape with a letter.
+//! Status badges of processes and calls: a shape with a letter.
 //!
 //! ```text
 //! good: circle    busy: diamond    bad: octagon    plain: square
@@ -13,10 +13,10 @@ use crate::lettering::{Face, shown};
 use crate::number::print;
 use crate::scene::{Anchor, Element};
 
-/// Radius of a sign.
+/// Radius of a badge.
 pub(super) const REACH: f64 = 9.0;
 
-/// The sign of a mark at a place.
+/// Draws the badge of a mark.
 pub(super) fn sign(mark: &Mark, center: Point) -> Vec<Element> {
     let letter = letter(mark);
     let body = match mark.tone {
@@ -35,7 +35,7 @@ pub(super) fn letter(mark: &Mark) -> String {
     shown(&mark.letter, 2)
 }
 
-/// A regular polygon; `turned` by a share of the angle between two corners.
+/// A regular polygon, rotated by the fraction `turned` of the angle between two corners.
 fn polygon(center: Point, corners: u32, turned: f64, reach: f64) -> String {
     let corner = |index: u32| {
         let angle = (f64::from(index) + turned) / f64::from(corners) * TAU;

@@ -1,4 +1,4 @@
-//! Words of the diagram: labels, and sentences for those who do not see it.
+//! The diagram's labels and its descriptions for screen readers.
 
 use netsplit_base::frame::{Flight, Frame, ProcessFrame, RouteFrame};
 use netsplit_base::topology::{NodeShape, RouteShape, Topology};
@@ -7,10 +7,10 @@ use netsplit_base::unit::Unit;
 use crate::lettering::{name, shown};
 use crate::number::{percent, plural, trimmed};
 
-/// Processes of a node, taken together.
+/// Aggregate status and load of a node's processes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Load {
-    /// Processes of which the frame knows, except absent replicas.
+    /// Number of processes in the frame, excluding absent replicas.
     pub(super) all: usize,
     /// Replicas that do not exist at the moment.
     pub(super) absent: usize,
@@ -18,15 +18,15 @@ pub(super) struct Load {
     pub(super) up: usize,
     /// Processes in state `paused`.
     pub(super) paused: usize,
-    /// Processes that go on in spite of a fault.
+    /// Processes that are running but degraded by a fault.
     pub(super) impaired: usize,
-    /// Mean share of the slots that hold a request, over the processes that are up.
+    /// Mean thread utilisation of the processes that are up.
     pub(super) busy: f64,
-    /// Requests that are worked on.
+    /// Requests in service.
     pub(super) working: u64,
-    /// Requests that wait.
+    /// Queued requests.
     pub(super) waiting: u64,
-    /// Attempts a second that the node makes; `None` before the first measurement.
+    /// Outbound attempts per second; `None` before the first measurement.
     pub(super) rate: Option<f64>,
 }
 
@@ -59,7 +59,7 @@ pub(super) fn has_rates(frame: &Frame) -> bool {
     frame.at >= frame.window || frame.routes.iter().any(|route| route.rate > 0.0)
 }
 
-/// The attempts a second that each node makes.
+/// The outbound attempts per second of each node.
 pub(super) fn rates(topology: &Topology, frame: &Frame) -> Vec<f64> {
     let mut rates = vec![0.0; topology.nodes.len()];
     for (route, call) in topology.routes.iter().zip(&frame.routes) {
@@ -70,7 +70,7 @@ pub(super) fn rates(topology: &Topology, frame: &Frame) -> Vec<f64> {
     rates
 }
 
-/// A share as it may be drawn: between 0 and 1.
+/// Clamps a ratio to the range 0 to 1.
 pub(super) fn share(value: f64) -> f64 {
     if value.is_finite() {
         value.clamp(0.0, 1.0)
@@ -79,7 +79,7 @@ pub(super) fn share(value: f64) -> f64 {
     }
 }
 
-/// A quantity as it may be drawn: finite and not negative.
+/// Makes a value finite and non-negative.
 pub(super) fn positive(value: f64) -> f64 {
     if value.is_finite() {
         value.max(0.0)
@@ -88,7 +88,7 @@ pub(super) fn positive(value: f64) -> f64 {
     }
 }
 
-/// Attempts a second, in few letters.
+/// Formats a rate per second compactly.
 pub(super) fn rate(value: f64) -> String {
     let value = positive(value);
     match value {
@@ -101,7 +101,7 @@ pub(super) fn rate(value: f64) -> String {
     }
 }
 
-/// A count in few letters.
+/// Formats a count compactly.
 pub(super) fn count(value: u64) -> String {
     match value {
         0..10_000 => Unit::Count.print(value as f64),
@@ -110,7 +110,7 @@ pub(super) fn count(value: u64) -> String {
     }
 }
 
-/// A count in three or four letters: exact up to 999, from there rounded down.
+/// Formats a count in at most four characters. Values above 999 are rounded down.
 pub(super) fn brief(value: u64) -> String {
     match value {
         0..1000 => value.to_string(),
@@ -124,7 +124,7 @@ fn short(value: f64, unit: &str) -> String {
     format!("{value:.decimals$}{unit}")
 }
 
-/// The live numbers of a node, from the most words to the fewest.
+/// Alternative texts for a node's live metrics, from longest to shortest.
 pub(super) fn live(node: &NodeShape, load: &Load) -> Vec<String> {
     if load.all > 0 && load.up == 0 {
         let paused = load.paused == load.all;
@@ -155,7 +155,7 @@ pub(super) fn live(node: &NodeShape, load: &Load) -> Vec<String> {
     }
 }
 
-/// A node in a sentence.
+/// The accessible description of a node.
 pub(super) fn node(shape: &NodeShape, load: &Load) -> String {
     let mut parts = vec![known_as(shape)];
     parts.extend(Some(name(&shape.kind)).filter(|kind| !kind.is_empty()));
@@ -172,7 +172,7 @@ pub(super) fn node(shape: &NodeShape, load: &Load) -> String {
     parts.join(", ")
 }
 
-/// The name of a node, as it may be said.
+/// A node's sanitised name, or its label if the name is empty.
 pub(super) fn known_as(shape: &NodeShape) -> String {
     let all = [&shape.name, &shape.label];
     all.into_iter()
@@ -181,7 +181,7 @@ pub(super) fn known_as(shape: &NodeShape) -> String {
         .unwrap_or_else(|| "no name".to_owned())
 }
 
-/// A process in a sentence.
+/// The accessible description of a process.
 pub(super) fn process(topology: &Topology, index: u32, state: &ProcessFrame) -> String {
     let shape = topology.processes.get(index as usize);
     let own = shape.map_or_else(String::new, |shape| name(&shape.label));
@@ -213,7 +213,7 @@ pub(super) fn ends(topology: &Topology, route: &RouteShape) -> (String, String) 
     (end(route.from), end(route.to))
 }
 
-/// A route in a sentence.
+/// The accessible description of a route.
 pub(super) fn route(topology: &Topology, shape: &RouteShape, state: &RouteFrame) -> String {
     let (from, to) = ends(topology, shape);
     let mut parts = vec![format!("{from} calls {to}"), rate(state.rate)];
@@ -224,7 +224,7 @@ pub(super) fn route(topology: &Topology, shape: &RouteShape, state: &RouteFrame)
     parts.join(", ")
 }
 
-/// The share that failed, if any did.
+/// The failure percentage as text, if any attempt failed.
 pub(super) fn failed(state: &RouteFrame) -> Option<String> {
     (share(state.failed) > 0.0).then(|| percent(share(state.failed)))
 }
@@ -238,7 +238,7 @@ pub(super) fn cut(state: &RouteFrame) -> Option<String> {
     }
 }
 
-/// A message in a sentence.
+/// The accessible description of a message.
 pub(super) fn message(topology: &Topology, flight: &Flight) -> String {
     let link = topology.links.get(flight.link as usize);
     let end = |index: Option<u32>| {
@@ -261,7 +261,7 @@ fn processes(count: usize) -> String {
     format!("{count} {noun}")
 }
 
-/// The whole system at one moment, in one paragraph for those who do not see the picture.
+/// A one-paragraph text alternative to the diagram of a frame, for screen readers.
 pub fn describe(topology: &Topology, frame: &Frame) -> String {
     let mut sentences = vec![format!(
         "At {} s: {}, {}, {} in flight.",

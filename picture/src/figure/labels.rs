@@ -1,4 +1,4 @@
-//! Captions, and labels that give way to each other.
+//! Captions, and label placement without overlaps.
 
 use netsplit_model::figures::consensus::Caption;
 
@@ -39,7 +39,7 @@ pub(super) fn caption(canvas: &mut Canvas, caption: &Caption) -> Rect {
     Rect::new(area.x, top, area.width, area.bottom() - top)
 }
 
-/// The places that are taken in an area.
+/// The occupied rectangles in an area.
 pub(super) struct Labels {
     area: Rect,
     taken: Vec<Rect>,

@@ -25,7 +25,8 @@ pub fn draw(figure: &Figure, width: f64, height: f64) -> Scene {
     paint(figure, width, height).0
 }
 
-/// Like [`draw`], with a button over each process and connection. Its `data-part` attribute names it: `db/2` or `db/1->db/2`.
+/// Like [`draw`], but adds a button over each process and connection. Each button's `data-part` attribute names its target, such as
+/// `db/2` or `db/1->db/2`.
 pub fn draw_interactive(figure: &Figure, width: f64, height: f64) -> Scene {
     let (mut scene, targets) = paint(figure, width, height);
     scene.interactive = true;

@@ -1,16 +1,16 @@
-//! Places within layers: as near to the neighbours as the order and the gaps allow.
+//! Coordinate assignment: moves each item as close to its neighbours as the layer's order and gaps allow.
 //!
-//! For one layer this is the least-squares problem "stay near your wish, keep your order and your distance", which
-//! pooling adjacent violators solves exactly (Ayer et al. 1955).
+//! For one layer this is a least-squares problem with order and distance constraints, which the pool-adjacent-violators algorithm solves
+//! exactly (Ayer et al. 1955).
 
 use super::grid::Grid;
 use super::neighbours::Neighbours;
 use crate::steps;
 
-/// Sweeps over all layers.
+/// Number of passes over all layers.
 const SWEEPS: usize = 24;
 
-/// Gives every item its middle.
+/// Assigns each item its centre within its layer.
 pub(super) fn align(grid: &mut Grid) {
     let longest = longest(grid);
     let pitch = pitch(grid);
@@ -42,14 +42,14 @@ pub(super) fn longest(grid: &Grid) -> f64 {
         .fold(0.0, f64::max)
 }
 
-/// Distance between two rows of the author.
+/// The distance between two rows that the scenario specifies.
 fn pitch(grid: &Grid) -> f64 {
     let solid = grid.items.iter().filter(|item| item.solid);
     let tallest = solid.map(|item| item.cross).fold(0.0, f64::max);
     tallest + grid.gaps.boxes
 }
 
-/// Desired middle of an item: that of its row, or the mean of its neighbours.
+/// The target centre of an item: that of its row, or the mean of its neighbours.
 fn wish(grid: &Grid, neighbours: &Neighbours, item: usize, pitch: f64) -> f64 {
     if let (true, Some(row)) = (grid.placed, grid.items[item].row) {
         return row * pitch;
@@ -82,7 +82,7 @@ fn offsets(grid: &Grid, layer: usize) -> (Vec<f64>, f64) {
     (middles, end)
 }
 
-/// Moves the items of a layer as near to their wishes as the gaps and the bounds allow.
+/// Moves a layer's items as close to their targets as the gaps and bounds allow.
 fn settle(grid: &mut Grid, layer: usize, bounds: (f64, f64), wish: impl Fn(&Grid, usize) -> f64) {
     let (packed, length) = offsets(grid, layer);
     let items = grid.layers[layer].items.clone();
@@ -97,7 +97,7 @@ fn settle(grid: &mut Grid, layer: usize, bounds: (f64, f64), wish: impl Fn(&Grid
     }
 }
 
-/// The sequence that never falls and is nearest to the wishes.
+/// Isotonic regression: the non-decreasing sequence that is closest to the targets.
 fn rising(wishes: &[f64]) -> Vec<f64> {
     let mut pools: Vec<(f64, usize)> = Vec::new();
     for wish in wishes {

@@ -18,10 +18,12 @@ const MIN_GAIN: f64 = 1.08;
 const LAYER_LENGTHS: [f64; 6] = [1.0, 0.85, 0.7, 1.3, 1.7, 2.5];
 
 impl Layout {
-    /// The layout for a canvas of `size` pixels, whose height may be infinite. Systems of more than 14 nodes get compact nodes.
+    /// Lays out a topology for a canvas of `size` (width, height) pixels; the height may be infinite. With more than 14 nodes, the
+    /// boxes are compact.
     ///
-    /// Without positions, it is the automatic layout that needs the least scaling. Otherwise `size` is ignored: the centre of each
-    /// named node is at its position plus one common offset, and the other nodes are near their neighbours.
+    /// If `positions` names no node, the result is the automatic layout that needs the least scaling to fit. Otherwise `size` is
+    /// ignored: each named node is centred at its given position, shifted by an offset common to all nodes, and the other nodes are
+    /// placed near their neighbours.
     pub fn for_canvas(
         topology: &Topology,
         direction: Direction,
@@ -59,7 +61,7 @@ impl Layout {
         })
     }
 
-    /// The layout for a static picture: that of [`Self::for_canvas`] if there are positions, and of [`Self::of`] otherwise.
+    /// Lays out a static picture: like [`Self::for_canvas`] if any node has an explicit position, and like [`Self::of`] otherwise.
     pub fn with_positions(
         topology: &Topology,
         direction: Direction,

@@ -1,7 +1,6 @@
-//! The layers as a grid: layers split where they are too long, and passages for calls that skip layers.
+//! The layer grid. Long layers are split, and a call that skips a layer gets a dummy vertex there, called a passage.
 //!
-//! Places are pairs of `along`, the way of the requests, and `cross`, the way of the layer, until
-//! [`Grid::point`] turns them into x and y.
+//! Coordinates are `along`, in the flow direction, and `cross`, perpendicular to it. [`Grid::point`] converts them to x and y.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +13,7 @@ use super::{Direction, NodeBox, align, is_inside, measure, rank};
 use crate::geometry::{Point, Rect};
 use crate::steps;
 
-/// Extent across the way of the requests that a phone has room for.
+/// The width available on a phone.
 pub(super) const DOWN_WIDTH: f64 = 346.0;
 /// Shortest layer that is worth splitting on a wide screen.
 const LEAST_SPLIT: f64 = 620.0;
@@ -23,13 +22,13 @@ const MAX_SIBLINGS: usize = 10;
 
 /// Longest layer that two others may be folded into.
 const LONGEST_FOLD: f64 = 680.0;
-/// Length that layers on a phone lose with each step of pressure, which leaves room for passages.
+/// How much shorter a phone's layers get per compaction level, to leave room for passages.
 const SHORTER: f64 = 24.0;
 /// Desired ratio of width to height of a layout on a wide screen.
 const ASPECT: f64 = 1.9;
 /// Extent of a passage.
 const PASSAGE: f64 = 8.0;
-/// Passages for each box and each call, on average.
+/// The budget of passages per box and per call.
 const PASSAGES_APIECE: usize = 12;
 
 /// Layers of boxes and passages.
@@ -40,9 +39,9 @@ pub(super) struct Grid {
     pub(super) layers: Vec<Layer>,
     /// Items of neighbouring layers that a call connects, the upper one first.
     pub(super) links: Vec<(usize, usize)>,
-    /// True if the author placed every node, so that rows are places and not just an order.
+    /// True if the scenario places every node, so that rows give positions as well as an order.
     pub(super) placed: bool,
-    /// Most layers that a call with passages crosses; a longer one runs straight, behind the boxes.
+    /// The maximum number of layers that a call crosses through passages. Longer calls run straight, behind the boxes.
     reach: usize,
     passages: BTreeMap<(usize, usize), usize>,
 }
@@ -53,19 +52,19 @@ pub(super) struct Item {
     /// True for a box, false for a passage.
     pub(super) solid: bool,
     pub(super) layer: usize,
-    /// Extent along the way of the requests.
+    /// Size in the flow direction.
     pub(super) along: f64,
-    /// Extent across it.
+    /// Size perpendicular to the flow direction.
     pub(super) cross: f64,
-    /// Middle across it.
+    /// Centre coordinate perpendicular to the flow direction.
     pub(super) middle: f64,
-    /// Row where the author placed it.
+    /// The row that the scenario specifies.
     pub(super) row: Option<f64>,
     /// The next box of its layer, if a straight line joins them.
     pub(super) below: Option<usize>,
 }
 
-/// A layer: its items in order, and its start and end along the way of the requests.
+/// A layer's items in order, and its start and end in the flow direction.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Layer {
     pub(super) items: Vec<usize>,
@@ -74,7 +73,7 @@ pub(super) struct Layer {
 }
 
 impl Grid {
-    /// Each step of `pressure` makes it narrower: by a layer on a wide screen, by shorter layers on a phone.
+    /// Builds the grid. Each level of `pressure` narrows it: by one layer on a wide screen, or by shortening the layers on a phone.
     pub(super) fn of(
         topology: &Topology,
         boxes: &[NodeBox],
@@ -173,12 +172,12 @@ impl Grid {
         })
     }
 
-    /// True if the ends of a call stand right above each other.
+    /// True if a call's two boxes are vertically adjacent.
     pub(super) fn is_stacked(&self, (from, to): (usize, usize)) -> bool {
         self.items[from].below == Some(to) || self.items[to].below == Some(from)
     }
 
-    /// Most layers that a call may cross, so that the passages of all such calls stay in proportion to the picture.
+    /// The maximum number of layers that a call may cross within the budget of passages.
     fn reach(&self, calls: &[(usize, usize)]) -> usize {
         let mut crossing = vec![0; self.layers.len()];
         for (from, to) in calls {
@@ -263,7 +262,7 @@ impl Grid {
         (corner.x, corner.y)
     }
 
-    /// Width of the layers side by side, as close as they can stand.
+    /// The total width of the layers with minimal gaps.
     pub(super) fn least_width(&self) -> f64 {
         let layers = self.layers.iter();
         layers.fold(-self.gaps.min_layers, |sum, layer| {
@@ -271,7 +270,7 @@ impl Grid {
         })
     }
 
-    /// Space behind each layer but the last: more where calls cross, less where the whole would be wider than `room`.
+    /// The gaps between layers. They grow where calls cross, and shrink if the layout would be wider than `room`.
     fn gaps(&self, room: f64) -> Vec<f64> {
         let mut links = vec![0_usize; self.layers.len()];
         for (upper, _) in &self.links {
@@ -309,7 +308,7 @@ impl Grid {
         }
     }
 
-    /// The point at a place.
+    /// Converts grid coordinates to x and y.
     pub(super) fn point(&self, along: f64, cross: f64) -> Point {
         match self.direction {
             Direction::Across => Point::new(along, cross),
@@ -317,7 +316,7 @@ impl Grid {
         }
     }
 
-    /// Start and end of the box of an item along the way of the requests.
+    /// The start and end of an item in the flow direction.
     pub(super) fn ends(&self, item: usize) -> (f64, f64) {
         let own = &self.items[item];
         let layer = &self.layers[own.layer];
@@ -343,7 +342,7 @@ impl Grid {
     }
 }
 
-/// Makes the boxes of a layer equally wide where they nearly are.
+/// Gives a layer's boxes the same width if their widths are similar.
 fn even(items: &mut [Item], layer: &[usize], largest: f64) {
     for index in layer {
         let item = &mut items[*index];
@@ -388,7 +387,7 @@ fn items(topology: &Topology, boxes: &[NodeBox], direction: Direction) -> Vec<It
         .collect()
 }
 
-/// The nodes of each rank, by row, else by where their callers stand.
+/// The nodes of each rank, sorted by row and then by the mean position of their callers.
 fn groups(ranks: &[usize], calls: &[(usize, usize)], items: &[Item]) -> Vec<Vec<usize>> {
     let ahead = calls.iter().filter(|call| ranks[call.0] < ranks[call.1]);
     let callers = Neighbours::new(items.len(), ahead.map(|(from, to)| (*to, *from)));
@@ -418,7 +417,7 @@ fn groups(ranks: &[usize], calls: &[(usize, usize)], items: &[Item]) -> Vec<Vec<
     groups
 }
 
-/// The layers: groups are split where they are longer than there is room, and folded under pressure.
+/// Forms the layers: splits groups that are too long, and merges layers according to the compaction level.
 fn split(
     groups: &[Vec<usize>],
     items: &[Item],
@@ -455,7 +454,7 @@ fn fold(layers: &mut Vec<Vec<usize>>, items: &[Item], space: f64, limit: f64) ->
     true
 }
 
-/// The length of a layer that brings the whole nearest to the shape of a wide screen.
+/// The layer length that best matches the aspect ratio of a wide screen.
 fn limit_across(groups: &[Vec<usize>], items: &[Item], gaps: Gaps) -> f64 {
     let error = |limit: f64| {
         let space = gaps.boxes;

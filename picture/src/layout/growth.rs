@@ -1,4 +1,4 @@
-//! Cost of a layout as systems grow: counted steps, never time.
+//! Tests of how layout cost grows with system size. They count steps instead of measuring time.
 
 use netsplit_base::topology::{Auxiliaries, NodeShape, ProcessShape, RouteShape, Topology};
 
@@ -50,7 +50,7 @@ fn size(topology: &Topology) -> usize {
     topology.nodes.len() + topology.processes.len() + topology.routes.len()
 }
 
-/// Calls to nodes that a hash of the call's number names: of any length, some of them back.
+/// Calls to pseudorandom nodes, including long edges and back edges.
 fn scattered(nodes: u32, each: u32) -> impl Iterator<Item = (u32, u32)> {
     let hash = move |number: u32| (number.wrapping_mul(0x9e37_79b9) >> 8) % nodes;
     (0..nodes * each).map(move |number| (number / each, hash(number)))

@@ -1,4 +1,4 @@
-//! Size of each box, and the places of its processes in it.
+//! Computes the size of each box and the positions of its processes.
 
 use netsplit_base::sort;
 use netsplit_base::topology::{NodeShape, Topology};
@@ -12,13 +12,13 @@ use crate::steps;
 pub(crate) const RADIUS: f64 = 14.0;
 /// Side of the cell of a process.
 pub(crate) const CELL: f64 = 20.0;
-/// Most processes that are shown as circles.
+/// Maximum number of processes drawn as circles.
 const MOST_CIRCLES: usize = 12;
-/// Most processes that are shown as cells.
+/// Maximum number of processes drawn as cells.
 const MOST_CELLS: usize = 64;
-/// Space between the border of a box and what stands in it.
+/// Padding inside a box.
 const PADDING: f64 = 12.0;
-/// Widest line of text in a box: what 40 common letters take.
+/// Maximum text width in a box: about 40 characters.
 const WIDEST: f64 = 340.0;
 /// Widest line of details, which matter less than the name.
 const WIDEST_DETAIL: f64 = 240.0;
@@ -74,7 +74,7 @@ fn measured(topology: &Topology, node: &NodeShape, zoned: bool, spacing: Spacing
     boxed(label, details, text_width, crowd)
 }
 
-/// Label of a node, or what else is known of it.
+/// A node's label, falling back to its name and then its kind.
 pub(super) fn node_label(node: &NodeShape) -> String {
     [&node.label, &node.name, &node.kind]
         .into_iter()
@@ -83,7 +83,7 @@ pub(super) fn node_label(node: &NodeShape) -> String {
         .unwrap_or_else(|| "no name".to_owned())
 }
 
-/// The words under the label: where boxes stand close, in two lines if one is wider than there is room.
+/// The detail text below the label. With close spacing, it wraps to two lines if necessary.
 fn details(text: &str, room: f64, spacing: Spacing) -> Vec<String> {
     let width = |line: &&str| Face::Detail.width(line);
     let is_split = spacing == Spacing::Close && width(&text) > room;
@@ -96,7 +96,7 @@ fn details(text: &str, room: f64, spacing: Spacing) -> Vec<String> {
         .collect()
 }
 
-/// Width that a node needs without its details, and what stands beside them.
+/// A node's minimum width without its details, and the width reserved beside the details.
 fn least_width(node: &NodeShape, label: &str, spacing: Spacing) -> (f64, f64) {
     // A lone process stands at the end of the first two lines, else a sign at the end of the first.
     let (first, second) = if node.replicas == 1 {
@@ -108,7 +108,7 @@ fn least_width(node: &NodeShape, label: &str, spacing: Spacing) -> (f64, f64) {
     (live.max(Face::Name.width(label) + first), second)
 }
 
-/// Usual longest line of live numbers; a longer one is worded shorter.
+/// A typical long line of live metrics, for sizing the box. Longer lines are abbreviated.
 fn usual_numbers(node: &NodeShape, spacing: Spacing) -> &'static str {
     match spacing {
         _ if node.kind == "client" => "sends 12,345 /s",
@@ -159,7 +159,7 @@ fn form(count: usize) -> Form {
     }
 }
 
-/// Places of the processes, measured from the corner below the text.
+/// The positions of the processes, relative to the corner below the text.
 fn crowded(members: &[(u32, u32)], blocks: Vec<Block>, text_width: f64, spacing: Spacing) -> Crowd {
     let form = form(members.len());
     let mut crowd = Crowd {
@@ -194,7 +194,7 @@ fn crowded(members: &[(u32, u32)], blocks: Vec<Block>, text_width: f64, spacing:
     crowd
 }
 
-/// Space in a zone around its processes, and its line of text; nothing where there are no zones.
+/// A zone's padding and label height; zero without zones.
 fn zone_space(block: &Block) -> (f64, f64) {
     if block.label.is_empty() {
         (0.0, 0.0)
@@ -276,7 +276,7 @@ fn with_lone_process(mut node: NodeBox, text_height: f64) -> NodeBox {
     node
 }
 
-/// Makes a box as wide as its neighbours; a process at its end stays at its end.
+/// Widens a box, keeping a single process aligned to its right edge.
 pub(super) fn widen(node: &mut NodeBox, width: f64) {
     let more = width - node.rect.width;
     if node.crowd.lone().is_some() {

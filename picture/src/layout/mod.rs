@@ -1,7 +1,7 @@
 //! Layout of a topology: boxes in layers, processes in boxes, calls as curves between them.
 //!
 //! ```text
-//! measure: size of each box, seats of its processes
+//! measure: size of each box, positions of its processes
 //! ring:    places of processes that talk to each other
 //! rank:    layer of each node by the longest path from the clients, or where the author placed it
 //! grid:    layers split where they are too long, folded where they are too many; long calls get a passage through each layer between
@@ -9,10 +9,10 @@
 //! stack:   ends of calls within a layer above each other
 //! align:   places within layers, as straight as the gaps allow
 //! wire:    ports and curves
-//! tag:     room for the words at each call
+//! tag:     space for the label of each call
 //! ```
 //!
-//! Each step takes time in proportion to boxes, processes and calls, times a logarithm (`growth`).
+//! Each step takes O(n log n) time in the number of boxes, processes and calls, which `growth` tests.
 //!
 //! On a `canvas`, large systems get `compact` boxes. Given positions replace the layers: `placement` and `routing` then compare each
 //! box and call with every box.
@@ -48,140 +48,141 @@ pub(crate) use measure::{CELL, LINE, RADIUS, has_zones, only_zone};
 pub(crate) use ring::between;
 pub use tag::Tag;
 
-/// Direction of the requests.
+/// The direction in which requests flow through a diagram.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Direction {
-    /// From left to right, for wide places.
+    /// From left to right, for wide screens.
     Across,
     /// From top to bottom, for phones.
     Down,
 }
 
-/// Space that boxes have.
+/// The spacing of boxes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Spacing {
-    /// As much as is pleasant.
+    /// Generous spacing.
     Wide,
-    /// As much as is needed: details take two lines, live numbers fewer words, and rings are round.
+    /// Minimal spacing: details wrap to two lines, live metrics are abbreviated, and rings are circular.
     Close,
 }
 
-/// Width of the curves and words of calls within the last layer, which stand behind it.
+/// Width reserved after the last layer for the curves and labels of calls within it.
 const BEHIND: f64 = 96.0;
 
-/// The highest pressure on the grid of a picture that is too wide.
+/// The highest compaction level for a layout that is too wide.
 const PRESSURE: u32 = 3;
 
-/// Width that a picture has on a usual screen, in pixels.
+/// The diagram width on a typical screen, in pixels.
 const SCREEN: f64 = 856.0;
 
 /// Empty space around everything.
 const MARGIN: f64 = 9.0;
 
-/// Space for a line of words below everything, as far as the margin has none.
+/// Space below the diagram for a line of text, in addition to the margin.
 const FOOT: f64 = 15.0;
 
 /// Space above a box for the label of the zone frame around it.
 pub(crate) const ZONE_HEADING: f64 = 12.0;
 
-/// Layout of a topology.
+/// The geometry of an architecture diagram: a box for each node and a curve for each edge.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Layout {
-    /// Width of the whole in pixels.
+    /// Total width in pixels.
     pub width: f64,
-    /// Height of the whole in pixels.
+    /// Total height in pixels.
     pub height: f64,
-    /// Direction of the requests.
+    /// The direction in which requests flow through the diagram.
     pub direction: Direction,
     /// The box of each node, in the order of the topology.
     pub boxes: Vec<NodeBox>,
-    /// The curve of each route, in the order of the topology; `None` where an end does not exist, and for what processes of an open
-    /// node tell each other.
+    /// The curve of each route (caller-to-callee edge), in topology order. `None` if an endpoint does not exist, or for peer
+    /// traffic that is drawn inside a node's box.
     pub wires: Vec<Option<Wire>>,
 }
 
-/// The box of a node.
+/// The box that represents a node in the architecture diagram.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct NodeBox {
-    /// Its sides.
+    /// The bounding rectangle.
     pub rect: Rect,
-    /// Its label, as far as it fits.
+    /// The label, truncated to fit.
     pub label: String,
-    /// Lines of words under the label, as far as they fit; none only in the compact nodes of [`Layout::for_canvas`].
+    /// The detail lines below the label, truncated to fit. Empty only in the compact nodes of [`Layout::for_canvas`].
     pub details: Vec<String>,
-    /// Extent that a line of text may have.
+    /// The maximum width of a line of text, in pixels.
     pub text_width: f64,
-    /// Its processes.
+    /// The arrangement of the node's processes within the box.
     pub crowd: Crowd,
 }
 
-/// The processes of a node, as they stand in its box.
+/// The arrangement of a node's processes within its box.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Crowd {
-    /// Form in which they are shown.
+    /// How the processes are drawn.
     pub form: Form,
-    /// Place of the words about their messages, if they stand around a ring with these between them.
+    /// The area for the label that describes messages between the node's own processes; `None` unless the processes are drawn as a
+    /// ring.
     pub told: Option<Rect>,
-    /// Middle of each process, in the order of the topology.
+    /// The position of each process, in topology order.
     pub seats: Vec<Seat>,
-    /// Backgrounds of the zones, where there are several.
+    /// A background box for each availability zone, if the node spans several.
     pub zones: Vec<ZoneBox>,
-    /// Bar that stands for all processes if they are too many to be shown one by one.
+    /// The summary bar, used if there are too many processes to draw individually.
     pub bar: Rect,
 }
 
-/// Form in which the processes of a node are shown.
+/// How a node's processes are drawn.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Form {
-    /// A circle for each.
+    /// One circle per process.
     #[default]
     Circles,
-    /// A small square for each.
+    /// One small square per process.
     Cells,
-    /// One bar for all.
+    /// One summary bar for all processes.
     Bar,
 }
 
-/// Place of a process.
+/// The position of a process in the diagram.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Seat {
     /// Index of the process in the topology.
     pub process: u32,
-    /// Its number in the node, from 1.
+    /// The process's number within its node, starting at 1.
     pub number: u32,
-    /// Its middle.
+    /// The centre of the process's symbol.
     pub center: Point,
 }
 
-/// Background of the processes of a node that are in one zone.
+/// The background box that groups a node's processes in one availability zone.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ZoneBox {
-    /// Its sides.
+    /// The bounding rectangle.
     pub rect: Rect,
-    /// Name of the zone, as far as it fits.
+    /// The zone's name, truncated to fit.
     pub label: String,
-    /// Base line and start of the label.
+    /// The start of the label's baseline.
     pub at: Point,
 }
 
-/// The curve of a route, from the caller to the callee.
+/// The curve that represents a route (caller-to-callee edge) in the diagram.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Wire {
     /// The curve.
     pub(crate) curve: Curve,
-    /// Room for words about the call, where there is any.
+    /// The area reserved for the edge's text label; `None` if there is no room for a label.
     pub tag: Option<Tag>,
 }
 
 impl Wire {
-    /// The point at a share of the way from the caller to the callee.
+    /// The point at a fraction of the curve's length, from 0 at the caller to 1 at the callee.
     pub fn at(&self, share: f64) -> Point {
         self.curve.at(share)
     }
 }
 
 impl Layout {
-    /// The layout of a topology for a usual screen, or for a phone.
+    /// Lays out a topology for a typical desktop screen or a phone, depending on `direction`.
     pub fn of(topology: &Topology, direction: Direction) -> Self {
         let width = match direction {
             Direction::Across => SCREEN,
@@ -190,8 +191,8 @@ impl Layout {
         Self::within(topology, direction, width)
     }
 
-    /// The layout for a place of some width, in pixels. Boxes stand closer, get narrower and change their layers, so that its letters
-    /// need not be made smaller; a picture that is far wider is scrolled anyway.
+    /// Lays out a topology for `width` pixels. To avoid scaling the text, it tightens gaps, narrows boxes and rearranges layers. A layout
+    /// that is far too wide is left to scroll instead.
     pub fn within(topology: &Topology, direction: Direction, width: f64) -> Self {
         let width = width.max(Self::least(direction).0);
         let calls = rank::calls(topology);
@@ -276,7 +277,7 @@ impl Layout {
         self.boxes.first().is_some_and(NodeBox::is_compact)
     }
 
-    /// The smallest sheet in either direction: a lone box is not blown up to fill the screen.
+    /// The minimum canvas size, which keeps a single box from being scaled up to fill the screen.
     fn least(direction: Direction) -> (f64, f64) {
         match direction {
             Direction::Across => (640.0, 200.0),
@@ -284,7 +285,7 @@ impl Layout {
         }
     }
 
-    /// Moves everything so that it stands in the middle of a sheet just large enough.
+    /// Centres the layout on the smallest canvas that contains it.
     fn framed(
         mut boxes: Vec<NodeBox>,
         mut wires: Vec<Option<Wire>>,
@@ -316,7 +317,7 @@ impl Layout {
     }
 }
 
-/// True if the messages of a route are seen between the processes of a box.
+/// True if a route's messages are drawn between the processes inside a box.
 fn is_inside(route: &RouteShape, boxes: &[NodeBox]) -> bool {
     let node = boxes.get(route.from as usize);
     route.is_between_peers() && node.is_some_and(|node| node.crowd.told.is_some())
@@ -331,7 +332,7 @@ fn extent(boxes: &[NodeBox], wires: &[Option<Wire>]) -> Rect {
     all.reduce(Rect::united).unwrap_or_default()
 }
 
-/// Area in which words may stand: words must not make the picture wider than there is room, nor much higher on a screen.
+/// The area available for labels, which limits how much they can enlarge the diagram.
 fn bounds(boxes: &[Rect], curves: &[Option<Curve>], direction: Direction, room: f64) -> Rect {
     let lines = curves
         .iter()
@@ -349,13 +350,14 @@ fn bounds(boxes: &[Rect], curves: &[Option<Curve>], direction: Direction, room: 
     Rect::around(solid.center(), width, height)
 }
 
-/// A point with the width of a thick line.
+/// The bounding box of a point on a thick line.
 fn dot(point: Point) -> Rect {
     Rect::around(point, 8.0, 8.0)
 }
 
 impl Crowd {
-    /// The process of a node that has just one, which stands beside the text.
+    /// The position of the node's only process, which is drawn beside the node's label; `None` unless there is exactly one process and
+    /// no zone box.
     pub fn lone(&self) -> Option<&Seat> {
         match self.seats.as_slice() {
             [seat] if self.zones.is_empty() => Some(seat),

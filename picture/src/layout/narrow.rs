@@ -1,4 +1,4 @@
-//! Layouts for a column of text on a phone, which may be narrower than the smallest sheet.
+//! Layouts for a text column on a phone, which may be narrower than the minimum canvas.
 
 use netsplit_base::topology::Topology;
 
@@ -13,7 +13,8 @@ use crate::geometry::Rect;
 const MAX_PRESSURE: u32 = 6;
 
 impl Layout {
-    /// A top-down layout that is as tall as necessary to fit `width` without scaling, or else the narrowest one.
+    /// Lays out a topology from top to bottom, growing in height until it fits `width` pixels without scaling. If no layout fits,
+    /// returns the narrowest one found.
     pub fn column(topology: &Topology, width: f64) -> Self {
         let calls = rank::calls(topology);
         let mut narrowest = Self::within(topology, Direction::Down, width).cropped(width);
@@ -49,7 +50,7 @@ impl Layout {
         Self::framed(self.boxes, wires, self.direction, ZONE_HEADING)
     }
 
-    /// Removes empty space on both sides, down to `width`.
+    /// Trims empty space from the left and right of the layout, but not below a total of `width` pixels.
     #[must_use]
     pub fn cropped(mut self, width: f64) -> Self {
         let content = extent(&self.boxes, &self.wires).width + MARGIN;

@@ -1,17 +1,17 @@
-//! Partners of each item, found without searching all pairs.
+//! Adjacency lists.
 
 use crate::steps;
 
-/// The partners of each item, in the order of the pairs.
+/// The neighbours of each item in compressed sparse row form, in edge order.
 #[derive(Default)]
 pub(super) struct Neighbours {
-    /// Start of the partners of each item, followed by the end of the last ones.
+    /// The offset of each item's neighbours, followed by the total length.
     starts: Vec<usize>,
     partners: Vec<usize>,
 }
 
 impl Neighbours {
-    /// Collects the partners of each of `items` items: the second items of all pairs in which it is the first.
+    /// Builds the adjacency lists of `items` items from directed `(from, to)` pairs.
     pub(super) fn new(items: usize, pairs: impl Iterator<Item = (usize, usize)> + Clone) -> Self {
         let mut starts = vec![0; items + 1];
         for (item, _) in pairs.clone() {
@@ -30,14 +30,14 @@ impl Neighbours {
         Self { starts, partners }
     }
 
-    /// The partners of an item.
+    /// The neighbours of an item.
     pub(super) fn of(&self, item: usize) -> &[usize] {
         let partners = &self.partners[self.starts[item]..self.starts[item + 1]];
         steps::count(partners.len() + 1);
         partners
     }
 
-    /// Mean of what the partners of an item have; `None` without partners.
+    /// The mean of `value` over an item's neighbours; `None` if it has none.
     pub(super) fn mean(&self, item: usize, value: impl Fn(usize) -> f64) -> Option<f64> {
         let partners = self.of(item);
         let sum: f64 = partners.iter().map(|partner| value(*partner)).sum();

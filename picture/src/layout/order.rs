@@ -1,4 +1,4 @@
-//! Order within layers: sweeps that put each item at the mean of its neighbours, keeping the best order found.
+//! Crossing reduction by the barycentre heuristic, keeping the best order found.
 
 use netsplit_base::sort;
 
@@ -9,7 +9,7 @@ use crate::steps;
 /// Sweeps in each direction.
 const SWEEPS: usize = 8;
 
-/// Orders every layer to cross few calls.
+/// Orders each layer to reduce edge crossings.
 pub(super) fn order(grid: &mut Grid) {
     let links = Links::of(grid);
     let mut places = places(grid);
@@ -39,7 +39,7 @@ fn layers(grid: &Grid) -> Vec<Vec<usize>> {
         .collect()
 }
 
-/// Place of each item in its layer.
+/// The index of each item in its layer.
 fn places(grid: &Grid) -> Vec<usize> {
     let mut places = vec![0; grid.items.len()];
     for layer in &grid.layers {
@@ -54,7 +54,7 @@ fn note_places(layer: &[usize], places: &mut [usize]) {
     }
 }
 
-/// Sorts a layer by the mean place of the neighbours in the layer before, or behind.
+/// Sorts a layer by the mean index of each item's neighbours in the previous or next layer.
 fn arrange(grid: &mut Grid, layer: usize, neighbours: &Neighbours, places: &mut [usize]) {
     let place = |item: usize| places[item] as f64;
     let key = |item: usize| neighbours.mean(item, place).unwrap_or(place(item));
@@ -68,7 +68,7 @@ fn arrange(grid: &mut Grid, layer: usize, neighbours: &Neighbours, places: &mut 
     grid.layers[layer].items = sorted;
 }
 
-/// Puts the items that the author placed in the order of their rows, each in a slot that one of them had.
+/// Reorders the items that have explicit rows among themselves, by row.
 fn keep_rows(grid: &Grid, sorted: &mut [usize]) {
     let slots: Vec<usize> = (0..sorted.len())
         .filter(|slot| grid.items[sorted[*slot]].row.is_some())
@@ -85,7 +85,7 @@ fn keep_rows(grid: &Grid, sorted: &mut [usize]) {
 struct Links {
     /// For each item its neighbours in the layer before.
     above: Neighbours,
-    /// For each item its neighbours in the layer behind.
+    /// Each item's neighbours in the next layer.
     below: Neighbours,
     /// The connections that start in each layer.
     leaving: Vec<Vec<(usize, usize)>>,
@@ -129,7 +129,7 @@ fn crossings(links: &[(usize, usize)], places: &[usize]) -> usize {
     crossed
 }
 
-/// Counts of numbers, and of all up to a number: a binary indexed tree (Fenwick 1994).
+/// A binary indexed tree of prefix counts (Fenwick 1994).
 struct Tally {
     counts: Vec<usize>,
 }

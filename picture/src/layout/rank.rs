@@ -1,4 +1,4 @@
-//! Layer of each node: the longest path from the clients, cycles tolerated, or where the author placed it.
+//! Layer assignment: a node's explicit column, or else its longest path from the clients, ignoring back edges.
 
 use netsplit_base::sort;
 use netsplit_base::topology::{NodeShape, Topology};
@@ -26,7 +26,7 @@ fn column(node: &NodeShape) -> Option<f64> {
         .filter(|column| column.is_finite())
 }
 
-/// Pairs of caller and callee, each once, without calls of a node to itself or to nowhere.
+/// The distinct caller-callee pairs, excluding self-calls and missing nodes.
 pub(super) fn calls(topology: &Topology) -> Vec<(usize, usize)> {
     let count = topology.nodes.len();
     let mut all: Vec<(usize, usize)> = topology
@@ -40,7 +40,7 @@ pub(super) fn calls(topology: &Topology) -> Vec<(usize, usize)> {
     all
 }
 
-/// The calls that do not lead back, each after all that lead to its caller.
+/// The calls in topological order, without back edges.
 fn forward(topology: &Topology, calls: &[(usize, usize)]) -> Vec<(usize, usize)> {
     let places = places(topology, calls);
     let ahead = |call: &&(usize, usize)| places[call.0] < places[call.1];
@@ -49,7 +49,7 @@ fn forward(topology: &Topology, calls: &[(usize, usize)]) -> Vec<(usize, usize)>
     forward
 }
 
-/// Place of each node in an order that every call follows, except those that close a cycle in a walk from the clients.
+/// Each node's index in a topological order that ignores the back edges of a depth-first search from the clients.
 fn places(topology: &Topology, calls: &[(usize, usize)]) -> Vec<usize> {
     let count = topology.nodes.len();
     let callees = Neighbours::new(count, calls.iter().copied());
@@ -72,7 +72,7 @@ fn places(topology: &Topology, calls: &[(usize, usize)]) -> Vec<usize> {
     walk.places
 }
 
-/// A walk, depth first, that gives a node the last free place once all that it calls have theirs.
+/// A depth-first search that numbers nodes in reverse postorder.
 struct Walk<'a> {
     callees: &'a Neighbours,
     seen: Vec<bool>,
@@ -115,7 +115,7 @@ fn depths(count: usize, forward: &[(usize, usize)]) -> Vec<usize> {
     depths
 }
 
-/// Moves a node that nobody calls, unless it is a client, next to its first callee.
+/// Moves each node without callers, except clients, next to its first callee.
 fn pulled(topology: &Topology, forward: &[(usize, usize)], depths: Vec<usize>) -> Vec<usize> {
     let mut called = vec![false; depths.len()];
     let mut nearest = vec![usize::MAX; depths.len()];

@@ -1,4 +1,4 @@
-//! Processes that talk to each other, around a ring: their messages are seen between them.
+//! Arranges a node's processes in a ring, so that their peer messages can be drawn.
 //!
 //! ```text
 //!       (1)                          eu
@@ -14,19 +14,19 @@ use super::{Crowd, Spacing};
 use crate::geometry::{Point, Rect};
 use crate::steps;
 
-/// Most nodes of a picture that has room for rings.
+/// Rings are used only in diagrams with at most this many nodes.
 const MOST_NODES: usize = 5;
-/// Most processes on a ring.
+/// Maximum number of processes in a ring.
 const MOST: u32 = 9;
-/// Least space between two that are neighbours, for the messages between them.
+/// Minimum distance between adjacent processes, which leaves room for messages.
 const APART: f64 = 44.0;
-/// Ratio of width to height of a ring that has room: pictures are wider than high.
+/// The aspect ratio of a ring with wide spacing.
 const ASPECT: f64 = 1.35;
-/// Steps in which a ring grows until all have room, in pixels.
+/// The increment by which a ring grows until its processes fit, in pixels.
 const STEP: f64 = 4.0;
-/// Height of the line of words below a ring.
+/// Height of the label below a ring.
 const TOLD: f64 = 18.0;
-/// Processes of a zone beside each other.
+/// Number of processes per row in a zone.
 const ACROSS: u32 = 3;
 
 /// True if the processes of a node talk to each other, and there is room to show that.
@@ -43,7 +43,7 @@ pub(super) fn is_open(topology: &Topology, node: &NodeShape) -> bool {
         && routes.any(|route| route.is_between_peers() && own(route.from))
 }
 
-/// Places of the processes around a ring, measured from the corner below the text: one by one, or zone by zone.
+/// Positions processes or whole zones around a ring, relative to the corner below the text.
 pub(super) fn crowd(blocks: Vec<Block>, text_width: f64, spacing: Spacing) -> Crowd {
     let alone = blocks.len() == 1;
     let parts: Vec<Block> = if alone {
@@ -119,7 +119,7 @@ fn places(sizes: &[(f64, f64)], aspect: f64) -> Vec<Rect> {
     }
 }
 
-/// The line between two processes of an open node.
+/// The line between two processes of a ring.
 pub(crate) fn between(crowd: &Crowd, from: u32, to: u32) -> Option<(Point, Point)> {
     let seat = |process: u32| crowd.seats.iter().find(|seat| seat.process == process);
     crowd.told?;

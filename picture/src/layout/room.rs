@@ -1,5 +1,4 @@
-//! Room on the sheet: where curves run and what is taken, in square cells, so that a look at a place costs the same
-//! however large the picture is.
+//! A uniform grid of curves and occupied rectangles, so that the cost of a collision test is independent of the diagram's size.
 
 use std::collections::BTreeMap;
 
@@ -9,27 +8,27 @@ use crate::geometry::{Point, Rect};
 
 /// Side of a cell.
 const SIDE: f64 = 64.0;
-/// Most points that a cell notes: words have no place where that many calls run.
+/// Maximum number of points stored per cell. A cell with that many is too crowded for labels.
 const CROWDED: usize = 96;
 
-/// The sheet, and what is on it.
+/// A spatial index of the canvas.
 pub(super) struct Room {
     cells: BTreeMap<(i32, i32), Cell>,
-    /// Area in which words may stand.
+    /// The area available for labels.
     bounds: Rect,
 }
 
-/// A square of the sheet.
+/// A grid cell.
 #[derive(Default)]
 struct Cell {
     /// Points of curves, each with the number of its curve.
     points: Vec<(usize, Point)>,
-    /// Boxes and words that reach into it.
+    /// The boxes and labels that overlap the cell.
     taken: Vec<Rect>,
 }
 
 impl Room {
-    /// An empty sheet, on which words may stand within these bounds.
+    /// An empty index that allows labels within `bounds`.
     pub(super) fn of(bounds: Rect) -> Self {
         Self {
             cells: BTreeMap::new(),
@@ -37,7 +36,7 @@ impl Room {
         }
     }
 
-    /// Notes the points of a curve.
+    /// Inserts the points of a curve.
     pub(super) fn run(&mut self, curve: usize, points: impl Iterator<Item = Point>) {
         for point in points {
             let cell = self.cells.entry(cell(point)).or_default();
@@ -47,14 +46,14 @@ impl Room {
         }
     }
 
-    /// Notes that a rectangle is taken.
+    /// Marks a rectangle as occupied.
     pub(super) fn take(&mut self, rect: Rect) {
         for place in places(&rect) {
             self.cells.entry(place).or_default().taken.push(rect);
         }
     }
 
-    /// True if a rectangle lies within the bounds and on nothing that is taken.
+    /// True if a rectangle is within the bounds and overlaps no occupied area.
     pub(super) fn is_free(&self, rect: &Rect) -> bool {
         let inside = self.bounds.holds(Point::new(rect.x, rect.y))
             && self.bounds.holds(Point::new(rect.right(), rect.bottom()));
@@ -62,7 +61,7 @@ impl Room {
         inside && !taken.any(|other| other.overlaps(rect))
     }
 
-    /// The curves that come nearer to a rectangle than a margin, each with its least distance.
+    /// The curves within `margin` of a rectangle, each with its minimum distance.
     pub(super) fn curves_near(&self, rect: &Rect, margin: f64) -> Vec<(usize, f64)> {
         let near = rect.grown(margin);
         let points = self.cells(&near).flat_map(|cell| &cell.points);

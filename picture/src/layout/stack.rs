@@ -1,12 +1,12 @@
-//! Calls within a layer on a wide screen: where their ends stand above each other, a straight line joins them.
+//! Joins vertically adjacent boxes of one layer with straight lines, on wide screens.
 
 use super::Direction;
 use super::grid::Grid;
 
-/// Most items of a layer whose order is tried for this.
+/// Layers with more items are not reordered.
 const MOST: usize = 12;
 
-/// Joins each box to the one below it if one calls the other. Boxes that the author has not placed move for that.
+/// Joins each box to the one below it if either calls the other. Boxes without explicit rows are reordered to make them adjacent.
 pub(super) fn stack(grid: &mut Grid, calls: &[(usize, usize)]) {
     if grid.direction == Direction::Down {
         return;
@@ -32,7 +32,7 @@ pub(super) fn stack(grid: &mut Grid, calls: &[(usize, usize)]) {
     }
 }
 
-/// An order with one item moved that is worth more, if there is one.
+/// An order with a higher score that differs by moving one item, if there is one.
 fn better(order: &[usize], calls: &[(usize, usize)]) -> Option<Vec<usize>> {
     let (count, before) = (order.len(), worth(order, calls));
     let moved = |number: usize| {
@@ -46,7 +46,7 @@ fn better(order: &[usize], calls: &[(usize, usize)]) -> Option<Vec<usize>> {
         .find(|order| worth(order, calls) > before)
 }
 
-/// Calls between neighbours count, and those that lead downwards a little more.
+/// Scores an order: 3 for each downward call between adjacent items, and 2 for each upward one.
 fn worth(order: &[usize], calls: &[(usize, usize)]) -> usize {
     let is_call = |from, to| usize::from(calls.contains(&(from, to)));
     let pairs = order.windows(2);

@@ -1,4 +1,4 @@
-//! Room for the words at each call: beside its curve, on no box and no other words.
+//! Places each call's label, or tag, beside its curve without overlapping boxes or other labels.
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
@@ -12,27 +12,27 @@ use crate::geometry::{Point, Rect};
 
 /// Extent of two short lines of text: `12,345 /s` and `99.9 % failed`.
 const SIZE: (f64, f64) = (86.0, 30.0);
-/// Space between a curve and its words, for the messages that travel on it.
+/// Space between a curve and its label, for the messages on the curve.
 const CLEAR: f64 = 8.0;
-/// Space between a box and the words where a curve ends.
+/// Space between a box and a label at the end of a curve.
 const BEFORE_BOX: f64 = 14.0;
-/// Distance within which a curve may be taken for the one that words belong to.
+/// The distance within which a label appears to belong to a curve.
 const NEAR: f64 = 16.0;
-/// Shares of the way where words may stand.
+/// Candidate label positions, as fractions of the curve's length.
 const SHARES: [f64; 13] = [
     0.5, 0.44, 0.56, 0.38, 0.62, 0.3, 0.7, 0.24, 0.78, 0.16, 0.84, 0.1, 0.9,
 ];
 
-/// Room for the words at a call.
+/// The area reserved for the text label of an edge in the architecture diagram.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Tag {
-    /// Its sides.
+    /// The bounding rectangle.
     pub rect: Rect,
-    /// Direction of the curve, seen from the middle: -1 is left or above, 1 is right or below, 0 is neither.
+    /// The x and y direction from the label's centre to its curve: -1 is left or above, 1 is right or below, and 0 is neither.
     pub towards: (f64, f64),
 }
 
-/// The wires of these curves, each with room for words if there is any.
+/// Turns curves into wires, each with a label area if one fits.
 pub(super) fn tagged(
     topology: &Topology,
     curves: Vec<Option<Curve>>,
@@ -60,7 +60,7 @@ pub(super) fn tagged(
     wires
 }
 
-/// For each call the share of its way where it is most on its own: away from the end that it shares with others.
+/// Each call's preferred label position, as a fraction of its curve: away from the endpoint with more calls.
 fn clearest(topology: &Topology) -> Vec<f64> {
     let routes = topology.routes.iter();
     let mut leaving = BTreeMap::<u32, u32>::new();
@@ -80,16 +80,16 @@ fn clearest(topology: &Topology) -> Vec<f64> {
         .collect()
 }
 
-/// A place where the words of a call may stand.
+/// A candidate position for a call's label.
 struct Candidate {
     tag: Tag,
-    /// The share of the way that it stands at.
+    /// The position as a fraction of the curve's length.
     share: f64,
-    /// True next to the box where the curve ends: nobody takes it for that of another curve.
+    /// True if the label is next to an endpoint's box, where it is unambiguous.
     at_box: bool,
 }
 
-/// The free place that belongs most clearly to the curve.
+/// The free label position that is least ambiguous.
 fn place(room: &Room, route: usize, curve: &Curve, clearest: f64) -> Option<Tag> {
     let (mut best, mut least) = (None, f64::INFINITY);
     for place in candidates(curve) {
@@ -105,7 +105,7 @@ fn place(room: &Room, route: usize, curve: &Curve, clearest: f64) -> Option<Tag>
     best
 }
 
-/// Counts the curves that run through a place, and adds a fine if it would be taken for that of another call.
+/// The penalty of a label position for covering curves, and for being closer to another call's curve than to its own.
 fn cost(room: &Room, route: usize, place: &Candidate) -> f64 {
     let (mut crossed, mut own, mut other) = (0.0, NEAR, f64::INFINITY);
     for (of, distance) in room.curves_near(&place.tag.rect, NEAR) {
@@ -119,7 +119,7 @@ fn cost(room: &Room, route: usize, place: &Candidate) -> f64 {
     crossed + if mistaken { 14.0 } else { 0.0 }
 }
 
-/// Places beside the curve: all along, and right where it starts and ends.
+/// Candidate label positions along the curve and at both ends.
 fn candidates(curve: &Curve) -> Vec<Candidate> {
     let mut all = Vec::new();
     // To the left of a way to the right is above it: where words are looked for first.
@@ -145,7 +145,7 @@ fn candidates(curve: &Curve) -> Vec<Candidate> {
     all
 }
 
-/// A place straight above or below the middle: beside a steep curve between close layers it would reach into a box.
+/// A position directly above or below the curve's midpoint. Beside a steep curve between close layers, a label would overlap a box.
 fn upright(curve: &Curve, heights: f64) -> Tag {
     let middle = curve.at(0.5).shifted(0.0, heights * SIZE.1);
     Tag {
@@ -154,7 +154,7 @@ fn upright(curve: &Curve, heights: f64) -> Tag {
     }
 }
 
-/// The place right before a box, with the words next to the box.
+/// A label position at the end of a curve, next to the box.
 fn at_end(curve: &Curve, share: f64, outwards: f64, side: f64) -> Tag {
     let (at, direction) = (curve.at(share), curve.direction(share));
     let half = direction.x.abs() * SIZE.0 / 2.0 + direction.y.abs() * SIZE.1 / 2.0;
@@ -167,7 +167,7 @@ fn at_end(curve: &Curve, share: f64, outwards: f64, side: f64) -> Tag {
     tag
 }
 
-/// The place that touches a line through a point, on the one side or the other.
+/// A label position on one side of the tangent at a point.
 fn beside(at: Point, direction: Point, side: f64) -> Tag {
     let normal = Point::new(-direction.y * side, direction.x * side);
     let reach = normal.x.abs() * SIZE.0 / 2.0 + normal.y.abs() * SIZE.1 / 2.0 + CLEAR;

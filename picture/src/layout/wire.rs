@@ -22,7 +22,7 @@ enum Side {
 /// Traffic that leaves a box at a port: a call to the next layer, or all calls through one passage.
 type Exit = (usize, usize);
 
-/// Place across the layer of each port.
+/// Each port's coordinate perpendicular to the flow direction.
 type Ports = BTreeMap<(usize, Side, Exit), f64>;
 
 /// The curve of each route, from caller to callee.
@@ -44,7 +44,7 @@ pub(super) fn curves(topology: &Topology, grid: &Grid) -> Vec<Option<Curve>> {
         .collect()
 }
 
-/// A call at one of its ends: the box, the side, what leaves there, and where it goes.
+/// One end of a call: its box, side, exit and destination.
 struct Stub {
     node: usize,
     side: Side,
@@ -103,7 +103,7 @@ fn stubs(grid: &Grid, (from, to): (usize, usize)) -> [Stub; 2] {
     }
 }
 
-/// The second port of a call within a layer, apart from the first even if it calls itself.
+/// The arrival port of a call within a layer. It differs from the departure port even for a self-call.
 fn returning(call: (usize, usize)) -> Exit {
     (usize::MAX, call.0)
 }
@@ -136,7 +136,7 @@ fn curve(grid: &Grid, ports: &Ports, call: (usize, usize)) -> Curve {
     Curve::new(pieces)
 }
 
-/// Corners of the way, in pairs: where it leaves a layer, and where it enters the next.
+/// The waypoints of a call, with one pair for its straight section in each layer.
 fn way(
     grid: &Grid,
     upper: (usize, f64),
@@ -158,7 +158,7 @@ fn way(
     way
 }
 
-/// Straight through layers, bent between them.
+/// Bézier segments that are straight within layers and curved between them.
 fn pieces(grid: &Grid, way: &[(f64, f64)]) -> Vec<[Point; 4]> {
     let mut pieces = Vec::new();
     for corners in way.windows(2) {
@@ -184,7 +184,7 @@ fn pieces(grid: &Grid, way: &[(f64, f64)]) -> Vec<[Point; 4]> {
     pieces
 }
 
-/// The line between two boxes above each other. One that leads upwards stands aside, as there may be both.
+/// The line between two vertically adjacent boxes. An upward call is offset, because calls may go both ways.
 fn straight(grid: &Grid, call: (usize, usize)) -> Curve {
     let (from, to) = (&grid.items[call.0], &grid.items[call.1]);
     let (aside, half) = if from.middle < to.middle {

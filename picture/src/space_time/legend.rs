@@ -1,4 +1,4 @@
-//! Legend of a space-time diagram: the colours and marks that are there.
+//! The legend of the colours and markers that a space-time diagram uses.
 
 use netsplit_analysis::views::{Fate, SpaceTime};
 use netsplit_base::panel::Tone;
@@ -16,7 +16,7 @@ const SAMPLE: f64 = 18.0;
 /// Height of a row.
 const ROW: f64 = 20.0;
 
-/// The legend from this base line on, and how many rows it has.
+/// The legend, starting at the given baseline, and its number of rows.
 pub(super) fn legend(diagram: &SpaceTime, width: f64, top: f64) -> (Vec<Element>, usize) {
     let mut at = Point::new(12.0, top);
     let mut all = Vec::new();

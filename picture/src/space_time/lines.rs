@@ -12,9 +12,9 @@ use crate::scene::{Anchor, Element};
 const LINE: f64 = 30.0;
 /// Further distance between two nodes.
 const NODE: f64 = 14.0;
-/// Number of processes up to which all have a line; of more, only those where something happens.
+/// With more processes than this, only those with activity get a line.
 const FEW: usize = 24;
-/// Most lines.
+/// Maximum number of process lines.
 const MOST: usize = 60;
 
 /// Position of the line of each process.
@@ -49,7 +49,7 @@ impl Lines {
         }
     }
 
-    /// The height at which a process has its line.
+    /// The y coordinate of a process's line.
     pub(super) fn y(&self, process: u32) -> Option<f64> {
         self.places.get(process as usize).copied().flatten()
     }

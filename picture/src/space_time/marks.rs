@@ -1,4 +1,4 @@
-//! Marks on the lines: requests, what machines did, and when a process was not up.
+//! Markers on the process lines: requests, state machine events and downtime.
 
 use netsplit_analysis::views::{Happening, StatusSpan};
 use netsplit_base::panel::Tone;
@@ -11,7 +11,7 @@ use crate::scene::{Anchor, Element};
 
 /// Height of a span on a line.
 const SPAN: f64 = 16.0;
-/// Reach of a mark.
+/// Radius of a marker.
 const REACH: f64 = 4.5;
 
 impl Sketch<'_> {
@@ -56,7 +56,7 @@ impl Sketch<'_> {
         Some(all)
     }
 
-    /// Marks of events, with the words of what machines did where there is room.
+    /// The event markers. State machine events are labelled where there is room.
     pub(super) fn marks(&self) -> Vec<Element> {
         let mut taken: Vec<(f64, f64, f64)> = Vec::new();
         let mut all = Vec::new();

@@ -29,7 +29,7 @@ pub(super) fn class(kind: &str) -> &'static str {
 }
 
 impl Sketch<'_> {
-    /// All messages; those that are tied to what is chosen in front.
+    /// Draws all messages, with those related to the selection in front.
     pub(super) fn messages(&self) -> Vec<Element> {
         let mut all: Vec<&Arrow> = self.diagram.messages.iter().collect();
         sort::by_key(&mut all, |message| message.tie as u8);

@@ -1,8 +1,8 @@
 //! A space-time diagram: a line for each process, slanted messages between them, and what happened on the lines.
 //!
-//! Messages end in an arrow head, lost ones in a cross; what is under way when the run ends is dashed. Events of
-//! requests are circles, what machines did are diamonds, and crashes and pauses lie on the line as spans. Where there are
-//! more messages than can be drawn, bars on top count all of them.
+//! Delivered messages end in an arrowhead and lost ones in a cross. Messages still in flight at the end of the run are dashed. Request
+//! events are circles, state machine events are diamonds, and crashes and pauses are spans. If there are too many messages to draw, a
+//! histogram at the top counts them all.
 
 mod legend;
 mod lines;
@@ -24,7 +24,8 @@ use lines::Lines;
 /// Height of the legend.
 const LEGEND: f64 = 20.0;
 
-/// A space-time diagram, with what proves a verdict, if one is looked at; the scene is as high as its lines need.
+/// Draws a space-time (Lamport) diagram, optionally highlighting the parts involved in a check's violation. The height
+/// depends on the number of processes.
 pub fn draw(
     topology: &Topology,
     diagram: &SpaceTime,
@@ -69,7 +70,7 @@ pub fn draw(
     scene
 }
 
-/// The height that the legend takes below the axis.
+/// The height of the legend below the time axis, in pixels.
 pub fn legend_height(diagram: &SpaceTime, width: f64) -> f64 {
     legend::legend(diagram, width, 0.0).1 as f64 * LEGEND
 }
@@ -89,7 +90,7 @@ fn label(diagram: &SpaceTime) -> String {
     )
 }
 
-/// The message or event that the keyboard comes to first.
+/// The message or event that is the tab stop.
 fn first(diagram: &SpaceTime) -> Option<u32> {
     let messages = diagram.messages.iter();
     let messages = messages.map(|message| (message.sent, message.number));
@@ -118,15 +119,15 @@ struct Sketch<'a> {
     axis: TimeAxis,
     plot: Rect,
     interactive: bool,
-    /// True if something is chosen or proved, so that what is not tied to it steps back.
+    /// True if there is a selection or evidence, so that unrelated parts are dimmed.
     chooses: bool,
-    /// Requests that prove a verdict: their messages stay bright.
+    /// The requests that are evidence for a verdict. Their messages are not dimmed.
     guilty: &'a [u32],
     first: Option<u32>,
 }
 
 impl Sketch<'_> {
-    /// Place of something that happened at a process, if the process has a line.
+    /// The position of an event, if its process has a line.
     fn place(&self, process: u32, at: f64) -> Option<Point> {
         Some(Point::new(self.axis.beyond(at), self.lines.y(process)?))
     }
@@ -141,7 +142,7 @@ impl Sketch<'_> {
         }
     }
 
-    /// A part that can be chosen.
+    /// A selectable part.
     fn part(
         &self,
         class: &str,

@@ -1,4 +1,4 @@
-//! Bars on top that count all messages, where only a part of them is drawn.
+//! A histogram of all messages, shown above a diagram that draws only some of them.
 
 use std::fmt::Write as _;
 
@@ -23,7 +23,7 @@ pub(super) fn height(diagram: &SpaceTime) -> f64 {
     }
 }
 
-/// The bars at the top of the plot, with what they count on their left.
+/// The histogram at the top of the plot, with its label on the left.
 pub(super) fn bars(diagram: &SpaceTime, plot: Rect) -> Vec<Element> {
     let Some(most) = diagram.traffic.iter().copied().max() else {
         return Vec::new();

@@ -47,6 +47,12 @@ export const tests = {
     await card(page).getByText("These results are for the earlier design").waitFor();
   },
 
+  "a lab's policy controls are varied under their labels": async (world) => {
+    const page = await world.open("?lab=start");
+    await analyse(page, "Find the cheapest");
+    assert.equal(await card(page).getByRole("combobox", { name: /^Parameter: .*attempts/i }).inputValue(), "attempts");
+  },
+
   "on a phone, a bad range is refused, a search is cancelled, and no design may pass": async (world) => {
     const page = await world.open(link([{ want: "p99 <= 10ms" }]), { viewport: { width: 390, height: 844 } });
     await sheet(page, "Controls").click();

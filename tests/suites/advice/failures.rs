@@ -102,3 +102,13 @@ fn an_objective_with_nothing_to_measure_is_inconclusive() {
         failure.causes
     );
 }
+
+#[test]
+fn a_latency_slo_is_not_cured_by_failing_fast() {
+    // One write in twenty takes 800 ms, so a short timeout would pass the SLO.
+    let slow = json!([{ "branch": [{ "weight": 19, "do": [{ "work": "5ms" }] }, { "weight": 1, "do": [{ "work": "800ms" }] }] }]);
+    let failure = first_failure(&design(&json!({
+        "nodes.search.handlers.any": slow, "workload.users.mix.reads": "0%", "objectives": [{ "want": "p99 <= 300ms" }],
+    })));
+    assert!(failure.cure.is_none(), "{:?}", failure.cure);
+}

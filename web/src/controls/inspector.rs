@@ -366,5 +366,5 @@ fn Configuration(props: &ConfigurationProps) -> Html {
     let read = Callback::from(move |event: Event| {
         dispatch.dispatch(Action::Change(scripts::settings_of(&event)));
     });
-    html! { <netsplit-configuration call={props.call.clone()} policies={(*policies.value).clone()} onchange={read} /> }
+    html! { <netsplit-configuration call={props.call.clone()} policies={(*policies.value).clone()} scenario={props.design.text().to_owned()} onchange={read} /> }
 }

@@ -1,5 +1,6 @@
 //! SLOs and verdicts as badges that open their evidence.
 
+use netsplit_core::assumptions::has_assumed_slo;
 use netsplit_core::scenario::Editor;
 use netsplit_core::summary::{Evidence, Holds, Summary};
 use yew::prelude::*;
@@ -207,7 +208,11 @@ fn badges(summary: &Summary) -> Vec<Badge<'_>> {
             name: verdict.map_or_else(
                 || slo_label(&objective.want, summary),
                 |verdict| verdict.name.clone(),
-            ),
+            ) + if has_assumed_slo(objective) {
+                " (assumed)"
+            } else {
+                ""
+            },
             holds: objective.holds,
             before: None,
             is_highlighted: false,

@@ -71,6 +71,7 @@ pub(crate) fn Sweep(props: &StudyCardProps) -> Html {
             { truncations(&samples) }
             if let Some((first, metric)) = first.zip(metric) {
                 <SweepChart swept={swept.clone()} metric={metric.clone()} means={means(&samples, &metric.id)}
+                    findings={findings(&samples, &swept.values, &metric.id, &Limit::on(&metric.id, first))}
                     limits={Limit::on(&metric.id, first)} here={swept.place(&props.design)} seeds={range.seeds()} dispatch={props.dispatch.clone()} />
             }
             if let (Some(link), Some(metric)) = (links.last(), metric) {
@@ -108,6 +109,19 @@ pub(crate) fn metrics(answers: &Answers) -> Vec<(String, String)> {
 pub(crate) fn controls(props: &StudyCardProps) -> Vec<(String, String)> {
     let all = sliders(&props.design).into_iter();
     all.map(|control| (control.name, control.label)).collect()
+}
+
+/// One sentence per SLO on where it passes. A mean within the bound is no pass if one of its runs is inconclusive.
+fn findings(samples: &Samples, values: &[String], id: &str, limits: &[Limit]) -> Vec<String> {
+    let describe = |limit: &Limit| {
+        let mut means = means(samples, id);
+        for (design, mean) in means.iter_mut().enumerate() {
+            let is_open = samples.of(design).any(|run| limit.is_inconclusive(run));
+            mean.take_if(|own| is_open && limit.holds(own.mean));
+        }
+        limit.says(values, &means)
+    };
+    limits.iter().map(describe).collect()
 }
 
 pub(crate) fn means(samples: &Samples, id: &str) -> Vec<Option<Estimate>> {
@@ -234,6 +248,7 @@ struct SweepChartProps {
     metric: Metric,
     means: Vec<Option<Estimate>>,
     limits: Vec<Limit>,
+    findings: Vec<String>,
     /// Fractional index of the design's value: 1.5 is midway between the second and third values.
     here: Option<f64>,
     seeds: u32,
@@ -268,9 +283,7 @@ fn SweepChart(props: &SweepChartProps) -> Html {
                     { scene::draw(&chart::sweep(&sweep, width, HEIGHT), Vec::new()) }
                 }
             </div>
-            { for props.limits.iter().map(|limit| html! {
-                <p key={limit.want.clone()} class="tips">{ limit.says(values, &props.means) }</p>
-            }) }
+            { for props.findings.iter().map(|text| html! { <p class="tips">{ text }</p> }) }
             <p class="hint">{ format!("Each point shows the mean of {} runs with different seeds, and its 95 % confidence interval. Select a point to apply its parameter value to the scenario.", props.seeds) }</p>
         </>
     }

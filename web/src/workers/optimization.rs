@@ -1,7 +1,9 @@
 //! "Find the cheapest": the page's request, and the optimizer that runs in the coordinator.
 
 use netsplit_core::experiment::TrialNumber;
-use netsplit_core::experiment::optimize::{Axis, Optimizer, Options, Outcome, Phase, Space};
+use netsplit_core::experiment::optimize::{
+    Axis, DesignResult, Optimizer, Options, Outcome, Phase, Space,
+};
 use netsplit_core::link::Link;
 use netsplit_core::params::{Issue, Issues};
 use serde::{Deserialize, Serialize};
@@ -52,6 +54,17 @@ pub struct Optimum {
     pub outcome: Outcome,
     /// The SLOs that designs had to meet.
     pub slos: Vec<String>,
+    /// For each varied parameter, the label of its control, or else its path.
+    pub labels: Vec<String>,
+}
+
+impl Optimum {
+    /// The settings of a design by their labels: `Attempts=2`.
+    pub(crate) fn label(&self, design: &DesignResult) -> String {
+        let settings = self.labels.iter().zip(&design.settings);
+        let settings = settings.map(|(label, (_, value))| format!("{label}={value}"));
+        settings.collect::<Vec<_>>().join(", ")
+    }
 }
 
 /// An optimization in progress.
@@ -59,6 +72,7 @@ pub(crate) struct Optimization {
     optimizer: Optimizer,
     designs: u32,
     slos: Vec<String>,
+    labels: Vec<String>,
 }
 
 impl Optimization {
@@ -71,7 +85,15 @@ impl Optimization {
         options.minimize = request.minimize;
         let scenario = link.document.scenario()?;
         let slos = scenario.objectives.iter();
+        let label = |Axis { name, .. }: &Axis| {
+            let mut controls = scenario.controls.iter();
+            let own = controls.find(|own| {
+                own.name == *name || own.also.is_empty() && own.path.as_ref() == Some(name)
+            });
+            own.map_or(name, |own| &own.label).clone()
+        };
         Ok(Self {
+            labels: space.axes().iter().map(label).collect(),
             designs: space.size(),
             optimizer: Optimizer::new(&link.document, space, options)?,
             slos: slos.map(|slo| slo.want.clone()).collect(),
@@ -105,6 +127,7 @@ impl Reporting for Optimization {
         let optimum = || Optimum {
             outcome: self.optimizer.outcome(),
             slos: self.slos.clone(),
+            labels: self.labels.clone(),
         };
         Report {
             stage,

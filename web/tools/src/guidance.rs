@@ -42,8 +42,19 @@ pub fn advise(scenario: &str) -> Result<String, String> {
     simulate(scenario, |document, simulator| {
         let failures = guidance::diagnose(document, simulator)?.into_iter();
         let failures: Value = failures.map(|one| failure(document, one)).collect();
-        let advice = advisor::advise(document)?;
-        Ok(json!({ "seeds": simulator.seeds(), "failures": failures, "advice": advice }))
+        let advice = advisor::grouped(document)?
+            .into_iter()
+            .map(|(first, alike)| {
+                let mut value = json!(first);
+                value["alike"] = alike.into_iter().map(|one| one.path).collect();
+                value
+            });
+        Ok(json!({
+            "seeds": simulator.seeds(),
+            "failures": failures,
+            "advice": advice.collect::<Value>(),
+            "assumptions": advisor::assumptions(document)?,
+        }))
     })
 }
 
@@ -54,10 +65,10 @@ pub fn advise(scenario: &str) -> Result<String, String> {
 #[wasm_bindgen(skip_typescript)]
 pub fn worth(scenario: &str, place: usize) -> Result<String, String> {
     simulate(scenario, |document, simulator| {
-        let advice = advisor::advise(document)?;
+        let advice = advisor::grouped(document)?;
         let assessed = advice
             .get(place)
-            .map(|one| guidance::assess(document, one, simulator));
+            .map(|(one, _)| guidance::assess(document, one, simulator));
         Ok(assessed.map_or(Value::Null, |one| assessment(document, one)))
     })
 }

@@ -1,10 +1,9 @@
 //! Policies of products: their defaults, and their configuration, which `static/products.js` shows.
 
-use netsplit_core::config_export::{Format, export_call};
+use netsplit_core::config_export::{Format, export_selected};
 use netsplit_core::config_import::ImportFormat;
-use netsplit_core::params::Issues;
 use netsplit_core::products;
-use netsplit_core::scenario::{Call, read_json};
+use netsplit_core::scenario::{Document, read_json};
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -69,17 +68,15 @@ pub fn import_formats() -> Vec<String> {
     both.map(str::to_owned).collect()
 }
 
-/// The policies of a call, which are JSON, as configuration; remarks follow.
+/// The policies of one call of a scenario as configuration; remarks follow.
 ///
 /// # Errors
-/// A sentence, if the product is not known.
+/// A sentence, if the product is not known or the scenario is invalid.
 #[wasm_bindgen(skip_typescript)]
-pub fn exported(name: &str, policies: &str, format: &str) -> Result<Vec<String>, String> {
-    let value = serde_json::from_str(policies).unwrap_or_default();
-    let (call, extensions) =
-        Call::read_extended(&value, &mut Issues::default()).unwrap_or_default();
-    let mut made = export_call(name, &call, format.parse()?);
-    made.notes
-        .extend(extensions.iter().map(|key| format!("{key}: not exported")));
+pub fn exported(name: &str, scenario: &str, format: &str) -> Result<Vec<String>, String> {
+    let format = format.parse()?;
+    let made = Document::parse(scenario)
+        .and_then(|own| export_selected(&own, format, &|call| call == name));
+    let made = made.map_err(|issues| issues.to_string())?;
     Ok([vec![made.text], made.notes].concat())
 }

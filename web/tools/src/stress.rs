@@ -9,7 +9,8 @@ use serde_json::{Value, json};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// Stress tests a scenario. `post` gets JSON messages: `{ran}` after each run, `{report}` once, then `{rank, fix}` for each finding.
+/// Stress tests a scenario. `post` gets JSON messages: `{ran}` after each run, `{found}` for each finding as it arrives, `{report}`
+/// once, then `{rank, fix}` for each of the worst findings.
 ///
 /// # Errors
 /// The problems of the scenario.
@@ -28,11 +29,18 @@ fn run(scenario: &str, post: &dyn Fn(Value)) -> Result<(), Issues> {
     };
     let run_jobs = |jobs: &[Job]| jobs.iter().map(run_job).collect();
     let simulator = Simulator::for_stress_test(&run_jobs);
-    let report = guidance::stress_test(&document, &simulator)?;
+    let announce = |finding: &Finding| post(json!({ "found": finding.title }));
+    let report = guidance::stress_test_with(&document, &simulator, &announce)?;
+    let ranks = 0..report.findings.len();
+    let top: Vec<_> = ranks.filter(|rank| report.is_top(*rank)).collect();
     let mut value = json!(report);
     value["findings"] = report.findings.iter().map(describe).collect();
+    value["headline"] = report.headline().into();
+    value["untested"] = report.not_tested_by_reason().into();
+    value["top"] = json!(top);
     post(json!({ "report": value }));
-    for (rank, finding) in report.findings.iter().enumerate() {
+    for rank in top {
+        let finding = &report.findings[rank];
         let fix = finding.fix(&simulator);
         let fix = fix.map(|(fix, passes)| describe_fix(&document, finding, &fix, passes));
         post(json!({ "rank": rank, "fix": fix }));
@@ -43,6 +51,7 @@ fn run(scenario: &str, post: &dyn Fn(Value)) -> Result<(), Issues> {
 fn describe(finding: &Finding) -> Value {
     let mut value = json!(finding);
     value["label"] = finding.weakness.label().into();
+    value["sentences"] = finding.sentences().into();
     value["scenario"] = finding.document.text().into();
     value
 }

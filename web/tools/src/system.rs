@@ -40,7 +40,7 @@ impl SystemImport {
     /// The problem with the file, after its name.
     pub fn add(&mut self, name: &str, next_chunk: &Function) -> Result<(), String> {
         let chunk = Cursor::default();
-        let added = self.0.add(name, Chunks { next_chunk, chunk });
+        let added = self.0.add_or_skip(name, Chunks { next_chunk, chunk });
         added.map_err(|issues| issues.to_string())
     }
 
@@ -79,6 +79,7 @@ fn describe(model: &Model, width: f64) -> Value {
     let mut value = json!(model.report);
     let entries = model.report.entries.iter();
     value["entries"] = entries.map(|one| entry(one, width)).collect();
+    value["coverage"] = model.report.coverage().into();
     value["scenario"] = model.document.text().into();
     value
 }

@@ -1,5 +1,6 @@
 //! The benchmarks: the CLI, the engine natively, beside its peers and in a browser's worker, and the page.
 
+mod advice;
 mod instructions;
 mod sweep;
 
@@ -17,6 +18,8 @@ enum Part {
     Instructions,
     /// The speed-up of a sweep on two cores.
     Sweep,
+    /// The time of `report` and `lint` on ten services.
+    Advice,
     /// The overhead of a sweep on Dask, and the costs that size a study.
     Python,
     /// The engine, the checkers and the trace importer.
@@ -37,7 +40,7 @@ pub(crate) struct Options {
     /// Stores the instruction counts as the new baseline.
     #[arg(long)]
     save_baseline: bool,
-    /// Measures this `netsplit` binary in the parts `instructions`, `sweep` and `python`, instead of a release build of the checkout.
+    /// Measures this `netsplit` binary in the parts `instructions`, `sweep`, `advice` and `python`, instead of a release build of the checkout.
     #[arg(long, value_name = "FILE")]
     cli: Option<PathBuf>,
 }
@@ -56,9 +59,12 @@ impl Options {
         if self.cli.is_some()
             && !counts
             && !self.selects(Part::Sweep)
+            && !self.selects(Part::Advice)
             && !self.selects(Part::Python)
         {
-            return Err("--cli needs the part `instructions`, `sweep` or `python`".into());
+            return Err(
+                "--cli needs the part `instructions`, `sweep`, `advice` or `python`".into(),
+            );
         }
         Ok(())
     }
@@ -85,6 +91,7 @@ pub(crate) fn bench(options: &Options) -> Outcome {
         .try_for_each(|part| match part {
             Part::Instructions => count_instructions(options),
             Part::Sweep => sweep::print_speed_up(&options.cli()?),
+            Part::Advice => advice::print_times(&options.cli()?),
             Part::Python => python::bench(&options.cli()?),
             Part::Native => native(),
             Part::Peers => peers(),

@@ -20,7 +20,8 @@ pub(super) fn print_speed_up(cli: &Path) -> Outcome {
     println!("\n== netsplit {SWEEP}\n\n| one job | two jobs | speed-up |\n|---|---|---|");
     let mut ratios = [0.0; PAIRS];
     for ratio in &mut ratios {
-        let (one, two) = (seconds(cli, "1")?, seconds(cli, "2")?);
+        let on = |jobs| seconds(cli, &format!("{SWEEP} --jobs {jobs}"), jobs);
+        let (one, two) = (on("1")?, on("2")?);
         *ratio = one / two;
         println!("| {one:.2} s | {two:.2} s | {ratio:.2} |");
     }
@@ -32,10 +33,13 @@ pub(super) fn print_speed_up(cli: &Path) -> Outcome {
 }
 
 #[expect(clippy::disallowed_types, reason = "a benchmark measures real time")]
-fn seconds(cli: &Path, jobs: &str) -> Outcome<f64> {
-    let mut sweep = Command::new(cli);
-    sweep.args(SWEEP.split(' ')).args(["--jobs", jobs]);
+pub(super) fn seconds(cli: &Path, arguments: &str, jobs: &str) -> Outcome<f64> {
+    let mut command = Command::new(cli);
+    command
+        .args(arguments.split(' '))
+        .env("RAYON_NUM_THREADS", jobs)
+        .current_dir(crate::places::root());
     let start = std::time::Instant::now();
-    run(sweep.stdout(Stdio::null()), "See the message above.")?;
+    run(command.stdout(Stdio::null()), "See the message above.")?;
     Ok(start.elapsed().as_secs_f64())
 }

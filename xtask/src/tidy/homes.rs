@@ -24,10 +24,15 @@ pub(super) fn named_elsewhere(sources: &[Source]) -> Outcome<Vec<Finding>> {
             return Err(super::no_input(&format!("{FOLDER}{family}/*/params.rs")));
         }
     }
+    let imported: Vec<_> = sources
+        .iter()
+        .map(|source| (source, foreign_imports(source)))
+        .collect();
     let crowded = homes.into_iter().filter_map(|(family, pattern)| {
-        let files: Vec<_> = sources
+        let is_pattern = |path: &Vec<String>| path[1..3] == [family, pattern];
+        let files: Vec<_> = imported
             .iter()
-            .filter(|source| names(source, family, pattern))
+            .filter_map(|(source, paths)| paths.iter().any(is_pattern).then_some(source))
             .collect();
         let paths: Vec<_> = files.iter().map(|source| source.path.as_str()).collect();
         let what = format!(
@@ -47,21 +52,14 @@ fn home(path: &str) -> Option<(&str, &str)> {
     FAMILIES.contains(&family).then_some((family, pattern))
 }
 
-/// True if the shipped code of a file outside the family names the pattern.
-fn names(source: &Source, family: &str, pattern: &str) -> bool {
-    let Some(own) = module(&source.path).filter(|own| own[..2] != [MODEL, family]) else {
-        return false;
+/// The paths into the model's top-level modules that a file names, except those into its own.
+fn foreign_imports(source: &Source) -> Vec<Vec<String>> {
+    let Some(own) = module(&source.path) else {
+        return Vec::new();
     };
-    // The facade re-exports released paths, which a new pattern does not add to.
-    let is_facade = own[0] == "netsplit_core";
-    let statements = source.code.split_inclusive(';');
-    let code: String = statements
-        .filter(|text| !(is_facade && text.contains("pub use ")))
-        .collect();
-    let named = imports(&code, &own);
-    named
-        .iter()
-        .any(|path| path.len() > 2 && path[..3] == [MODEL, family, pattern])
+    let mut paths = imports(&source.tokens, &own);
+    paths.retain(|path| path.len() > 2 && path[0] == MODEL && path[..2] != own[..2]);
+    paths
 }
 
 #[cfg(test)]

@@ -1,10 +1,14 @@
 //! Resolves the paths that a source file under `core/` refers to.
 
+use super::tokens::{Token, before_tests, strip};
+
 /// The crate that holds the patterns, as other crates import it.
 pub(super) const MODEL: &str = "netsplit_model";
 
 /// First segments of the paths that are resolved.
 const ROOTS: [&str; 4] = ["crate", "super", "self", MODEL];
+
+const SEPARATOR: &[&str] = &[":", ":"];
 
 /// The module path of a file, crate name first. `None` for tests, crate roots and deprecated aliases.
 pub(super) fn module(path: &str) -> Option<Vec<String>> {
@@ -20,62 +24,52 @@ pub(super) fn module(path: &str) -> Option<Vec<String>> {
     (!is_test && file != "lib" && own[1] != "deprecated").then_some(own)
 }
 
-/// Every such path in the code before its tests, crate name first, with groups in braces expanded.
-pub(super) fn imports(code: &str, own: &[String]) -> Vec<Vec<String>> {
-    let shipped = code
-        .split("#[cfg(test)]\nmod tests {")
-        .next()
-        .unwrap_or_default();
+/// Every path that starts with one of `ROOTS` in the code before its tests, in absolute form.
+pub(super) fn imports(tokens: &[Token], own: &[String]) -> Vec<Vec<String>> {
     let mut paths = Vec::new();
-    for root in ROOTS {
-        for (at, _) in shipped.match_indices(&format!("{root}::")) {
-            let before = shipped[..at].chars().next_back();
-            if !before.is_some_and(|letter| letter.is_alphanumeric() || "_:$".contains(letter)) {
-                leaves(&shipped[at..], Vec::new(), &mut paths);
+    collect(before_tests(tokens), own, &mut paths);
+    paths
+}
+
+fn collect(mut tokens: &[Token], own: &[String], paths: &mut Vec<Vec<String>>) {
+    // The facade re-exports released paths, which a new pattern does not add to.
+    let is_facade = own[0] == "netsplit_core";
+    while let [first, rest @ ..] = tokens {
+        if is_facade && strip(tokens, &["pub", "use"]).is_some() {
+            let end = rest.iter().position(|token| token.text == ";");
+            tokens = &rest[end.unwrap_or(rest.len())..];
+        } else if strip(rest, SEPARATOR).is_some() && ROOTS.contains(&first.text.as_str()) {
+            paths.extend(expand(tokens).iter().filter_map(|path| resolve(own, path)));
+            tokens = rest;
+            while let Some([_segment, rest @ ..]) = strip(tokens, SEPARATOR) {
+                tokens = rest;
             }
-        }
-    }
-    paths.iter().filter_map(|path| resolve(own, path)).collect()
-}
-
-/// The paths that a tree of imports names, and what follows it.
-fn leaves<'a>(text: &'a str, mut path: Vec<String>, found: &mut Vec<Vec<String>>) -> &'a str {
-    let mut rest = text.trim_start();
-    loop {
-        let end = rest
-            .find(|letter: char| !letter.is_alphanumeric() && letter != '_')
-            .unwrap_or(rest.len());
-        if end > 0 {
-            path.push(rest[..end].to_owned());
-            rest = &rest[end..];
-        }
-        let Some(next) = rest.strip_prefix("::") else {
-            found.push(path);
-            return rest;
-        };
-        rest = next.trim_start();
-        if let Some(group) = rest.strip_prefix('{') {
-            return group_of(group, &path, found);
-        }
-        if !rest.starts_with(|letter: char| letter.is_alphabetic() || letter == '_') {
-            found.push(path);
-            return rest;
+        } else {
+            collect(&first.inner, own, paths);
+            tokens = rest;
         }
     }
 }
 
-fn group_of<'a>(text: &'a str, path: &[String], found: &mut Vec<Vec<String>>) -> &'a str {
-    let mut rest = text.trim_start();
-    while !rest.is_empty() && !rest.starts_with('}') {
-        rest = leaves(rest, path.to_vec(), found);
-        let next = rest.find([',', '}']).unwrap_or(rest.len());
-        rest = rest[next..].trim_start_matches(',').trim_start();
+/// The paths of the use tree that the tokens start with: `a::{b, c}` gives `a::b` and `a::c`.
+pub(super) fn expand(tokens: &[Token]) -> Vec<Vec<&str>> {
+    let [first, rest @ ..] = tokens else {
+        return Vec::new();
+    };
+    if first.text == "{" {
+        let trees = first.inner.split(|token| token.text == ",");
+        return trees.flat_map(expand).collect();
     }
-    rest.strip_prefix('}').unwrap_or(rest)
+    let mut paths = strip(rest, SEPARATOR).map_or_else(|| vec![Vec::new()], expand);
+    for path in &mut paths {
+        path.insert(0, &first.text);
+    }
+    paths
 }
 
 /// The absolute form of a path that begins with one of `ROOTS`.
-fn resolve(own: &[String], path: &[String]) -> Option<Vec<String>> {
+fn resolve(own: &[String], path: &[&str]) -> Option<Vec<String>> {
+    let path: Vec<_> = path.iter().map(ToString::to_string).collect();
     let ups = path.iter().take_while(|word| *word == "super").count();
     let rest = path.get(ups.max(1)..)?;
     let base = match path.first()?.as_str() {
@@ -94,7 +88,7 @@ mod tests {
     fn groups_relative_paths_and_paths_in_code_are_resolved() {
         let own = module("core/analysis/src/views/why/mod.rs").expect("a module");
         let code = "use crate::{a::{B, C}, d};\nuse super::e;\nfn f() -> netsplit_model::g::H {}\n#[cfg(test)]\nmod tests {\n    use crate::i;\n}\n";
-        let paths: Vec<_> = imports(code, &own)
+        let paths: Vec<_> = imports(&crate::tidy::Source::new("", code).tokens, &own)
             .iter()
             .map(|path| path.join("::"))
             .collect();

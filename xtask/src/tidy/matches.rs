@@ -1,23 +1,16 @@
 //! Matches that would leave a new message unhandled.
 
+use super::tokens::{before_tests, strip};
 use super::{Finding, Source};
 
 /// `_ =>` in the dispatch of a machine. Without it the compiler lists the places that must handle a new variant.
+///
+/// Clippy's `wildcard_enum_match_arm` would miss a match on a tuple, such as a state and a message.
 pub(super) fn no_catch_all(source: &Source) -> Vec<Finding> {
-    let shipped = source
-        .code
-        .split("#[cfg(test)]")
-        .next()
-        .unwrap_or_default()
-        .lines()
-        .count();
-    let caught = |line: &str| line.trim_start().starts_with("_ =>");
-    let what = "`_ =>` hides what a new variant must handle: list the cases";
-    let findings = source.lines(|line| caught(line).then(|| what.into()));
-    findings
-        .into_iter()
-        .filter(|finding| finding.line <= shipped)
-        .collect()
+    source.scan(before_tests(&source.tokens), |tokens| {
+        strip(tokens, &["_", "=", ">"])?;
+        Some("`_ =>` hides what a new variant must handle: list the cases".into())
+    })
 }
 
 #[cfg(test)]
@@ -26,6 +19,12 @@ mod tests {
 
     fn core(text: &str) -> Source {
         Source::new("core/machines/src/traffic/a.rs", text)
+    }
+
+    #[test]
+    fn code_after_the_declaration_of_a_test_file_is_checked() {
+        let text = "#[cfg(test)]\nmod tests;\nfn f() { match (a, b) { _ => {} } }";
+        assert_eq!(no_catch_all(&core(text)).len(), 1);
     }
 
     #[test]

@@ -4,16 +4,17 @@ mod dependencies;
 mod homes;
 mod imports;
 mod length;
-mod lexer;
 mod matches;
 mod names;
 mod page;
+mod tokens;
 
 use crate::{Outcome, places};
-use lexer::{Blank, blank};
+use proc_macro2::LexError;
 use std::fmt;
 use std::fs;
 use std::path::{Path, PathBuf};
+use tokens::Token;
 
 /// Folders with Rust sources.
 const CRATES: [&str; 8] = [
@@ -44,26 +45,32 @@ impl fmt::Display for Finding {
     }
 }
 
-/// A file of Rust, in the forms that rules look at; all have the same lines.
+/// A Rust source file.
 struct Source {
     /// From the root of the checkout, with `/`.
     path: String,
-    /// As it is written.
-    text: String,
-    /// Without comments.
-    spoken: String,
-    /// Without comments and without the insides of strings.
-    code: String,
+    lines: usize,
+    tokens: Vec<Token>,
 }
 
 impl Source {
-    fn new(path: &str, text: &str) -> Self {
-        Self {
+    fn parse(path: &str, text: &str) -> Outcome<Self> {
+        let stream = text.parse().map_err(|error: LexError| {
+            let line = error.span().start().line;
+            format!(
+                "{path}:{line}: expected Rust, found an invalid token or an unbalanced delimiter"
+            )
+        })?;
+        Ok(Self {
             path: path.into(),
-            text: text.into(),
-            spoken: blank(text, Blank::Comments),
-            code: blank(text, Blank::CommentsAndStrings),
-        }
+            lines: text.lines().count(),
+            tokens: tokens::of(stream),
+        })
+    }
+
+    #[cfg(test)]
+    fn new(path: &str, text: &str) -> Self {
+        Self::parse(path, text).expect("the text is Rust")
     }
 
     fn finding(&self, line: usize, what: impl Into<String>) -> Finding {
@@ -74,12 +81,16 @@ impl Source {
         }
     }
 
-    /// A finding for each line of the code that a rule objects to.
-    fn lines(&self, objection: impl Fn(&str) -> Option<String>) -> Vec<Finding> {
-        let lines = self.code.lines().enumerate();
-        lines
-            .filter_map(|(index, line)| Some(self.finding(index + 1, objection(line)?)))
-            .collect()
+    /// A finding for each token at which `check` returns a message. See [`tokens::walk`] for its argument.
+    fn scan(&self, tokens: &[Token], check: impl Fn(&[Token]) -> Option<String>) -> Vec<Finding> {
+        let mut findings = Vec::new();
+        tokens::walk(tokens, &mut |rest| {
+            if let Some(message) = check(rest) {
+                findings.push(self.finding(rest[0].line(), message));
+            }
+        });
+        findings.dedup();
+        findings
     }
 }
 
@@ -124,7 +135,7 @@ fn findings(root: &Path) -> Outcome<Vec<Finding>> {
         let path = relative(root, &file);
         findings.extend(names::of_path(&path));
         if file.extension().is_some_and(|extension| extension == "rs") {
-            sources.push(Source::new(&path, &read(&file)?));
+            sources.push(Source::parse(&path, &read(&file)?)?);
         } else if file.ends_with("Cargo.toml") {
             manifests.push((path, read(&file)?));
         }
@@ -207,6 +218,12 @@ mod tests {
     fn a_finding_reads_as_a_place_and_a_sentence() {
         let finding = Source::new("core/src/a.rs", "").finding(3, "mend this");
         assert_eq!(finding.to_string(), "core/src/a.rs:3: mend this");
+    }
+
+    #[test]
+    fn a_file_that_cannot_be_tokenized_is_an_error() {
+        let error = Source::parse("a.rs", "\nfn f() {").err().unwrap();
+        assert!(error.starts_with("a.rs:2: expected Rust"), "{error}");
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! Names that say nothing about what is inside.
 
+use super::tokens::strip;
 use super::{Finding, Source};
 
 const EMPTY: [&str; 7] = [
@@ -24,17 +25,10 @@ pub(super) fn of_path(path: &str) -> Vec<Finding> {
 
 /// Modules that are declared in a file.
 pub(super) fn of_modules(source: &Source) -> Vec<Finding> {
-    source.lines(|line| {
-        let module = declared(line)?;
+    source.scan(&source.tokens, |tokens| {
+        let module = &strip(tokens, &["mod"])?.first()?.text;
         says_nothing(module).then(|| format!("`{module}` {WHAT}"))
     })
-}
-
-fn declared(line: &str) -> Option<&str> {
-    let (before, after) = line.split_once("mod ")?;
-    let is_declaration = before.trim().is_empty() || before.trim_start().starts_with("pub");
-    let name = after.split([';', ' ', '{']).next()?;
-    is_declaration.then_some(name)
 }
 
 fn says_nothing(name: &str) -> bool {

@@ -1,5 +1,7 @@
 //! The page names no pattern, parses no scenario, and is layered.
 
+use super::imports::expand;
+use super::tokens::strip;
 use super::{Finding, Source};
 
 /// Names of patterns: the page shows whatever is declared, and knows none of them.
@@ -9,13 +11,12 @@ const PATTERNS: [&str; 7] = [
 
 /// The page names no pattern: adding one changes nothing in `web/`.
 pub(super) fn names_no_pattern(source: &Source) -> Vec<Finding> {
-    let lines = source.spoken.lines().enumerate();
-    let named = lines.filter_map(|(index, line)| {
-        let pattern = PATTERNS.into_iter().find(|pattern| names(line, pattern))?;
-        let what = format!("the page must not know `{pattern}`: show what core declares instead");
-        Some(source.finding(index + 1, what))
-    });
-    named.collect()
+    source.scan(&source.tokens, |tokens| {
+        let pattern = named_pattern(&tokens[0].text)?;
+        Some(format!(
+            "the page must not know `{pattern}`: show what core declares instead"
+        ))
+    })
 }
 
 /// Views and state read no scenario: they hold its text, and ask a worker.
@@ -25,12 +26,10 @@ pub(super) fn reads_no_scenario(source: &Source) -> Vec<Finding> {
     if exempt || source.path.starts_with("web/src/app/tests") {
         return Vec::new();
     }
-    let lines = source.spoken.lines().enumerate();
-    let reading = lines.filter(|(_, line)| line.contains("Document"));
     let what = "the page must not read a scenario: ask the reader instead";
-    reading
-        .map(|(index, _)| source.finding(index + 1, what.to_owned()))
-        .collect()
+    source.scan(&source.tokens, |tokens| {
+        tokens[0].text.contains("Document").then(|| what.into())
+    })
 }
 
 /// The folders of `web/src`, from the top layer down.
@@ -54,10 +53,10 @@ const LAYERS: [&str; 13] = [
 pub(super) fn imports_point_down(source: &Source) -> Vec<Finding> {
     let own = folder(source);
     let above = &LAYERS[..LAYERS.iter().position(|layer| *layer == own).unwrap_or(0)];
-    source.lines(|line| {
-        let upper = above
-            .iter()
-            .find(|layer| line.contains(&format!("crate::{layer}")))?;
+    source.scan(&source.tokens, |tokens| {
+        let paths = expand(strip(tokens, &["crate", ":", ":"])?);
+        let mut layers = paths.iter().filter_map(|path| path.first());
+        let upper = layers.find(|layer| above.contains(layer))?;
         Some(format!(
             "`{own}` must not import from `{upper}`: see web/src/lib.rs"
         ))
@@ -68,11 +67,12 @@ fn folder(source: &Source) -> &str {
     source.path.split('/').nth(2).unwrap_or_default()
 }
 
-/// True if a line has this word, or its plural, as a word or as part of an identifier.
-fn names(line: &str, pattern: &str) -> bool {
-    words(line)
-        .iter()
-        .any(|word| word.strip_suffix('s').unwrap_or(word) == pattern)
+/// The first pattern that a text names, in the singular or plural, as a word or as part of an identifier.
+fn named_pattern(text: &str) -> Option<&'static str> {
+    words(text).iter().find_map(|word| {
+        let is_named = |pattern: &&str| matches!(word.strip_prefix(pattern), Some("" | "s"));
+        PATTERNS.into_iter().find(is_named)
+    })
 }
 
 /// The words of a line in lower case, identifiers taken apart.
@@ -107,6 +107,7 @@ mod tests {
             []
         );
         assert_eq!(store("use crate::lesson::story;\n").len(), 1);
+        assert_eq!(store("use crate::{ui, lesson::story};").len(), 1);
     }
 
     #[test]
@@ -116,5 +117,6 @@ mod tests {
         assert_eq!(page("let x = CircuitBreaker::new();\n").len(), 1);
         assert_eq!(page("html! { \"the Raft log\" }\n").len(), 1);
         assert_eq!(page("fn show_quorums() {}\n").len(), 1);
+        assert_eq!(page("struct PaxosView;").len(), 1);
     }
 }

@@ -97,8 +97,9 @@ def optimize(
             max_events=max_events,
         )
         chart = Svg(file.read_text(encoding="utf-8"))
-    warn(captured.notes)
-    return Optimization(captured, chart)
+    result = Optimization(captured, chart)
+    warn([*captured.notes, *result["assumptions"]])
+    return result
 
 
 def check(
@@ -132,5 +133,5 @@ def check(
 
 
 def model(*sources: Source | Records, sampling: float | str | None = None) -> Model:
-    """Build a scenario from traces and manifests: files, folders or parsed JSON."""
+    """Build a scenario from traces, manifests and `kubectl top pods` output: files, folders or parsed JSON."""
     return Model(invoke("model", sources, json=True, sampling=sampling))

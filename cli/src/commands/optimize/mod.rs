@@ -97,6 +97,7 @@ fn listed(outcome: &Outcome, command: Option<&str>, link: Option<&str>) -> Value
         "command": command,
         "link": link,
         "equal_costs": outcome.has_equal_costs(),
+        "assumptions": outcome.assumptions,
         "runs": outcome.runs,
         "cost_metric": outcome.cost_metric.0,
         "latency_metric": outcome.latency_metric.0,

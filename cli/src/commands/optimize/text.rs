@@ -16,6 +16,10 @@ const LISTED: usize = 5;
 pub(super) fn report(outcome: &Outcome, command: Option<&str>) -> String {
     let mut lines = conclusion(outcome);
     lines.extend(command.map(|command| format!("  Run it: {command}")));
+    if !outcome.assumptions.is_empty() {
+        lines.extend([String::new(), "Assumptions".to_owned()]);
+        lines.extend(outcome.assumptions.iter().map(|text| format!("  {text}")));
+    }
     lines.extend(inconclusive(outcome));
     lines.extend(invalid(outcome));
     let lines: Vec<_> = lines.iter().map(|line| one_line(line)).collect();

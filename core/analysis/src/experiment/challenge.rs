@@ -11,32 +11,32 @@ use super::optimize::validate::facing_its_faults;
 use super::seeds::{Answers, Design};
 use super::violated::bounded_metric;
 
-/// The results of a solution on every seed.
+/// The result of grading a solution to a challenge (a design exercise) on all of the challenge's seeds.
 #[derive(Clone, PartialEq, Debug, Serialize)]
 #[non_exhaustive]
 pub struct Grade {
-    /// True if every requirement passed on every seed. An inconclusive result is no pass.
+    /// True if every requirement passed on every seed. An inconclusive result does not count as a pass.
     pub passed: bool,
-    /// The SLOs, then any condition of a valid run that was not met.
+    /// One entry per SLO, followed by any validity condition that a run did not meet, such as `The run completes`.
     pub requirements: Vec<Requirement>,
 }
 
-/// One requirement on every seed.
+/// One requirement of a challenge, such as an SLO, with its result on each seed.
 #[derive(Clone, PartialEq, Debug, Serialize)]
 #[non_exhaustive]
 pub struct Requirement {
-    /// The SLO as written, or the condition.
+    /// The SLO as written in the scenario, or a validity condition such as `The run completes`.
     pub name: String,
-    /// The outcome and the printed value of the SLO's metric, from seed 1 upwards.
+    /// One entry per seed, starting at seed 1: the outcome, and the formatted value of the SLO's metric, if any.
     pub runs: Vec<(Holds, Option<String>)>,
 }
 
 /// Grades `solution` by the rules of `challenge`, and calls `on_run` with the seed before each run.
 ///
-/// A challenge with the id of a built-in one is replaced by it, so a link cannot pass off an easier copy.
+/// If `challenge` has the id of a built-in challenge, the built-in rules apply, so an edited copy cannot make it easier.
 ///
 /// # Errors
-/// If `challenge` is not one, or the solution is invalid, changes a locked setting or removes the target of a fault.
+/// If `challenge` has no `challenge` section, or the solution is invalid, changes a locked setting or removes the target of a fault.
 pub fn grade(
     challenge: &Document,
     solution: &Document,

@@ -1,27 +1,30 @@
-//! The chance of what happened in some of many runs.
+//! Binomial confidence intervals.
 
 use std::fmt;
 
-/// Share of the cases in which the true chance may be outside of its interval.
+/// The error probability (alpha) of a confidence interval.
 const MISSES: f64 = 0.05;
 
-/// The chance of something that happened in some of many runs.
+/// A probability, estimated from how often an event occurred in independent runs.
+#[doc(alias = "Probability", alias = "Proportion")]
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub struct Chance {
-    /// Runs in which it happened.
+    /// The number of runs in which the event occurred.
     pub times: u32,
-    /// All runs.
+    /// The total number of runs.
     pub runs: u32,
 }
 
 impl Chance {
-    /// Share of the runs in which it happened; 0 if there are none.
+    /// The observed proportion; 0 if there are no runs.
     pub fn share(self) -> f64 {
         f64::from(self.times) / f64::from(self.runs.max(1))
     }
 
-    /// The interval in which the true chance is with 95 % confidence (Clopper and Pearson 1934). Where it never happened, or always, only
-    /// the other end is open, and has all of the 5 %: of n runs about 3 / n, the rule of three.
+    /// The exact 95 % confidence interval (Clopper and Pearson 1934).
+    ///
+    /// It is one-sided if the event occurred in no run or in every run. For none of n runs, the upper bound is about 3 / n (the rule of
+    /// three).
     pub fn interval(self) -> (f64, f64) {
         let Self { times, runs } = self;
         let one_sided = times == 0 || times == runs;
@@ -41,7 +44,7 @@ impl Chance {
     }
 }
 
-/// `0 of 2,000 runs: below 0.15 % with 95 % confidence`, or the share with its interval.
+/// Formats the counts and the interval, as in `0 of 2,000 runs: below 0.15 % with 95 % confidence`.
 impl fmt::Display for Chance {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let count = |number: u32| netsplit_base::unit::Unit::Count.print(f64::from(number));
@@ -56,7 +59,7 @@ impl fmt::Display for Chance {
     }
 }
 
-/// A share with two significant digits, which small ones need.
+/// Formats a ratio as a percentage with two significant digits.
 fn percent(share: f64) -> String {
     let percent = share * 100.0;
     let decimals = match percent {
@@ -69,7 +72,7 @@ fn percent(share: f64) -> String {
     format!("{percent:.decimals$} %")
 }
 
-/// The number in 0 to 1 up to which something is true.
+/// Bisects 0 to 1 for the point at which `is_below` becomes false.
 fn root(is_below: impl Fn(f64) -> bool) -> f64 {
     let (mut from, mut to) = (0.0, 1.0);
     for _ in 0..50 {
@@ -83,7 +86,7 @@ fn root(is_below: impl Fn(f64) -> bool) -> f64 {
     to
 }
 
-/// Probability that something of this chance happens so many times or more in so many runs.
+/// The binomial probability of at least `times` successes in `runs` trials.
 fn at_least(times: u32, runs: u32, chance: f64) -> f64 {
     let (yes, no) = (libm::log(chance), libm::log1p(-chance));
     let mut ways = 0.0;

@@ -1,7 +1,4 @@
-//! Claims: lessons of a lab, tested over many seeds.
-//!
-//! Claims with the same settings share their runs: a [`ClaimGroup`] has one plan, and its run on a seed judges all of its
-//! claims. A caller with threads may run groups and seeds in any order, and needs to keep only the small answers.
+//! Tests a lab's claims over many seeds.
 
 use std::sync::Arc;
 
@@ -20,26 +17,29 @@ use super::{catalogue, plan, record};
 /// Seed on which a violation must show, because a reader sees it first.
 const DEFAULT_SEED: u32 = netsplit_model::link::DEFAULT_SEED;
 
-/// The verdict on a claim.
+/// The result of testing a claim (a statement about a lab's expected behaviour) on all its seeds.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ClaimResult {
-    /// The claim in words.
+    /// The claim as a plain-language sentence.
     pub says: String,
-    /// Share of the seeds that agree with it.
+    /// The fraction of seeds on which the claim was true.
     pub share: f64,
-    /// Required share.
+    /// The fraction of seeds on which the claim must be true.
     pub needed: f64,
-    /// True if the claim holds.
+    /// True if `share` is at least `needed` and no seed was inconclusive. A claim that expects an SLO violation must also be true on the
+    /// default seed.
     pub holds: bool,
-    /// True if the default seed agrees.
+    /// True if the claim was true on the default seed.
     pub default_seed_agrees: bool,
     /// Number of seeds that were tried.
     pub seeds: u32,
-    /// Number of seeds on which it could not be decided.
+    /// The number of seeds with an inconclusive result.
     pub undecided: u32,
 }
 
-/// Claims of a lab with the same settings: one run on a seed judges all of them.
+/// Claims (expected results of a scenario) that use the same settings, so that one simulation run per seed tests them all.
+///
+/// Groups and seeds can run in any order, on any thread. Collect their [`ClaimRun`]s and pass them to [`claim_results`].
 #[derive(Clone, Debug)]
 pub struct ClaimGroup {
     plan: Arc<Plan>,
@@ -50,9 +50,9 @@ pub struct ClaimGroup {
 /// A claim of a group.
 #[derive(Clone, Debug)]
 struct Member {
-    /// Its place among the claims of the lab.
+    /// The index of the claim in the lab.
     claim: usize,
-    /// It is tested on the seeds from 1 to this one.
+    /// The number of seeds to test, starting at 1.
     seeds: u32,
     statement: Statement,
 }
@@ -66,22 +66,22 @@ enum Statement {
     Improvement(Improvement),
 }
 
-/// The answer of one run about one claim.
+/// The result of one claim on one seed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ClaimRun {
-    /// Place of the claim among those of the lab.
+    /// The index of the claim in the scenario's list of claims.
     pub claim: usize,
     /// Seed of the run.
     pub seed: u32,
-    /// Outcome of the claim's objective, be it one that should hold or one that should not.
+    /// Whether the claim's SLO passed in this run, even for a `violates` claim, which expects the SLO to fail.
     pub holds: Holds,
 }
 
 impl ClaimGroup {
-    /// Groups the claims of a lab by their settings; `seeds` gives the number of seeds on which each is tested.
+    /// Groups a lab's claims by their settings. `seeds` returns the number of seeds for each claim.
     ///
     /// # Errors
-    /// If a setting of a claim is not allowed, or its objective cannot be read: with the path of the claim.
+    /// If a claim has an invalid setting or SLO. The error has the claim's path.
     pub fn all(document: &Document, seeds: impl Fn(&Claim) -> u32) -> Result<Vec<Self>, Issues> {
         let catalogue = catalogue();
         let mut groups: Vec<Self> = Vec::new();
@@ -108,12 +108,12 @@ impl ClaimGroup {
         Ok(groups)
     }
 
-    /// The seeds on which any of its claims is tested.
+    /// The seeds on which at least one claim of this group is tested.
     pub fn seeds(&self) -> impl Iterator<Item = u32> + use<> {
         1..=self.members.iter().map(|one| one.seeds).max().unwrap_or(0)
     }
 
-    /// Runs one seed and judges each claim that is tested on it.
+    /// Simulates the scenario with `seed`, and returns a result for each claim in this group that is tested on that seed.
     pub fn run(&self, seed: u32) -> Vec<ClaimRun> {
         let recording = record(&self.plan, seed, Level::Totals);
         let facts = Facts::new(&self.plan, &recording);
@@ -134,7 +134,7 @@ impl ClaimGroup {
             .collect()
     }
 
-    /// The reasons why an `improves` claim failed in a run. Empty for other claims, and for those of other groups.
+    /// The reasons why an `improves` claim failed in `run`. Empty if the claim is of another kind or is not in this group.
     pub fn shortfalls(&self, run: &ClaimRun) -> Vec<String> {
         let member = self.members.iter().find(|member| member.claim == run.claim);
         let Some(Statement::Improvement(improvement)) = member.map(|member| &member.statement)
@@ -160,7 +160,7 @@ impl Statement {
     }
 }
 
-/// A lab that wants what its claims are about: some verdicts are only judged where somebody asks for them.
+/// Adds the claims' checks to the lab's SLOs, because some verdicts are evaluated only if an SLO names them.
 fn wanting(document: &Document, claims: &[Claim]) -> Document {
     let mut objectives = match document.get("objectives") {
         Some(Value::Array(objectives)) => objectives.clone(),
@@ -185,7 +185,7 @@ fn wanting(document: &Document, claims: &[Claim]) -> Document {
     }
 }
 
-/// The verdicts on the claims of a lab, from the results of all runs of their groups, in any order.
+/// Aggregates the runs of all groups, given in any order, into one result per claim.
 pub fn claim_results(claims: &[Claim], runs: &[ClaimRun]) -> Vec<ClaimResult> {
     let result = |(index, claim): (usize, &Claim)| {
         let own: Vec<_> = runs.iter().filter(|run| run.claim == index).collect();
@@ -195,7 +195,8 @@ pub fn claim_results(claims: &[Claim], runs: &[ClaimRun]) -> Vec<ClaimResult> {
 }
 
 impl ClaimResult {
-    /// Inconclusive if the claim does not hold, but could have if its undecided seeds had agreed.
+    /// The claim's outcome: passed, failed or inconclusive. A claim that did not pass is inconclusive if it has inconclusive seeds, and
+    /// counting them as true would reach `needed`.
     pub fn outcome(&self) -> Holds {
         let undecided = f64::from(self.undecided) / f64::from(self.seeds.max(1));
         if self.holds {
@@ -232,7 +233,7 @@ impl ClaimResult {
     }
 }
 
-/// The issues of a claim, with the path at which it stands.
+/// Prefixes the path of each issue with the claim's path.
 fn placed(index: usize, mut issues: Issues) -> Issues {
     for issue in &mut issues.0 {
         let dot = if issue.path.is_empty() { "" } else { "." };

@@ -1,4 +1,4 @@
-//! Claims that a change improves a design: a paired comparison with a baseline, which also looks for an unstated price.
+//! Checks `improves` claims: a paired comparison with a baseline, which also detects regressions that `price` does not list.
 
 use std::sync::Arc;
 
@@ -15,10 +15,10 @@ use super::{plan, record};
 /// Headline metrics of every scenario. The story's tiles are added to them.
 const HEADLINE: [&str; 3] = ["availability", "goodput", "p99"];
 
-/// Relative change from which a metric is clearly worse.
+/// The relative change beyond which a metric has regressed.
 const TOLERANCE: f64 = 0.1;
 
-/// The same for availability, where a tenth would hide an outage.
+/// The tolerance for availability, where 10 % would hide an outage.
 const AVAILABILITY_TOLERANCE: f64 = 0.01;
 
 /// The metrics and verdicts of one run.

@@ -5,26 +5,26 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::recording::{Budget, Recording};
 use serde::{Deserialize, Serialize};
 
-/// Why a trial is inconclusive.
+/// Why a trial (one simulation run of an experiment) neither passed nor failed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum InconclusiveCause {
-    /// A limit ended the run early.
+    /// The run reached a resource limit and ended early.
     Truncated,
-    /// The scenario could not be planned.
+    /// The scenario failed validation, so it did not run.
     Invalid,
-    /// The run ended, but did not decide an objective or a verdict.
+    /// The run completed, but an SLO or verdict (built-in check) neither passed nor failed.
     Undecided,
 }
 
-/// One reason for which a trial is inconclusive.
+/// One reason why a trial (one simulation run of an experiment) neither passed nor failed.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Inconclusive {
     /// The kind of reason.
     pub cause: InconclusiveCause,
-    /// The objective or verdict concerned; `None` if the reason concerns the whole run.
+    /// The affected SLO or verdict (built-in check); `None` if the reason applies to the whole run.
     pub want: Option<String>,
     /// The reason in a sentence.
     pub says: String,
@@ -67,19 +67,19 @@ impl Inconclusive {
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize)]
 #[non_exhaustive]
 pub struct InconclusiveRuns {
-    /// Number of runs.
+    /// Number of inconclusive runs.
     pub runs: u32,
-    /// Their reasons, in order of first occurrence. A run may have several.
+    /// The reasons why runs were inconclusive, in order of first occurrence. A run may have several.
     pub reasons: Vec<InconclusiveCount>,
 }
 
-/// Runs that are inconclusive for the same cause and objective.
+/// A count of the runs that are inconclusive with the same cause and for the same check.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 #[non_exhaustive]
 pub struct InconclusiveCount {
-    /// Number of runs.
+    /// Number of runs that were inconclusive for this reason.
     pub runs: u32,
-    /// The reason of the first of them.
+    /// The reason that the first of these runs reported.
     pub first: Inconclusive,
 }
 

@@ -1,14 +1,4 @@
-//! When did a failure become inevitable? The run is made again with other luck from some moment on, many times, for many moments.
-//!
-//! ```text
-//! chance of the failure     before the jump other luck would have saved the run,
-//! 100 % |          .____    behind it none does
-//!       |  __.____/
-//!   0 % +-----------------> moment from which luck is other
-//! ```
-//!
-//! The past up to that moment is the same, and so is what was drawn in it and shows later, such as the arrival of a message under way.
-//! The idea is that of causality analysis at Antithesis.
+//! Finds when a failure became inevitable. See [`Inquest`].
 
 use std::sync::Arc;
 
@@ -27,39 +17,56 @@ use super::trial::{Experiment, OtherLuck, Trial, TrialNumber, TrialResult};
 use super::violated::{evaluate, judged_by};
 use super::{Chance, InconclusiveRuns, RequestGoal, judge, plan, record};
 
-/// Moments that are looked at first, evenly spread.
+/// The number of evenly spaced branch points in the first round.
 const FIRST: u32 = 5;
 
-/// Moments are multiples of this.
+/// The resolution of branch points.
 const STEP: Span = Span::from_millis(1);
 
-/// A failure that is as likely as this from the start on has its reason elsewhere.
+/// A failure with at least this probability at the first branch point was determined before it.
 const LIKELY: f64 = 0.75;
 
-/// A rise by less is no jump, and not worth more moments.
+/// The minimum rise in failure probability that counts as a jump and is bisected further.
 const RISE: f64 = 0.2;
 
-/// Extent of an inquest.
+/// The options of a causality analysis ([`Inquest`]).
+#[doc(alias = "Options")]
 #[derive(Clone, PartialEq, Debug)]
 pub struct Extent {
-    /// The most moments.
+    /// The maximum number of branch points: instants from which the failed run is continued with new seeds.
     pub moments: u32,
-    /// Runs for each of them, at least one.
+    /// The number of new seeds to try from each branch point (instant of reseeding); at least 1.
+    #[doc(alias = "seeds")]
     pub lucks: u32,
-    /// The objective, the verdict or the [`RequestGoal`] that is violated; without one, the first that is.
+    /// The failed check to analyse: an SLO, a verdict id or a [`RequestGoal`]. Defaults to the first check that fails.
     pub want: Option<String>,
 }
 
-/// The chance of a failure, if luck is other from a moment on.
+/// A branch point: the results of the runs that were reseeded at one instant.
+#[doc(alias = "BranchPoint")]
 #[derive(Clone, PartialEq, Debug)]
 pub struct Turn {
-    /// The moment.
+    /// The simulated time at which the runs switch to new seeds.
     pub at: Instant,
-    /// The result for each luck; none while its run is under way. Each luck is the same at all moments.
+    /// The result for each new seed; `None` while its run is in flight. Every branch point uses the same seeds.
     results: Vec<Option<TrialResult>>,
 }
 
-/// The search for the moment, in progress.
+/// A causality analysis, which finds when a failure became inevitable.
+///
+/// It replays a failed run up to a branch point, continues with several new seeds, and counts how often the failure recurs. It then bisects
+/// the interval in which that probability rises most.
+///
+/// ```text
+/// failure probability       before the jump, a new seed usually avoids the failure;
+/// 100 % |          .____    after it, none does
+///       |  __.____/
+///   0 % +-----------------> branch point
+/// ```
+///
+/// Random values drawn before the branch point are kept, so a message in flight still arrives at its original time. The method follows
+/// causality analysis at Antithesis. Drive it through [`Experiment`].
+#[doc(alias = "CausalityAnalysis")]
 #[derive(Debug)]
 pub struct Inquest {
     document: Document,
@@ -67,19 +74,19 @@ pub struct Inquest {
     seed: u32,
     want: String,
     extent: Extent,
-    /// By moment.
+    /// The completed branch points, in time order.
     turns: Vec<Turn>,
-    /// Moments of this round, whose runs are under way; each with its answers so far.
+    /// The branch points of the current round, with their results so far.
     open: Vec<Turn>,
-    /// Runs of this round that were handed out.
+    /// The number of trials issued in this round.
     given: u32,
 }
 
 impl Inquest {
-    /// Begins with a run that fails.
+    /// Runs the scenario on `seed`, and starts to analyse its failure.
     ///
     /// # Errors
-    /// Everything that is wrong with the scenario, and if the run does not violate what is asked for, or anything.
+    /// If the scenario is invalid, or the run does not fail the requested check (any check, if none is requested).
     pub fn new(document: &Document, seed: u32, extent: Extent) -> Result<Self, Issues> {
         let plan = Arc::new(plan(document)?);
         if let Some(goal) = extent.want.as_deref().and_then(RequestGoal::parse) {
@@ -106,10 +113,11 @@ impl Inquest {
         ))
     }
 
-    /// Begins with a failure that is known: the goal that a run violates, and the seconds between which it came about, if they are known.
+    /// Starts to analyse a known failure without running it first. `want` is the failed check, and `shown` an optional time range to
+    /// search, in seconds.
     ///
     /// # Errors
-    /// Everything that is wrong with the scenario.
+    /// Every validation error in the scenario.
     pub fn of(
         document: &Document,
         seed: u32,
@@ -154,17 +162,17 @@ impl Inquest {
         }
     }
 
-    /// The objective or the verdict that is violated.
+    /// The failed check that is being analysed, such as an SLO or a verdict id.
     pub fn want(&self) -> &str {
         &self.want
     }
 
-    /// The moments so far, in their order.
+    /// The branch points (instants of reseeding) whose runs have finished, in time order.
     pub fn turns(&self) -> &[Turn] {
         &self.turns
     }
 
-    /// The two moments next to each other between which the chance rises most, if it is much, and chance does not explain it.
+    /// The adjacent branch points between which the failure probability rises most, if the rise is large and statistically significant.
     pub fn jump(&self) -> Option<(&Turn, &Turn)> {
         let (one, other) = self.steepest()?;
         let differences = one.fails().zip(other.fails());
@@ -184,7 +192,7 @@ impl Inquest {
         all
     }
 
-    /// The answer in a sentence, followed by another if runs were inconclusive.
+    /// The conclusion as text, with the number of inconclusive runs if there are any.
     pub fn says(&self) -> String {
         let all = self.turns.len() as u64 * u64::from(self.extent.lucks);
         match (self.conclusion(), self.inconclusive().runs) {
@@ -200,13 +208,13 @@ impl Inquest {
         }
     }
 
-    /// The moments that have at least one conclusive run.
+    /// The branch points that have at least one conclusive run.
     fn measured(&self) -> Vec<&Turn> {
         let turns = self.turns.iter();
         turns.filter(|turn| turn.chance().runs > 0).collect()
     }
 
-    /// What the conclusive runs show; `None` unless the first moment has some.
+    /// The conclusion from the conclusive runs; `None` if the first branch point has none.
     fn conclusion(&self) -> Option<String> {
         let turns = self.measured();
         let first = self.turns.first().filter(|turn| turn.chance().runs > 0)?;
@@ -251,7 +259,7 @@ impl Inquest {
         })
     }
 
-    /// Events of the run between the two moments of the jump.
+    /// The original run's log lines in the interval where the failure probability rises most ([`Self::jump`]); empty if there is no such interval.
     pub fn events(&self) -> Vec<LogLine> {
         let Some((one, other)) = self.jump() else {
             return Vec::new();
@@ -260,7 +268,7 @@ impl Inquest {
         Replay::new(Arc::clone(&self.plan), recording).events(one.at, other.at)
     }
 
-    /// The two moments next to each other between which the chance rises most, if it is worth a look.
+    /// The adjacent branch points with the largest rise in failure probability, if it is at least [`RISE`].
     fn steepest(&self) -> Option<(&Turn, &Turn)> {
         let turns = self.measured();
         let pairs = turns.windows(2).map(|pair| (pair[0], pair[1]));
@@ -269,7 +277,7 @@ impl Inquest {
         steepest.filter(|pair| rise(pair) >= RISE)
     }
 
-    /// The middle of the stretch with the steepest rise.
+    /// The next branch point: the midpoint of the interval with the largest rise.
     fn next_moment(&self) -> Option<Instant> {
         let (one, other) = self.steepest()?;
         let middle = whole(one.at + Span((other.at - one.at).0 / 2));
@@ -328,7 +336,8 @@ impl Experiment for Inquest {
     }
 }
 
-/// Arrival and end of a request that misses its goal. With other luck before it arrives, its number would be that of another one.
+/// The arrival and completion times of a request that misses its goal. Reseeding before the arrival would give its number to another
+/// request.
 fn way_of(goal: RequestGoal, plan: &Arc<Plan>, seed: u32) -> Result<[Instant; 2], Issue> {
     let recording = record(plan, seed, Level::Totals);
     let (request, count) = (goal.request, recording.operations.len());
@@ -346,19 +355,19 @@ fn way_of(goal: RequestGoal, plan: &Arc<Plan>, seed: u32) -> Result<[Instant; 2]
     Ok(way)
 }
 
-/// A moment as a whole number of milliseconds.
+/// Rounds an instant up to a whole millisecond.
 fn whole(at: Instant) -> Instant {
     Instant(at.0.div_ceil(STEP.0) * STEP.0)
 }
 
 impl Turn {
-    /// A moment whose runs have not been made.
+    /// A branch point without results.
     fn open(at: Instant, lucks: u32) -> Self {
         let results = vec![None; lucks as usize];
         Self { at, results }
     }
 
-    /// For each luck whether the failure recurs; `None` for a run that is inconclusive or has not ended.
+    /// Whether the failure recurs with each seed; `None` for an inconclusive or unfinished run.
     fn fails(&self) -> impl Iterator<Item = Option<bool>> {
         self.results
             .iter()
@@ -379,7 +388,7 @@ impl Turn {
         self.inconclusive_results().count() as u32
     }
 
-    /// The chance of the failure among the conclusive runs, if luck is other from here on.
+    /// The failure probability among the conclusive runs from this branch point.
     pub fn chance(&self) -> Chance {
         Chance {
             times: self.fails().flatten().filter(|fails| *fails).count() as u32,
@@ -397,7 +406,7 @@ fn outcome(result: &TrialResult) -> Holds {
     }
 }
 
-/// Says that there is no failure to ask about, because the run passed or is inconclusive.
+/// The error for a run that passed or is inconclusive, and so has no failure to analyse.
 fn no_failure(plan: &Plan, want: Option<&str>, seed: u32, result: &TrialResult) -> Issue {
     let is_required =
         |own: &String| want.is_some() || plan.goals.iter().any(|(goal, _)| goal == own);

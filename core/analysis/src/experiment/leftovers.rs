@@ -1,4 +1,4 @@
-//! Leftovers of a change: controls, things to try and claims that refer to something that is gone.
+//! Removes the controls, tries and claims that a change has left with dangling references.
 
 use netsplit_base::params::Issues;
 use netsplit_model::scenario::Document;
@@ -6,10 +6,10 @@ use serde_json::Value;
 
 use super::lint;
 
-/// Lists whose items speak of the rest of a scenario.
+/// The lists whose items refer to other parts of a scenario.
 const LISTS: [&str; 3] = ["controls", "claims", "story.tries"];
 
-/// Drops every item that has lost its meaning: the scenario would be refused for it.
+/// Drops every item of [`LISTS`] that fails validation.
 pub(crate) fn drop_leftovers(document: &mut Document) {
     // Controls are checked before what sets them, so there may be something to drop again.
     while let Err(issues) = lint(document) {
@@ -20,7 +20,7 @@ pub(crate) fn drop_leftovers(document: &mut Document) {
     }
 }
 
-/// Drops the items of a list that issues name, and counts them.
+/// Drops the items of a list that have a validation error, and returns their number.
 fn drop_named(document: &mut Document, list: &str, issues: &Issues) -> usize {
     let Some(Value::Array(items)) = document.get(list).cloned() else {
         return 0;

@@ -1,4 +1,4 @@
-//! Lint: everything worth knowing about a scenario before it is run.
+//! Static checks of a scenario.
 
 use netsplit_base::params::{Issues, Path};
 use netsplit_engine::plan::{Goal, Notice, Plan};
@@ -7,11 +7,11 @@ use netsplit_model::scenario::{Document, Scenario};
 
 use super::{catalogue, plan, validate_claims, validate_tries};
 
-/// Checks a scenario with its claims and tries. Returns a notice for each part that can be run but has no effect, or not the
-/// intended one.
+/// Validates a scenario, including its claims (expected results) and suggested experiments. Returns the compiled scenario, and warnings about
+/// settings that are valid but ineffective.
 ///
 /// # Errors
-/// Everything that is wrong with it: then it cannot be run.
+/// Every validation error in the scenario.
 pub fn lint(document: &Document) -> Result<(Plan, Vec<Notice>), Issues> {
     let plan = plan(document)?;
     validate_claims(document)?;
@@ -23,7 +23,7 @@ pub fn lint(document: &Document) -> Result<(Plan, Vec<Notice>), Issues> {
     Ok((plan, notices))
 }
 
-/// Claims that every run confirms, or none.
+/// Notices for claims that are true, or false, in every possible run.
 fn settled_claims(scenario: &Scenario) -> Vec<Notice> {
     let catalogue = catalogue();
     let root = Path::root().child("claims");
@@ -39,7 +39,7 @@ fn settled_claims(scenario: &Scenario) -> Vec<Notice> {
     notices
 }
 
-/// A breaker that is half open waits for its probe, and a call without a timeout may wait for ever.
+/// Notices for circuit breakers on calls without a timeout: an unanswered probe would keep them half-open forever.
 fn breakers_without_timeout(plan: &Plan) -> Vec<Notice> {
     let calls = Path::root().child("calls");
     let routes = plan.shape.topology.routes.iter();

@@ -10,7 +10,9 @@ use serde_json::{Value, json};
 
 use super::plan;
 
-/// Everything that can go wrong with a part (a node, one of its processes, or a call), each as a fault with its defaults that begins at once.
+/// Lists the faults that can be injected into `part`, which names a node, a process or a call. Each fault is scenario JSON
+/// with default settings and a start time of 0 s.
+#[doc(alias = "applicable_faults")]
 pub fn mishaps(document: &Document, part: &str) -> Vec<Value> {
     let mut all = candidates(document, part);
     let together = together(document, all.clone());
@@ -26,7 +28,7 @@ fn candidates(document: &Document, part: &str) -> Vec<Value> {
         .collect()
 }
 
-/// Faults that run together. Most do, which spares a plan for each.
+/// A subset of the faults that is valid as a whole. Most faults are in it, which avoids planning each separately.
 fn together(document: &Document, mut faults: Vec<Value>) -> Vec<Value> {
     let own = document
         .get("faults")
@@ -53,7 +55,7 @@ fn planned(document: &Document, faults: &[Value]) -> Result<(), Issues> {
     plan(&changed).map(drop)
 }
 
-/// A fault of a kind that hits a part, whatever that kind calls its targets.
+/// Builds a fault of this kind that targets `part`, with the target keys that the kind accepts.
 fn mishap(part: &str, kind: &str, setting: Option<(String, Value)>) -> Option<Value> {
     let mut fault = match part.split_once("->") {
         Some((from, to)) => {
@@ -88,7 +90,7 @@ fn setting(document: &Document, part: &str) -> Option<(String, Value)> {
     Some((state.name, value))
 }
 
-/// The first number of a part that may change in the middle of a run.
+/// The first numeric parameter of a node or call that a `set` fault can change.
 fn parameter(document: &Document, part: &str) -> Option<ControlState> {
     let node = part.split('/').next().unwrap_or(part);
     let place = if part.contains("->") {

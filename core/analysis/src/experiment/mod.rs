@@ -4,11 +4,13 @@
 //! |---|---|
 //! | `trial`, `violated`, `inconclusive`, `chance` | the runs that an experiment asks for, their outcomes, and confidence intervals |
 //! | `seeds`, `sweep`, `space`, `optimize` | one or two designs on many seeds, parameter grids, and the cheapest passing design |
+//! | `backlog` | queues and consumer lag that keep growing |
 //! | `search`, `mishaps` | fault search and shrinking |
 //! | `why`, `inevitable`, `request_goal` | explanations of a latency or a failure |
 //! | `claims`, `improvement`, `tries`, `lint`, `leftovers` | checks of a lab or a scenario |
 //! | `challenge` | the grade of a solution |
 
+pub(crate) mod backlog;
 #[doc(hidden)]
 pub mod challenge;
 mod chance;

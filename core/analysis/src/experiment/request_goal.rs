@@ -1,20 +1,20 @@
-//! A goal for one request: `request 42` succeeds, and `request 42 <= 80ms` does so within that time.
+//! Goals for a single request.
 
 use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
 use netsplit_engine::recording::{ClientRequest, Recording};
 
-/// A goal for one request.
+/// A goal for one request: `request 42` requires success, and `request 42 <= 80ms` requires success within that time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RequestGoal {
-    /// Number of the request.
+    /// The id (sequence number) of the client request within the run.
     pub request: u32,
-    /// The longest time that it may take, if there is one.
+    /// The latency limit, if any.
     pub within: Option<Span>,
 }
 
 impl RequestGoal {
-    /// Reads a goal: `None` if it is about something else, and a sentence if it is no goal.
+    /// Parses a goal. Returns `None` if the text does not start with `request`, and an error message if the rest is malformed.
     pub fn parse(text: &str) -> Option<Result<Self, String>> {
         let goal = Self::read(text.trim().strip_prefix("request ")?);
         let found = shorten(text);
@@ -30,7 +30,7 @@ impl RequestGoal {
         Some(Self { request, within })
     }
 
-    /// The goal as it is read.
+    /// The goal in the syntax of [`Self::parse`].
     pub fn text(self) -> String {
         let within = self.within.map(|within| format!(" <= {within}"));
         format!("request {}{}", self.request, within.unwrap_or_default())

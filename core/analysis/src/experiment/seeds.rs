@@ -1,14 +1,4 @@
-//! A design on many seeds, and two designs on the same seeds.
-//!
-//! ```text
-//! seed       1     2     3    ...
-//! A        98.1  97.2  98.8           each run has its own luck
-//! B        98.9  98.1  99.5           but both designs share it
-//! B - A    +0.8  +0.9  +0.7           so their differences vary far less: common random numbers
-//! ```
-//!
-//! One run says what can happen; the mean over seeds says what a change does. A difference counts only if its interval of 95 %
-//! confidence leaves out zero. Source: Law 2015, "Simulation Modeling and Analysis", sections 9.4 and 11.2.
+//! Runs a design on many seeds, and compares two designs on the same seeds. See [`Design`] and [`compare`].
 
 use std::sync::Arc;
 
@@ -23,10 +13,11 @@ use netsplit_model::runner::{objective_of, record};
 use netsplit_model::scenario::{Document, change};
 use serde::{Deserialize, Serialize};
 
+use super::backlog::{self, Backlog};
 use super::plan;
 use super::violated::bounded_metric;
 
-/// A design that is run on many seeds; of each run only its answers are kept.
+/// A validated, compiled scenario that can run on many seeds. A run returns only its metrics and check outcomes.
 #[derive(Clone, Debug)]
 pub struct Design(Arc<Plan>);
 
@@ -36,51 +27,70 @@ const COMPLETES: &str = "Run completion";
 /// Name of the inconclusive entry that marks a run in which a fault hit no instance.
 const FAULTS_HIT: &str = "Fault injection";
 
-/// The answers of one run.
+/// The results of one run: its metrics and check outcomes.
+#[doc(alias = "RunResults")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Answers {
-    /// Its metrics. They have no values if the run was truncated.
+    /// The run's metrics. They have no values if the run was truncated.
     pub metrics: Vec<Metric>,
-    /// Names of its objectives and verdicts, and whether they hold.
+    /// The name and outcome of each SLO and verdict (built-in check).
     pub holds: Vec<(String, Holds)>,
 }
 
 impl Design {
-    /// Plans a scenario.
+    /// Validates and compiles a scenario.
     ///
     /// # Errors
-    /// Everything that is wrong with it.
+    /// Every validation error.
     pub fn new(document: &Document) -> Result<Self, Issues> {
         Ok(Self(Arc::new(plan(document)?)))
     }
 
-    /// Plans a scenario with some settings, each a name and a value as typed.
+    /// Applies `settings`, each a name and a value as for `--set`, then validates and compiles the scenario.
     ///
     /// # Errors
-    /// Everything that is wrong with the scenario, or each setting that is refused.
+    /// Every invalid setting, or every validation error in the scenario.
     pub fn with(document: &Document, settings: &[(String, String)]) -> Result<Self, Issues> {
         let mut document = document.clone();
         change(&mut document, settings)?;
         Self::new(&document)
     }
 
-    /// Its plan.
+    /// The compiled scenario that each run executes.
     pub fn plan(&self) -> &Plan {
         &self.0
     }
 
-    /// Runs it on a seed.
+    /// Simulates the scenario with `seed`, and returns its metrics and check outcomes.
     pub fn run(&self, seed: u32) -> Answers {
         self.answer(seed, None)
     }
 
-    /// Runs it on a seed, and computes only these metrics and those of its objectives. Verdicts that no objective requires are
-    /// checked only if no objective failed.
+    /// Like [`Self::run`], but computes only `metrics` and the metrics that SLOs need. Verdicts (built-in checks) that no
+    /// SLO requires are skipped if an SLO failed.
     pub fn run_for(&self, seed: u32, metrics: &[&str]) -> Answers {
+        self.answer(seed, Some(&self.with_bounded(metrics)))
+    }
+
+    /// Like [`Self::run_for`], with the backlog that was still growing at the end of a complete run.
+    pub(super) fn run_for_capacity(
+        &self,
+        seed: u32,
+        metrics: &[&str],
+    ) -> (Answers, Option<Backlog>) {
+        let recording = record(&self.0, seed, Level::Totals);
+        let is_asked = |id: &str| recording.truncated.is_none() && backlog::CHARTS.contains(&id);
+        let charts = evaluation::charts_only(&Facts::new(&self.0, &recording), &is_asked);
+        let answers = self.evaluate(&recording, Some(&self.with_bounded(metrics)));
+        (answers, backlog::growing(&charts))
+    }
+
+    /// These metrics, and those that an objective bounds.
+    fn with_bounded<'a>(&'a self, metrics: &[&'a str]) -> Vec<&'a str> {
         let goals = self.0.goals.iter();
         let mut ids: Vec<_> = goals.filter_map(|(_, goal)| bounded_metric(goal)).collect();
         ids.extend(metrics);
-        self.answer(seed, Some(&ids))
+        ids
     }
 
     /// Like [`Self::run`], but a fault that finds no leader to hit counts as missed too.
@@ -130,7 +140,7 @@ impl Design {
         Answers { metrics, holds }
     }
 
-    /// True if a run of this design was truncated, or left one of its objectives inconclusive.
+    /// True if the run that produced `answers` ended early at a resource limit, or left one of this design's SLOs inconclusive.
     pub fn is_inconclusive(&self, answers: &Answers) -> bool {
         let mut objectives = answers.holds.iter().take(self.0.goals.len());
         answers.is_truncated() || objectives.any(|(_, holds)| *holds == Holds::Undecided)
@@ -138,12 +148,12 @@ impl Design {
 }
 
 impl Answers {
-    /// True if the run reached a limit before its end.
+    /// True if the run reached a resource limit and ended early.
     pub fn is_truncated(&self) -> bool {
         self.outcome(COMPLETES).is_some()
     }
 
-    /// True if no target of some fault existed while that fault was active.
+    /// True if some fault had no effect because none of its target instances existed while it was active.
     pub fn missed_a_fault(&self) -> bool {
         self.outcome(FAULTS_HIT).is_some()
     }
@@ -161,7 +171,7 @@ impl Answers {
     }
 }
 
-/// Names of the objectives and verdicts that runs of a design judge, each once.
+/// The distinct names of the SLOs and verdicts that these runs checked.
 pub fn judged(answers: &[Answers]) -> Vec<&str> {
     let all = answers.first().map_or(&[][..], |answers| &answers.holds);
     let mut names: Vec<&str> = Vec::new();
@@ -173,18 +183,18 @@ pub fn judged(answers: &[Answers]) -> Vec<&str> {
     names
 }
 
-/// Number of runs in which an objective or a verdict has an outcome.
+/// The number of runs in which the named SLO or verdict had this outcome.
 pub fn count(answers: &[Answers], name: &str, outcome: Holds) -> usize {
     let all = answers.iter().map(|answers| answers.outcome(name));
     all.filter(|found| *found == Some(outcome)).count()
 }
 
-/// A mean over runs.
+/// A sample mean with its confidence interval.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Estimate {
     /// The mean of the runs.
     pub mean: f64,
-    /// Half of the interval in which the true mean is with 95 % confidence; `None` for a single run.
+    /// The half-width of the 95 % confidence interval; `None` for a single run.
     pub margin: Option<f64>,
     /// Number of runs.
     pub runs: u32,
@@ -196,7 +206,7 @@ pub struct Estimate {
 pub enum Domain {
     /// Any value.
     Unbounded,
-    /// From 0 up.
+    /// Zero or greater.
     NonNegative,
     /// From 0 to 100 %.
     Ratio,
@@ -205,7 +215,7 @@ pub enum Domain {
 }
 
 impl Domain {
-    /// The domain of a metric. Only percentages are limited.
+    /// The range of values of the metric `id`. Only percentage metrics are bounded.
     pub fn of(id: &str, unit: Unit) -> Self {
         match (id, unit) {
             // An error budget can be overspent.
@@ -256,7 +266,7 @@ impl Estimate {
         })
     }
 
-    /// The mean of a metric over runs that measured it. There is none if any run was truncated: the others are a biased sample.
+    /// The mean of the metric `id` over the runs that measured it. `None` if any run was truncated, because the remaining runs are a biased sample.
     pub fn of_metric<'a>(id: &str, answers: impl IntoIterator<Item = &'a Answers>) -> Option<Self> {
         let mut values = Vec::new();
         for answers in answers {
@@ -274,20 +284,21 @@ impl Estimate {
         Some(((self.mean - margin).max(min), (self.mean + margin).min(max)))
     }
 
-    /// The interval if the domain shortens it, so that "mean plus or minus margin" would include impossible values.
+    /// The confidence interval clamped to `domain`, if `mean ± margin` would include impossible values; otherwise `None`.
     pub fn clipped(&self, domain: Domain) -> Option<(f64, f64)> {
         let interval = self.interval(domain);
         interval.filter(|_| interval != self.interval(Domain::Unbounded))
     }
 
-    /// True if the interval leaves out zero: what is estimated differs from it.
+    /// True if the mean differs significantly from zero: its confidence interval excludes zero.
+    #[doc(alias = "is_significant")]
     pub fn is_clear(&self) -> bool {
         self.margin.is_some_and(|margin| self.mean.abs() > margin)
     }
 }
 
-/// The value that Student's t with so many degrees of freedom exceeds in 2.5 % of all cases (Abramowitz and Stegun 1964,
-/// 26.7.5, which is within a thousandth from three degrees on).
+/// The 97.5th percentile of Student's t distribution (Abramowitz and Stegun 1964, 26.7.5). The approximation is within a thousandth from
+/// three degrees of freedom.
 fn students_t(freedom: u32) -> f64 {
     const NORMAL: f64 = 1.959_964;
     let n = f64::from(freedom);
@@ -310,22 +321,23 @@ fn students_t(freedom: u32) -> f64 {
     }
 }
 
-/// A metric of two designs on the same seeds.
+/// A paired comparison of one metric between two designs.
+#[doc(alias = "PairedComparison")]
 #[derive(Clone, PartialEq, Debug)]
 pub struct Compared {
-    /// Name in objectives.
+    /// The metric id, as used in SLOs.
     pub id: String,
-    /// Name as displayed.
+    /// The metric's display name.
     pub name: String,
     /// Unit of the values.
     pub unit: Unit,
-    /// Direction in which it improves.
+    /// Whether higher or lower values of the metric are better.
     pub better: Better,
-    /// The first design.
+    /// The metric's mean and confidence interval for the first design (A).
     pub a: Estimate,
-    /// The second design.
+    /// The metric's mean and confidence interval for the second design (B).
     pub b: Estimate,
-    /// The second less the first, seed by seed.
+    /// The paired difference, B minus A.
     pub difference: Estimate,
 }
 
@@ -335,7 +347,7 @@ impl Compared {
         Domain::of(&self.id, self.unit)
     }
 
-    /// The difference in a word; none if chance explains it.
+    /// `better`, `worse` or `differs` for design B; empty if the difference is not significant.
     pub fn word(&self) -> &'static str {
         if !self.difference.is_clear() {
             return "";
@@ -348,7 +360,17 @@ impl Compared {
     }
 }
 
-/// Compares the metrics that both designs have, from their answers to the same seeds in the same order.
+/// Compares the metrics that two designs share. Both slices must hold the same seeds in the same order.
+///
+/// ```text
+/// seed       1     2     3    ...
+/// A        98.1  97.2  98.8           results vary by seed,
+/// B        98.9  98.1  99.5           but both designs get the same random draws,
+/// B - A    +0.8  +0.9  +0.7           so their difference varies far less
+/// ```
+///
+/// This is the method of common random numbers (Law 2015, "Simulation Modeling and Analysis", sections 9.4 and 11.2). A difference is
+/// significant only if its 95 % confidence interval excludes zero.
 ///
 /// No metric is compared if any run was truncated: the others are a biased sample.
 pub fn compare(a: &[Answers], b: &[Answers]) -> Vec<Compared> {

@@ -25,9 +25,9 @@ const SAMPLES: f64 = 10.0;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Axis {
-    /// Name of a control, or a path.
+    /// The parameter to vary: the name of a control (a lab's slider or switch), or a dotted path in the scenario.
     pub name: String,
-    /// The values as typed, in order.
+    /// The values to try, in order, as text such as `100ms`.
     pub values: Vec<String>,
 }
 
@@ -40,18 +40,20 @@ impl Axis {
 
     /// Parses a list (`a=1,2,5`), a range (`a=1..40`) or a range with a step (`a=100ms..900ms:200ms`).
     ///
-    /// A list whose values contain commas quotes all of them, as JSON does. A range of plain whole numbers has all of them. Any other long range without a step is sampled at ten points.
+    /// If any list value contains a comma, write every value as a JSON string. Without a step, an integer range yields every integer if it has
+    /// no unit or at most 20 values. Any other range is sampled at ten evenly spaced points.
     ///
     /// # Errors
-    /// A sentence that says what was expected.
+    /// If `text` is malformed, or a range has more than 10,000 values.
     pub fn parse(text: &str) -> Result<Self, String> {
         Self::read(text, false)
     }
 
-    /// Like [`Self::parse`], but also samples a long range of plain whole numbers, as a sweep does.
+    /// Like [`Self::parse`], but a unitless integer range with no step and more than 20 values, such as `a=1..40`, is also sampled at ten
+    /// points.
     ///
     /// # Errors
-    /// A sentence that says what was expected.
+    /// The same as for [`Self::parse`].
     pub fn parse_sampled(text: &str) -> Result<Self, String> {
         Self::read(text, true)
     }
@@ -148,7 +150,7 @@ pub fn label(settings: &[(String, String)]) -> String {
     settings.collect::<Vec<_>>().join(", ")
 }
 
-/// Every combination of the values of some axes. Designs are numbered from 0, and the last axis varies fastest.
+/// A parameter grid: the Cartesian product of some axes. Each combination (design) has a zero-based index, and the last axis varies fastest.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Space {
     axes: Vec<Axis>,
@@ -164,7 +166,7 @@ impl Space {
         Self::at_most(axes, MAX_DESIGNS)
     }
 
-    /// Like [`Self::new`], with the lower size limit of the optimizer.
+    /// Like [`Self::new`], but allows at most 10,000 combinations (the optimizer's limit) instead of 100,000.
     ///
     /// # Errors
     /// As [`Self::new`].
@@ -209,10 +211,10 @@ impl Space {
         )))
     }
 
-    /// Checks that no two axes set the same parameter, as a control and its path would.
+    /// Checks that no two axes set the same parameter, for example once by its UI control's name and once by its dotted path.
     ///
     /// # Errors
-    /// If two do, or if the scenario cannot be read.
+    /// If two axes set the same parameter, or the scenario cannot be parsed.
     pub fn check_distinct(&self, document: &Document) -> Result<(), Issues> {
         let scenario = document.scenario()?;
         let mut owners = BTreeMap::new();
@@ -229,17 +231,17 @@ impl Space {
         Ok(())
     }
 
-    /// The axes.
+    /// The varied parameters, each with its values.
     pub fn axes(&self) -> &[Axis] {
         &self.axes
     }
 
-    /// Number of designs.
+    /// Number of designs (combinations of parameter values).
     pub fn size(&self) -> u32 {
         self.size
     }
 
-    /// The name and value of each axis in a design.
+    /// The `(name, value)` of each parameter in the combination with index `design`.
     pub fn settings(&self, design: u32) -> Vec<(String, String)> {
         let mut stride = self.size as usize;
         let setting = |axis: &Axis| {

@@ -1,4 +1,4 @@
-//! One design with several values of a setting, and the values between which an objective tips.
+//! Finds the values of a swept parameter between which an SLO starts to fail.
 //!
 //! ```text
 //! p99 |              /
@@ -13,18 +13,19 @@ use netsplit_engine::plan::{Comparison, Goal};
 use super::catalogue;
 use super::seeds::{Answers, Estimate};
 
-/// An objective on a metric.
+/// An SLO's threshold on a metric.
+#[doc(alias = "Threshold")]
 #[derive(Clone, PartialEq, Debug)]
 pub struct Limit {
-    /// The objective as written.
+    /// The SLO as written in the scenario.
     pub want: String,
-    /// The bound, in the base unit of the metric.
+    /// The threshold, in the metric's base unit, such as seconds for a latency.
     pub bound: f64,
     comparison: Comparison,
 }
 
 impl Limit {
-    /// Objectives on a metric, among those that a run was judged by.
+    /// Returns the threshold of each SLO in `answers` (a run's results) that applies to the metric with id `metric`.
     pub fn on(metric: &str, answers: &Answers) -> Vec<Self> {
         let catalogue = catalogue();
         let read = |want: &String| match Goal::parse(want, &catalogue) {
@@ -43,12 +44,20 @@ impl Limit {
         judged.filter_map(|(want, _)| read(want)).collect()
     }
 
-    /// True if it holds for a mean.
+    /// True if this SLO was inconclusive in the run that produced `answers`.
+    pub fn is_inconclusive(&self, answers: &Answers) -> bool {
+        let mut judged = answers.holds.iter();
+        judged.any(|(want, holds)| *want == self.want && *holds == Holds::Undecided)
+    }
+
+    /// True if this mean meets the SLO.
     pub fn holds(&self, mean: f64) -> bool {
         self.comparison.holds(mean, self.bound) == Holds::Yes
     }
 
-    /// Places of two values next to each other, as far as they were measured, where it holds at one and not at the other.
+    /// Finds where a parameter sweep crosses the SLO's threshold. Returns pairs of neighbouring indices into `means`, skipping `None` entries,
+    /// where one mean meets the SLO and the other does not.
+    #[doc(alias = "crossings")]
     pub fn tips(&self, means: &[Option<Estimate>]) -> Vec<(usize, usize)> {
         let measured = means.iter().enumerate();
         let measured =
@@ -59,7 +68,7 @@ impl Limit {
         tips.map(|pair| (pair[0].0, pair[1].0)).collect()
     }
 
-    /// A sentence on the values at which it holds on average.
+    /// A sentence that says at which swept values the mean meets the SLO.
     pub fn says(&self, values: &[String], means: &[Option<Estimate>]) -> String {
         let holds = |place: usize| means[place].is_some_and(|mean| self.holds(mean.mean));
         let tips = self.tips(means).into_iter().map(|(one, other)| {

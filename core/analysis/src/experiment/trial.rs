@@ -1,8 +1,4 @@
-//! Runs that an experiment asks for, and the experiments that do.
-//!
-//! ```text
-//! experiment -- next_trial --> trial -- evaluate, anywhere --> result -- record --> experiment
-//! ```
+//! The interface between an experiment and the caller that executes its runs.
 
 use std::sync::Arc;
 
@@ -17,21 +13,21 @@ use serde::{Deserialize, Serialize};
 use super::violated::evaluate;
 use super::{Inconclusive, plan};
 
-/// A run, and what it is judged by.
+/// A run that an [`Experiment`] requests, with the checks to evaluate.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Trial {
-    /// The scenario; it travels as JSON text.
+    /// The scenario, which is serialised as JSON text.
     #[serde(with = "text")]
     pub document: Document,
-    /// The seed.
+    /// The random seed of the run.
     pub seed: u32,
-    /// From some moment on the run may have other luck.
+    /// An optional change of seed during the run.
     pub other_luck: Option<OtherLuck>,
-    /// Objectives and verdicts.
+    /// The SLOs and verdicts (built-in checks) to evaluate.
     pub wants: Vec<String>,
 }
 
-/// A document as text, in any format.
+/// Serialises a document as a JSON string, which works with every serde format.
 pub(super) mod text {
     use netsplit_model::scenario::Document;
     use serde::de::Error;
@@ -47,31 +43,33 @@ pub(super) mod text {
     }
 }
 
-/// Luck that replaces that of a run.
+/// A reseeding: the run switches to another seed at an instant.
+#[doc(alias = "Reseed")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct OtherLuck {
-    /// The moment from which on it does.
+    /// The instant at which the new seed takes over.
     pub from: Instant,
-    /// Its number, from 1.
+    /// Selects the new seed. Numbering starts at 1, and each number gives a different seed.
     pub number: u32,
 }
 
-/// Number of a trial, which goes back with its answer.
+/// The id of a trial, which the caller returns with its result.
+#[doc(alias = "TrialId")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub struct TrialNumber {
-    /// Round of the experiment.
+    /// The round (batch of trials) that the trial belongs to.
     pub round: u32,
-    /// Place in that round.
+    /// The trial's index within its round.
     pub place: u32,
 }
 
-/// The result of a trial. An objective or verdict failed if it is violated, and passed only if no reason for inconclusiveness concerns it.
+/// The result of a trial. A check passed only if it is not in `violated`, and no entry of `inconclusive` applies to it.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct TrialResult {
-    /// Objectives and verdicts that failed.
+    /// The SLOs and verdicts (built-in checks) that failed.
     pub violated: Vec<String>,
-    /// Why the run, or single objectives and verdicts, are inconclusive.
+    /// The reasons why the whole run, or individual checks, neither passed nor failed.
     pub inconclusive: Vec<Inconclusive>,
 }
 
@@ -84,7 +82,7 @@ impl TrialResult {
         }
     }
 
-    /// The outcome of one of the trial's objectives or verdicts.
+    /// The outcome of the SLO or verdict (built-in check) named `want`.
     pub fn holds(&self, want: &str) -> Holds {
         let concerns = |reason: &Inconclusive| reason.want.as_deref().is_none_or(|own| own == want);
         if self.violated.iter().any(|violated| violated == want) {
@@ -97,31 +95,36 @@ impl TrialResult {
     }
 }
 
-/// An experiment that decides by the answers which runs it needs next. It has no threads and no clock. Answers may come in any order, and
-/// the outcome is the same.
+/// A sans-IO experiment, which chooses its next runs from the results so far.
+///
+/// ```text
+/// experiment -- next_trial --> trial -- evaluate, anywhere --> result -- record --> experiment
+/// ```
+///
+/// The caller supplies threads and time limits. The order in which results arrive does not affect the outcome.
 pub trait Experiment {
-    /// The next run to make. None if all that may be needed are under way, or if it is over.
+    /// The next run; `None` if the experiment is over, or must wait for the results of trials in flight.
     fn next_trial(&mut self) -> Option<(TrialNumber, Trial)>;
 
-    /// Takes the answer of a trial: what it violates. Everything else counts as passed, so prefer [`Self::record`].
+    /// Records the checks that a trial failed. All other checks count as passed, so prefer [`Self::record`].
     fn answer(&mut self, number: TrialNumber, violated: Vec<String>);
 
-    /// Takes the result of [`Trial::evaluate`], which tells inconclusive runs from those that passed.
+    /// Records the result of [`Trial::evaluate`], which distinguishes inconclusive checks from passed checks.
     fn record(&mut self, number: TrialNumber, result: TrialResult) {
         self.answer(number, result.violated);
     }
 
-    /// True if no answer could change the outcome any more.
+    /// True if no further result can change the outcome.
     fn is_over(&self) -> bool;
 }
 
 impl Trial {
-    /// Runs it and names what it violates. An empty list is not a pass: see [`Self::evaluate`].
+    /// Runs the trial, and returns the checks that failed. An empty list is not a pass: see [`Self::evaluate`].
     pub fn run(&self) -> Vec<String> {
         self.evaluate().violated
     }
 
-    /// Runs it and reports which objectives and verdicts failed, and which are inconclusive.
+    /// Runs the trial, and reports which checks failed and which are inconclusive.
     pub fn evaluate(&self) -> TrialResult {
         let plan = match plan(&self.document) {
             Ok(plan) => Arc::new(plan),

@@ -1,4 +1,4 @@
-//! Tries: settings that a story offers, checked before use.
+//! Validates a story's tries, the steps that a lab suggests.
 
 use netsplit_base::params::{Issues, Path, listed, shorten};
 use netsplit_engine::plan::{Plan, check_type};
@@ -6,8 +6,8 @@ use netsplit_model::scenario::{Document, Shown, Try, changed};
 
 use super::{catalogue, plan};
 
-/// Checks that every try can be done: its settings give a valid scenario, its moment is within the run, and the part that
-/// it shows exists.
+/// Validates a lab's suggested experiments (`story.tries`): the settings of each must give a valid scenario, its time must
+/// be within the run, and its `shows` entries must exist.
 ///
 /// # Errors
 /// All problems, with the path of the try.

@@ -10,10 +10,10 @@ use netsplit_model::runner::objective_of;
 
 use super::{Inconclusive, RequestGoal, TrialResult, catalogue};
 
-/// Names by which runs of a plan are judged: the objective or verdict that is asked for, or all objectives as written, and the verdicts that apply.
+/// The checks to evaluate: `asked` if given, or else every SLO and every applicable verdict.
 ///
 /// # Errors
-/// If the runs cannot be judged by what is asked for: what was found and what is allowed.
+/// If `asked` is malformed or does not apply to the plan.
 pub(super) fn judged_by(plan: &Plan, asked: Option<&str>) -> Result<Vec<String>, Issue> {
     let mut wants: Vec<_> = plan.goals.iter().map(|(want, _)| want.clone()).collect();
     for verdict in evaluation::verdicts().filter(|verdict| (verdict.applies)(plan)) {

@@ -1,4 +1,4 @@
-//! The question why a latency is what it is: the run is made again, and the requests that matter are followed.
+//! Explains latency and failures by repeating a run with selected requests traced.
 
 use std::sync::Arc;
 
@@ -10,39 +10,40 @@ use netsplit_engine::simulation::{Progress, Simulation};
 use super::Run;
 use crate::views::{Explanation, Groups, Viewer, WantedRequests, Waterfall, Why};
 
-/// A run that is made again to follow some of its requests.
+/// A rerun of a simulation that traces selected requests to explain their latency. It can be advanced incrementally.
+#[doc(alias = "TracedRerun")]
 pub struct Inquiry {
     groups: Groups,
     simulation: Simulation,
 }
 
 impl Inquiry {
-    /// Asks about a run that has ended.
+    /// Selects requests from a finished run, and prepares its rerun. `seed` must be that run's seed.
     pub fn new(plan: &Arc<Plan>, recording: &Recording, seed: u32, wanted: WantedRequests) -> Self {
         let groups = Groups::of(plan, recording, wanted);
         let simulation = again(plan, recording, seed, &groups.requests());
         Self { groups, simulation }
     }
 
-    /// Simulates up to so many events.
+    /// Simulates at most `events` events.
     pub fn advance(&mut self, events: u32) -> Progress {
         self.simulation.advance(events)
     }
 
-    /// The answer, once the run has ended again.
+    /// Returns the latency breakdown. Call it once [`Self::advance`] has reached the end of the run.
     pub fn finish(self, viewer: &Viewer) -> Why {
         let steps = self.simulation.finish().steps;
         viewer.why(&self.groups, &steps)
     }
 
-    /// The same, with the causes of failed requests and the delays of events.
+    /// Like [`Self::finish`], and also explains failed requests and event delays.
     pub fn explain(self, viewer: &Viewer) -> Explanation {
         let steps = self.simulation.finish().steps;
         viewer.explain(&self.groups, &steps)
     }
 }
 
-/// The same run, with the steps of some requests.
+/// A simulation that repeats a run and traces these requests.
 fn again(plan: &Arc<Plan>, recording: &Recording, seed: u32, requests: &[u32]) -> Simulation {
     let seed = Seed(u64::from(seed));
     Simulation::at_level(Arc::clone(plan), seed, Level::Totals)
@@ -50,12 +51,13 @@ fn again(plan: &Arc<Plan>, recording: &Recording, seed: u32, requests: &[u32]) -
         .following(requests)
 }
 
-/// Says where the time of slow requests went.
+/// Compares the latency breakdowns of slow and typical requests. It repeats the run, so `seed` must be the run's seed.
+#[doc(alias = "latency_breakdown")]
 pub fn why(run: &Run, seed: u32) -> Why {
     explain(run, seed).latency
 }
 
-/// Says where the time of slow requests went, where requests failed, and where events were delayed.
+/// Repeats the run to break down the latency of slow requests, the causes of failures and the delays of events. `seed` must be the run's seed.
 pub fn explain(run: &Run, seed: u32) -> Explanation {
     let mut inquiry = Inquiry::new(&run.plan, &run.recording, seed, WantedRequests::Slowest);
     while inquiry.advance(u32::MAX) == Progress::Running {}
@@ -65,7 +67,7 @@ pub fn explain(run: &Run, seed: u32) -> Explanation {
     ))
 }
 
-/// One request of a run, step by step; none if the run has no request of that number.
+/// Repeats a run to trace one request; `None` if the run has no request with that number.
 pub fn waterfall(run: &Run, seed: u32, request: u32) -> Option<Waterfall> {
     run.recording.operations.get(request as usize)?;
     let steps: Vec<Step> = again(&run.plan, &run.recording, seed, &[request])

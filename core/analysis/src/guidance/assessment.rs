@@ -11,47 +11,49 @@ use super::difference::{Difference, Trial};
 use super::effect::{Effect, Harm};
 use super::simulator::Simulator;
 
-/// What the measurement says about a change, best first.
+/// The rating of a proposed change, from simulating the scenario with and without it. Variants are ordered from best to worst.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Rating {
-    /// It improves the scenario as written, and does no harm.
+    /// The change improves the scenario's results and causes no regression.
     Improves,
-    /// It does no harm to the scenario as written, and helps under an injected fault.
+    /// The change has no measurable effect on the scenario as written, but improves the results when an extra fault is injected.
     Protects,
-    /// It makes no measurable difference.
+    /// The change gives neither a measurable benefit nor a net regression.
     Neutral,
-    /// It improves more than it harms, and breaks no objective.
+    /// The change causes regressions, but its improvements outweigh them and it breaks no SLO.
     TradeOff,
-    /// There were no seeds to measure it on.
+    /// The change was not simulated, for example because the simulator has zero seeds.
     Unmeasured,
-    /// Harm cannot be ruled out.
+    /// Simulation could not rule out a regression, for example because a run ended early.
     Inconclusive,
-    /// It breaks an objective, or harms more than it improves.
+    /// The change breaks an SLO, or causes regressions that its improvements do not outweigh.
     Harmful,
 }
 
 impl Rating {
-    /// True if the change was measured to be no worse.
+    /// True if simulation found no regression against the original scenario.
     pub fn is_safe(self) -> bool {
         self <= Self::Neutral
     }
 }
 
-/// Advice with the measured effect of its change.
+/// A suggested fix, with its effect as measured by simulation.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Assessment {
-    /// The advice. If its first change does harm and a less restrictive one does not, it has the latter.
+    /// The design mistake and the fix that was rated. If the default fix was not rated safe but a milder alternative was, this holds the
+    /// alternative.
     pub advice: Advice,
-    /// The result of the measurement.
+    /// The overall rating of the fix, such as an improvement or a trade-off.
     pub rating: Rating,
-    /// Weighted improvements less weighted regressions. It only serves to order advice of equal rating.
+    /// A unitless score: weighted improvements minus weighted regressions. Among fixes with the same rating, a higher score ranks first.
     pub benefit: f64,
-    /// Why the change is not safe to apply; `None` if it is.
+    /// The reason why the fix is not safe to apply, or is only partial; `None` if there is no such concern.
     pub warning: Option<String>,
-    /// The scenario as written, then with an injected fault if the change makes no difference without one.
+    /// The before-and-after comparisons behind the rating. The first uses the scenario as written. If it shows no difference, a second may
+    /// follow with an injected fault.
     pub trials: Vec<(Trial, Difference)>,
 }
 
@@ -84,17 +86,26 @@ impl Assessment {
         }
     }
 
-    /// Orders by rating, then by descending benefit.
-    fn order(&self, other: &Self) -> Ordering {
+    /// Creates an assessment rated [`Rating::Unmeasured`], without simulating the fix.
+    pub fn unmeasured(advice: &Advice) -> Self {
+        Self {
+            rating: Rating::Unmeasured,
+            warning: Some("it was not measured".to_owned()),
+            ..Self::new(advice, &Effect::default())
+        }
+    }
+
+    /// Compares two assessments so that the better one sorts first: by `rating`, then by descending `benefit`.
+    pub fn order(&self, other: &Self) -> Ordering {
         let by_rating = self.rating.cmp(&other.rating);
         by_rating.then(other.benefit.total_cmp(&self.benefit))
     }
 }
 
-/// The advice on a scenario, by measured benefit.
+/// Finds a scenario's design mistakes, simulates each suggested fix, and returns the assessments, best first.
 ///
 /// # Errors
-/// Everything that is wrong with the scenario.
+/// Every validation error in the scenario.
 pub fn ranked(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Assessment>, Issues> {
     let advice = advisor::advise(document)?;
     let assessed = advice.iter().map(|one| assess(document, one, simulator));
@@ -103,14 +114,12 @@ pub fn ranked(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Asse
     Ok(assessed)
 }
 
-/// Measures the change that advice proposes, and less restrictive ones if it is not safe.
+/// Rates the fix in `advice` by simulating the scenario with and without it.
+///
+/// If the fix is not safe ([`Rating::is_safe`]) but a milder alternative is, returns the assessment of that alternative.
 pub fn assess(document: &Document, advice: &Advice, simulator: &Simulator<'_>) -> Assessment {
     if simulator.seeds() == 0 {
-        return Assessment {
-            rating: Rating::Unmeasured,
-            warning: Some("it was not measured".to_owned()),
-            ..Assessment::new(advice, &Effect::default())
-        };
+        return Assessment::unmeasured(advice);
     }
     let measured = |advice: &Advice| {
         measure(document, advice, simulator).unwrap_or_else(|issues| {

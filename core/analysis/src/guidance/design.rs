@@ -19,13 +19,13 @@ use serde_json::{Map, Value, json};
 
 use super::guide::{Answers, Decision, Guide};
 
-/// Servers crash and come back at these moments.
+/// The crash times of the server and of the database.
 const CRASHES: [&str; 2] = ["6s", "14s"];
 
-/// The design that the answers lead to, under a title.
+/// Generates a scenario named `title` from `given`, the user's answers to the design questionnaire `guide`.
 ///
 /// # Errors
-/// If there is no such question, or no such answer to it.
+/// If a question or an answer is unknown.
 pub fn design(guide: &Guide, title: &str, given: &Answers) -> Result<Document, Issues> {
     let answers = guide.complete(given)?;
     let choices = guide.decide(&answers).into_iter();
@@ -63,7 +63,7 @@ pub fn design(guide: &Guide, title: &str, given: &Answers) -> Result<Document, I
     }))
 }
 
-/// A design that is being put together.
+/// Builds a scenario.
 struct Design<'a> {
     choices: Vec<(&'a str, &'a Decision)>,
     nodes: Map<String, Value>,
@@ -74,11 +74,11 @@ struct Design<'a> {
 
 /// A part of the design with a database of its own.
 struct Cell {
-    /// End of its names.
+    /// The suffix of its node names.
     suffix: String,
     /// Zones of its processes.
     zones: Vec<String>,
-    /// Regions of its users, each with the end of its clients' names.
+    /// The zone and name suffix of each of its clients.
     users: Vec<(String, String)>,
 }
 
@@ -93,7 +93,7 @@ impl Cell {
         }
     }
 
-    /// One part for all regions.
+    /// A single cell that spans all regions.
     fn spread(regions: &[&str]) -> Self {
         Self {
             suffix: String::new(),
@@ -127,7 +127,7 @@ impl Design<'_> {
             .any(|(of, own)| *of == topic && own.id == choice)
     }
 
-    /// The part of a scenario that the choice on a topic stands for.
+    /// The scenario fragment of the decision on a topic.
     fn part(&self, topic: &str) -> Option<&Value> {
         let mut choices = self.choices.iter();
         let (_, choice) = choices.find(|(of, _)| *of == topic)?;
@@ -182,7 +182,7 @@ impl Design<'_> {
         self.faults.push(crash);
     }
 
-    /// Users, what stands between, and the application.
+    /// Adds the clients, the application, and any load balancer between them.
     fn add_front(&mut self, cell: &Cell) {
         let (app, balancer) = (cell.name("app"), cell.name("lb"));
         let nearest = if cell.is_wide() {
@@ -270,7 +270,7 @@ impl Design<'_> {
         handlers.into()
     }
 
-    /// Types of requests, each with its share.
+    /// The request types and their weights.
     fn types(&self) -> Vec<(&'static str, u32)> {
         let mut types = vec![("look", 8), ("save", 2)];
         if !self.is("transactions", "local") {
@@ -322,7 +322,7 @@ impl Design<'_> {
         all
     }
 
-    /// Sliders for what a person would ask first.
+    /// The controls of the generated scenario.
     fn controls(&self) -> Value {
         let mut rates = self
             .workload
@@ -380,7 +380,7 @@ fn eject(failures: u32) -> Value {
     json!({ "failures": failures, "lasts": "30s", "most": "50%" })
 }
 
-/// A label with the region that the name ends with.
+/// A node label, with the region from the name's suffix.
 fn label(title: &str, suffix: &str) -> String {
     match suffix.trim_start_matches('-') {
         "" => title.to_owned(),

@@ -1,4 +1,4 @@
-//! Effect of a change: both designs run on the same seeds, first the scenario as it is, then with a fault that brings the mistake out.
+//! Measures a fix on paired seeds: first on the scenario as written, then with a fault that exposes the mistake.
 //!
 //! [`super::effect`] decides which differences count.
 
@@ -14,36 +14,37 @@ use super::advisor::Advice;
 use super::effect::Effect;
 use crate::experiment::seeds::{Answers, Design};
 
-/// A design before and after a change, under one condition.
+/// A design before and after a fix, optionally with the same fault added to both.
 #[derive(Clone, Debug)]
 pub struct Trial {
     condition: Option<String>,
-    /// The scenarios, before and after.
+    /// The scenario before the fix (index 0) and after it (index 1).
     pub scenarios: [Document; 2],
     designs: [Design; 2],
 }
 
-/// The answers of both designs on some seeds.
+/// The results before and after a fix, one pair per seed.
 pub type Runs = Vec<(Answers, Answers)>;
 
-/// The difference that a change makes.
+/// The metrics that a fix improves or worsens, from simulating the scenario with and without the fix.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Difference {
-    /// The fault that was added to the scenario; `None` if there was none.
+    /// A description of the extra fault injected for this comparison; `None` if no fault was added.
     pub condition: Option<String>,
-    /// Number of seeds on which both designs ran.
+    /// Number of seeds on which the scenario was simulated with and without the fix.
     pub seeds: u32,
-    /// Metrics that get better: `p99 latency 41 ms instead of 2.1 s`.
+    /// A description of each metric that the fix improves, such as `p99 latency 41 ms instead of 2.1 s`.
     pub better: Vec<String>,
-    /// Metrics that get worse.
+    /// A description of each metric that the fix worsens.
     pub worse: Vec<String>,
 }
 
-/// The difference that a change makes: in the scenario as it is, and, unless it gets better there already, with trouble that the mistake
-/// makes worse. `run` runs a trial on all seeds.
+/// Measures a fix on the scenario as written. If nothing improves, measures it again with a fault that exposes the mistake. `run` runs a
+/// trial on all seeds.
 ///
 /// # Errors
 /// If the scenario has changed since the advice was given.
+#[doc(alias = "measure_fix")]
 pub fn worth(
     document: &Document,
     advice: &Advice,
@@ -61,7 +62,7 @@ pub fn worth(
     Ok([calm].into_iter().chain(troubled.map(measured)).collect())
 }
 
-/// Seeds on which a change can be measured within so many events: it takes up to four designs.
+/// The number of seeds, at most 10, on which a fix can be measured within a budget of `events`. Each seed needs up to four runs.
 pub fn affordable(plan: &Plan, events: f64) -> u32 {
     const MOST: f64 = 10.0;
     (events / 4.0 / plan.expected.events.max(1.0)).min(MOST) as u32
@@ -81,7 +82,7 @@ impl Trial {
         Self::new([document.clone(), advice.mend(document)?])
     }
 
-    /// The same with the fault that exposes the mistake, for a quarter of the measured time; `None` if there is no such fault.
+    /// This trial with the fault that exposes the mistake, for a quarter of the measurement window; `None` if there is no such fault.
     pub(super) fn troubled(&self, advice: &Advice) -> Option<Self> {
         let (from, to) = self.designs[0].plan().window;
         let lasts = to.since(from).scaled(0.25);
@@ -99,7 +100,7 @@ impl Trial {
         Some(trial)
     }
 
-    /// Runs both designs on a seed.
+    /// Simulates the scenario before and after the fix with the same `seed`, and returns `(before, after)`.
     pub fn run(&self, seed: u32) -> (Answers, Answers) {
         let [before, after] = &self.designs;
         (before.run(seed), after.run(seed))

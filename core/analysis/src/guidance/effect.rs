@@ -6,6 +6,8 @@
 use netsplit_base::summary::{Better, Holds, Metric};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Goal;
+use netsplit_model::assumptions::Assumptions;
+use netsplit_model::scenario::Provenance;
 
 use super::simulator::Sample;
 use crate::experiment::seeds::{Answers, Estimate};
@@ -100,6 +102,17 @@ pub(super) fn is_anomaly(id: &str) -> bool {
     id != "fallbacks" && metrics.any(|(known, _, class)| *known == id && *class == Class::Anomaly)
 }
 
+/// True for a metric of request latency, of all requests or of one type.
+pub(super) fn is_latency(id: &str) -> bool {
+    let name = id
+        .split([' ', '.'])
+        .next()
+        .unwrap_or(id)
+        .trim_end_matches("_success");
+    let rank = name.strip_prefix('p');
+    ["mean", "max"].contains(&name) || rank.is_some_and(|rank| rank.parse::<u32>().is_ok())
+}
+
 impl Effect {
     /// Compares two samples of the same seeds. `first` names the metrics to report first.
     pub(super) fn of(before: &Sample, after: &Sample, first: &[&str]) -> Self {
@@ -107,7 +120,33 @@ impl Effect {
             return Self::unknown("a run was truncated".to_owned());
         }
         let goals = &before.plan.goals;
-        Self::between(&before.answers(), &after.answers(), goals, first)
+        let mut answers = [before, after].map(Sample::answers);
+        if replicates_traced_database(after) {
+            for run in answers.iter_mut().flatten() {
+                run.metrics.retain(|metric| metric.id != "stale_answers");
+            }
+        }
+        let mut effect = Self::between(&answers[0], &answers[1], goals, first);
+        let assumptions = Assumptions::of(&before.plan);
+        for text in [
+            &mut effect.better,
+            &mut effect.worse,
+            &mut effect.regressions,
+        ]
+        .into_iter()
+        .flatten()
+        {
+            if assumptions.prices.is_some() && text.starts_with("monthly cost") {
+                *text += " (placeholder prices)";
+            } else if text
+                .split('"')
+                .nth(1)
+                .is_some_and(|slo| assumptions.is_assumed_slo(slo))
+            {
+                text.insert_str(0, "the assumed SLO ");
+            }
+        }
+        effect
     }
 
     /// An effect that could not be measured.
@@ -125,10 +164,20 @@ impl Effect {
         first: &[&str],
     ) -> Self {
         let mut effect = Self::default();
+        let availability = Shift::of("availability", Class::Service, before, after);
+        let fails_more = availability
+            .as_ref()
+            .is_some_and(|shift| shift.gain < 0.0 && shift.is_large());
         let all = before.iter().chain(after).flat_map(|run| &run.holds);
         for name in distinct(all.map(|(name, _)| name.as_str())) {
-            let is_objective = goals.iter().any(|(want, _)| want == name);
-            effect.add_check(name, is_objective, before, after);
+            let goal = goals.iter().find(|(want, _)| want == name);
+            // A latency SLO that passes because requests fail fast is no improvement.
+            let is_hollow = fails_more
+                && matches!(goal, Some((_, Goal::Metric { id, .. })) if is_latency(id))
+                && passes(after, name) > passes(before, name);
+            if !is_hollow {
+                effect.add_check(name, goal.is_some(), before, after);
+            }
         }
         effect.better.truncate(MAX_CHECKS);
         effect.worse.truncate(MAX_CHECKS);
@@ -139,7 +188,6 @@ impl Effect {
             Goal::Metric { .. } | Goal::Verdict(_) => None,
         });
         let missed: Vec<_> = missed.collect();
-        let availability = Shift::of("availability", Class::Service, before, after);
         let serves_more = availability.is_some_and(|shift| shift.is_improvement());
         let ids = first.iter().chain(&missed).copied();
         for id in distinct(ids.chain(METRICS.map(|(id, ..)| id))) {
@@ -233,6 +281,15 @@ impl Effect {
         }
         self.worse.push(text);
     }
+}
+
+/// True if a database from traces is replicated. Its transactions store no data, so every read of a written key would count as stale.
+fn replicates_traced_database(sample: &Sample) -> bool {
+    let mut nodes = sample.plan.shape.topology.nodes.iter();
+    nodes.any(|node| {
+        let path = format!("nodes.{}.transactions", node.name);
+        node.members() > 1 && sample.document.provenance(&path) == Some(Provenance::Measured)
+    })
 }
 
 fn distinct<'a>(names: impl Iterator<Item = &'a str>) -> Vec<&'a str> {

@@ -1,4 +1,4 @@
-//! Applies the changes that measure no worse, one at a time.
+//! Applies fixes one at a time, keeping only those that cause no regression in simulation.
 //!
 //! Changes interact, so each is measured on top of those already applied. It is also compared with the original scenario, so that
 //! regressions within the tolerance cannot add up.
@@ -15,7 +15,7 @@ use super::simulator::Simulator;
 /// The most passes over the cures, and over the advice. A change may expose a mistake, or make another change safe.
 const MAX_PASSES: usize = 8;
 
-/// The result of [`fix`].
+/// The result of [`fix`]: the updated scenario, the applied and skipped changes, and the remaining failures.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Fixed {
@@ -29,10 +29,13 @@ pub struct Fixed {
     pub failures: Vec<Failure>,
 }
 
-/// Applies cures for failed checks, then other advice by measured benefit. Without seeds nothing is measured, so nothing is applied.
+/// Applies the suggested fixes that cause no regression in simulation: first those that make a failed check pass, then those for other design
+/// mistakes, best first.
+///
+/// Each of the two stages makes at most eight passes. Nothing is applied if `simulator` has zero seeds.
 ///
 /// # Errors
-/// Everything that is wrong with the scenario.
+/// Every validation error in the scenario.
 pub fn fix(original: &Document, simulator: &Simulator<'_>) -> Result<Fixed, Issues> {
     let mut fixed = Fixed {
         document: original.clone(),

@@ -1,12 +1,4 @@
-//! The guide: answers to a few questions lead to a decision on each topic, with its reason and the lab that shows it.
-//!
-//! ```text
-//! answers:    data = money          place = one ...
-//! topic       consistency           replication ...
-//! decisions   [strong, causal, ..]  the first whose conditions the answers meet
-//! ```
-//!
-//! Questions and decisions are the table `guide.json`.
+//! The design questionnaire.
 
 use std::collections::BTreeMap;
 
@@ -17,21 +9,29 @@ use serde_json::Value;
 pub use super::needs::{NEEDS, Need, Pattern};
 
 declare! {
-    /// Questions, the decisions that answers lead to, and places to begin.
+    /// A questionnaire whose answers select a design decision on each topic, with a reason and a lab.
+    ///
+    /// ```text
+    /// answers:    data = money          place = one ...
+    /// topic       consistency           replication ...
+    /// decisions   [strong, causal, ..]  the first whose conditions the answers meet
+    /// ```
+    ///
+    /// The built-in questions and decisions are in `guide.json`.
     pub struct Guide {
         /// The questions, in the order in which they are asked.
         questions: Vec<Question>;
-        /// The decisions.
+        /// The topics to decide.
         topics: Vec<Topic>;
-        /// Places to begin.
+        /// The starter templates.
         paths: Vec<GoldenPath>;
     }
 }
 
 declare! {
-    /// A question with its answers. The first one holds where nobody has answered.
+    /// A multiple-choice question. Its first option is the default.
     pub struct Question {
-        /// Name in answers.
+        /// The question's key in a set of answers.
         id: String;
         /// The question.
         asks: String;
@@ -53,7 +53,7 @@ declare! {
 }
 
 declare! {
-    /// Something to decide.
+    /// A design topic, such as consistency or replication.
     pub struct Topic {
         /// Its name.
         id: String;
@@ -65,7 +65,7 @@ declare! {
 }
 
 declare! {
-    /// A decision.
+    /// One choice on a topic, with the answers that select it.
     pub struct Decision {
         /// Its name, unique within the topic.
         id: String;
@@ -77,13 +77,13 @@ declare! {
         because: String;
         /// The lab that shows it.
         lab: String;
-        /// The part of a scenario that it stands for.
+        /// The scenario fragment that implements the decision.
         part: Option<Value> = None;
     }
 }
 
 declare! {
-    /// A place to begin: answers that many people would give.
+    /// A starter template: a named set of common answers.
     pub struct GoldenPath {
         /// Its name.
         id: String;
@@ -91,31 +91,31 @@ declare! {
         title: String;
         /// Description, in a sentence or two.
         about: String;
-        /// Answers that differ from the first of each question.
+        /// The answers that differ from the defaults.
         answers: BTreeMap<String, String>;
     }
 }
 
-/// Answers by question.
+/// The id of the chosen answer, by question id.
 pub type Answers = BTreeMap<String, String>;
 
 fn read() -> Result<Guide, Issues> {
     read_json(include_bytes!("../../guide.json")).and_then(|value| params::read(&value))
 }
 
-/// The guide.
+/// The built-in questionnaire.
 ///
 /// # Panics
-/// Never: a test reads it.
+/// If the built-in JSON is invalid, which a test rules out.
 pub fn guide() -> Guide {
     read().expect("a test reads the guide")
 }
 
 impl Guide {
-    /// The answers with the first one of each question that is not answered.
+    /// Fills in the default for each unanswered question.
     ///
     /// # Errors
-    /// If there is no such question, or no such answer to it.
+    /// If a question or an answer is unknown.
     pub fn complete(&self, given: &Answers) -> Result<Answers, Issues> {
         let mut issues = Issues::default();
         let mut add = |id: &str, problem: String| {
@@ -149,7 +149,8 @@ impl Guide {
         issues.or(self.questions.iter().filter_map(answer).collect())
     }
 
-    /// The decision on each topic, for complete answers.
+    /// Selects, for each design topic (such as replication), the first decision whose conditions match `answers`. Fill in unanswered questions
+    /// with [`Self::complete`] first.
     pub fn decide(&self, answers: &Answers) -> Vec<(&Topic, &Decision)> {
         let decision = |topic: &'_ Topic| topic.choices.iter().position(|one| one.follows(answers));
         let topics = self.topics.iter();
@@ -158,10 +159,11 @@ impl Guide {
             .collect()
     }
 
-    /// The place to begin of that name.
+    /// Looks up a starter template by its id.
     ///
     /// # Errors
-    /// A sentence with the names of all of them.
+    /// If the id is unknown. The message lists the valid ids.
+    #[doc(alias = "template")]
     pub fn path(&self, id: &str) -> Result<&GoldenPath, Issues> {
         let found = self.paths.iter().find(|path| path.id == id);
         found.ok_or_else(|| {

@@ -3,35 +3,35 @@
 use netsplit_base::params::{listed, shorten};
 use serde::Serialize;
 
-/// A quality that a system needs, such as low latency.
+/// A non-functional requirement, such as low latency, with the design patterns that address it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[non_exhaustive]
 pub struct Need {
-    /// Its name on the command line.
+    /// The requirement's command-line name, such as `availability`.
     pub id: &'static str,
-    /// Its name as displayed.
+    /// The requirement's display name, such as `High availability`.
     pub title: &'static str,
-    /// The patterns that meet it.
+    /// The design patterns that address this requirement.
     pub patterns: &'static [Pattern],
 }
 
-/// A pattern that meets a need.
+/// A design pattern that addresses a non-functional requirement ([`Need`]).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[non_exhaustive]
 pub struct Pattern {
     /// The pattern's name.
     pub says: &'static str,
-    /// How it helps.
+    /// An explanation of how the pattern helps to meet the requirement.
     pub because: &'static str,
-    /// The lab that shows it.
+    /// The id of the lab (built-in example scenario) that demonstrates the pattern.
     pub lab: &'static str,
 }
 
 impl Need {
-    /// The need with this id. A space may stand for a hyphen.
+    /// Looks up a requirement in [`NEEDS`] by its id. Spaces in `id` are treated as hyphens.
     ///
     /// # Errors
-    /// A sentence with the ids of all needs.
+    /// If `id` is unknown. The message lists the valid ids.
     pub fn find(id: &str) -> Result<Self, String> {
         let found = NEEDS.iter().find(|need| need.id == id.replace(' ', "-"));
         found.copied().ok_or_else(|| {
@@ -45,7 +45,7 @@ const fn pattern(says: &'static str, because: &'static str, lab: &'static str) -
     Pattern { says, because, lab }
 }
 
-/// All needs.
+/// The built-in catalogue of non-functional requirements and the design patterns that address them.
 pub const NEEDS: &[Need] = &[
     Need {
         id: "availability",

@@ -3,13 +3,16 @@
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use netsplit_base::params::Issues;
 use netsplit_base::summary::{Holds, Summary};
 use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Level;
+use netsplit_model::runner::record;
 use netsplit_model::scenario::Document;
 
+use super::measurements::Measurements;
 use crate::experiment::{self, seeds::Answers};
 
 /// Cached summaries beyond which the cache is emptied.
@@ -18,31 +21,60 @@ const MAX_CACHED: usize = 4000;
 /// A scenario as text, and a seed.
 type RunKey = (String, u32);
 
-/// One run of one design.
+/// A simulation run to execute: a compiled scenario and a seed.
 #[derive(Clone, Debug)]
 pub struct Job {
     plan: Arc<Plan>,
     seed: u32,
+    /// Set by [`Job::run`], whose caller returns only the summary.
+    measurements: Arc<OnceLock<Arc<Measurements>>>,
+}
+
+/// The result of a job.
+pub(super) struct Run {
+    summary: Summary,
+    pub(super) seed: u32,
+    pub(super) measurements: Arc<Measurements>,
+}
+
+impl std::ops::Deref for Run {
+    type Target = Summary;
+
+    fn deref(&self) -> &Summary {
+        &self.summary
+    }
+}
+
+impl Run {
+    /// The value of a metric, or 0 if it has none.
+    pub(super) fn value(&self, id: &str) -> f64 {
+        self.metric(id).and_then(|own| own.value).unwrap_or(0.0)
+    }
 }
 
 impl Job {
-    /// The design to run.
+    /// The compiled scenario that this job simulates.
     pub fn plan(&self) -> &Plan {
         &self.plan
     }
 
-    /// Simulates it.
+    /// Runs the simulation on the current thread, and returns its results.
     pub fn run(&self) -> Summary {
-        experiment::summarise_plan(&self.plan, self.seed)
+        let recording = record(&self.plan, self.seed, Level::Totals);
+        let summary = experiment::judge(&self.plan, &recording);
+        self.measurements
+            .get_or_init(|| Arc::new(Measurements::of(&self.plan, &recording, &summary)));
+        summary
     }
 }
 
-/// Runs designs on seeds 1 to `seeds`. The caller supplies the threads.
+/// Simulates scenarios on a fixed set of seeds, and caches the results. A caller-supplied function executes the runs, and may do so in
+/// parallel.
 pub struct Simulator<'a> {
     seeds: u32,
     budget: f64,
     run: &'a dyn Fn(&[Job]) -> Vec<Summary>,
-    cache: RefCell<BTreeMap<RunKey, Rc<Summary>>>,
+    cache: RefCell<BTreeMap<RunKey, Rc<Run>>>,
     events: Cell<u64>,
 }
 
@@ -52,11 +84,14 @@ pub(super) struct Sample {
     pub(super) document: Document,
     pub(super) plan: Arc<Plan>,
     /// One summary for each seed, in the order of the seeds.
-    pub(super) runs: Vec<Rc<Summary>>,
+    pub(super) runs: Vec<Rc<Run>>,
 }
 
 impl<'a> Simulator<'a> {
-    /// `run` returns the summaries of jobs, in their order. The search for a cure stops after about `budget` simulated events.
+    /// Creates a simulator that runs each scenario on seeds `1..=seeds`.
+    ///
+    /// `run` must call [`Job::run`] on each job and return the summaries in the same order. A search for a fix stops after about `budget`
+    /// simulated events.
     pub fn new(seeds: u32, budget: f64, run: &'a dyn Fn(&[Job]) -> Vec<Summary>) -> Self {
         Self {
             seeds,
@@ -67,7 +102,7 @@ impl<'a> Simulator<'a> {
         }
     }
 
-    /// The number of seeds; with 0 nothing is measured.
+    /// The number of seeds on which each scenario is simulated. Zero disables the measurement of fixes.
     pub fn seeds(&self) -> u32 {
         self.seeds
     }
@@ -102,7 +137,7 @@ impl<'a> Simulator<'a> {
         samples
     }
 
-    fn summaries(&self, wanted: &[(&Sample, u32)]) -> Vec<Rc<Summary>> {
+    fn summaries(&self, wanted: &[(&Sample, u32)]) -> Vec<Rc<Run>> {
         let mut cache = self.cache.borrow_mut();
         if cache.len() > MAX_CACHED {
             cache.clear();
@@ -114,21 +149,33 @@ impl<'a> Simulator<'a> {
         let (missing, jobs): (Vec<_>, Vec<_>) = missing
             .map(|(key, (sample, seed))| {
                 let (plan, seed) = (Arc::clone(&sample.plan), *seed);
-                (key.clone(), Job { plan, seed })
+                (
+                    key.clone(),
+                    Job {
+                        plan,
+                        seed,
+                        measurements: Arc::default(),
+                    },
+                )
             })
             .unzip();
-        for (key, summary) in missing.into_iter().zip((self.run)(&jobs)) {
+        for ((key, job), summary) in missing.into_iter().zip(&jobs).zip((self.run)(&jobs)) {
             self.events.set(self.events.get() + summary.events);
-            cache.insert(key, Rc::new(without_series(summary)));
+            let run = Run {
+                summary: without_series(summary),
+                seed: job.seed,
+                measurements: job.measurements.get().cloned().unwrap_or_default(),
+            };
+            cache.insert(key, Rc::new(run));
         }
         keys.iter().map(|key| Rc::clone(&cache[key])).collect()
     }
 }
 
-/// Drops the bulk of a summary, which lint does not read. Only a chart has the CPU utilisation of each node.
-fn without_series(mut summary: Summary) -> Summary {
-    summary.charts.retain(|chart| chart.id == "cpu");
+/// Drops the bulk of a summary, which lint does not read.
+fn without_series(summary: Summary) -> Summary {
     Summary {
+        charts: Vec::new(),
         topology: netsplit_base::topology::Topology::default(),
         curves: Vec::new(),
         state_timelines: Vec::new(),
@@ -179,7 +226,7 @@ impl Sample {
     }
 
     pub(super) fn answers(&self) -> Vec<Answers> {
-        let answers = |run: &Rc<Summary>| Answers {
+        let answers = |run: &Rc<Run>| Answers {
             metrics: run.metrics.clone(),
             holds: checks(run)
                 .map(|(name, holds, _)| (name.to_owned(), holds))

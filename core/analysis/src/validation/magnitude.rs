@@ -7,23 +7,24 @@ use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
 use serde_json::{Value, json};
 
-/// A number with its unit.
+/// A quantity: a number with its unit, written as `10`, `287ms`, `97.4%` or `100/s`.
+#[doc(alias = "Quantity")]
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Magnitude {
-    /// Number in the base unit.
+    /// The value in the base unit, such as seconds for a duration.
     pub value: f64,
-    /// Unit.
+    /// The unit of `value`.
     pub unit: Unit,
 }
 
-/// Allowed text.
+/// The expected form, for error messages.
 const ALLOWED: &str = "a number, or a string such as \"287ms\", \"97.4%\" or \"100/s\"";
 
 impl Magnitude {
-    /// Reads text.
+    /// Parses a quantity such as `287ms`.
     ///
     /// # Errors
-    /// A sentence that says what was found and what is allowed.
+    /// A message with the expected form and the text found.
     pub fn parse(text: &str) -> Result<Self, String> {
         let of = |unit| move |value| Self { value, unit };
         let number = text.parse::<f64>().ok().filter(|number| number.is_finite());
@@ -74,13 +75,13 @@ impl Scale {
         Self { factor, unit }
     }
 
-    /// Number of decimals that show two digits of this number; `None` for one that is practically zero.
+    /// The decimal places that show two significant digits of `finest`; `None` if it is nearly zero.
     pub(super) fn decimals(&self, finest: f64) -> Option<usize> {
         let digits = 1.0 - libm::floor(libm::log10(finest * self.factor));
         (digits <= MOST as f64).then(|| digits.max(0.0) as usize)
     }
 
-    /// Prints a number with this many decimals, or with all.
+    /// Formats a number with this many decimal places, or at full precision for `None`.
     pub(super) fn print(&self, value: f64, decimals: Option<usize>) -> String {
         match decimals {
             Some(decimals) => format!("{:.decimals$}{}", value * self.factor, self.unit),

@@ -1,17 +1,4 @@
-//! Measurements of a run, each written as a short text.
-//!
-//! | text | is |
-//! |---|---|
-//! | `mean` | a metric of the run, by its id |
-//! | `nodes.server.utilisation` | a number of a node |
-//! | `routes.users->app.rejected` | attempts of a route, or those of them that ended so |
-//! | `latency.p99.9` | a quantile of the latencies of successful requests in the measured window |
-//! | `latency.over.500ms` | the share of those requests that took longer |
-//! | `verdicts.littles-law` | 1 if the verdict holds, else 0 |
-//! | `curves.freshness.10ms` | the value of a curve at a number that it has a point for |
-//! | `a / b` | a ratio of two of these, or to a number such as `10ms` |
-//! | `a - b` | a difference |
-//! | `a > b` | 1 if it is more, else 0 |
+//! Expressions that select a measurement of a run.
 
 use netsplit_base::params::{Field, Issues, Kind, Path, shorten};
 use netsplit_base::summary::{Holds, NodeSummary, RouteSummary};
@@ -24,7 +11,20 @@ use serde_json::{Value, json};
 use super::Magnitude;
 use crate::experiment::Run;
 
-/// A measurement of a run.
+/// An expression that selects a measurement of a run.
+///
+/// | expression | value |
+/// |---|---|
+/// | `mean` | a metric, by its id |
+/// | `nodes.server.utilisation` | a statistic of a node |
+/// | `routes.users->app.rejected` | the attempts on a call, in total or with one outcome |
+/// | `latency.p99.9` | a latency percentile of the successful requests in the measurement window |
+/// | `latency.over.500ms` | the fraction of those requests that took longer |
+/// | `verdicts.littles-law` | 1 if the verdict passed, else 0 |
+/// | `curves.freshness.10ms` | the value of a curve at one of its points |
+/// | `a / b` | the ratio of two measurements, or of a measurement to a constant such as `10ms` |
+/// | `a - b` | the difference |
+/// | `a > b` | 1 if `a` is greater, else 0 |
 #[derive(Clone, PartialEq, Debug)]
 pub struct Measure {
     /// Text as written.
@@ -41,10 +41,10 @@ enum Relation {
     More,
 }
 
-/// Numbers of a curve are equal within this distance: a quarter of a nanosecond.
+/// The tolerance for matching a curve's x value: a quarter of a nanosecond.
 const NEAR: f64 = 0.25e-9;
 
-/// A number of a run, or a constant.
+/// An operand: a measurement or a constant.
 #[derive(Clone, PartialEq, Debug)]
 enum Quantity {
     Constant(f64),
@@ -54,9 +54,9 @@ enum Quantity {
     Verdict(&'static str),
     /// A quantile of latencies.
     Quantile(f64),
-    /// Share of requests that took longer.
+    /// The fraction of requests that took longer than this.
     Over(Span),
-    /// The value of a curve at a number.
+    /// The value of the named curve at this x value.
     Curve(String, f64),
 }
 
@@ -77,10 +77,10 @@ enum RouteNumber {
 }
 
 impl Measure {
-    /// Reads text.
+    /// Parses an expression.
     ///
     /// # Errors
-    /// A sentence that says what was found and what is allowed.
+    /// A message with the expected form and the text found.
     pub fn parse(text: &str) -> Result<Self, String> {
         let relations = [
             (" / ", Relation::Ratio),
@@ -100,10 +100,10 @@ impl Measure {
         })
     }
 
-    /// Reads the number from a run.
+    /// Evaluates the expression on a run.
     ///
     /// # Errors
-    /// A sentence, if the run has no such number.
+    /// If the run lacks the measurement.
     pub fn read(&self, run: &Run) -> Result<f64, String> {
         let first = self.first.read(run)?;
         let Some((relation, second)) = &self.second else {

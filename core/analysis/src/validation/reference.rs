@@ -1,4 +1,4 @@
-//! References as data: the figures of a source, and how they are measured.
+//! The format of validation files: published results, and the scenarios that reproduce them.
 
 use std::collections::BTreeMap;
 
@@ -73,10 +73,10 @@ declare! {
 }
 
 impl Topic {
-    /// Reads JSON text.
+    /// Parses a validation topic (a group of reference results and their scenarios) from JSON.
     ///
     /// # Errors
-    /// Everything that is wrong with it, each with its path, what was found and what is allowed.
+    /// Every validation error, with its path.
     pub fn parse(text: &str) -> Result<Self, Issues> {
         let value = serde_json::from_str(text)
             .map_err(|error| Issue::whole(format!("invalid JSON: {error}")))?;
@@ -85,10 +85,10 @@ impl Topic {
         topic.filter(|_| issues.is_empty()).ok_or(issues)
     }
 
-    /// Scenario of a run of a reference; runs count from 1.
+    /// The scenario that reproduces `reference` (a published result) in run number `run`, starting at 1.
     ///
     /// # Errors
-    /// If there is no such scenario, or something cannot be set in it.
+    /// If the reference names an unknown scenario, or has an invalid setting.
     pub fn document(&self, reference: &Reference, run: u32) -> Result<Document, Issues> {
         let Some(scenario) = self.scenarios.get(&reference.scenario) else {
             let names: Vec<_> = self.scenarios.keys().map(String::as_str).collect();
@@ -111,7 +111,7 @@ impl Topic {
         Ok(document)
     }
 
-    /// Makes one run and returns a sample for each figure of the reference.
+    /// Simulates one run, and returns one measured value for each of the reference's expected values (`figures`).
     ///
     /// # Errors
     /// If the scenario is refused, or lacks a measurement.
@@ -119,7 +119,7 @@ impl Topic {
         self.sample_within(reference, run, RunLimits::default())
     }
 
-    /// The same with other limits for the run.
+    /// Like [`Self::sample`], with the given run limits.
     ///
     /// # Errors
     /// If the scenario is refused, or lacks a measurement.
@@ -140,20 +140,20 @@ impl Topic {
             .collect::<Result<_, _>>()?)
     }
 
-    /// A link to the first run of a reference, below the address of the page.
+    /// A relative playground link to the first run of a reference.
     ///
     /// # Errors
-    /// If there is no such scenario, or something cannot be set in it.
+    /// If the reference names an unknown scenario, or has an invalid setting.
     pub fn link(&self, reference: &Reference) -> Result<String, Issues> {
         Ok(Link::to(self.document(reference, 1)?).address())
     }
 }
 
 impl Reference {
-    /// Rows of measured and expected figures, from the samples of each run.
+    /// Compares each measured quantity with its expected value. `samples` has one entry per run, with one value per quantity.
     ///
     /// # Panics
-    /// If the number of samples of a run is not that of the figures, or there is no run.
+    /// If `samples` is empty, or a run does not have one sample per figure.
     pub fn rows(&self, samples: &[Vec<f64>]) -> Vec<Row> {
         let row = |(index, figure): (usize, &Figure)| {
             let samples: Vec<_> = samples.iter().map(|run| run[index]).collect();
@@ -162,7 +162,7 @@ impl Reference {
         self.figures.iter().enumerate().map(row).collect()
     }
 
-    /// Title of a figure, with its reference.
+    /// The display title of a measured quantity: `<reference name>: <figure name>`.
     pub fn title(&self, figure: &Figure) -> String {
         format!("{}: {}", self.name, figure.name)
     }
@@ -172,7 +172,7 @@ impl Reference {
         read.map_err(|problem| self.issue(&figure.name, &problem))
     }
 
-    /// Expectation as a sentence, for a person who opens one of the runs.
+    /// A sentence with the expected results, shown when a run is opened in the playground.
     fn says(&self) -> String {
         let figures = self.figures.iter();
         let figures = figures.map(|figure| format!("{} {}", figure.name, figure.expected));

@@ -1,4 +1,4 @@
-//! Row of the table: expected and measured value, and verdict.
+//! A row of the validation report.
 
 use netsplit_base::unit::Unit;
 use serde::Serialize;
@@ -6,40 +6,41 @@ use serde::Serialize;
 use super::magnitude::Scale;
 use super::{Figure, Magnitude, Reference};
 
-/// Row of the table. Numbers are in seconds, shares of 1 and plain counts.
+/// A measured value compared with its expected value. Numbers are seconds, ratios from 0 to 1, or counts.
 #[derive(Clone, PartialEq, Debug, Serialize)]
 pub struct Row {
-    /// Name.
+    /// The display name of the compared quantity.
     pub name: String,
-    /// Paper and section, or the closed form in words.
+    /// The origin of the expected value: a paper and section, or a description of a closed-form formula.
     pub source: String,
-    /// Figure of the source.
+    /// The published or calculated value.
     pub expected: f64,
-    /// Figure of the engine.
+    /// The simulated value.
     pub measured: f64,
     /// Number of independent runs.
     pub samples: u32,
-    /// Standard error of the measured value; `None` for a single run, or an extreme.
+    /// The standard error of the measured value; `None` for a single run, a minimum or a maximum.
     pub standard_error: Option<f64>,
-    /// Greatest allowed distance between measured and expected value.
+    /// The maximum allowed absolute difference between the measured and expected values.
     pub tolerance: f64,
-    /// True if the distance is within the tolerance.
+    /// True if the measured value is within `tolerance` of the expected value.
     pub holds: bool,
     /// Unit of the numbers.
     #[serde(skip)]
     unit: Unit,
 }
 
-/// Numbers of a row as text.
+/// The numbers of a [`Row`], formatted for display.
+#[doc(alias = "FormattedRow")]
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct Shown {
-    /// Figure of the source.
+    /// The published or calculated value.
     pub expected: String,
-    /// Figure of the engine.
+    /// The simulated value.
     pub measured: String,
-    /// Standard error, or a dash.
+    /// The standard error of the measured value, or a dash if there is none.
     pub standard_error: String,
-    /// Greatest allowed distance.
+    /// The maximum allowed difference between the measured and expected values.
     pub tolerance: String,
 }
 
@@ -62,12 +63,12 @@ impl Row {
         }
     }
 
-    /// True if the figure's name ends in `(known miss)`: a documented difference between the model and its reference.
+    /// True if the row's name ends in `(known miss)`, which marks a documented difference between the simulation and the published result.
     pub fn is_known_miss(&self) -> bool {
         self.name.ends_with("(known miss)")
     }
 
-    /// The numbers as text: all in one unit, with as many decimals as the error makes meaningful.
+    /// Formats the row's numbers in one common unit, with a precision that suits the size of the error.
     pub fn shown(&self) -> Shown {
         let scale = Scale::of(Magnitude {
             value: self.expected,

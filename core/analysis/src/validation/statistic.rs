@@ -18,14 +18,14 @@ choices! {
 }
 
 impl Statistic {
-    /// Statistic of independent samples, with its standard error if it has one.
+    /// Computes the statistic of independent samples, with its standard error.
     ///
-    /// The standard error is estimated from the samples alone: that of a mean is their standard deviation divided by the root
-    /// of their number; that of a median is half the distance between the samples half a root of their number below and
-    /// above it (the binomial interval of David and Nagaraja 2003, "Order statistics", section 7.1). An extreme has none.
+    /// For n samples, the standard error of the mean is their standard deviation divided by sqrt(n). That of the median is half the
+    /// distance between the samples sqrt(n) / 2 ranks below and above it (the binomial interval of David and Nagaraja 2003, "Order
+    /// statistics", section 7.1). A minimum or maximum has no standard error.
     ///
     /// # Panics
-    /// Without samples.
+    /// If `samples` is empty.
     pub fn of(self, samples: &[f64]) -> (f64, Option<f64>) {
         let mut sorted = samples.to_vec();
         sort::by(&mut sorted, f64::total_cmp);

@@ -8,9 +8,9 @@ use super::Magnitude;
 /// Tolerance: the allowed distance between measured and expected value.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Tolerance {
-    /// A number of standard errors, which chance alone explains; none if the result is deterministic.
+    /// A multiple of the standard error. A deterministic result must match, apart from rounding.
     Errors(f64),
-    /// A share of the expected value, which the source rounds or leaves open.
+    /// A percentage of the expected value, for sources that give a rounded or approximate value.
     Relative(Share),
     /// An absolute distance, in the unit of the expected value.
     Absolute(Magnitude),
@@ -20,7 +20,8 @@ pub enum Tolerance {
 const ROUNDING: f64 = 1e-9;
 
 impl Tolerance {
-    /// Greatest allowed distance from the expected value.
+    /// The maximum allowed absolute difference between a measurement and `expected`. `standard_error` is that of the measurement; `None` counts
+    /// as zero.
     pub fn distance(self, expected: f64, standard_error: Option<f64>) -> f64 {
         match self {
             Self::Errors(errors) => {
@@ -32,7 +33,7 @@ impl Tolerance {
         }
     }
 
-    /// The tolerance in words, before the standard error is known.
+    /// Describes the tolerance for display, without needing a measured standard error.
     pub fn says(self) -> String {
         match self {
             Self::Errors(errors) => format!("{errors} standard errors"),

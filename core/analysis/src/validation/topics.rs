@@ -1,9 +1,9 @@
-//! The topics that come with the project. The page fetches the same files; its program holds none of them.
+//! The built-in validation topics. The page fetches the same files instead of embedding them.
 
-/// Source of a topic.
+/// The JSON file of a built-in validation topic: a group of published results and the scenarios that reproduce them.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Source {
-    /// Name of the file, without its ending.
+    /// The file name without its extension.
     pub id: &'static str,
     /// The topic as JSON.
     pub text: &'static str,
@@ -19,7 +19,7 @@ macro_rules! topics {
     };
 }
 
-/// Every topic, in the order of `references/index.json`.
+/// Every built-in validation topic (group of published results to reproduce), in the order of `references/index.json`.
 pub const TOPICS: &[Source] = topics![
     "queues",
     "calls",

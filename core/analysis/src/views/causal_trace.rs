@@ -14,16 +14,16 @@ pub(super) struct CausalTrace {
     pub(super) messages: Vec<Message>,
     /// Number of chains.
     pub(super) chains: u32,
-    /// Requests that are traced.
+    /// The number of traced requests.
     pub(super) requests: u64,
 }
 
-/// Something that happened at a process.
+/// An event at a process.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Event {
     pub(super) at: Instant,
     pub(super) process: u32,
-    /// Events of one chain follow each other: those of a process, or of one user of a client.
+    /// The sequence that orders this event: its process or, at a client, its user.
     pub(super) chain: u32,
     pub(super) what: Happened,
 }
@@ -41,7 +41,7 @@ pub(super) enum Happened {
     Completed(u32, Outcome),
     /// The status of the process changed.
     Status(Status),
-    /// A machine did something; index of the observation.
+    /// A state machine's observation, by index.
     Observed(u32),
 }
 
@@ -53,19 +53,19 @@ pub(super) struct Message {
     pub(super) kind: MessageKind,
     pub(super) attempt: u16,
     pub(super) sent: Instant,
-    /// The event of its sending.
+    /// The index of its send event.
     pub(super) source: u32,
     pub(super) end: End,
 }
 
-/// Fate of a message.
+/// The delivery outcome of a message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum End {
-    /// It arrived: the moment, and the event of its receipt.
+    /// The message arrived: the time, and the index of the receive event.
     Received(Instant, u32),
     /// It was lost.
     Lost(Instant),
-    /// It is in flight when the run ends; the moment at which it would arrive.
+    /// The message is in flight at the end of the run, and would arrive at this time.
     Flying(Instant),
 }
 
@@ -81,7 +81,7 @@ impl Message {
 /// Identity of a message in flight: link, request, kind and attempt, then its arrival time.
 type Identity = ((u32, u32, u8, u16), Instant);
 
-/// Writes a causal trace.
+/// Builds a [`CausalTrace`].
 struct Scribe<'a> {
     plan: &'a Plan,
     recording: &'a Recording,
@@ -131,7 +131,7 @@ impl Scribe<'_> {
         (observed..observations.len()).for_each(|index| self.observe(index));
     }
 
-    /// Writes the events of one moment. What a machine did comes after what its process received, and before what it sent.
+    /// Adds the events of one instant. A process's observations come after its receives and before its sends.
     fn write_moment(&mut self, moment: &[Entry], observed: std::ops::Range<usize>) {
         let observations = &self.recording.observations;
         let places: Vec<_> = observed
@@ -250,7 +250,7 @@ impl Scribe<'_> {
         self.land(identity)
     }
 
-    /// The message that arrives, or is lost, now; of two that look the same, the one that was sent first.
+    /// Takes the in-flight message that arrives or is lost now. Among identical messages, it takes the first sent.
     fn land(&mut self, identity: Identity) -> Option<u32> {
         let flying = self.flying.get_mut(&identity)?;
         let number = flying.pop_front();

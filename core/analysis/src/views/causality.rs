@@ -8,20 +8,20 @@ use netsplit_engine::vocabulary::NO_REQUEST;
 
 use super::causal_trace::{CausalTrace, End, Happened};
 
-/// Messages in a chain of causes, at most.
+/// The maximum number of messages in a causal chain.
 const LONGEST: usize = 24;
 
-/// Causes and effects of a chosen event, as flags by the number of the event.
+/// The causes and effects of a selected event, as flags indexed by event.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(super) struct Cone {
-    /// True for the causes of the chosen event that mattered, and for that event itself.
+    /// True for the selected event and the events on its causal chain.
     pub(super) past: Vec<bool>,
     /// True for each effect of the chosen event, and for that event itself; for a message, from its receipt on.
     pub(super) future: Vec<bool>,
 }
 
 impl CausalTrace {
-    /// Causes and effects of an event. Those of a message are what led to its sending, and what its receipt led to.
+    /// The causes and effects of an event. For a message, these are the causes of its send and the effects of its receipt.
     pub(super) fn cone(&self, event: u32) -> Cone {
         Cone {
             past: self.past(event),
@@ -40,8 +40,8 @@ impl CausalTrace {
         }
     }
 
-    /// The chain of last arrivals: what the process of an event had received before it, why that was sent, and so on, back to the
-    /// request of a user. All that came before an event are thousands of others, of which these mattered.
+    /// Follows direct causes from an event back to a user's request. The full happened-before past would have thousands of unrelated
+    /// events.
     fn past(&self, event: u32) -> Vec<bool> {
         let mut causes = vec![false; self.events.len()];
         causes[event as usize] = true;
@@ -58,8 +58,7 @@ impl CausalTrace {
         causes
     }
 
-    /// The cause of an event at its own process: the last message about the same request, or the beginning of that; else the
-    /// last message of all.
+    /// The direct cause of an event within its process: the latest receive or invocation for the same request, or else for any request.
     fn cause(&self, event: u32) -> Option<u32> {
         let own = &self.events[event as usize];
         let request = self.request_of(own.what);

@@ -1,6 +1,4 @@
-//! Excerpts of histories: the operations that show a verdict, some around them, and no more than a picture can hold.
-//!
-//! Moments are places in the order of events: what happened within a microsecond is as wide as what took an hour.
+//! Selects the operations of a history to draw.
 
 use std::collections::BTreeSet;
 
@@ -15,40 +13,45 @@ use serde::{Deserialize, Serialize};
 
 use super::{Bar, Lane};
 
-/// Most operations of the evidence.
+/// The maximum number of evidence operations.
 const PROOF: usize = 16;
-/// Most operations around them.
+/// The maximum number of context operations around the evidence.
 const AROUND: usize = 7;
-/// Most operations where nothing is wrong.
+/// The maximum number of operations for a history without a violation.
 const FIRST: usize = 14;
-/// Most lines of a transaction.
+/// The maximum number of lines in a transaction's label.
 const LINES: usize = 4;
 
-/// Part of a history.
+/// The part of a history to draw: the operations that prove a violation, and a few around them.
+///
+/// Times are ranks in the order of events, so the time axis is not to scale.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Excerpt {
-    /// The processes, those first whose transactions are in a circle; their moments are places in the order of events.
+    /// One row of operations per process, starting with the processes in the dependency cycle.
     pub lanes: Vec<Lane>,
-    /// Number of places.
+    /// The number of positions on the time axis, which shows the order of events rather than elapsed time.
     pub places: u32,
-    /// Operations that show the verdict.
+    /// Indices in the history of the displayed operations that prove the violation; empty if there is no violation.
+    #[doc(alias = "evidence")]
     pub proof: Vec<u32>,
-    /// The operation that does not fit to the others.
+    /// Index in the history of the operation that cannot be ordered consistently with the others in `proof`, if any.
     pub last: Option<u32>,
-    /// Reasons why one transaction comes before another.
+    /// The edges of the dependency cycle, if there is a cycle.
+    #[doc(alias = "cycle")]
     pub circle: Vec<Because>,
-    /// Sentence on what is there and what is left out.
+    /// A caption that says which operations are shown.
     pub note: String,
 }
 
-/// Reason why one transaction comes before another.
+/// A dependency edge between two transactions.
+#[doc(alias = "Dependency", alias = "Edge")]
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Because {
-    /// The transaction that comes before.
+    /// Index in the history of the edge's source: the transaction that must be ordered first.
     pub from: u32,
-    /// The transaction that comes after.
+    /// Index in the history of the edge's target: the transaction that must be ordered second.
     pub to: u32,
-    /// Letters for the dependency, as in papers.
+    /// The dependency type, such as `ww`, `wr` or `rw`.
     pub code: String,
 }
 
@@ -60,7 +63,7 @@ struct Seen<'a> {
     bar: Bar,
 }
 
-/// The part of a history that shows its verdict; its beginning, if nothing is wrong.
+/// Selects the operations around a history's violation, or its first operations if there is no violation.
 pub fn excerpt(judged: &Judged) -> Excerpt {
     match judged {
         Judged::Keys(judged) => of_keys(judged),
@@ -128,7 +131,7 @@ fn of_workload(judged: &JudgedWorkload) -> Excerpt {
     }
 }
 
-/// The operations of the evidence and the nearest ones around them, of those that are related; the first ones, if there is no evidence.
+/// Selects the evidence and its nearest neighbours in `related`. Without evidence, selects the first operations.
 fn around(related: &[usize], proof: &[usize]) -> Vec<usize> {
     let places = proof
         .iter()
@@ -160,7 +163,7 @@ fn around(related: &[usize], proof: &[usize]) -> Vec<usize> {
     chosen.into_iter().map(|place| related[place]).collect()
 }
 
-/// Puts operations into lanes, and gives each moment its place in the order of those that are there.
+/// Puts operations into lanes, and replaces their times with ranks.
 fn arranged(
     mut seen: Vec<Seen<'_>>,
     proof: &[usize],
@@ -231,7 +234,7 @@ fn note(proof: usize, shown: usize, related: usize, which: &str) -> String {
     format!("{rest}. Events are drawn in order, but the time axis is not to scale.")
 }
 
-/// An operation in its lane; its label names the key where there are several.
+/// The bar of an operation. With `names_key`, its label includes the key.
 fn bar(
     index: usize,
     operation: &Operation,
@@ -275,7 +278,7 @@ fn bar(
     }
 }
 
-/// A value in a bar: text has no quotes there.
+/// Formats a value for a bar's label, without quotes.
 fn short(value: &Value) -> String {
     match value {
         Value::Text(text) if !text.is_empty() => text.clone(),
@@ -302,7 +305,7 @@ fn bar_of_step(index: usize, step: &Step, circle: &[Link]) -> Bar {
     }
 }
 
-/// A line for each small operation of a transaction, those first that the circle is about; else one line.
+/// The label of an operation. A transaction gets a line per micro-operation, limited to the cycle's keys if it touches any.
 fn label(step: &Step, circle: &[Link]) -> String {
     let value = if step.end == End::Done {
         &step.told
@@ -336,7 +339,7 @@ fn label(step: &Step, circle: &[Link]) -> String {
     lines.join("\n")
 }
 
-/// A small operation of a transaction.
+/// Formats a micro-operation of a transaction.
 fn small(part: &Tree) -> String {
     match part.list() {
         Some([word, key, value]) => match word.to_string().as_str() {

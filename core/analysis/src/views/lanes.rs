@@ -1,23 +1,24 @@
-//! Lanes: things that overlap in time are in different rows.
+//! Assigns overlapping time intervals to separate lanes.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
 use netsplit_base::time::Instant;
 
-/// Things in lanes, in the order in which they begin.
+/// Operations with their rows, in order of start time.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Assigned {
-    /// Number of each thing in its source, and the row that it stands in.
+    /// Each operation's index in its source, and its row.
     pub(super) things: Vec<(u32, Row)>,
 }
 
 /// A row: a group, and a lane in it.
 pub(super) type Row = (u16, u32);
 
-/// Gives each thing of a group the lowest lane that is free when it begins.
+/// Packs time intervals into lanes (chart rows) without overlap. Each interval gets the lowest free lane, and each group of intervals has its
+/// own lanes.
 ///
-/// Lanes are given over the whole run, so that nothing changes its row when another stretch is looked at.
+/// Lanes are assigned over the whole run, so an interval keeps its lane when the visible time range changes.
 #[derive(Debug, Default)]
 #[doc(hidden)]
 pub struct Lanes {
@@ -33,7 +34,8 @@ struct Group {
 }
 
 impl Lanes {
-    /// The lane of a thing that begins no earlier than those before it.
+    /// Assigns the interval `from..to` to a lane (chart row) of `group`, and returns the lane's index. Intervals must be added in order of
+    /// start time.
     #[doc(hidden)]
     pub fn give(&mut self, group: u16, from: Instant, to: Instant) -> u32 {
         let group = self.groups.entry(group).or_default();

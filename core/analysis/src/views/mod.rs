@@ -37,7 +37,7 @@ use lanes::Assigned;
 #[doc(hidden)]
 pub use lanes::Lanes;
 
-/// Looks at stretches of one run. Data that every stretch needs is computed once, on first use.
+/// Builds the views of one run for any time range. Data that the views share is computed once, on first use.
 #[derive(Debug)]
 pub struct Viewer {
     plan: Arc<Plan>,
@@ -48,7 +48,7 @@ pub struct Viewer {
 }
 
 impl Viewer {
-    /// A viewer of a recording of that plan.
+    /// Creates a viewer for a recording and the plan that produced it.
     pub fn new(plan: Arc<Plan>, recording: Arc<Recording>) -> Self {
         Self {
             plan,

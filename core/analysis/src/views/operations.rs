@@ -13,88 +13,89 @@ use super::lanes::{Assigned, Lanes, Row};
 use super::stretch::{self, Limits};
 use super::{Stretch, Viewer};
 
-/// Selection of operations.
+/// A query for an operation timeline.
+#[doc(alias = "OperationsQuery")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct WantedOperations {
-    /// Part of the run.
+    /// The time range.
     pub stretch: Stretch,
-    /// Index of the store whose calls are wanted, among the nodes; if none, the requests of clients.
+    /// The node index of the store whose calls to show; `None` for client requests.
     pub store: Option<u32>,
     /// Only operations on this key.
     pub key: Option<u32>,
-    /// Only operations on the key of this request; [`WantedOperations::key`] wins.
+    /// Shows only operations on the key that this request accessed. Ignored if [`WantedOperations::key`] is set.
     pub key_of: Option<u32>,
-    /// Requests that are shown whatever else is left out.
+    /// Ids of requests whose operations take priority when the `bars` or `rows` limit is reached.
     pub marked: Vec<u32>,
-    /// Most bars.
+    /// The maximum number of operations (one bar each) to return.
     pub bars: u32,
-    /// Most rows.
+    /// The maximum number of rows.
     pub rows: u32,
 }
 
-/// Operations of a stretch.
+/// An operation timeline: the operations in a time range, as bars from invocation to completion.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Operations {
-    /// Start of the stretch, in seconds.
+    /// Start of the time range, in seconds.
     pub from: f64,
-    /// End of the stretch, in seconds.
+    /// End of the time range, in seconds.
     pub to: f64,
-    /// The rows.
+    /// The rows of the timeline, each with operations that do not overlap in time.
     pub lanes: Vec<Lane>,
-    /// The key that all of them are on, if only one was wanted.
+    /// The key that the operations are filtered by, if any.
     pub key: Option<u32>,
-    /// Index of the store that they are calls to; none if they are requests of clients.
+    /// The node index of the called store; `None` for client requests.
     pub store: Option<u32>,
-    /// Every source of operations that this run has.
+    /// The sets of operations that can be shown for this run: the client requests, and the calls to each store.
     pub sources: Vec<Source>,
-    /// Number of operations in the stretch.
+    /// The number of operations in the time range, including those not shown.
     pub total: u64,
-    /// Sentence on what is left out.
+    /// A note on the omitted operations, if any.
     pub note: Option<String>,
 }
 
 /// Source of operations: the requests of all clients, or the calls to one store.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Source {
-    /// Index of a store among the nodes; none for the requests of clients.
+    /// The node index of the store; `None` for client requests.
     pub store: Option<u32>,
-    /// Its name: `Requests`, `Calls to db`.
+    /// The display label, such as `Requests` or `Calls to db`.
     pub label: String,
 }
 
-/// One row of bars that do not overlap.
+/// One row of an operation timeline. Its operations do not overlap in time.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Lane {
-    /// Name of the node whose operations they are.
+    /// The display label of the node that issued the operations.
     pub node: String,
-    /// The user in a closed loop, from 1; none where requests come from somebody new each time.
+    /// The number of the closed-loop user, starting at 1; `None` for open-loop requests and for calls to a store.
     pub user: Option<u32>,
-    /// The bars, in the order in which they begin.
+    /// The row's operations, in order of invocation.
     pub bars: Vec<Bar>,
 }
 
-/// One operation.
+/// One operation, such as a read or a write, drawn as a bar from invocation to completion.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Bar {
-    /// The client's request that it is, or that it belongs to.
+    /// The id of the client request that the operation belongs to. In an excerpt of a checked history, the operation's index in that history.
     pub request: u32,
-    /// The key that it is on.
+    /// The key that the operation reads or writes.
     pub key: u32,
-    /// Moment of its invocation, in seconds.
+    /// The invocation time, in seconds.
     pub from: f64,
-    /// Moment of its completion, in seconds; none if it did not complete.
+    /// The completion time, in seconds; `None` if the operation did not complete.
     pub to: Option<f64>,
-    /// True if it is unknown whether it took effect, or will.
+    /// True if the outcome is indeterminate: the operation may or may not take effect.
     pub open: bool,
-    /// Description in a few letters: `w k3=41`, `r k3: 40`.
+    /// A short label, such as `w k3=41` or `r k3: 40`.
     pub label: String,
-    /// Description in one sentence.
+    /// A one-sentence description of the operation and its outcome.
     pub says: String,
-    /// Plain if it succeeded, bad if it did not, busy while it is under way.
+    /// The display style: `Plain` if the operation succeeded, `Bad` if it failed, `Busy` if it was still in flight when the run ended.
     pub tone: Tone,
 }
 
-/// One operation of either source.
+/// A client request or a call to a store.
 #[derive(Clone, Copy)]
 struct Seen {
     request: u32,
@@ -106,11 +107,11 @@ struct Seen {
     from: Instant,
     to: Instant,
     outcome: Option<Outcome>,
-    /// True if it was refused before anything was done.
+    /// True if the operation was rejected without any effect.
     untouched: bool,
 }
 
-/// A value, or the word for none.
+/// Formats a value that may be absent.
 fn none_or(value: u32) -> String {
     match value {
         0 => "none".to_owned(),
@@ -222,7 +223,7 @@ impl Seen {
 }
 
 impl Viewer {
-    /// The operations of a stretch.
+    /// Builds the operation timeline for a query.
     pub fn operations(&mut self, wanted: &WantedOperations) -> Operations {
         let traits = &self.plan.shape.traits;
         let is_store = |node: &u32| {
@@ -271,7 +272,7 @@ impl Viewer {
         Some(operation.key)
     }
 
-    /// The operation of that number in its source.
+    /// Looks up an operation by its index among a store's calls, or among the client requests.
     fn seen(&self, store: Option<u32>, number: u32) -> Seen {
         let index = number as usize;
         match store {
@@ -404,7 +405,7 @@ impl Viewer {
     }
 }
 
-/// Keeps what is marked, and the first of the rest, up to `most` in all.
+/// Keeps the marked operations and the earliest others, up to `most` in total.
 fn keep_first(inside: &mut Vec<(u32, Row)>, most: usize, marked: &impl Fn(u32) -> bool) {
     if inside.len() <= most {
         return;
@@ -418,7 +419,7 @@ fn keep_first(inside: &mut Vec<(u32, Row)>, most: usize, marked: &impl Fn(u32) -
     });
 }
 
-/// The rows to draw, in order: all up to the last one that is used if there is room for them, else those that are used.
+/// The rows to draw, in order. Empty rows between used rows are included only if they fit.
 fn rows(inside: &[(u32, Row)], most: usize, marked: &impl Fn(u32) -> bool) -> Vec<Row> {
     let mut used: Vec<Row> = inside.iter().map(|(_, row)| *row).collect();
     sort::ascending(&mut used);

@@ -1,9 +1,8 @@
-//! A sample of a long list that stands for the whole of it.
+//! Downsamples a long list evenly, by priority.
 
-/// As many things as there is room for, in their order.
+/// Keeps at most `room` items, in their original order.
 ///
-/// Things of a lower rank get a place first. If a rank has more things than there is room, one is kept at regular intervals:
-/// every part of the list then has its share, so that no stretch of time looks quieter than another.
+/// Lower ranks take priority. A rank that does not fit is sampled at regular intervals, which preserves the relative density over time.
 pub(super) fn evenly<T>(all: Vec<T>, room: usize, rank: impl Fn(&T) -> Rank) -> Vec<T> {
     let mut found = [0; RANKS];
     for one in &all {
@@ -25,7 +24,7 @@ pub(super) fn evenly<T>(all: Vec<T>, room: usize, rank: impl Fn(&T) -> Rank) -> 
     all.into_iter().filter(|one| kept(one)).collect()
 }
 
-/// Number of things kept among the first `first`, if `room` of `all` are.
+/// The number of items kept among the first `first`, when `room` of `all` items are kept.
 fn share(first: usize, room: usize, all: usize) -> u64 {
     first as u64 * room as u64 / all.max(1) as u64
 }
@@ -33,12 +32,12 @@ fn share(first: usize, room: usize, all: usize) -> u64 {
 /// Number of ranks.
 const RANKS: usize = 3;
 
-/// The order in which things get a place.
+/// An item's sampling priority, highest first.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Rank {
-    /// Things that were asked for.
+    /// Items related to the selection.
     Wanted,
-    /// Rare things that matter.
+    /// Rare, significant items.
     Rare,
     /// Everything else.
     Common,

@@ -1,4 +1,4 @@
-//! Space-time diagram of a stretch: processes as lines, events on them, and messages between them.
+//! Builds space-time diagrams.
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
@@ -12,117 +12,123 @@ use super::sample::{Rank, evenly};
 use super::stretch::{self, Limits};
 use super::{Stretch, Viewer};
 
-/// Request for a part of the diagram.
+/// A query for a space-time diagram.
+#[doc(alias = "SpaceTimeQuery")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct WantedSpaceTime {
-    /// Part of the run.
+    /// The time range.
     pub stretch: Stretch,
-    /// The event or message whose causes and effects are wanted, by its number.
+    /// The id of the event or message whose causes and effects to highlight.
     pub chosen: Option<u32>,
-    /// Most messages.
+    /// The maximum number of messages to draw.
     pub messages: u32,
-    /// Most events.
+    /// The maximum number of events to draw.
     pub events: u32,
 }
 
-/// A stretch of the diagram. Its lines are the processes of the topology, by index.
+/// A space-time (Lamport) diagram of a time range: a line for each process of the topology, with events on the lines and messages between
+/// them.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct SpaceTime {
-    /// Start of the stretch, in seconds.
+    /// Start of the time range, in seconds.
     pub from: f64,
-    /// End of the stretch, in seconds.
+    /// End of the time range, in seconds.
     pub to: f64,
-    /// Messages, in the order of their sending.
+    /// The messages to draw, in order of send time.
     pub messages: Vec<Arrow>,
-    /// Number of messages sent in each of a number of equal parts of the stretch; empty if all messages are drawn.
+    /// A histogram of the messages sent over the time range; empty if all messages are drawn.
     pub traffic: Vec<u32>,
-    /// Events on the lines.
+    /// The events to draw on the process lines.
     pub events: Vec<Happening>,
-    /// Times when processes were not up.
+    /// The intervals in which a process was down or paused.
     pub statuses: Vec<StatusSpan>,
-    /// Chosen event or message.
+    /// The selected event or message, if any.
     pub chosen: Option<Chosen>,
-    /// Sentences about what is left out or was never traced.
+    /// Notes on omitted and untraced messages or events.
     pub notes: Vec<String>,
 }
 
-/// A message.
+/// A message in a space-time diagram.
+#[doc(alias = "Message")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Arrow {
-    /// Its number in the run.
+    /// The message's id within the run.
     pub number: u32,
     /// Index of the sending process.
     pub from: u32,
     /// Index of the receiving process.
     pub to: u32,
-    /// Moment of sending, in seconds.
+    /// The send time, in seconds.
     pub sent: f64,
-    /// Fate of the message.
+    /// The delivery outcome.
     pub fate: Fate,
-    /// Kind: `read`, `write`, `success`, `failure`, `vote`.
+    /// The message type, such as `read`, `write`, `success`, `failure` or `vote`.
     pub kind: String,
-    /// The request that it is about.
+    /// The id of the client request that the message belongs to, if any.
     pub request: Option<u32>,
-    /// All of it, in one sentence.
+    /// A one-sentence description of the message.
     pub says: String,
-    /// Relation to the chosen event or message.
+    /// The message's causal relation to the selected event or message.
     pub tie: Tie,
 }
 
-/// Fate of a message.
+/// The delivery outcome of a message.
+#[doc(alias = "Delivery")]
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Fate {
-    /// It arrived.
+    /// The message was delivered.
     Received {
-        /// Moment, in seconds.
+        /// The arrival time, in seconds.
         at: f64,
     },
-    /// It was lost; at the moment of its sending if it never left.
+    /// The message was lost. If it never left the sender, the time is its send time.
     Lost {
-        /// Moment, in seconds.
+        /// The time at which the message was lost, in seconds.
         at: f64,
     },
-    /// It is in flight when the run ends.
+    /// The message was still in flight when the run ended.
     Flying {
-        /// Moment at which it would have arrived, in seconds.
+        /// The time at which the message would have arrived, in seconds.
         until: f64,
     },
 }
 
-/// Something that happened on a line.
+/// An event at one process in a space-time diagram.
+#[doc(alias = "Event")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Happening {
-    /// Its number in the run.
+    /// The event's id within the run.
     pub number: u32,
-    /// Moment, in seconds.
+    /// The time of the event, in seconds.
     pub at: f64,
     /// Index of the process.
     pub process: u32,
-    /// Description in a few words.
+    /// A short description of the event.
     pub says: String,
-    /// Tone; machines and failures stand out.
+    /// The display style, which highlights state machine events and failures.
     pub tone: Tone,
-    /// Relation to the chosen event or message.
+    /// The event's causal relation to the selected event or message.
     pub tie: Tie,
 }
 
-/// Relation to the chosen event or message.
+/// The causal relation to the selected event or message.
+#[doc(alias = "CausalRelation")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Tie {
-    /// Nothing was chosen, or neither led to the other.
+    /// Neither a cause nor an effect, or nothing is selected.
     #[default]
     Apart,
-    /// It led to what was chosen.
+    /// A cause of the selection.
     Past,
-    /// It was chosen.
+    /// The selection itself.
     Chosen,
-    /// It follows from what was chosen.
+    /// An effect of the selection.
     Future,
 }
 
-/// Span during which a process was not up.
+/// An interval in which a process was down or paused.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct StatusSpan {
     /// Index of the process.
@@ -131,25 +137,26 @@ pub struct StatusSpan {
     pub from: f64,
     /// End, in seconds.
     pub to: f64,
-    /// `crashed`, `paused`, `host down`.
+    /// The process's status, such as `crashed`, `paused` or `host down`.
     pub status: String,
 }
 
-/// Chosen event or message, with its ties in the whole run.
+/// The selected event or message, with its causes and effects over the whole run.
+#[doc(alias = "Selection")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Chosen {
-    /// Its number.
+    /// The id of the selected event or message.
     pub number: u32,
-    /// Moment at which it happened or was sent, in seconds.
+    /// The time of the event, or the send time of the message, in seconds.
     pub at: f64,
-    /// Description in one sentence.
+    /// A one-sentence description of the selected event or message.
     pub says: String,
-    /// Causes and effects in one sentence.
+    /// A one-sentence summary of the selection's causes and effects.
     pub ties: String,
 }
 
 impl Viewer {
-    /// The diagram of a stretch.
+    /// Builds the space-time diagram for a query.
     pub fn space_time(&mut self, wanted: &WantedSpaceTime) -> SpaceTime {
         let causal_trace = self
             .causal_trace
@@ -339,7 +346,7 @@ impl Viewer {
         }
     }
 
-    /// Spans within a stretch during which processes were not up.
+    /// The intervals within a time range during which processes were not up.
     fn statuses(&self, causal_trace: &CausalTrace, (from, to): Limits) -> Vec<StatusSpan> {
         let changes = causal_trace
             .events
@@ -419,10 +426,10 @@ impl Viewer {
     }
 }
 
-/// Messages that are named as causes, at most.
+/// The maximum number of messages that a description lists as causes.
 const NAMED: usize = 4;
 
-/// Sending and receiving are shown as the ends of a message.
+/// False for sends and receives, which are drawn as the ends of an arrow instead of as events.
 fn is_shown(what: Happened) -> bool {
     !matches!(what, Happened::Sent(_) | Happened::Received(_))
 }
@@ -467,10 +474,10 @@ impl Ties<'_> {
     }
 }
 
-/// Number of parts of a stretch in which messages are counted.
+/// The number of bins in the traffic histogram.
 const PARTS: u64 = 120;
 
-/// The number of messages that were sent in each part of the stretch, if there are more than are drawn.
+/// A histogram of send times; empty if there are at most `most` messages.
 fn traffic(messages: &[(&Message, Tie)], (from, to): Limits, most: usize) -> Vec<u32> {
     if messages.len() <= most {
         return Vec::new();
@@ -485,7 +492,7 @@ fn traffic(messages: &[(&Message, Tie)], (from, to): Limits, most: usize) -> Vec
     counts
 }
 
-/// Rank of a message or an event: tied to the chosen one, rare, or neither.
+/// The sampling priority of a message or event.
 fn rank_of(tie: Tie, rare: bool) -> Rank {
     match (tie, rare) {
         (Tie::Past | Tie::Chosen | Tie::Future, _) => Rank::Wanted,
@@ -494,7 +501,7 @@ fn rank_of(tie: Tie, rare: bool) -> Rank {
     }
 }
 
-/// Changes of processes and what machines did are rare beside beginnings and ends of requests.
+/// True for status changes and state machine events, which are much rarer than request events.
 fn is_rare(what: Happened) -> bool {
     matches!(what, Happened::Status(_) | Happened::Observed(_))
 }

@@ -1,46 +1,47 @@
-//! Part of a run that is looked at.
+//! The time range of a view.
 
 use netsplit_base::time::{Instant, Span};
 use serde::{Deserialize, Serialize};
 
-/// The shortest stretch that is shown.
+/// The minimum length of a time range.
 const SHORTEST: Span = Span(1_000);
 
-/// Part of a run that is looked at.
+/// The time range that a view shows.
+#[doc(alias = "TimeRange")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Stretch {
-    /// From one moment to another, in seconds.
+    /// An explicit range, in seconds.
     Between {
-        /// Its start.
+        /// The start of the range, in seconds.
         from: f64,
-        /// Its end.
+        /// The end of the range, in seconds.
         to: f64,
     },
-    /// Around a moment, long enough for a number of things to begin.
+    /// A range around an instant, sized by the number of operations or messages that start in it.
     Around {
-        /// The moment, in seconds.
+        /// The time around which the range extends, in seconds.
         at: f64,
-        /// Number of things.
+        /// The approximate number of operations or messages that the range should contain.
         about: u32,
     },
-    /// The time of these requests, with a margin on both sides.
+    /// The range that covers these requests, with a margin on both sides.
     Of {
-        /// The requests.
+        /// Ids of the client requests that the range must cover.
         requests: Vec<u32>,
     },
 }
 
-/// A stretch within a run: the start, and the end after it.
+/// The start and end of a non-empty time range.
 pub(super) type Limits = (Instant, Instant);
 
-/// Both ends within the run, and apart.
+/// Clamps a range to the run, and extends it to the minimum length.
 pub(super) fn within(from: Instant, to: Instant, end: Instant) -> Limits {
     let from = from.min(Instant(end.0.saturating_sub(SHORTEST.0)));
     (from, to.min(end).max(from + SHORTEST))
 }
 
-/// Around a moment, from half as many things before it to half as many after it; `starts` are in order.
+/// A range with about `about` of the sorted `starts`, half before `at` and half after it.
 pub(super) fn around(starts: &[Instant], at: f64, about: u32, end: Instant) -> Limits {
     let middle = starts.partition_point(|start| *start <= Instant::from_secs(at));
     let half = about as usize / 2;

@@ -1,4 +1,4 @@
-//! Views against the recording that they are made from, and causality against its definition.
+//! Checks views against their recording, and causality against its definition.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ use super::causal_trace::{CausalTrace, End, Happened};
 use super::*;
 use crate::experiment::{self, Run};
 
-/// Users and strangers at a service before a group of replicas, with losses, duplicates of attempts, and faults.
+/// Runs closed-loop and open-loop clients against a service and a replicated store, with packet loss, repeated attempts and faults.
 fn run(seed: u32) -> Run {
     let value = serde_json::json!({
         "v": 1, "duration": "600ms", "cool_down": "0s",

@@ -27,18 +27,18 @@ pub use logarithm::ln;
 pub use normal::quantile as normal_quantile;
 pub use zipf::Zipf;
 
-/// Seed of a run: equal seeds give equal runs.
+/// The random seed of a simulation run. The same scenario and seed always give the same run.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug)]
 pub struct Seed(pub u64);
 
-/// Source of a draw: the hash of a named path such as `orders/2`.
+/// Identifies the component that draws a random number, by the hash of a path such as `orders/2`.
 ///
 /// Entities are identified by name, so inserting another node does not change their random values.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Entity(u64);
 
 impl Entity {
-    /// The entity with this path: 64-bit FNV-1a, then the finaliser of `MurmurHash3`.
+    /// Creates an entity by hashing `path` with 64-bit FNV-1a, then the `MurmurHash3` finaliser.
     ///
     /// FNV alone leaves names that differ only in their last letter close to each other.
     pub const fn named(path: &str) -> Self {
@@ -55,9 +55,9 @@ impl Entity {
     }
 }
 
-/// Purpose of a draw. Draws for different purposes are independent.
+/// The decision that a random number is drawn for. Each purpose has an independent random stream.
 ///
-/// The numbers are part of every recorded link: a new purpose takes a new number, and none is ever reused.
+/// Shared URLs reproduce their runs only if the discriminants stay stable: a new purpose takes a new number, and none is ever reused.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[repr(u8)]
 pub enum Purpose {
@@ -65,7 +65,7 @@ pub enum Purpose {
     Arrival = 1,
     /// Choice between a read and a write.
     Operation = 2,
-    /// Key of an operation.
+    /// The data key that an operation reads or writes.
     Key = 3,
     /// Think time between two requests of a user.
     Think = 4,
@@ -83,29 +83,29 @@ pub enum Purpose {
     Balance = 10,
     /// Spontaneous failure of a call.
     Error = 11,
-    /// Duration of a timer, within its range.
+    /// Duration of a randomised timer, between its minimum and maximum.
     Timer = 12,
     /// Jitter of the pause before a retry.
     Jitter = 13,
     /// Time until a write is durable.
     Fsync = 14,
-    /// Selection of a request for the trace.
+    /// Trace sampling: whether a request is traced.
     Sample = 15,
-    /// User of a request.
+    /// The user who sends a request.
     User = 16,
     /// Refusal of a saga's action by a participant.
     Refusal = 17,
-    /// Latency that the kind of a message adds.
+    /// Extra latency that depends on the message type.
     Kind = 18,
     /// Length of a period of uptime or downtime under random outages.
     Outage = 19,
     /// A failure injected by a handler.
     Fail = 20,
-    /// Refusal of a call by a limit.
+    /// Probabilistic rejection of a call by a limiter.
     Limit = 21,
-    /// Kind of a random fault.
+    /// Choices made when generating random faults, such as the fault type.
     Chaos = 22,
-    /// Places of shards on a ring.
+    /// Shard positions on a hash ring.
     Placement = 23,
     /// Time that a process takes to start.
     Boot = 24,
@@ -117,19 +117,19 @@ pub enum Purpose {
     Poison = 41,
 }
 
-/// Key of a draw among those of one entity for one purpose.
+/// The counter of the counter-based generator: it distinguishes random draws that have the same [`Entity`] and [`Purpose`].
 ///
-/// Ordinals and legs share one number space, so a purpose uses only one of the two for an entity.
+/// Keys from [`Self::ordinal`] and [`Self::leg`] can collide, so use only one of the two for a given entity and purpose.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct DrawKey(u64);
 
 impl DrawKey {
-    /// The n-th arrival, timer or write of an entity.
+    /// Creates a key from a sequence number, such as that of an arrival, timer or write.
     pub const fn ordinal(ordinal: u64) -> Self {
         Self(ordinal)
     }
 
-    /// One leg of one attempt of a call.
+    /// Creates a key for one step (`leg`) of a call attempt, such as sending a message. `fortune` identifies the call's random stream.
     ///
     /// The attempt and leg are XOR-ed into the request's key. A resulting collision is as unlikely as any other 64-bit collision.
     pub const fn leg(fortune: Fortune, attempt: u16, leg: u16) -> Self {
@@ -137,7 +137,8 @@ impl DrawKey {
     }
 }
 
-/// The random key of a request or of one of its calls. It is the same in every design (common random numbers).
+/// Identifies the random stream of a request or of one of its calls. The key stays the same when the system design changes (common random
+/// numbers).
 ///
 /// It derives from names and positions, never from event order. A request that takes a different path therefore keeps its random values on
 /// the parts that both paths share.
@@ -148,7 +149,7 @@ impl DrawKey {
 pub struct Fortune(u64);
 
 impl Fortune {
-    /// The key of a user's n-th request.
+    /// Derives the random-stream key of a request from its client node, the simulated user who sends it, and its sequence number (`ordinal`).
     pub const fn of_request(client: Entity, user: u32, ordinal: u32) -> Self {
         Self(mixed(client.0 ^ ((user as u64) << 32 | ordinal as u64)))
     }
@@ -158,7 +159,7 @@ impl Fortune {
         self.0
     }
 
-    /// Derives the key of a nested call from its route and its position in the handler.
+    /// Derives the random-stream key of a nested call from its `route` (caller-to-callee edge) and its position in the handler, `place`.
     #[must_use]
     pub const fn call(self, route: Entity, place: u64) -> Self {
         Self(mixed(self.0 ^ route.0.rotate_left(17)).wrapping_add(mixed(place)))
@@ -188,7 +189,7 @@ impl Luck {
         Self { seed }
     }
 
-    /// The draw for these inputs: always the same for equal inputs, in whatever order draws are made.
+    /// Returns the random draw for these inputs. Equal inputs give equal draws, regardless of call order.
     #[inline]
     pub fn draw(self, entity: Entity, purpose: Purpose, key: DrawKey) -> Draw {
         Draw {
@@ -200,12 +201,10 @@ impl Luck {
 
 /// A random draw: two independent 64-bit words.
 ///
-/// All methods read the first word, except [`second`](Self::second), which reads the other, and
-/// [`two_below`](Self::two_below), which reads both. They are views of one outcome and not independent: one draw decides
-/// one thing.
+/// All methods read the first word, except [`second`](Self::second), which reads the other, and [`two_below`](Self::two_below), which reads
+/// both. Results from the same word are correlated, so use a separate draw for each independent decision.
 ///
-/// Only the inputs are kept, and the words are computed when one is read: most draws are offered and never read, such as
-/// the draw for a message on a link with a constant latency.
+/// The words are computed lazily, because most draws are never read, such as the draw for a message on a link with a constant latency.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Draw {
     key: [u64; 2],
@@ -218,19 +217,19 @@ impl Draw {
         threefry::threefry2x64(self.key, self.counter)
     }
 
-    /// A uniform number strictly inside (0, 1), from the first word.
+    /// A uniform random number in the open interval (0, 1). Repeated calls on the same draw return the same number.
     #[inline]
     pub fn uniform(self) -> f64 {
         inside_unit(self.words()[0])
     }
 
-    /// A second uniform number, independent of the first, from the second word.
+    /// A second uniform random number in (0, 1), independent of [`Self::uniform`].
     #[inline]
     pub fn second(self) -> f64 {
         inside_unit(self.words()[1])
     }
 
-    /// A whole number in `0..n`, or 0 when `n` is 0.
+    /// A uniform random integer in `0..n`, or 0 if `n` is 0.
     ///
     /// The high half of the first word is scaled, without rejection, so that one draw always suffices: the probability of
     /// each number is off by less than 2^-32.
@@ -239,7 +238,7 @@ impl Draw {
         below(self.words()[0], n)
     }
 
-    /// Two independent whole numbers, the first in `0..n` from the first word, the second in `0..m` from the second.
+    /// Two independent uniform random integers, in `0..n` and `0..m`.
     #[inline]
     pub fn two_below(self, n: u32, m: u32) -> (u32, u32) {
         let [first, second] = self.words();
@@ -248,7 +247,7 @@ impl Draw {
 
     /// True with this probability: never for 0 or less (or NaN), always for 1 or more.
     ///
-    /// A larger probability only adds outcomes, so raising the loss under a slider brings no lost message back.
+    /// For a given draw the result is monotonic in `probability`: raising a loss rate never restores a lost message.
     #[inline]
     pub fn chance(self, probability: f64) -> bool {
         probability >= 1.0 || (probability > 0.0 && self.uniform() < probability)

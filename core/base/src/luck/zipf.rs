@@ -10,9 +10,9 @@ const STEEPEST: f64 = 10.0;
 
 /// A Zipf distribution over the keys `0..n`, where key 0 is the most popular. Clones share the lookup tables.
 ///
-/// Key k has weight 1 / (k + 1)^s. Inverting a table of cumulative weights is exact for every exponent, 0 and 1 included,
-/// with one uniform per key; the usual rejection needs several. The guide table (Chen and Asau, "On generating random
-/// variates from an empirical distribution", 1974) makes the search constant on average.
+/// Key `k` has weight `1 / (k + 1)^s`, where `s` is the exponent. Sampling inverts a table of cumulative weights, which is exact for every
+/// exponent, including 0 and 1. It needs one uniform random number per sample, whereas rejection sampling needs several. A guide table (Chen
+/// and Asau, "On generating random variates from an empirical distribution", 1974) makes the lookup take constant time on average.
 #[derive(Clone, Debug)]
 pub struct Zipf {
     /// Cumulative probability of each key.

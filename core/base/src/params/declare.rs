@@ -87,8 +87,7 @@ macro_rules! declare {
                 vec![$( &self.$field ),*]
             }
 
-            /// Reads the declared fields of an opened object. Not inlined, so that the page loads it only when it needs it.
-            #[inline(never)]
+            /// Reads the declared fields of an opened object.
             pub(crate) fn read_fields(
                 object: &mut $crate::params::Object<'_>,
                 issues: &mut $crate::params::Issues,
@@ -125,7 +124,7 @@ macro_rules! declare {
     };
 }
 
-/// Declares an enum of words: one of a few choices, each with its help.
+/// Declares a fieldless enum that is parsed from one of a fixed set of strings, each with help text.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! choices {
@@ -181,7 +180,7 @@ macro_rules! choices {
     };
 }
 
-/// Declares an enum of declared structs that a tag field tells apart: `{"kind": "service", ...}`.
+/// Declares an internally tagged enum of parameter structs, written as `{"kind": "service", ...}`.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! tagged {
@@ -310,9 +309,9 @@ macro_rules! tagged {
     };
 }
 
-/// Reads and writes an enum as an object with one entry, whose name says which variant it is: `{"call": "db"}`. A variant in
-/// brackets is an object of its own, told by one of its fields and an optional guard. What follows the variants is added to its
-/// [`Field`](crate::params::Field).
+/// Implements [`Field`](crate::params::Field) for an externally tagged enum, written as `{"call": "db"}`.
+///
+/// A variant in brackets is untagged: one of its fields and an optional guard identify it. Items after the variants are added to the `impl`.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! one_entry {

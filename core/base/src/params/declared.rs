@@ -4,19 +4,19 @@ use serde_json::{Map, Value, json};
 
 use super::{Field, Issues, Kind, Param, Path, expected};
 
-/// The declaration of a field, as data.
+/// Static metadata of a scenario field: its name, type, help text, range and default.
 pub struct Declaration {
-    /// Name in Rust, possibly a raw identifier.
+    /// The field's Rust identifier, including any `r#` prefix.
     pub identifier: &'static str,
-    /// Kind of value.
+    /// The field's value type, such as a duration or a rate.
     pub kind: Kind,
     /// One or two sentences of help.
     pub help: &'static str,
-    /// Smallest and largest magnitude.
+    /// Inclusive `(min, max)` of the field's numeric value, in the base unit of its [`Kind`].
     pub range: (f64, f64),
-    /// Default, as it would be written; a field without one is required.
+    /// Returns the default value as JSON; `None` for a required field.
     pub default: Option<fn() -> Value>,
-    /// See [`Field::bare`].
+    /// Returns the minimal JSON for a nested object with all defaults. See [`Field::bare`].
     pub bare: fn() -> Value,
     /// True if the field may be left out to mean "none".
     pub optional: bool,
@@ -29,11 +29,11 @@ pub const ANY: (f64, f64) = (f64::NEG_INFINITY, f64::INFINITY);
 
 /// A type-erased [`Field`].
 pub trait Held {
-    /// See [`Field::write`].
+    /// Serialises the value to JSON. See [`Field::write`].
     fn written(&self) -> Value;
-    /// See [`Field::find`].
+    /// Looks up the declaration of a nested field by path. See [`Field::find`].
     fn found(&self, path: &[&str]) -> Option<Param>;
-    /// See [`Field::list`].
+    /// Appends every nested parameter, with its path, to `into`. See [`Field::list`].
     fn listed(&self, prefix: &str, into: &mut Vec<(String, Param)>);
 }
 
@@ -52,14 +52,14 @@ impl<T: Field> Held for T {
 }
 
 impl Declaration {
-    /// Name in the scenario.
+    /// The field's key in a scenario file: its identifier without any `r#` prefix.
     pub fn name(&self) -> &'static str {
         self.identifier
             .strip_prefix("r#")
             .unwrap_or(self.identifier)
     }
 
-    /// True if a magnitude is within the range; otherwise an issue says which values are allowed.
+    /// True if `magnitude`, the numeric form of `value`, is within the field's range. Otherwise adds a validation error to `issues`.
     pub fn allows(&self, magnitude: f64, value: &Value, path: &Path, issues: &mut Issues) -> bool {
         let (low, high) = self.range;
         let is_inside = (low..=high).contains(&magnitude);
@@ -88,13 +88,13 @@ impl Declaration {
     }
 }
 
-/// Declaration of the field with this name.
+/// Looks up the metadata of the field called `name` in `declared`; `None` if there is no such field.
 pub fn param(declared: &[Declaration], name: &str) -> Option<Param> {
     let found = declared.iter().find(|field| field.name() == name);
     found.map(Declaration::param)
 }
 
-/// JSON of these fields, all left to their defaults; `null` if one has none.
+/// Returns `{}` if every declared field has a default, and `null` otherwise.
 pub fn bare(declared: &[Declaration]) -> Value {
     if declared.iter().all(|field| field.default.is_some()) {
         Value::Object(Map::new())
@@ -103,7 +103,7 @@ pub fn bare(declared: &[Declaration]) -> Value {
     }
 }
 
-/// JSON of these fields, with every default written out.
+/// Serialises the field values in `held` as a JSON object, including those that equal their defaults.
 pub fn write(declared: &[Declaration], held: &[&dyn Held]) -> Value {
     let mut map = Map::new();
     for (field, held) in declared.iter().zip(held) {
@@ -119,7 +119,7 @@ pub fn write(declared: &[Declaration], held: &[&dyn Held]) -> Value {
     Value::Object(map)
 }
 
-/// JSON Schema of these fields, each with the schema of its type.
+/// Builds the JSON Schema of an object with the `declared` fields. `types` gives each field's type schema, in the same order.
 pub fn schema(declared: &[Declaration], types: &[fn() -> Value]) -> Value {
     let mut properties = Map::new();
     let mut required = Vec::new();
@@ -141,7 +141,7 @@ pub fn schema(declared: &[Declaration], types: &[fn() -> Value]) -> Value {
     })
 }
 
-/// A schema with a description, unless the help is empty.
+/// Returns `schema` with its `description` set to `help`, unless `help` is empty.
 pub fn with_help(schema: Value, help: &str) -> Value {
     // `true` accepts any value, like an empty object.
     let mut schema = if schema == true { json!({}) } else { schema };
@@ -160,7 +160,7 @@ fn described(param: &Param) -> String {
     }
 }
 
-/// Declaration of the field at a path below these fields.
+/// Looks up the declaration of a possibly nested field by `path`. `held` has the values of the `declared` fields.
 pub fn find(declared: &[Declaration], held: &[&dyn Held], path: &[&str]) -> Option<Param> {
     let (first, rest) = path.split_first()?;
     if rest.is_empty() {
@@ -170,7 +170,7 @@ pub fn find(declared: &[Declaration], held: &[&dyn Held], path: &[&str]) -> Opti
     held.get(index)?.found(rest)
 }
 
-/// Every parameter of these fields and below them, with its path; a group precedes its fields.
+/// Appends each declared field and its nested parameters, with their paths, to `into`. An object precedes its fields.
 pub fn list(
     declared: &[Declaration],
     held: &[&dyn Held],

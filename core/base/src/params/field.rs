@@ -11,45 +11,45 @@ use super::{Bytes, Declaration, Issues, Kind, Money, Param, Path, Rate, Share};
 use crate::luck::Distribution;
 use crate::time::Span;
 
-/// The key with which a document tells editors its JSON Schema.
+/// The JSON key that points editors to a document's JSON Schema.
 pub const SCHEMA: &str = "$schema";
 
 /// A type that can be a scenario value: it can be parsed, validated, printed and described.
 pub trait Field: Sized {
-    /// Kind of value.
+    /// The value type, which determines the unit, editor widget and text format.
     const KIND: Kind;
 
     /// True if the field may be left out to mean "none".
     const OPTIONAL: bool = false;
 
-    /// True if paths refer to items of a list of these by their `name`.
+    /// True if a path can address a list item of this type by its `name` field.
     const NAMED: bool = false;
 
-    /// Reads a JSON value. `None`, and an issue, if it cannot be read.
+    /// Parses a JSON value. If it is invalid, adds a validation error to `issues` and returns `None`.
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self>;
 
-    /// JSON value, with every default written out.
+    /// Serialises the value to JSON, including fields that equal their defaults.
     fn write(&self) -> Value;
 
     /// JSON Schema of the value.
     fn schema() -> Value;
 
-    /// The minimal JSON of a group with all defaults; `null` if the type is not a group or has a required field.
+    /// The minimal JSON for an object of this type with all defaults; `null` if the type is not an object or has a required field.
     fn bare() -> Value {
         Value::Null
     }
 
-    /// Number that is checked against the range, in the base unit of the kind.
+    /// The numeric value used for range checks, in the base unit (such as seconds); `None` if the value is not numeric.
     fn magnitude(&self) -> Option<f64> {
         None
     }
 
-    /// Declaration of the field at a path below this value.
+    /// Looks up the declaration of a nested field by its path relative to this value.
     fn find(&self, _path: &[&str]) -> Option<Param> {
         None
     }
 
-    /// Every parameter below this value, with its path; a group precedes its fields.
+    /// Appends every nested parameter, with its path, to the output vector. An object precedes its fields.
     fn list(&self, _prefix: &str, _into: &mut Vec<(String, Param)>) {}
 
     /// Name by which paths refer to this value in a list, if it has one.
@@ -61,7 +61,7 @@ pub trait Field: Sized {
 /// Longest name, in bytes.
 const LONGEST_NAME: usize = 40;
 
-/// True if a text may be a name in a scenario, and so a part of a path.
+/// True if `text` is a valid name in a scenario: 1 to 40 lowercase ASCII letters, digits, hyphens or underscores.
 pub fn is_name(text: &str) -> bool {
     let is_plain = |c: u8| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, b'-' | b'_');
     (1..=LONGEST_NAME).contains(&text.len()) && text.bytes().all(is_plain)
@@ -72,13 +72,13 @@ pub fn is_item_name(text: &str) -> bool {
     is_name(text) && !text.bytes().all(|c| c.is_ascii_digit())
 }
 
-/// Name of an item of a list, if it can be part of a path.
+/// The `name` field of a list item; `None` if it is missing or is not a valid item name.
 pub fn item_name(item: &Value) -> Option<&str> {
     let name = item.get("name")?.as_str()?;
     is_item_name(name).then_some(name)
 }
 
-/// The index of a list item, given its index or name.
+/// Resolves the path segment `part`, an index or an item name, to an index into `items`; `None` if there is no such item.
 pub fn place(items: &[Value], part: &str) -> Option<usize> {
     if let Ok(index) = part.parse::<usize>() {
         return (index < items.len()).then_some(index);
@@ -86,7 +86,7 @@ pub fn place(items: &[Value], part: &str) -> Option<usize> {
     items.iter().position(|item| item_name(item) == Some(part))
 }
 
-/// Adds an issue such as "expected a string, found 5".
+/// Adds a validation error such as "expected a string, found 5" to `issues`.
 pub fn expected(value: &Value, allowed: &str, path: &Path, issues: &mut Issues) {
     issues.add(
         path,
@@ -94,7 +94,7 @@ pub fn expected(value: &Value, allowed: &str, path: &Path, issues: &mut Issues) 
     );
 }
 
-/// Adds an issue for a value that is none of `words`, with the nearest match.
+/// Adds a validation error for a value that is not one of `words`, and suggests the closest match.
 pub fn expected_word(value: &Value, words: &[&str], path: &Path, issues: &mut Issues) {
     let key = path.as_str().rsplit('.').next().unwrap_or_default();
     let problem = match value.as_str() {
@@ -112,7 +112,7 @@ pub fn expected_word(value: &Value, words: &[&str], path: &Path, issues: &mut Is
     issues.add(path, problem);
 }
 
-/// Adds an issue for a value that has none of the `forms`: each is the key that selects a variant, and an example.
+/// Adds a validation error for a value that matches no enum variant. `forms` has a `(key, example)` pair for each variant.
 pub fn expected_entry(value: &Value, forms: &[(&str, &str)], path: &Path, issues: &mut Issues) {
     let (mut keys, mut examples) = (Vec::new(), Vec::new());
     for (key, example) in forms {
@@ -143,7 +143,7 @@ pub fn expected_entry(value: &Value, forms: &[(&str, &str)], path: &Path, issues
     issues.add(path, problem);
 }
 
-/// The entry of an object that has exactly one.
+/// The key and value of a JSON object with exactly one entry; `None` for any other value.
 pub fn only_entry(value: &Value) -> Option<(&str, &Value)> {
     let entries = value.as_object().filter(|entries| entries.len() == 1)?;
     entries
@@ -161,7 +161,7 @@ fn describe(value: &Value) -> String {
     }
 }
 
-/// A JSON object being read: unknown fields are reported.
+/// A reader for a JSON object. It tracks which keys were read, so that [`close`](Self::close) can report unknown keys.
 pub struct Object<'a> {
     map: &'a Map<String, Value>,
     path: &'a Path,
@@ -169,7 +169,7 @@ pub struct Object<'a> {
 }
 
 impl<'a> Object<'a> {
-    /// The object in `value`, or an issue.
+    /// Starts reading `value`. If it is not a JSON object, adds a validation error and returns `None`.
     pub fn open(value: &'a Value, path: &'a Path, issues: &mut Issues) -> Option<Self> {
         let Value::Object(map) = value else {
             expected(value, "an object { ... }", path, issues);
@@ -182,7 +182,7 @@ impl<'a> Object<'a> {
         })
     }
 
-    /// The value of a tag, which must be one of these words.
+    /// Reads the discriminator field `tag`. If it is missing or not one of `words`, adds a validation error and returns `None`.
     pub fn tag(
         &mut self,
         tag: &'static str,
@@ -201,7 +201,8 @@ impl<'a> Object<'a> {
         word.copied()
     }
 
-    /// Reads a declared field. `default` gives the value of a field that is left out.
+    /// Parses and range-checks the `declared` field, using `default` if it is absent. If the field is invalid, or required but absent, adds an
+    /// error to `issues` and returns `None`.
     pub fn field<T: Field>(
         &mut self,
         declared: &Declaration,
@@ -248,7 +249,7 @@ impl<'a> Object<'a> {
     }
 }
 
-/// A field written as text and read by `FromStr`.
+/// Implements `Field` for a type that is serialised as a string and parsed with `FromStr`.
 macro_rules! text_field {
     ($type:ty, $kind:expr, $example:literal, $magnitude:expr) => {
         impl Field for $type {

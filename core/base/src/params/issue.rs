@@ -1,10 +1,10 @@
-//! Problems of an input, each with its path, what was found and what is allowed.
+//! Validation errors, each with its path, what was expected and what was found.
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// Path in a document: `nodes.app.concurrency`.
+/// The dotted path of a value in a JSON document, such as `nodes.app.concurrency`.
 #[derive(Clone, PartialEq, Eq, Hash, Default, Debug, Serialize, Deserialize)]
 pub struct Path(String);
 
@@ -17,20 +17,20 @@ pub struct Issue {
     pub problem: String,
 }
 
-/// All problems of a document.
+/// The validation errors found in a document.
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
 pub struct Issues(pub Vec<Issue>);
 
-/// Number of issues that are kept; further ones are only counted, since nobody reads the hundredth.
+/// Maximum number of errors that are kept; further errors are dropped.
 const KEPT: usize = 20;
 
 impl Path {
-    /// Path of the document as a whole.
+    /// The empty path, which refers to the whole document.
     pub fn root() -> Self {
         Self::default()
     }
 
-    /// Path of the entry `name` below this one.
+    /// Returns this path with the segment `name` appended.
     #[must_use]
     pub fn child(&self, name: &str) -> Self {
         let name = shorten(name);
@@ -48,7 +48,7 @@ impl Path {
 }
 
 impl Issues {
-    /// Adds one issue.
+    /// Records a validation error at `path`. Errors after the first 20 are dropped.
     pub fn add(&mut self, path: &Path, problem: impl Into<String>) {
         if self.0.len() < KEPT {
             self.0.push(Issue {
@@ -58,7 +58,7 @@ impl Issues {
         }
     }
 
-    /// The number of further issues that [`add`](Self::add) would keep.
+    /// The remaining capacity: how many more errors [`add`](Self::add) records before it reaches the limit of 20.
     #[doc(hidden)]
     pub fn room(&self) -> usize {
         KEPT.saturating_sub(self.0.len())
@@ -89,7 +89,7 @@ impl From<Issue> for Issues {
 }
 
 impl Issue {
-    /// An issue of the document as a whole.
+    /// Creates a validation error with an empty path, which applies to the whole document.
     pub fn whole(problem: impl Into<String>) -> Self {
         Self {
             path: String::new(),
@@ -124,7 +124,7 @@ impl std::error::Error for Issue {}
 
 impl std::error::Error for Issues {}
 
-/// Lists names for a sentence, only the first if there are many.
+/// Joins names with commas for a message. Names after the first 20 are summarised as "and 5 more".
 #[doc(hidden)]
 pub fn listed<'a>(names: impl IntoIterator<Item = &'a str>) -> String {
     const MOST: usize = 20;
@@ -139,7 +139,7 @@ pub fn listed<'a>(names: impl IntoIterator<Item = &'a str>) -> String {
     }
 }
 
-/// A count with its noun in the right number: `1 row`, `2 retries`, `3 processes`.
+/// Formats a count with a singular or plural noun: `1 row`, `2 retries`, `3 processes`.
 pub fn counted(count: impl fmt::Display, noun: &str) -> String {
     let count = count.to_string();
     match noun.strip_suffix("ry") {
@@ -150,14 +150,14 @@ pub fn counted(count: impl fmt::Display, noun: &str) -> String {
     }
 }
 
-/// The same text with a capital letter.
+/// Returns `text` with its first character in upper case.
 pub fn capital(text: &str) -> String {
     let mut letters = text.chars();
     let first = letters.next().into_iter().flat_map(char::to_uppercase);
     first.chain(letters).collect()
 }
 
-/// Makes text from a hostile document fit for a sentence: one short line without control characters.
+/// Sanitises untrusted text for an error message: replaces control characters, and truncates after 60 characters with `...`.
 pub fn shorten(text: &str) -> String {
     const LONGEST: usize = 60;
     let is_plain = |c: u8| (b' '..=b'~').contains(&c);
@@ -175,7 +175,7 @@ pub fn shorten(text: &str) -> String {
         clean
     }
 }
-/// One of the values of an option, or a sentence that lists them.
+/// Looks up `found` among the `(name, value)` pairs in `allowed`. The error message lists the allowed names.
 #[doc(hidden)]
 pub fn choose<T: Copy>(found: &str, allowed: &[(&str, T)]) -> Result<T, String> {
     let names: Vec<&str> = allowed.iter().map(|(name, _)| *name).collect();

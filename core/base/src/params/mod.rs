@@ -40,7 +40,7 @@ pub use unit::{Bytes, Money, Rate, Share};
 
 use serde::{Deserialize, Serialize};
 
-/// Reads a whole value.
+/// Parses and validates a JSON document as a `T`.
 ///
 /// # Errors
 /// Returns every validation error, each with its path.
@@ -54,21 +54,21 @@ pub fn read<T: Field>(value: &serde_json::Value) -> Result<T, Issues> {
     }
 }
 
-/// Kind of value of a parameter: decides its unit, its editor and its printed form.
+/// The value type of a parameter, which determines its unit, editor widget and text format.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Kind {
     /// A whole number.
     Count,
-    /// A plain number.
+    /// A dimensionless real number.
     Factor,
-    /// A span of time; magnitudes are seconds.
+    /// A duration. The base unit is seconds.
     Time,
-    /// A ratio; magnitudes run from 0 to 1, and are written as percentages.
+    /// A ratio from 0 to 1, written as a percentage.
     Share,
-    /// A rate; magnitudes are per second.
+    /// A rate. The base unit is events per second.
     Rate,
-    /// A size; magnitudes are bytes.
+    /// A data size. The base unit is bytes.
     Bytes,
     /// US dollars per month.
     Money,
@@ -78,11 +78,11 @@ pub enum Kind {
     Text,
     /// A list of names.
     Names,
-    /// Any value. Its type is that of the parameter that it is assigned to.
+    /// A value of no fixed type. It is validated against the type of the parameter to which it is assigned.
     Any,
-    /// A probability distribution of times.
+    /// A probability distribution of durations.
     Distribution,
-    /// A group of further fields.
+    /// A nested object with its own fields.
     Group,
     // Static strings cannot be deserialised. These variants come last, so that the others keep their indices.
     /// One of a fixed set of options.
@@ -102,30 +102,30 @@ pub enum Kind {
 pub struct Param {
     /// Name of the field in the scenario, `snake_case`.
     pub name: &'static str,
-    /// Kind of value.
+    /// The parameter's value type, such as a duration or a rate.
     pub kind: Kind,
     /// One or two sentences of help.
     pub help: String,
-    /// Smallest allowed magnitude, in the base unit of the kind.
+    /// Minimum allowed value, in the base unit of `kind` (such as seconds or bytes).
     pub min: f64,
-    /// Largest allowed magnitude, in the base unit of the kind.
+    /// Maximum allowed value, in the base unit of `kind` (such as seconds or bytes).
     pub max: f64,
-    /// Default as written in a scenario; `null` where absence is the default.
+    /// The default value in scenario syntax; `null` if the field is unset by default.
     pub default: serde_json::Value,
-    /// The minimal JSON that enables a group with its defaults; `null` if there is none.
+    /// The minimal JSON that sets this nested object to its defaults; `null` if it is not an object or has a required field.
     pub bare: serde_json::Value,
     /// True if the field may be left out to mean "none" or "without limit".
     pub optional: bool,
     /// True if the field must be given.
     pub required: bool,
-    /// True if the value may change in the middle of a run; structure (replicas, hosts) may not.
+    /// True if the value can be changed during a run. False for structural settings, such as replicas and hosts.
     pub live: bool,
     /// True if the field is a discriminator, which selects the object's other fields.
     pub tag: bool,
 }
 
 impl Kind {
-    /// Prints a magnitude as a scenario writes it: `250ms`, `0.1%`, `100/s`, `3`.
+    /// Formats a number, given in this kind's base unit, in scenario syntax: `250ms`, `0.1%`, `100/s`, `3`.
     pub fn print(self, magnitude: f64) -> String {
         match self {
             Self::Time => crate::time::Span::from_secs(magnitude).to_string(),
@@ -138,7 +138,7 @@ impl Kind {
         }
     }
 
-    /// Reads typed text as a magnitude of this kind.
+    /// Parses text such as `250ms` into a number in this kind's base unit.
     ///
     /// # Errors
     /// Returns a message that says what was expected and what was found.
@@ -165,7 +165,7 @@ impl Kind {
         }
     }
 
-    /// The JSON value of a magnitude: a number for counts and factors, text for what has a unit.
+    /// Converts a number in this kind's base unit to JSON: a number for counts and factors, a string for quantities with a unit.
     pub fn value(self, magnitude: f64) -> serde_json::Value {
         match self {
             Self::Count => serde_json::Value::from(magnitude.round() as u64),
@@ -174,7 +174,7 @@ impl Kind {
         }
     }
 
-    /// The magnitude of a JSON value of this kind, if it has one.
+    /// Converts a JSON value to a number in this kind's base unit; `None` if it cannot be converted.
     pub fn magnitude(self, value: &serde_json::Value) -> Option<f64> {
         match value {
             serde_json::Value::Number(number) => number.as_f64(),
@@ -185,13 +185,13 @@ impl Kind {
 }
 
 impl Param {
-    /// True if the range spans orders of magnitude, so that its slider should be logarithmic.
+    /// True if the parameter's UI slider should use a logarithmic scale: `min` is positive, and `max` is at least 500 times `min`.
     pub fn is_logarithmic(&self) -> bool {
         is_logarithmic(self.min, self.max)
     }
 }
 
-/// True if the range spans orders of magnitude, so that its slider should be logarithmic.
+/// True if a UI slider for this range should use a logarithmic scale: `min` is positive, and `max` is at least 500 times `min`.
 pub fn is_logarithmic(min: f64, max: f64) -> bool {
     min > 0.0 && max / min >= 500.0
 }

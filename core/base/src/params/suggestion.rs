@@ -14,7 +14,7 @@ fn comparable(word: &str) -> String {
     super::terms::letters(&shorten(word)).collect()
 }
 
-/// The known word that `found` most likely misspells, abbreviates or extends.
+/// The closest match for `found` in `known`, for a "did you mean" hint; `None` if no word is similar by edit distance, prefix or suffix.
 #[inline(never)]
 pub fn nearest<'a>(found: &str, known: &[&'a str]) -> Option<&'a str> {
     let found = comparable(found);
@@ -60,13 +60,13 @@ pub(super) fn message(noun: &str, found: &str, meant: Option<&str>, known: &[&st
     format!("found the unknown {noun} \"{}\"; {fix}", shorten(found))
 }
 
-/// The error for a name or an option that is not one of the `known`. The `noun` says what it should name, such as `node`.
+/// Builds the error message for a name that is not in `known`. `noun` is the kind of name expected, such as `node`.
 pub fn unknown<'a>(noun: &str, found: &str, known: impl IntoIterator<Item = &'a str>) -> String {
     let known: Vec<_> = known.into_iter().collect();
     message(noun, found, nearest(found, &known), &known)
 }
 
-/// The error for a key that is not one of the `known`. It also recognises the standard terms for them.
+/// Builds the error message for an object key that is not in `known`. If `found` is a synonym of a known key, suggests that key.
 pub fn unknown_key(found: &str, known: &[&str]) -> String {
     let mut terms = STANDARD_TERMS.iter();
     let by_term = terms.find(|(key, term)| known.contains(key) && super::is_same_term(term, found));

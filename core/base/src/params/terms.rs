@@ -1,8 +1,9 @@
 //! Standard terms for scenario keys and option values that are spelled differently.
 
-/// Keys, each with a standard term for it: `(key, term)`. A key may have several terms; its first is the usual one.
+/// Industry-standard synonyms for scenario keys, as `(key, term)`. If a key has several terms, the first is the most common.
 ///
-/// The same key can mean different things in different places, so a term applies only where its help agrees.
+/// A key can have different meanings in different parts of a scenario. Check a field's help text to see whether a synonym applies to that
+/// field.
 pub const STANDARD_TERMS: &[(&str, &str)] = &[
     ("objectives", "SLOs"),
     ("objectives", "SLO"),
@@ -62,7 +63,7 @@ pub const STANDARD_TERMS: &[(&str, &str)] = &[
     ("wait", "sleep"),
 ];
 
-/// Option values, each with a standard term: `(key, value, term)`. A value's first term is its label.
+/// Industry-standard synonyms for option values, as `(key, value, term)`. A value's first term is its display label.
 pub const OPTION_TERMS: &[(&str, &str, &str)] = &[
     ("by", "modulo", "modulo hashing"),
     ("by", "ring", "consistent hashing"),
@@ -106,7 +107,7 @@ pub fn is_same_term(one: &str, other: &str) -> bool {
     letters(one).eq(letters(other))
 }
 
-/// The value among `words` of the option `key` that a standard term stands for.
+/// Resolves the synonym `term` to one of `words`, the allowed values of the option `key`; `None` if it matches none.
 pub fn option_of(key: &str, term: &str, words: &[&str]) -> Option<&'static str> {
     let mut all = OPTION_TERMS.iter();
     all.find(|one| one.0 == key && words.contains(&one.1) && is_same_term(one.2, term))

@@ -10,7 +10,7 @@ use std::str::FromStr;
 pub struct Share(pub f64);
 
 impl Share {
-    /// The ratio rounded to whole thousandths.
+    /// The ratio in parts per thousand, rounded to the nearest integer: 0.25 gives 250.
     pub fn thousandths(self) -> u32 {
         libm::round(self.0 * 1000.0) as u32
     }

@@ -191,6 +191,15 @@ impl<'o> Fields<'o> {
         }))
     }
 
+    /// True if the event's function is one of these.
+    pub(super) fn calls_any(mut self, functions: &[&str]) -> bool {
+        let function = self.take(Field::Function);
+        function
+            .as_ref()
+            .and_then(Form::name)
+            .is_some_and(|name| functions.contains(&name))
+    }
+
     /// A register, key-value or lock event, or `None` for a nemesis event.
     pub(super) fn event(mut self) -> Result<Option<HistoryEvent>, Issue> {
         let line = self.line;

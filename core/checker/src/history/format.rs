@@ -17,11 +17,11 @@ pub const LARGEST: usize = 100_000_000;
 /// A parsed history, with the properties detected while parsing.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ReadHistory {
-    /// The history.
+    /// The parsed operation history.
     pub history: History,
-    /// Where the keys were found; never [`Keys::Detect`].
+    /// Where the file stores each operation's key; never [`Keys::Detect`].
     pub keys: Keys,
-    /// True if an operation is invoked with a list of lists, as a transaction is.
+    /// True if some operation's argument is a list of lists, which suggests a history of transactions.
     pub has_nested_lists: bool,
 }
 
@@ -42,7 +42,7 @@ pub fn read_with(bytes: &[u8], options: &ReadOptions) -> Result<ReadHistory, Iss
     let entries = match format(text)? {
         Format::Json => json::entries(text, options, Entry::of)?,
         Format::EdnMaps => edn_maps::entries(text, options, Entry::of)?,
-        Format::JepsenLog => jepsen_log::entries(text, options)?,
+        Format::JepsenLog => jepsen_log::entries(text, options, Entry::of)?,
     };
     history(entries, options)
 }
@@ -93,9 +93,7 @@ pub(super) fn events<T>(
     match format(text)? {
         Format::Json => json::entries(text, &PLAIN, of),
         Format::EdnMaps => edn_maps::entries(text, &PLAIN, of),
-        Format::JepsenLog => Err(Issue::whole(
-            "this workload cannot be checked from a jepsen.log; use history.edn or history.json",
-        )),
+        Format::JepsenLog => jepsen_log::entries(text, &PLAIN, of),
     }
 }
 

@@ -14,7 +14,6 @@
 use netsplit_base::params::Issue;
 
 use super::edn::{self, Reader};
-use super::entry::Entry;
 use super::error::at_line;
 use super::fields::{Field, Fields};
 use super::form::Form;
@@ -29,11 +28,17 @@ pub(super) fn looks_like(text: &str) -> bool {
 }
 
 /// The entries of a text.
-pub(super) fn entries(text: &str, options: &ReadOptions) -> Result<Vec<Entry>, Issue> {
+pub(super) fn entries<'o, T>(
+    text: &str,
+    options: &'o ReadOptions,
+    of: fn(Fields<'o>) -> Result<Option<T>, Issue>,
+) -> Result<Vec<T>, Issue> {
     let mut entries = Vec::new();
     for (index, line) in text.lines().enumerate() {
-        if let Some((process, rest)) = split(line) {
-            entries.extend(entry(index as u32 + 1, process, rest, options)?);
+        if let Some((process, rest)) = split(line)
+            && !process.starts_with(':')
+        {
+            entries.extend(of(fields(index as u32 + 1, process, rest, options)?)?);
         }
     }
     Ok(entries)
@@ -56,15 +61,12 @@ fn is_process(word: &str) -> bool {
     word == ":nemesis" || (!word.is_empty() && word.bytes().all(|byte| byte.is_ascii_digit()))
 }
 
-fn entry(
+fn fields<'o>(
     line: u32,
     process: &str,
     rest: &str,
-    options: &ReadOptions,
-) -> Result<Option<Entry>, Issue> {
-    if process.starts_with(':') {
-        return Ok(None);
-    }
+    options: &'o ReadOptions,
+) -> Result<Fields<'o>, Issue> {
     if options.read_value.is_some() {
         let problem = "--read-value needs a JSON or EDN history, because jepsen.log lines have no named fields";
         return Err(at_line(line, problem));
@@ -86,7 +88,7 @@ fn entry(
         Err(_) if says_why => fields.set(Field::Error, error(before))?,
         Err(issue) => return Err(issue),
     }
-    Entry::of(fields)
+    Ok(fields)
 }
 
 /// Parses an error as EDN, or else keeps it as a string.

@@ -21,14 +21,14 @@ use super::form::Form;
 /// Source: jepsen.independent.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum Keys {
-    /// Uses tuples if reads are invoked with them, and otherwise the `key` field.
+    /// Auto-detects: uses `[key value]` tuples if read invocations contain them, and otherwise the `key` field.
     #[default]
     Detect,
-    /// In the value: `[key value]`.
+    /// Each operation's value is a `[key value]` tuple.
     Tuples,
-    /// In the field `key`; without it there is one register.
+    /// The key is in the `key` field. Operations without that field share one register.
     Field,
-    /// Nowhere: all operations are on one register.
+    /// There are no keys: all operations access one register.
     None,
 }
 

@@ -8,7 +8,7 @@ use netsplit_base::sort;
 /// A history of client operations, with their arguments, results and times.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct History {
-    /// The unit of its timestamps.
+    /// The unit of the operations' timestamps.
     pub clock: Clock,
     /// Process names by index. A process is a client with one operation in flight at a time, and processes with the same name form one
     /// session. Empty if operations are identified by request number.
@@ -34,7 +34,7 @@ pub enum Clock {
     /// Nanoseconds.
     #[default]
     Nanoseconds,
-    /// Event indices, used when times or line order contradict them.
+    /// Event indices, used when the file's timestamps or line order disagree with its `index` field.
     Index,
     /// Line numbers, used when the file has no times.
     Lines,
@@ -44,7 +44,7 @@ pub enum Clock {
 #[doc(alias = "Timestamp")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug)]
 pub struct Moment {
-    /// Nanoseconds, the index of an event, or its line.
+    /// The time in the history's [`Clock`] unit: nanoseconds, an event index or a line number.
     pub at: u64,
     /// A tie-breaker for equal values of `at`: the event's position in the history, or 0 if ties are unordered.
     pub turn: u32,
@@ -53,19 +53,19 @@ pub struct Moment {
 /// One operation of one client.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Operation {
-    /// Index of the process that invoked it.
+    /// Index of the client process that invoked the operation.
     pub process: u32,
-    /// Index of the key that it is about.
+    /// Index in [`History::keys`] of the key that the operation accesses.
     pub key: u32,
     /// The function and its arguments.
     pub call: Call,
-    /// Moment of its invocation.
+    /// Invocation time.
     pub invoked: Moment,
-    /// Moment of its completion. Without one, it may take effect at any later time, or never.
+    /// Completion time. If `None`, the operation may take effect at any time after its invocation, or never.
     pub completed: Option<Moment>,
-    /// Outcome; [`Completion::Unknown`] counts as no completion.
+    /// The operation's result. With [`Completion::Unknown`], the operation is treated as never having completed.
     pub outcome: Completion,
-    /// Line of its invocation in the file, or number of the request in the recording.
+    /// Line number of the invocation in the history file, or the request ID for a simulated history.
     pub source: u32,
 }
 
@@ -78,9 +78,9 @@ pub enum Call {
     Write(Value),
     /// Replaces the value if it is the expected one.
     CompareAndSet {
-        /// The value that is expected.
+        /// The value that the key must hold for the operation to succeed.
         expected: Value,
-        /// The value that replaces it.
+        /// The value to write on success.
         new: Value,
     },
     /// Appends a string to the value.
@@ -96,28 +96,28 @@ pub enum Call {
 pub enum Completion {
     /// Indeterminate: the operation may take effect at any time after its invocation, or never.
     Unknown,
-    /// It took effect.
+    /// The operation took effect.
     Done,
-    /// A read took effect and returned this.
+    /// A read succeeded and returned this value.
     Returned(Value),
     /// A compare-and-set failed, apparently on a value mismatch. [`FailedCas`](crate::verdicts::linearizability::FailedCas) decides whether
     /// the checker relies on that.
     Mismatch,
-    /// It did not take effect, and says nothing about the value.
+    /// The operation had no effect, and reveals nothing about the key's value.
     Failed,
 }
 
-/// A value of a history, compared for equality only.
+/// A key or value in an operation history. Checkers compare values only for equality.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub enum Value {
-    /// No value; what it means is an option of the checker.
+    /// Nil (JSON `null`). A checker option decides whether a read of nil means "absent" or "unknown".
     #[default]
     Nil,
     /// A whole number.
     Int(i64),
-    /// A text.
+    /// A string.
     Text(String),
-    /// Anything else, in canonical form: `:a`, `[1 2]`, `#{1 2}`, `true`, `18446744073709551616`.
+    /// Any value other than nil, an `i64` or a string, as canonical text: `:a`, `[1 2]`, `#{1 2}`, `true`, `18446744073709551616`.
     Form(String),
 }
 
@@ -129,7 +129,7 @@ impl Moment {
 }
 
 impl Operation {
-    /// Moment of its completion, if its outcome is known.
+    /// The completion time; `None` if the operation's outcome is indeterminate.
     pub fn known(&self) -> Option<Moment> {
         self.completed
             .filter(|_| self.outcome != Completion::Unknown)
@@ -137,7 +137,7 @@ impl Operation {
 }
 
 impl Moment {
-    /// The moment in seconds with `decimals` decimals, from 1 to 9, cut off rather than rounded.
+    /// Formats a nanosecond timestamp as seconds, truncated to `decimals` decimal places (1 to 9).
     pub fn seconds(self, decimals: usize) -> String {
         const NANOS: u64 = 1_000_000_000;
         let fraction = format!("{:09}", self.at % NANOS);

@@ -2,11 +2,11 @@
 
 use super::keys::Keys;
 
-/// Options of the reader, for properties that a file does not state itself.
+/// Parser options for properties that a history file does not declare.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct ReadOptions {
     /// Where each operation's key is stored.
     pub keys: Keys,
-    /// Field that holds the value of a successful read, where that is not `value`.
+    /// Name of the field that holds a successful read's result; `None` uses `value`.
     pub read_value: Option<String>,
 }

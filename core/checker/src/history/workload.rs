@@ -20,23 +20,24 @@ use super::form::Form;
 use super::format;
 use super::operation::Value;
 
-/// An operation of a workload history, with its outcome.
+/// One operation of a Jepsen workload history (such as a set, queue or transaction test), with its outcome.
 #[doc(alias = "Operation")]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Step {
-    /// Line of its invocation.
+    /// Line number of the invocation in the history file.
     pub line: u32,
-    /// Name of its process.
+    /// Name of the client process that invoked the operation.
     pub process: String,
-    /// Its function: `txn`, `add`, `read`.
+    /// The operation's function (`:f`), such as `txn`, `add` or `read`.
     pub function: String,
-    /// The value of its invocation.
+    /// The operation's argument: the `:value` of its invocation.
     pub asked: Tree,
-    /// The value of its completion; that of its invocation, if it did not end.
+    /// The operation's result: the `:value` of its completion, or of its invocation if it never completed.
     pub told: Tree,
-    /// How it ended.
+    /// Whether the operation succeeded, failed or is indeterminate.
     pub end: End,
-    /// The event indices of its invocation and completion. The second is `u32::MAX` if the outcome is unknown.
+    /// The positions of the operation's `(invocation, completion)` in the history's event order. The completion is `u32::MAX` if the outcome is
+    /// unknown.
     pub turns: (u32, u32),
 }
 
@@ -183,6 +184,20 @@ pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
         }
     }
     Ok(steps)
+}
+
+/// True if a history calls a function that only workloads have, before its first syntax error.
+pub(crate) fn is_workload(bytes: &[u8]) -> bool {
+    const FUNCTIONS: [&str; 6] = ["txn", "add", "transfer", "enqueue", "dequeue", "drain"];
+    // An empty error stops the parser at the first match.
+    let stop = |fields: Fields<'static>| {
+        if fields.calls_any(&FUNCTIONS) {
+            Err(Issue::whole(""))
+        } else {
+            Ok(None::<()>)
+        }
+    };
+    format::events(bytes, stop) == Err(Issue::whole(""))
 }
 
 /// Reorders simultaneous events so that invocations precede completions, as far as the order of each process allows.

@@ -5,13 +5,13 @@ use super::linearizability::{FailedCas, Options};
 use crate::history::workload::{End, Step};
 use crate::history::{self, Clock, Completion, History, Moment, Operation, Value};
 
-/// Names of the columns.
+/// Column headings of the counterexample table.
 pub const HEADINGS: [&str; 5] = ["client", "operation", "result", "invoked", "completed"];
 
-/// One operation in an evidence table.
+/// One operation in the table that shows a consistency violation (the counterexample).
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Row {
-    /// Contents of the columns.
+    /// The text of each column, in the order of [`HEADINGS`].
     pub cells: [String; 5],
     /// True for the operation that exposes the violation.
     pub is_last: bool,

@@ -8,8 +8,8 @@ use netsplit_base::summary::Holds;
 use super::guarantees::{self, GUARANTEES, Guarantee};
 use super::isolation::{IsolationLevel, LEVELS, Level};
 use super::linearizability::{Finding, Model, Options};
-use super::settings;
 use super::workloads::{self, Judgement, Workload};
+use super::{initial_hint, settings};
 use crate::history::workload::Step;
 use crate::history::{self, History, Keys, ReadOptions, WriteOrder};
 
@@ -17,14 +17,14 @@ use crate::history::{self, History, Keys, ReadOptions, WriteOrder};
 #[doc(alias = "Checker")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Judge {
-    /// The checker of operations on keys, with a model of each key.
+    /// The checker for single-key operations, with the data type of each key (such as a register or lock).
     Keys(Model),
-    /// The checker of a workload.
+    /// The checker for a Jepsen workload, such as a set, bank or list-append test.
     Workload(Workload),
 }
 
 impl Judge {
-    /// Its name on the command line.
+    /// The checker's command-line name.
     pub fn name(self) -> &'static str {
         match self {
             Self::Keys(model) => model.name(),
@@ -55,7 +55,7 @@ pub enum Consistency {
 }
 
 impl Consistency {
-    /// Its name on the command line.
+    /// The command-line name of the guarantee or isolation level.
     pub fn name(self) -> &'static str {
         match self {
             Self::Keys(guarantee) => guarantee.name(),
@@ -74,7 +74,7 @@ impl FromStr for Consistency {
     }
 }
 
-/// A consistency model that a history can be checked against. It includes every [`Consistency`].
+/// A consistency model that a history can be checked against. It extends [`Consistency`] with more isolation levels.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum ConsistencyModel {
@@ -135,7 +135,7 @@ pub struct Question {
     pub consistency: Option<Consistency>,
     /// Parser options.
     pub reading: ReadOptions,
-    /// Checker options. Their `model` is replaced by the selected or detected one.
+    /// Checker options. `options.model` is ignored: the data type comes from [`Self::judge`], or is detected from the history.
     pub options: Options,
 }
 
@@ -143,39 +143,39 @@ pub struct Question {
 #[doc(alias = "CheckResult")]
 #[derive(Clone, PartialEq, Debug)]
 pub enum Judged {
-    /// Operations on keys.
+    /// The result for a register, key-value or lock history.
     Keys(JudgedKeys),
-    /// Operations of a workload.
+    /// The result for a Jepsen workload history, such as a set, bank or list-append test.
     Workload(JudgedWorkload),
 }
 
 /// The check result of a register, key-value or lock history.
 #[derive(Clone, PartialEq, Debug)]
 pub struct JudgedKeys {
-    /// Operations of clients.
+    /// The operation history that was checked.
     pub history: History,
     /// Where the file stores its keys.
     pub keys: Keys,
-    /// True if key tuples were detected automatically.
+    /// True if the parser auto-detected that values are `[key value]` tuples.
     pub is_detected: bool,
     /// Options of the checker.
     pub options: Options,
     /// The guarantee that was checked.
     pub guarantee: Guarantee,
-    /// Verdict and evidence.
+    /// The verdict, with a counterexample if the check failed.
     pub finding: Finding,
 }
 
-/// The check result of a workload history.
+/// The check result of a Jepsen workload history, such as a set, bank or list-append test.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct JudgedWorkload {
-    /// The workload.
+    /// The Jepsen workload whose checker was used.
     pub workload: Workload,
-    /// The closest [`Level`] to the one that was checked; [`Report::level`] is exact.
+    /// The checked isolation level, approximated by one of the four [`Level`] variants. [`Report::level`] has the exact level.
     pub level: Level,
     /// The operations, in the order of their invocations.
     pub steps: Vec<Step>,
-    /// Verdict and evidence.
+    /// The verdict and the anomalies found.
     pub judgement: Judgement,
 }
 
@@ -201,11 +201,11 @@ impl Judged {
 #[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Report {
-    /// The history, the verdict and the evidence.
+    /// The parsed history, the verdict and any counterexample.
     pub judged: Judged,
     /// The isolation level that was checked, for `list-append` and `rw-register`.
     pub level: Option<IsolationLevel>,
-    /// Elle's names of the anomalies found in those workloads, such as `G1a` or `G-single-realtime`; sorted.
+    /// Elle's names for the anomalies found in a `list-append` or `rw-register` history, such as `G1a` or `G-single-realtime`; sorted.
     pub anomalies: Vec<String>,
 }
 
@@ -221,7 +221,8 @@ pub fn judge(
     check(bytes, question, None, begins).map(|report| report.judged)
 }
 
-/// Like [`judge`], with the names of anomalies and for any consistency model. A given `consistency` replaces that of the question.
+/// Parses and checks a history like [`judge`], but supports every consistency model and also names the anomalies. If set, `consistency` overrides
+/// [`Question::consistency`].
 ///
 /// # Errors
 /// The first invalid line of the history, or an option that does not apply to its model.
@@ -248,12 +249,16 @@ pub fn check(
     };
     // A history that has other operations than those on keys may be a workload.
     let is_plain = read.as_ref().is_ok_and(|read| !read.has_nested_lists);
-    if !is_plain
-        && question.judge.is_none()
-        && let Ok(steps) = history::workload::read(bytes)
-        && let Some(workload) = Workload::of(&steps)
-    {
-        return judge_workload(workload, steps, question, consistency, begins);
+    if !is_plain && question.judge.is_none() {
+        let steps = history::workload::read(bytes);
+        if let Some(workload) = steps.as_deref().ok().and_then(Workload::of) {
+            return judge_workload(workload, steps?, question, consistency, begins);
+        }
+        if read.is_err() && history::workload::is_workload(bytes) {
+            return Err(steps.err().unwrap_or_else(|| Issue::whole(
+                "expected a transaction that shows the workload, such as [[:append 1 2]] or [[:w 1 2]], found none; choose the workload with --model"
+            )));
+        }
     }
     let read = read?;
     Ok(Report {
@@ -351,6 +356,7 @@ fn judge_keys(
     };
     let mut finding =
         guarantees::check_in_order(&history, &options, guarantee, order).map_err(by_line)?;
+    initial_hint::add(&mut finding, &history, &options, guarantee, order);
     let mut operations = history.operations.iter();
     if finding.holds == Holds::Yes && !operations.any(|one| options.observes_state(one)) {
         finding.holds = Holds::Undecided;

@@ -11,6 +11,7 @@
 
 pub mod evidence;
 pub mod guarantees;
+mod initial_hint;
 pub mod isolation;
 pub mod judge;
 pub mod linearizability;

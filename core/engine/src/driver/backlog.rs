@@ -1,13 +1,4 @@
 //! The work that a replica does for other replicas. Each job occupies one of the process's threads for a service time.
-//!
-//! ```text
-//! quorum request --------------------------------> thread pool --> the machine receives it
-//! replicated write --> backlog --> a few at a time --> thread pool --> the machine receives it
-//! stored log entry --> backlog --> a few at a time --> thread pool --> the machine may apply it, in log order
-//! ```
-//!
-//! The backlog stays outside the thread pool's queue. A follower that is minutes behind therefore still serves (stale) reads, and the
-//! queue limit never loses a replicated write.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Range;
@@ -20,19 +11,28 @@ use crate::vocabulary::RequestKind;
 const EXTRA_JOBS: usize = 3;
 
 /// A kind of work that a replica does for another replica.
+///
+/// ```text
+/// quorum request --------------------------------> thread pool --> the machine receives it
+/// replicated write --> backlog --> a few at a time --> thread pool --> the machine receives it
+/// stored log entry --> backlog --> a few at a time --> thread pool --> the machine may apply it, in log order
+/// ```
+///
+/// The backlog stays outside the thread pool's queue. A follower that is minutes behind therefore still serves (stale) reads, and the
+/// queue limit never loses a replicated write.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Job {
-    /// A coordinator's read. A full queue rejects it.
+    /// Serves a read for a quorum coordinator. The job is rejected if the thread pool's queue is full.
     Read,
-    /// A coordinator's write. A full queue rejects it.
+    /// Serves a write for a quorum coordinator. The job is rejected if the thread pool's queue is full.
     Write,
     /// Applies a replicated write. The queue limit does not apply.
     Apply,
 }
 
 impl Job {
-    /// The type under which the node's handlers have the job's program.
+    /// The reserved request type that selects the handler for this job.
     pub const fn kind(self) -> RequestKind {
         match self {
             Self::Read => RequestKind::REPLICA_READ,
@@ -41,10 +41,10 @@ impl Job {
     }
 }
 
-/// The work that a message needs before the machine receives it.
+/// The thread pool work that an incoming message costs before it is delivered to the state machine.
 #[non_exhaustive]
 pub enum Incoming<M> {
-    /// No work.
+    /// The message costs no work and is delivered at once.
     Free(M),
     /// One job. The message is dropped if the job is rejected or shed.
     Request(Job, M),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-/// The records of an append-only log that still matter, by key.
+/// An incrementally compacted copy of an append-only log. It keeps only the records that recovery still needs: one record `R` per key `K`.
 #[derive(Clone, Debug)]
 #[doc(hidden)]
 pub struct Checkpoint<K, R> {
@@ -21,7 +21,9 @@ impl<K, R> Default for Checkpoint<K, R> {
 }
 
 impl<K, R: Copy> Checkpoint<K, R> {
-    /// Applies the records that are new since the last call, and returns a compacted log that recovers the same state.
+    /// Returns a compacted form of `log` that recovers the same state.
+    ///
+    /// `apply` is called with each record appended since the last call, and updates the map of retained records.
     #[doc(hidden)]
     pub fn compact(&mut self, log: &[R], apply: impl Fn(&mut BTreeMap<K, R>, R)) -> Vec<R> {
         for record in &log[self.covered..] {

@@ -1,28 +1,30 @@
-//! Conversations: all letters of one transaction between nodes, such as those of a saga.
+//! Conversations: the messages that nodes exchange for one distributed transaction, such as a saga.
 
 use netsplit_base::luck::Fortune;
 use netsplit_machines::transactions::saga::Phase;
 
-/// State of a conversation, kept by the simulation outside of all processes, so that no crash touches it. Its letters have the luck
-/// of the call that began it, and are traced if that call is.
+/// Message bookkeeping for one distributed transaction.
+///
+/// The simulation keeps it outside all processes, so it survives crashes. The messages inherit the random key and the tracing decision of
+/// the call that started the transaction.
 #[derive(Clone, Copy, Debug)]
 pub struct Conversation {
-    /// The luck of the call that began it.
+    /// The key from which the messages' random numbers derive, inherited from the call that started the transaction.
     pub fortune: Fortune,
-    /// True if its letters are written to the trace.
+    /// True if the transaction's messages are recorded in the trace.
     pub traced: bool,
-    /// Letters so far: there, and back.
+    /// Number of messages sent so far, as `[to participants, from participants]`.
     pub letters: [u32; 2],
-    /// The last order given: its step, and whether it goes forward.
+    /// The latest command: its step, and true for an action or false for a compensation.
     last: Option<(u32, bool)>,
-    /// Number of times in a row that this order was given.
+    /// The attempt number, from 1, of the command sent most recently in this transaction; 0 before the first command.
     pub attempt: u16,
     /// The rank of the latest phase that a replicated orchestrator has recorded.
     progress: u16,
 }
 
 impl Conversation {
-    /// One that begins.
+    /// Creates the state of a transaction that has sent no messages yet. The messages' random numbers derive from the key `fortune`.
     pub fn new(fortune: Fortune, traced: bool) -> Self {
         Self {
             fortune,
@@ -46,7 +48,9 @@ impl Conversation {
         is_later
     }
 
-    /// Counts an order. Returns which attempt in a row it is, from 1.
+    /// Counts one attempt to send a step's command: its action if `forward` is true, otherwise its compensation.
+    ///
+    /// Returns the attempt number, which restarts at 1 when `step` or `forward` changes.
     pub fn count_order(&mut self, step: u32, forward: bool) -> u16 {
         let again = self.last.replace((step, forward)) == Some((step, forward));
         self.attempt = if again {

@@ -1,7 +1,4 @@
 //! A store's driver that runs inside another driver, which uses it as a replicated log.
-//!
-//! The store uses the process's network, disk and timers as usual. Its replies go to the outer driver instead of to callers, so the outer
-//! driver needs no knowledge of the replication protocol.
 
 use std::collections::VecDeque;
 
@@ -28,15 +25,18 @@ const INTERNAL: u64 = 0xffff_ffff << 32;
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct StoreReply {
-    /// The task of the request.
+    /// The id of the task (request in progress) that this reply answers.
     pub task: TaskId,
-    /// The outcome.
+    /// How the request ended.
     pub outcome: Outcome,
-    /// The value that was read, or a hint to the leader.
+    /// The value that was read or, in a redirect, the leader hint.
     pub value: u32,
 }
 
-/// A store inside another driver.
+/// A key-value store that another [`Driver`] (the outer driver) runs inside its own process, to store its state.
+///
+/// The store uses the process's network, disk and timers as usual. Its replies go to the outer driver instead of to callers, so the outer
+/// driver needs no knowledge of the replication protocol.
 pub struct EmbeddedStore {
     driver: Box<dyn Driver>,
     replies: VecDeque<StoreReply>,
@@ -57,24 +57,26 @@ impl EmbeddedStore {
         }
     }
 
-    /// The store's driver, for calls that need no runtime.
+    /// The embedded store's driver, for read-only queries. Use [`Self::drive`] for methods that need a [`Runtime`].
     pub fn driver(&self) -> &dyn Driver {
         &*self.driver
     }
 
-    /// The same, to change it.
+    /// Mutable access to the store's driver.
     pub fn driver_mut(&mut self) -> &mut dyn Driver {
         &mut *self.driver
     }
 
-    /// A new id for a request of the outer driver itself, and its number.
+    /// Allocates a task id and a sequence number for an internal request: one that the enclosing driver, not a remote caller, sends to the store.
     pub fn internal_task(&mut self) -> (TaskId, u32) {
         self.requests += 1;
         let data = KeyData::from_ffi(INTERNAL | u64::from(self.requests));
         (data.into(), self.requests)
     }
 
-    /// Lets the store act. `label` translates the key and value of a log entry for observers.
+    /// Calls `act` with the store's driver and a runtime that queues the store's replies for [`Self::next_reply`].
+    ///
+    /// `label` translates the `(key, value)` of each appended log entry into the pair that the run's recording shows.
     pub fn drive(
         &mut self,
         run: &mut dyn Runtime,
@@ -90,7 +92,7 @@ impl EmbeddedStore {
         act(&mut *self.driver, &mut inner);
     }
 
-    /// The next reply of the store.
+    /// Removes and returns the store's next pending reply, if any.
     pub fn next_reply(&mut self) -> Option<StoreReply> {
         self.replies.pop_front()
     }
@@ -100,7 +102,7 @@ impl EmbeddedStore {
         self.position
     }
 
-    /// The store's own key for a timer; `None` if the timer is the outer driver's.
+    /// Converts the key of an expired timer to the key that the embedded store set; `None` if the timer belongs to the outer driver.
     pub fn timer_key(key: TimerKey) -> Option<TimerKey> {
         let timer = key.timer.checked_sub(TIMER_OFFSET)?;
         Some(TimerKey { timer, ..key })
@@ -179,7 +181,7 @@ impl Runtime for InnerRuntime<'_> {
         self.run.observe(what);
     }
 
-    /// The store's keys are not the user's.
+    /// Omits the key count, because the embedded store's keys are internal.
     fn report(&mut self, parts: &[(ReportName, u64)]) {
         for parts in parts.split(|(name, _)| *name == ReportName::Keys) {
             self.run.report(parts);

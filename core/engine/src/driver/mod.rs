@@ -52,91 +52,100 @@ use crate::protocols::saga::StepCall;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, Verb};
 
 new_key_type! {
-    /// A request inside a process.
+    /// The id of a task: a request inside a process.
     pub struct TaskId;
 }
 
-/// One setting of a timer. A driver tells by the two numbers which timer it is, and whether it was set anew since.
+/// Identifies a timer and its generation, so that a driver can ignore the expiry of a timer that it has since reset.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct TimerKey {
-    /// Number of the timer.
+    /// Identifies the timer among those of its driver.
     pub timer: u32,
-    /// Number of the setting.
+    /// The generation, which changes each time the timer is set.
     pub setting: u32,
 }
 
-/// Something that a handler asks of its own process.
+/// An operation that a request handler performs on the cache held by its own process.
+#[doc(alias = "CacheOperation")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Deed {
-    /// The value of the key, if it is there.
+    /// Gets the key's value, if it is cached.
+    #[doc(alias = "get")]
     Recall,
-    /// To keep a value of the key.
+    /// Stores a value for the key.
+    #[doc(alias = "put")]
     Keep,
-    /// To drop the value of the key.
+    /// Invalidates the key.
+    #[doc(alias = "invalidate")]
     Drop,
 }
 
-/// The extent of a request that a process passes on.
+/// The fan-out of a routed request: the shards that it is forwarded to.
+#[doc(alias = "FanOut")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Reach {
-    /// The node that has its key.
+    /// The shard that owns the key.
     One,
-    /// The nodes that have its key and a second one, in a transaction.
+    /// The shards that own the key and a second key, in a cross-shard transaction.
     Two,
-    /// Every node.
+    /// Every shard (scatter-gather).
     All,
 }
 
-/// A call that a driver makes itself, to another node.
+/// An outbound call from a driver to another node.
+#[doc(alias = "OutboundCall")]
 #[derive(Clone, Copy, Debug)]
 pub struct Errand {
-    /// The number by which [`Driver::called`] tells the end of it.
+    /// A correlation id, which is passed to [`Driver::called`] when the call ends.
     pub number: u32,
-    /// The route.
+    /// Index of the route (caller-to-callee edge) on which the call is made.
     pub route: u16,
-    /// The request that waits for it, if one does: the call shares its luck and its deadline.
+    /// The task (request in progress) that waits for the call, if any. The call inherits the task's deadline and random-number key.
     pub task: Option<TaskId>,
-    /// The client's request whose value is written, where neither a task nor `value` tells: for a compare-and-set.
+    /// For a compare-and-set with no `task`: the id of the client request on whose behalf the call writes. The written value derives from this id.
     pub writer: Option<u32>,
-    /// The operation.
+    /// The kind of operation, such as a read or a write.
     pub verb: Verb,
-    /// The key.
+    /// The data key that is read or written.
     pub key: u32,
     /// The value that is written, or that a compare-and-set expects; 0 if none. Other content is encoded as in [`Request::value`].
     pub value: u32,
 }
 
-/// A machine that a process runs beside its slots.
+/// The stateful part of a process, such as a store or an orchestrator.
+///
+/// The simulation passes it requests, messages, timers and crashes, and it acts through a [`Runtime`]. See the [module
+/// documentation](self).
 pub trait Driver {
-    /// The process is up, for the first time or again: the driver starts from what its disk has. `life` counts the crashes so far.
+    /// Restores the driver from its disk when the process starts or restarts. `life` is the number of crashes so far.
     fn recover(&mut self, life: u32, run: &mut dyn Runtime);
 
-    /// The process serves requests again after a restart: right after [`Driver::recover`], or once its startup probe has passed.
+    /// Called when the process serves requests again after a restart: right after [`Driver::recover`], or once its startup probe has passed.
     fn ready(&mut self, _: &mut dyn Runtime) {}
 
-    /// A graceful shutdown starts. The process still accepts requests.
+    /// Called when a graceful shutdown starts. The process still accepts requests.
     fn deregister(&mut self, _: &mut dyn Runtime) {}
 
-    /// A graceful shutdown has drained the process; [`Driver::crash`] follows at once.
+    /// Called when a graceful shutdown has drained the process; [`Driver::crash`] follows at once.
     fn exit(&mut self, _: &mut dyn Runtime) {}
 
-    /// The work of a request is done: the driver acts on it, and replies now or later.
+    /// Handles a request once its service time has elapsed. The driver responds with [`Runtime::reply`], now or later.
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime);
 
-    /// A handler asks for something in the middle of a request, and goes on with the reply.
+    /// Runs a cache operation (get, put or invalidate) for a request handler. The handler resumes when the driver calls [`Runtime::reply`].
     fn consult(&mut self, task: TaskId, _: Deed, _: &Request, run: &mut dyn Runtime) {
         run.reply(task, Outcome::Error, 0);
     }
 
-    /// As [`Driver::act`], for a request that the process passes on to other nodes.
+    /// Like [`Driver::act`], for a request that the process forwards to other nodes.
     fn pass_on(&mut self, task: TaskId, _: Reach, request: &Request, run: &mut dyn Runtime) {
         self.act(task, request, run);
     }
 
-    /// A call has ended that [`Runtime::call`] began.
+    /// Handles the result of a call made with [`Runtime::call`]. `_number` is the call's correlation id, [`Errand::number`].
     fn called(&mut self, _number: u32, _: Outcome, _value: u32, _: &mut dyn Runtime) {}
 
-    /// A program that [`Runtime::start`] began has ended, with the value that its last answer brought; 0 if none.
+    /// Handles the result of a background handler started with [`Runtime::start`]. The value is that of the handler's last response, or 0.
     fn finished(
         &mut self,
         _program: u16,
@@ -147,141 +156,144 @@ pub trait Driver {
     ) {
     }
 
-    /// A job that [`Runtime::start_job`] queued has ended. `done` is false if load shedding dropped it from the queue.
+    /// Called when a job queued by [`Runtime::start_job`] ends. `done` is false if load shedding dropped the job from the queue.
     fn job_ended(&mut self, _number: u32, _done: bool, _: &mut dyn Runtime) {}
 
-    /// All that it keeps in memory to be faster is dropped.
+    /// Drops all cached data.
     fn flush(&mut self) {}
 
-    /// A letter arrives from a process, to be opened: `from` is its number among those of its node.
+    /// Handles a protocol message. `from` is the sender's index within its node.
     fn receive(&mut self, from: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime);
 
-    /// A timer has run out, and the process is there. It may have been set anew or cancelled since, or by an earlier life.
+    /// Handles an expired timer. The timer may be stale: reset, cancelled, or set before a crash.
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime);
 
-    /// The sync of the disk has ended that [`Runtime::sync`] began.
+    /// Handles the completion of the disk sync that [`Runtime::sync`] started.
     fn synced(&mut self, run: &mut dyn Runtime);
 
-    /// The process is gone: only what is durable is left.
+    /// Discards all volatile state, because the process has crashed.
     fn crash(&mut self, run: &mut dyn Runtime);
 
-    /// The disk is replaced by an empty one.
+    /// Replaces the process's disk with an empty one, losing all durable state.
     fn lose_disk(&mut self);
 
-    /// Records on its disk.
+    /// Number of records on the process's disk.
     fn records(&self) -> u64;
 
-    /// The term that it leads, if it leads: a process that is alone leads itself.
+    /// The term in which this process is the leader; `None` (the default) if it does not lead. An unreplicated store returns `Some(0)`.
     fn leads(&self) -> Option<u64> {
         None
     }
 
-    /// For a call that delivers an event: whether its batch has an earlier event, and whether it has a later one.
+    /// For a broker's call that delivers one event of a batch, returns `(has_previous, has_next)`: whether the batch has an event before
+    /// and after it.
     #[doc(hidden)]
     fn batch_neighbours(&self, _route: u16, _key: u32, _value: u32) -> (bool, bool) {
         (false, false)
     }
 
-    /// The process of a callee that a call is for, by its number, where that is not for the balance of the call to choose.
+    /// The index of the callee instance that a call must go to; `None` leaves the choice to load balancing.
     fn callee(&self, _route: u16, _key: u32, _value: u32) -> Option<u32> {
         None
     }
 
-    /// Takes other settings in the middle of a run: those of its own node.
+    /// Applies new settings of the driver's node during a run.
     fn configure(&mut self, _: &dyn MachineSettings) {}
 
-    /// Other settings hold from now on, and it may act on them.
+    /// Lets the driver react once new settings are in effect.
     fn configured(&mut self, _: &mut dyn Runtime) {}
 
-    /// Arrival times of the work that it has under way beside the slots.
+    /// Arrival times of the in-flight operations that hold no thread, as counted by [`Runtime::entered`].
+    #[doc(alias = "in_flight")]
     fn under_way(&self) -> Vec<Instant> {
         Vec::new()
     }
 
-    /// Client requests for which it has stored work to do later, such as the events in an outbox.
+    /// The ids of the client requests for which the driver still has deferred work, such as unpublished outbox events.
     fn deferred_requests(&self) -> Vec<u32> {
         Vec::new()
     }
 
-    /// The events in its storage, each as a route and an event number: those that a broker has yet to deliver, or that a projection
-    /// has applied.
+    /// The events that this process stores, as `(route index, event number)` pairs. A broker returns its undelivered events; a
+    /// projection (read model) returns those that it has applied.
     #[doc(hidden)]
     fn stored_events(&self) -> Vec<(u16, u32)> {
         Vec::new()
     }
 
-    /// For a broker: the number of events that the subscriber on a route has yet to process.
+    /// For a broker: the number of events that the subscriber on a route (caller-to-callee edge) has yet to process.
     #[doc(hidden)]
     fn consumer_lag(&self, _route: u16) -> Option<u64> {
         None
     }
 
-    /// True while it restores its state after a restart.
+    /// True while the driver restores its state after a restart.
     fn is_recovering(&self) -> bool {
         false
     }
 }
 
-/// The environment of a driver.
+/// The services that the simulation offers a [`Driver`]: messages, timers, disk syncs, random draws and recording.
 pub trait Runtime {
-    /// The clock of the process's host.
+    /// The current time on the host's clock, including skew and drift.
     fn local_now(&self) -> Instant;
 
-    /// Letters on their way: where messages are posted and opened.
+    /// The storage for the payloads of in-flight protocol messages.
     fn letters(&mut self) -> &mut Letters;
 
-    /// Sends a letter to another process of the same node, by its number.
+    /// Sends a protocol message to replica `to` of the same node. `ordinal` is a sequence number, from which the message's random numbers derive.
     fn send(&mut self, to: u32, ordinal: u32, kind: MessageKind, letter: Letter);
 
-    /// Sends a letter that belongs to a conversation on a route between two nodes. A letter to a replicated store goes to all its
-    /// replicas, and the answer leaves from the replica that sends it.
+    /// Sends a message of a distributed transaction ([`Conversation`]) to another node. A message to a replicated store goes to all its replicas.
     fn converse(&mut self, conversation: u64, way: Way, kind: MessageKind, letter: Letter);
 
-    /// Notes kept outside of all processes on a conversation, if it was begun.
+    /// The message bookkeeping of the distributed transaction with this id; `None` if the transaction has not started.
     fn conversation(&mut self, conversation: u64) -> Option<&mut Conversation>;
 
-    /// Begins a conversation on behalf of a request, unless it was begun before.
+    /// Starts the message bookkeeping ([`Conversation`]) for a request's distributed transaction. Does nothing if the id is already in use.
     fn begin_conversation(&mut self, conversation: u64, fortune: Fortune, traced: bool);
 
-    /// Begins a conversation on behalf of nobody, unless it was begun before: its luck is that of the process.
+    /// Like [`Runtime::begin_conversation`], for messages that no request caused. Their random numbers derive from the process's name.
     fn begin_own_conversation(&mut self, conversation: u64);
 
-    /// Answers a request.
+    /// Sends the response to a request.
     fn reply(&mut self, task: TaskId, outcome: Outcome, value: u32);
 
-    /// Answers a discovery lookup. The response carries a handle to the list.
+    /// Responds to a service discovery lookup with a set of instances. The response's value is a handle to that set.
     fn reply_with_instances(&mut self, task: TaskId, _: InstanceSet) {
         self.reply(task, Outcome::Error, 0);
     }
 
-    /// Notes for the answer to a request which position in a log later reads of its session must include.
+    /// Attaches a log position to the response to `task`, as a session token. Later reads of the session must reflect the log up to that position.
     fn note_seen(&mut self, task: TaskId, position: u32);
 
-    /// Notes for the answer to a request which version of the key it shows: later requests of the same user say so.
+    /// Attaches the key's version to a task's response. Later requests of the same user carry that version.
     fn note_version(&mut self, task: TaskId, version: u64);
 
-    /// The newest version of the key that this node has shown to the user of a request; 0 if none.
+    /// The newest version of the key that this node has returned to the task's user; 0 if none.
     fn version_seen(&self, task: TaskId) -> u64;
 
-    /// The sequence numbers that events carry: packets have no room for them.
+    /// The simulation-wide table of the sequence numbers of published events, from which consumers restore the order of events.
     fn sequences(&mut self) -> &mut Sequences;
 
-    /// Frees the slot of a request that waits for others; it goes on without one.
+    /// Releases the thread of a waiting task. The task continues without a thread.
     fn park(&mut self, task: TaskId);
 
-    /// Calls another node, with the policies of that call. [`Driver::called`] follows, unless the process crashes before.
+    /// Calls another node, applying the configured call policies such as timeouts and retries. [`Driver::called`] receives the result,
+    /// unless the process crashes first.
     ///
-    /// A call with the verb and value of its task's request forwards that request's payload and endpoint. Any other value is decoded by
-    /// the verb and the callee: a write to a database with transactions is an [`Order`](crate::packet::Order).
+    /// If `errand` has the same verb and value as its task's request, the call forwards that request's payload and API endpoint.
+    /// Otherwise the verb and the callee determine how the value is decoded. For example, a write to a database with transactions is
+    /// decoded as an [`Order`](crate::packet::Order).
     fn call(&mut self, errand: &Errand);
 
-    /// As [`Runtime::call`], with a payload in place of the value, to a named endpoint of the callee (0 for none).
+    /// Like [`Runtime::call`], but sends `payload` instead of `errand.value`. `_endpoint` is the id of the callee's named API endpoint; 0 for none.
     fn call_with(&mut self, errand: &Errand, payload: Payload, _endpoint: u16) {
         let (_, value) = payload.split();
         self.call(&Errand { value, ..*errand });
     }
 
-    /// As [`Runtime::call`], for a step of a saga. The callee's side records what it executes.
+    /// Like [`Runtime::call`], for the action or compensation of a saga step. The transactions that the call runs are attributed to that step.
     #[doc(hidden)]
     fn call_step(&mut self, number: u32, call: &StepCall) {
         self.call_with(&call.errand(number), call.payload(), call.target.endpoint);
@@ -293,8 +305,10 @@ pub trait Runtime {
         None
     }
 
-    /// A primary on this timeline of its log is about to run a transaction. Returns the response instead if the transaction belongs to
-    /// an idempotent saga step and must not run.
+    /// Checks idempotency before a database primary runs a saga step's transaction. Returns `None` to run the transaction, or
+    /// `Some(outcome)` to skip it and respond with that outcome.
+    ///
+    /// `timeline` is the primary's leadership epoch.
     #[doc(hidden)]
     fn check_saga_transaction(
         &mut self,
@@ -305,209 +319,219 @@ pub trait Runtime {
         None
     }
 
-    /// Reports that the commit with this number, made for a request, has become visible or was lost.
+    /// Reports that a request's database commit has become visible or, if `is_lost`, has been lost.
     #[doc(hidden)]
     fn note_commit(&mut self, _: &Request, _commit: u32, _is_lost: bool) {}
 
-    /// Reports that a new primary has started this timeline. Transactions on other timelines can no longer commit.
+    /// Reports that a new primary has started a timeline (leadership epoch). Transactions on other timelines can no longer commit.
     #[doc(hidden)]
     fn note_timeline(&mut self, _timeline: u32) {}
 
-    /// Runs one of the node's background programs for a request that nobody has sent; [`Driver::finished`] tells the end of it.
+    /// Runs the node's background handler with index `program` for an internal request. [`Driver::finished`] receives the result.
     ///
     /// The value of a write is decoded by its callee, as for [`Runtime::call`]. The program is not part of the user's session.
     fn start(&mut self, program: u16, request: &Request);
 
-    /// As [`Runtime::start`], with a payload in place of the request's value.
+    /// Like [`Runtime::start`], with a payload in place of the request's value.
     fn start_with(&mut self, program: u16, request: &Request, payload: Payload) {
         self.start(program, &request.with_payload(payload));
     }
 
-    /// The number of jobs of a kind that the process can run at once; 0 if such jobs take no time, and need not be started.
+    /// The number of jobs of the given kind that the process can run concurrently.
+    ///
+    /// The sentinel 0 means that such jobs take no time, so the driver need not call [`Runtime::start_job`].
     fn job_threads(&self, _: Job) -> u32 {
         0
     }
 
-    /// Queues a job for a thread of the process, like a request. [`Driver::job_ended`] follows, unless the process crashes first.
-    /// `number` must be new: it keys the job's random draws. Returns false if the queue is full.
+    /// Queues a job on the process's thread pool. Returns false if the queue is full.
+    ///
+    /// [`Driver::job_ended`] follows, unless the process crashes first. `number` must be unique, because the job's random numbers derive from it.
     fn start_job(&mut self, _number: u32, _: Job) -> bool {
         false
     }
 
-    /// Starts a timer: it runs out after a time drawn from a range of the local clock's time.
+    /// Starts a timer whose duration is drawn between `min` and `max`, on the local clock.
     fn set_timer(&mut self, key: TimerKey, min: Span, max: Span);
 
-    /// Starts a timer that runs out after exactly so long.
+    /// Starts a timer that expires after exactly `span` of simulation time, regardless of clock drift.
     fn wake_after(&mut self, span: Span, key: TimerKey);
 
-    /// Begins a sync of the disk: [`Driver::synced`] follows unless the process crashes before.
+    /// Starts a disk sync. [`Driver::synced`] follows, unless the process crashes first.
     fn sync(&mut self);
 
-    /// Notes what verdicts and views need exactly.
+    /// Records a protocol event for correctness checks and views. Trace sampling does not apply to these events.
     fn observe(&mut self, what: Observed);
 
-    /// Notes parts of the state, for the inspector.
+    /// Records named state values, such as the current term, for display in the UI's inspector panel.
     fn report(&mut self, parts: &[(ReportName, u64)]);
 
-    /// Counts an attempt on a route that the driver makes itself. `original`: neither a retry nor caused by one.
+    /// Adds one attempt to the statistics of a route (caller-to-callee edge). Use it for attempts that bypass [`Runtime::call`].
+    ///
+    /// `original` is true if the attempt is neither a retry nor caused by one.
     fn attempt(&mut self, route: u16, original: bool);
 
-    /// Counts the end of such an attempt.
+    /// Records the outcome of an attempt counted with [`Runtime::attempt`].
     fn attempt_ended(&mut self, route: u16, outcome: Outcome);
 
-    /// Counts a piece of work that begins beside the slots.
+    /// Adds an operation that holds no thread to the process's in-flight count. Call [`Runtime::left`] when the operation ends.
     fn entered(&mut self);
 
-    /// Counts the end of such a piece of work, which arrived then.
+    /// Removes an operation from the process's in-flight count. `arrived` is the time at which [`Runtime::entered`] added the operation.
     fn left(&mut self, arrived: Instant);
 
-    /// Notes the load after pieces of work began or ended.
+    /// Records the process's load. Call it after [`Runtime::entered`] or [`Runtime::left`].
     fn note_load(&mut self);
 
-    /// The present moment, by which [`Runtime::left`] measures.
+    /// The current simulation time, without clock skew. Use it for the arrival time passed to [`Runtime::left`].
     fn now(&self) -> Instant;
 
-    /// Duration of a piece of work here and now.
+    /// Samples a service time from `sampler` and scales it by the process's current slowdown. `key` selects the random number.
     fn work(&self, key: DrawKey, sampler: &Sampler) -> Span;
 
-    /// Notes that the driver works on a request for so long from now, so that explanations do not take that time for a wait.
+    /// Records that the driver works on a request for `duration`, so that a latency breakdown does not count it as waiting.
     fn note_work(&mut self, _task: TaskId, _request: u32, _duration: Span) {}
 
-    /// Notes for the request figure that a write is not executed, because its idempotency key is known.
+    /// Records that a write was skipped as a duplicate of an earlier idempotency key, so that the request's diagram can show it.
     #[doc(hidden)]
     fn note_deduplicated(&mut self, _task: TaskId) {}
 
-    /// True if a fault makes the process fail at what has this key.
+    /// Decides at random whether an operation fails, given the node's error rate and any injected errors. `key` selects the random number.
     fn errs(&self, key: DrawKey) -> bool;
 
-    /// A draw of the process's own luck.
+    /// A deterministic random number, derived from the seed, this process, `purpose` and `key`.
     fn draw(&self, purpose: Purpose, key: DrawKey) -> Draw;
 
-    /// The same for what never changes and is asked for again: other luck from some moment on leaves it as it was.
+    /// Like [`Runtime::draw`], but unaffected by reseeding. Use it for values that are recomputed and must never change.
     fn lasting_draw(&self, purpose: Purpose, key: DrawKey) -> Draw;
 
-    /// A lasting draw that is the same for all processes of the node: that of its first process.
+    /// A [`Runtime::lasting_draw`] that is the same for all processes of the node.
     fn shared_draw(&self, purpose: Purpose, key: DrawKey) -> Draw {
         self.lasting_draw(purpose, key)
     }
 
-    /// The [`Runtime::shared_draw`] of the callee of a route.
+    /// Returns the random number that another node gets from [`Runtime::shared_draw`]. That node is the target of the outgoing edge with
+    /// index `_route`.
     #[doc(hidden)]
     fn callee_draw(&self, _route: u16, purpose: Purpose, key: DrawKey) -> Draw {
         self.shared_draw(purpose, key)
     }
 
-    /// The route that a packet came by.
+    /// Index of the route (caller-to-callee edge) on which a packet arrived.
     fn route_of(&self, packet: &Packet) -> u16;
 }
 
-/// Begins a sync of a driver's disk if there is something to sync and none runs.
+/// Starts a disk sync if there are unsynced records and no sync is in progress.
 pub fn begin_sync<R, W>(disk: &mut Disk<R, W>, run: &mut dyn Runtime) {
     if disk.begin_sync() {
         run.sync();
     }
 }
 
-/// The way of a letter between two nodes.
+/// The address of a message between two nodes: the call-graph edge that it travels on, its direction, and the process at the calling end.
+#[doc(alias = "Address")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Way {
-    /// Index of the route.
+    /// Index of the route (caller-to-callee edge).
     pub route: u16,
-    /// True if it goes back, from the callee to the caller.
+    /// True for a reply, from the callee to the caller.
     pub back: bool,
-    /// Number of the caller's process that it comes from, or goes back to.
+    /// Index of the calling process within its node.
     pub caller: u32,
 }
 
-/// Condition under which one process leads the others of its node.
+/// The condition that a process must meet to count as its node's leader.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Leadership {
-    /// It exchanges messages with a majority, itself included.
+    /// The leader must reach a majority of the replicas, itself included.
     ByMajority,
-    /// It exchanges messages with so many, itself included.
+    /// The leader must reach this many replicas, itself included.
     ByQuorum(u32),
-    /// It was appointed.
+    /// The leader is appointed and needs no quorum.
     Appointed,
 }
 
-/// Promise of a store to those who read it, where not all of its processes know all that is confirmed.
+/// The read consistency level of a store whose replicas may lag behind acknowledged writes.
+#[doc(alias = "ConsistencyLevel")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum ReadPromise {
-    /// None beyond what its replication brings.
+    /// No additional read guarantee: reads are only as consistent as the store's replication protocol makes them.
     #[default]
     Unsaid,
-    /// Users see their own writes.
+    /// Read-your-writes: users see their own writes.
     OwnWrites,
-    /// Users see their own writes, and never less than before.
+    /// Read-your-writes and monotonic reads.
     Session,
-    /// The same, and no effect without its cause: writes carry the versions that they depend on.
+    /// Causal consistency through dependency tracking: writes carry the versions that they depend on.
     Dependencies,
-    /// The same, by positions in one log.
+    /// Causal consistency through positions in a single log.
     Causal,
-    /// Nobody misses a write that was confirmed so long ago, nor more than so many versions of a key.
+    /// Bounded staleness: reads lag by at most this time and, if given, this many versions of a key.
     Within(Span, Option<u32>),
 }
 
-/// The live values of what a process runs beside its slots.
+/// The configuration and factory of a node's [`Driver`] (its stateful part). The settings may be replaced during a run.
 pub trait MachineSettings: Any + Debug + Send + Sync {
-    /// The driver of the process of that number among so many.
+    /// Creates the driver of one process. `number` is the process's index within its node, and `processes` is the node's process count.
     fn driver(&self, number: u32, processes: u32) -> Box<dyn Driver>;
 
-    /// About how many events one request causes after its work, within the node and between its processes.
+    /// The estimated number of simulation events that the node's drivers cause per request, such as replication messages and disk syncs.
     fn expected_events(&self) -> f64;
 
-    /// True if it may have the same done more than once.
+    /// True if the driver may cause an operation to execute more than once.
     fn repeats(&self) -> bool {
         false
     }
 
-    /// True if it executes the attempts of one call only once, but takes another call for a new write, as Raft's client sessions do.
+    /// True if the node deduplicates the retries of one call but treats a new call as a new write, as Raft's client sessions do.
     fn deduplicates_attempts(&self) -> bool {
         false
     }
 
-    /// False if a write request changes no stored value, so that repeating it is no duplicate write.
+    /// False if the write request changes no stored value, so that a repeat does not count as a duplicate write.
     fn changes_data(&self, _write: &Request) -> bool {
         true
     }
 
-    /// Conditions under which one of the processes leads the others, if one does.
+    /// The condition for leading the node; `None` if the node has no leader.
     fn leadership(&self) -> Option<Leadership> {
         None
     }
 
-    /// Its promise to those who read it.
+    /// The node's read consistency level.
     fn read_promise(&self) -> ReadPromise {
         ReadPromise::Unsaid
     }
 
-    /// Its word for the time of a leader, which has a number: a term, or a ballot.
+    /// The protocol's name for a leadership epoch: `term` or `ballot`.
     fn term(&self) -> &'static str {
         "term"
     }
 
-    /// The settings of the store that it embeds, if any. Observers of that store's mode then apply to the node.
+    /// The settings of the store embedded in this driver, if any. The metrics and checks of that store's replication mode then apply to the node.
     fn embedded(&self) -> Option<&dyn MachineSettings> {
         None
     }
 
-    /// The payload of a write that a driver sends to this node with [`Runtime::call`], which gives only a value.
+    /// Decodes the raw `value` of a write sent to this node with [`Runtime::call`] into a typed payload.
     fn decode_write(&self, value: u32) -> Payload {
         Payload::Value(value)
     }
 
-    /// The columns that one of its transactions writes, in ascending order, each with the amount that it adds to a new row.
+    /// The columns that a database transaction writes, as `(column index, delta)` pairs sorted by column.
+    ///
+    /// The delta is the amount by which the transaction changes the column, when run on a row that still has its initial values.
     #[doc(hidden)]
     fn column_changes(&self, _transaction: u32) -> Vec<(u32, i64)> {
         Vec::new()
     }
 
-    /// True if it rejects transactions with an outdated fencing token.
+    /// True if the node rejects transactions with an outdated fencing token.
     #[doc(hidden)]
     fn fences(&self) -> bool {
         false
     }
 
-    /// The same as any value, to be asked for its type.
+    /// The settings as [`Any`], for downcasting.
     fn as_any(&self) -> &dyn Any;
 }

@@ -1,14 +1,14 @@
-//! Raft as a process runs it, whatever its commands are: its timers by number, and its messages and roles as observers name them.
+//! Maps Raft's timers, messages and roles to the engine's types, for any command type.
 
 use netsplit_machines::consensus::StateMachine;
 use netsplit_machines::consensus::raft::{Appended, RaftMessage, Role, Timer};
 
 use crate::vocabulary::{MessageKind, ReplicaRole};
 
-/// The timers, by their numbers.
+/// Raft's timers, indexed by timer number.
 pub const TIMERS: [Timer; 3] = [Timer::Election, Timer::Heartbeat, Timer::Quorum];
 
-/// The kind of a message.
+/// The [`MessageKind`] of a Raft message.
 pub fn kind<C, S: StateMachine<C>>(message: &RaftMessage<C, S>) -> MessageKind {
     match message {
         RaftMessage::PreVote { .. } => MessageKind::PreVote,
@@ -28,7 +28,7 @@ pub fn kind<C, S: StateMachine<C>>(message: &RaftMessage<C, S>) -> MessageKind {
     }
 }
 
-/// The role of a member.
+/// Converts a Raft role to the role that observers see.
 pub const fn role(role: Role) -> ReplicaRole {
     match role {
         Role::Follower => ReplicaRole::Follower,

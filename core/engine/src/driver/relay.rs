@@ -1,4 +1,4 @@
-//! The relay of an outbox, for any driver that writes events to its disk together with what they tell of.
+//! The transactional outbox relay, for any driver that commits events together with its data.
 
 use std::collections::BTreeMap;
 
@@ -12,35 +12,35 @@ use crate::vocabulary::Outcome;
 /// An event that is to be published.
 #[derive(Clone, Copy, Debug)]
 pub struct Outgoing {
-    /// The background program that publishes it.
+    /// Index of the node's background handler that publishes the event.
     pub program: u16,
-    /// The request that brought it about.
+    /// The request that caused the event.
     pub request: Request,
 }
 
-/// The events that are on disk and not yet published. It uses the timers of its driver.
+/// An outbox relay: it publishes committed events in order, using its driver's timers.
 #[derive(Debug, Default)]
 pub struct Relay {
     outbox: Outbox,
-    /// By number, each with how often it was published.
+    /// The events by number, each with its count of publish attempts.
     events: BTreeMap<u32, (Outgoing, u16)>,
-    /// The setting of the timer that wakes it.
+    /// The generation of the polling timer.
     looks: u32,
 }
 
 impl Relay {
-    /// Events that wait.
+    /// Number of unpublished events.
     pub fn waiting(&self) -> u64 {
         self.events.len() as u64
     }
 
-    /// An event is durable. `poll` is how long the relay sleeps.
+    /// Queues a durably committed event for publication. `number` is the event's id in the outbox, and `poll` is the polling interval.
     pub fn add(&mut self, number: u32, event: Outgoing, poll: Span, run: &mut dyn Runtime) {
         self.events.insert(number, (event, 0));
         self.step(OutboxInput::Committed(number), poll, run);
     }
 
-    /// True if this request is the latest attempt to publish its oldest event.
+    /// True if `request` is the latest attempt to publish the oldest event in the outbox.
     pub fn is_publishing(&self, request: &Request) -> bool {
         self.events
             .values()
@@ -50,20 +50,20 @@ impl Relay {
             })
     }
 
-    /// Its timer has run out.
+    /// Handles the expiry of the polling timer.
     pub fn timer(&mut self, key: TimerKey, poll: Span, run: &mut dyn Runtime) {
         if key.setting == self.looks {
             self.step(OutboxInput::Looks, poll, run);
         }
     }
 
-    /// A background program of its own has ended. Returns the number of the event that needs it no more, for the disk.
+    /// Handles the result of a publish attempt. Returns the id of the event to mark as published, if any. `poll` is the polling interval.
     pub fn finished(&mut self, outcome: Outcome, poll: Span, run: &mut dyn Runtime) -> Option<u32> {
         let confirmed = outcome.is_success();
         self.step(OutboxInput::Published { confirmed }, poll, run)
     }
 
-    /// The process is gone, and what it had set is void.
+    /// Discards the relay's volatile state and invalidates its timer.
     pub fn crash(&mut self) {
         self.outbox = Outbox::default();
         self.events.clear();

@@ -1,5 +1,4 @@
-//! The driver of a machine whose replicas talk to each other: it carries messages, keeps timers, and lets what follows
-//! a `Persist` wait for the disk.
+//! The driver that replication protocols share.
 
 use std::collections::VecDeque;
 use std::ops::Range;
@@ -14,7 +13,7 @@ use crate::letters::Letter;
 use crate::packet::{Packet, Request};
 use crate::vocabulary::{MessageKind, Outcome};
 
-/// Output of a machine, with its own types.
+/// An output of the state machine of protocol `P`.
 pub type Effect<P> = Output<
     <P as Protocol>::Message,
     <P as Protocol>::Record,
@@ -23,105 +22,112 @@ pub type Effect<P> = Output<
     <P as Protocol>::Reply,
 >;
 
-/// A machine whose replicas talk to each other, as a store runs it.
+/// Adapts a replication or consensus state machine, so that [`Replica`] can run it.
 pub trait Protocol: Sized {
     /// Messages between replicas.
     type Message: Clone + 'static;
     /// Records on the disk.
     type Record;
-    /// Timers.
+    /// The state machine's timers.
     type Timer;
     /// Replies to requests.
     type Reply;
-    /// Inputs.
+    /// The state machine's inputs.
     type Input;
 
-    /// Starts from what the disk has. `life` counts the crashes so far.
+    /// Restores the state machine from the durable records in `log`, and appends its outputs to `doing`. `life` is the number of crashes so far.
     fn recover(&mut self, life: u32, log: &[Self::Record], doing: &mut Vec<Effect<Self>>);
 
-    /// Takes an input at the local time.
+    /// Handles an input at local time `now`, and appends the outputs to `doing`.
     fn step(&mut self, now: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>);
 
-    /// The process is gone, and the disk keeps that.
+    /// Handles a crash. `log` holds the records that survive it.
     fn stop(&mut self, log: &[Self::Record], run: &mut dyn Runtime);
 
-    /// A request; an error is its outcome at once. `seen` is the newest version of the key that its user has been [shown](Self::shown) here.
+    /// Converts a request to an input. `seen` is the newest version of the key that this store has [returned](Self::shown) to the user.
     ///
     /// # Errors
-    /// If the machine cannot do what is asked for.
+    /// The outcome to respond with at once, if the protocol does not support the request.
     fn requested(task: TaskId, request: &Request, seen: u64) -> Result<Self::Input, Outcome>;
 
-    /// A message arrives.
+    /// Converts a message from replica `from` to an input.
     fn received(from: u32, message: Self::Message) -> Self::Input;
 
-    /// The work that a message needs before the machine receives it.
+    /// Decides which thread pool work an incoming message costs before it is delivered to the state machine.
     fn incoming(&mut self, message: Self::Message, _: &dyn Runtime) -> Incoming<Self::Message> {
         Incoming::Free(message)
     }
 
-    /// The log entries, counted from 0, that a follower could apply now. Empty if applying takes no time in this protocol.
+    /// The 0-based indices of the log entries that this follower is ready to apply but has not applied yet. Empty if the protocol does
+    /// not model the cost of applying entries.
     fn unapplied(&self) -> Range<u64> {
         0..0
     }
 
-    /// Lets a follower apply only this many entries of its log.
+    /// Allows a follower to apply only the first `entries` entries of its log.
     fn limit_apply(&mut self, _entries: u64, _: &mut Vec<Effect<Self>>) {}
 
-    /// True if an unanswered request gives up its thread, because it waits for jobs that need a thread themselves.
+    /// True if the request releases its thread while it waits for the state machine's reply.
+    ///
+    /// Waiting requests could otherwise occupy the threads that are needed for the replication work on which they depend.
     fn frees_thread(&self, _: &Request) -> bool {
         false
     }
 
-    /// The disk has so many records of this life, and so many of them are new.
+    /// Creates the input that reports a completed disk sync. `records` counts the records made durable since the last restart; `new`
+    /// counts those of this sync alone.
     fn synced(&mut self, records: u64, new: u64) -> Self::Input;
 
-    /// A timer has run out; `None` if it was set anew since.
+    /// The input for an expired timer; `None` if the timer has since been reset.
     fn expired(&mut self, key: TimerKey) -> Option<Self::Input>;
 
-    /// A timer is set anew or stopped: earlier settings of it are void.
+    /// Returns a new key for `timer` and invalidates its earlier keys. Called whenever the state machine sets or cancels the timer.
     fn setting(&mut self, timer: Self::Timer) -> TimerKey;
 
     /// The kind of a message, for the trace.
     fn kind(message: &Self::Message) -> MessageKind;
 
-    /// A reply as the caller sees it, and the value that comes with it; 0 if none.
+    /// Converts a reply to the caller's outcome and value. The value is 0 if there is none.
     fn outcome(reply: &Self::Reply) -> (Outcome, u32);
 
-    /// The position in its log that later reads of the session must include after a reply; 0 if it does not matter.
+    /// The log position that the session's reads must reflect after this reply; 0 for no requirement.
     fn seen(&self, _: &Self::Reply) -> u32 {
         0
     }
 
-    /// The version of the key that a reply shows, in any numbers that grow, if later requests of the user are to say so; else 0.
+    /// The version of the key that a reply returns to the user; 0 if versions are not tracked. Newer versions have higher numbers, and
+    /// the user's later requests carry the number.
     fn shown(&self, _: &Self::Reply) -> u64 {
         0
     }
 
-    /// The term that it leads, if it leads.
+    /// The term in which this replica is the leader, or `None`.
     fn leads(&self) -> Option<u64>;
 
-    /// Takes other settings in the middle of a run.
+    /// Applies new settings during a run.
     fn configure(&mut self, _: &dyn MachineSettings) {}
 
-    /// Input that tells the machine of other settings, if they concern it.
+    /// The input that notifies the state machine of new settings, if it needs one.
     fn configured(&mut self) -> Option<Self::Input> {
         None
     }
 
-    /// Notes what a step has done, before anything else is made of it.
+    /// Records observations right after a step, before its outputs are executed.
     fn observe_step(&mut self, _: &mut dyn Runtime) {}
 
-    /// Notes what the disk is given.
+    /// Records observations for a record that is appended to the disk.
     fn observe_record(&mut self, _: &Self::Record, _: &mut dyn Runtime) {}
 
-    /// Notes what the disk has, which is more than before.
+    /// Records observations after more records have become durable.
     fn observe_durable(&mut self, _: &[Self::Record], _: &mut dyn Runtime) {}
 
-    /// Notes the state that a step has left.
+    /// Records the replica's state values after a step, for display in the UI's inspector panel.
     fn report(&mut self, run: &mut dyn Runtime);
 }
 
-/// A replica, its disk, and how much it has sent.
+/// The [`Driver`] of one replica of a [`Protocol`].
+///
+/// It sends messages, runs timers, and holds back the outputs that follow a `Persist` until the disk has synced.
 pub struct Replica<P: Protocol> {
     #[doc(hidden)]
     pub protocol: P,
@@ -129,19 +135,19 @@ pub struct Replica<P: Protocol> {
     pub(crate) disk: Disk<P::Record, Vec<Effect<P>>>,
     /// Its number among the processes of its node.
     number: u32,
-    /// Records of this life that the machine was told are durable.
+    /// Number of records reported to the state machine as durable since the last restart.
     told: u64,
     /// Messages sent so far.
     sent: u32,
     /// Output buffer, reused between steps.
     room: Vec<Effect<P>>,
-    /// Messages that it sends to itself: they arrive as soon as all that was wanted before them is done.
+    /// Messages to itself, delivered after the outputs that precede them.
     to_itself: VecDeque<P::Message>,
     backlog: Backlog<P::Message>,
 }
 
 impl<P: Protocol> Replica<P> {
-    /// The replica of that number, with an empty disk.
+    /// Creates a replica with an empty disk. `number` is the replica's index within its node.
     pub fn new(number: u32, protocol: P) -> Self {
         Self {
             protocol,
@@ -162,7 +168,7 @@ impl<P: Protocol> Replica<P> {
         }
     }
 
-    /// Steps with an input, then with what the machine sends to itself.
+    /// Handles an input, then any messages that the replica sends to itself.
     #[doc(hidden)]
     pub fn step(&mut self, input: P::Input, run: &mut dyn Runtime) {
         let now = run.local_now();
@@ -203,7 +209,7 @@ impl<P: Protocol> Replica<P> {
         }
     }
 
-    /// Does what a machine says. What follows a `Persist` waits for the disk.
+    /// Executes the state machine's outputs. Those after a `Persist` wait for the disk.
     fn perform(&mut self, doing: &mut Vec<Effect<P>>, run: &mut dyn Runtime) {
         self.protocol.observe_step(run);
         let mut waiting: Option<Vec<Effect<P>>> = None;
@@ -233,7 +239,7 @@ impl<P: Protocol> Replica<P> {
         self.protocol.report(run);
     }
 
-    /// Sends or replies, now that nothing has to be durable first.
+    /// Executes a send or a reply whose records are durable.
     fn say(&mut self, effect: Effect<P>, run: &mut dyn Runtime) {
         match effect {
             Output::Send { to, message } if to == self.number => self.to_itself.push_back(message),
@@ -300,7 +306,7 @@ impl<P: Protocol> Driver for Replica<P> {
         }
     }
 
-    /// The effects that waited for the disk take place, and the machine learns what is durable.
+    /// Releases the outputs that waited for the sync, and notifies the state machine.
     fn synced(&mut self, run: &mut dyn Runtime) {
         let records = self.disk.end_sync();
         let told = std::mem::replace(&mut self.told, records);

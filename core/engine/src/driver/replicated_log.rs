@@ -20,7 +20,7 @@ use crate::driver::{Driver, Effect, Protocol, Replica, Runtime, TaskId, TimerKey
 use crate::packet::Request;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReplicaRole, ReportName};
 
-/// The number of timers that the log uses. Its owner's timers have this number or a higher one.
+/// The number of timer ids that the log reserves, starting at 0. The driver that owns the log must use ids of `TIMERS` or above.
 pub const TIMERS: u32 = 3;
 
 /// The kinds of messages between the replicas.
@@ -43,11 +43,22 @@ pub struct ReplicatedLog<C: Clone + 'static, W> {
     serves: Option<u64>,
 }
 
+/// A read position in a replicated log: the last committed entry that has been returned.
+#[doc(hidden)]
+#[derive(Clone, Copy, Default, Debug)]
+pub struct Cursor {
+    pub(crate) index: Index,
+    term: u64,
+    /// True if the last read started from the first entry, because the cursor was new or no longer matched the log (as after a disk loss).
+    pub is_rewound: bool,
+}
+
 /// A change of leadership.
+#[doc(alias = "LeadershipChange")]
 pub enum Turn<C> {
-    /// It works here from now on, in that term, with what the log says.
+    /// This replica now serves as the leader: its term, and the committed commands to resume from.
     Serves(u64, Vec<C>),
-    /// It works here no more.
+    /// This replica is no longer the leader.
     Deposed,
 }
 
@@ -64,12 +75,12 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
         &self.replica.protocol.raft
     }
 
-    /// The process that leads, as far as this one knows, by its number from 1; 0 if it knows none.
+    /// The leader hint: the 1-based replica number of the last known leader, or 0 if it is unknown.
     pub fn hint(&self) -> u32 {
         self.raft().leader().map_or(0, |leader| leader + 1)
     }
 
-    /// True if this replica leads and knows all committed entries.
+    /// True if this replica is the leader and has committed an entry of its own term, as of the last poll by [`Self::turn`].
     pub fn serves(&self) -> bool {
         self.serves.is_some()
     }
@@ -95,7 +106,7 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
         self.waiting.push_back((index, effect));
     }
 
-    /// The next effect whose records a majority has.
+    /// Takes the next effect whose log entry is committed.
     pub fn next_ready(&mut self) -> Option<W> {
         let committed = self.raft().commit_index();
         let is_ready = self
@@ -106,8 +117,14 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
         ready.flatten().map(|(_, effect)| effect)
     }
 
-    /// The change of leadership since the last call. A leader serves once it knows all earlier decisions.
+    /// Polls for a leadership change since the last call. A new leader is reported only once it has committed an entry of its own term.
     pub fn turn(&mut self) -> Option<Turn<C>> {
+        self.turn_from(&mut Cursor::default())
+    }
+
+    /// Like [`Self::turn`], but reports to a new leader only the committed commands after `cursor`, and moves `cursor` past them.
+    #[doc(hidden)]
+    pub fn turn_from(&mut self, cursor: &mut Cursor) -> Option<Turn<C>> {
         let raft = self.raft();
         let (term, committed) = (raft.term(), raft.commit_index());
         let knows_all = raft
@@ -120,7 +137,7 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
         }
         // Another term of the same process is another life: what was under way is dropped first.
         let turn = match serves {
-            Some(term) if self.serves.is_none() => Turn::Serves(term, self.decided()),
+            Some(term) if self.serves.is_none() => Turn::Serves(term, self.decided(cursor, term)),
             Some(_) | None => Turn::Deposed,
         };
         self.serves = serves.filter(|_| matches!(turn, Turn::Serves(..)));
@@ -130,12 +147,19 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
         Some(turn)
     }
 
-    /// The decisions in the log, as far as a majority has them.
-    fn decided(&self) -> Vec<C> {
-        let committed = self.raft().commit_index();
-        let entries = self.raft().log().iter();
-        let entries = entries.take_while(|(index, _)| *index <= committed);
-        let decided = entries.filter_map(|(_, entry)| match &entry.content {
+    /// The committed commands after the cursor. The last committed entry is from `term`.
+    fn decided(&self, cursor: &mut Cursor, term: u64) -> Vec<C> {
+        let (log, index) = (self.raft().log(), self.raft().commit_index());
+        let is_rewound = log
+            .get(cursor.index)
+            .is_none_or(|own| own.term != cursor.term);
+        let first = if is_rewound { 1 } else { cursor.index + 1 };
+        *cursor = Cursor {
+            index,
+            term,
+            is_rewound,
+        };
+        let decided = (first..=index).filter_map(|index| match &log.get(index)?.content {
             Content::Payload(Payload::Command { command, .. }) => Some(command.clone()),
             Content::Payload(Payload::Noop) | Content::Configuration(_) => None,
         });
@@ -143,7 +167,7 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
     }
 }
 
-/// The state that the log comes to: none, since who leads reads the log itself.
+/// A no-op state machine, for a replicated log whose owner reads the committed entries directly instead of applying them.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Nothing;
 
@@ -160,7 +184,7 @@ impl<C> StateMachine<C> for Nothing {
     }
 }
 
-/// A member of the group, and its timers.
+/// One replica of a [`ReplicatedLog`]: its Raft state machine and timers.
 pub struct Member<C> {
     raft: Raft<C, Nothing, TaskId>,
     timers: Timers<3>,

@@ -1,8 +1,8 @@
-//! Timers of which each runs once at most.
+//! A fixed set of timers, each with at most one pending expiry.
 
 use super::TimerKey;
 
-/// Numbers of `N` timers by which a driver tells whether one was set anew since.
+/// Generation counters for `N` timers, with which a driver recognises stale expiries.
 #[derive(Debug)]
 pub struct Timers<const N: usize>([u32; N]);
 
@@ -13,7 +13,7 @@ impl<const N: usize> Default for Timers<N> {
 }
 
 impl<const N: usize> Timers<N> {
-    /// Sets or stops a timer, which is below `N`: its earlier settings are void.
+    /// Starts a new generation of `timer`, which must be below `N`, and invalidates its earlier keys.
     pub fn set(&mut self, timer: usize) -> TimerKey {
         self.0[timer] += 1;
         TimerKey {
@@ -22,13 +22,13 @@ impl<const N: usize> Timers<N> {
         }
     }
 
-    /// The timer of a setting; `None` if it is void.
+    /// The index of the expired timer; `None` if the key is stale.
     pub fn expired(&self, key: TimerKey) -> Option<usize> {
         let timer = key.timer as usize;
         (self.0[timer] == key.setting).then_some(timer)
     }
 
-    /// Stops all.
+    /// Cancels all timers.
     pub fn stop(&mut self) {
         for setting in &mut self.0 {
             *setting += 1;

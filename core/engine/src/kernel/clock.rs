@@ -2,7 +2,7 @@
 
 use netsplit_base::time::Instant;
 
-/// A clock that runs at its own rate from its last adjustment on.
+/// A host's clock, with an offset and a drift rate relative to simulation time.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Clock {
     adjusted: Instant,
@@ -21,7 +21,7 @@ impl Default for Clock {
 }
 
 impl Clock {
-    /// Local time at a true moment.
+    /// The local time at simulation time `now`.
     pub fn shows(&self, now: Instant) -> Instant {
         let passed = now - self.adjusted;
         self.shown
@@ -32,7 +32,7 @@ impl Clock {
             }
     }
 
-    /// Makes the clock jump by `jump` nanoseconds and run at `rate` from now on. It never shows less than zero.
+    /// Steps the clock by `jump` nanoseconds and sets its `rate` (1 means no drift). The local time never goes below zero.
     pub fn adjust(&mut self, now: Instant, jump: i64, rate: f64) {
         let shown = Instant(self.shows(now).0.saturating_add_signed(jump));
         *self = Self {

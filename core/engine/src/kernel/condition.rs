@@ -1,52 +1,50 @@
-//! Conditions of processes and links, made by the faults that are active.
-//!
-//! Each is computed afresh from all the effects on its process or link whenever one of them begins or ends, so
-//! overlapping faults cannot undo each other. Nothing else is looked at: a fault costs what it hits.
+//! The conditions that active faults impose on processes and links.
 
 use netsplit_base::time::{Instant, Span};
 
 /// Effect of a fault on the processes or links that it hits.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Effect {
-    /// Processes are gone; their hosts refuse connections.
+    /// Processes crash; their hosts refuse connections.
     Crash,
-    /// Hosts are gone: silence.
+    /// Hosts go down and drop packets silently.
     HostDown,
-    /// Processes stand still.
+    /// Processes freeze, as in a GC pause.
     Pause,
-    /// Caches forget all that they keep, once.
+    /// The targeted caches drop all their entries when the fault starts.
     Flush,
-    /// Work takes longer by a factor.
+    /// Service times are multiplied by this factor.
     Slow(f64),
-    /// A share of requests is answered with an error.
+    /// This fraction of requests fails with an error.
     Errors(f64),
-    /// Clocks are wrong.
+    /// Clocks are skewed or drift.
     Clock {
         /// Offset in nanoseconds; negative is behind.
         offset: i64,
-        /// Rate; 1 is right.
+        /// The clock's rate; 1 means no drift.
         rate: f64,
     },
-    /// Messages do not pass.
+    /// A network partition: no message passes.
+    #[doc(alias = "partition")]
     Cut,
-    /// Messages take longer.
+    /// This delay is added to the latency of each message.
     Latency(Span),
-    /// A share of transmissions is lost.
+    /// Packet loss.
     Loss {
-        /// The share.
+        /// The fraction of transmissions that are lost.
         share: f64,
-        /// The end of that, as it is planned.
+        /// The planned end of the packet loss.
         until: Instant,
     },
 }
 
 impl Effect {
-    /// True if processes lose what they have in memory.
+    /// True if the affected processes lose their volatile state.
     pub fn stops(self) -> bool {
         matches!(self, Self::Crash | Self::HostDown)
     }
 
-    /// True if it changes anything where it hits.
+    /// True if the effect changes anything; false for a no-op, such as a slowdown by a factor of 1.
     pub fn has_magnitude(self) -> bool {
         match self {
             Self::Crash | Self::HostDown | Self::Pause | Self::Flush | Self::Cut => true,
@@ -58,48 +56,51 @@ impl Effect {
     }
 }
 
-/// Condition of a process.
+/// The combined effect of the active faults on a process.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct ProcessCondition {
-    /// The process is gone; its host refuses connections.
+    /// The process has crashed; its host refuses connections.
     pub crashed: bool,
-    /// The host is gone.
+    /// The host is down.
     pub host_down: bool,
-    /// The process stands still.
+    /// The process is paused.
     pub paused: bool,
-    /// Factor by which work takes longer.
+    /// The multiplier for service times; 1 means no slowdown.
     pub slowness: f64,
-    /// Share of requests answered with an error.
+    /// The fraction of requests that fail with an error.
     pub errors: f64,
     /// Offset of the clock in nanoseconds; negative is behind.
     pub clock_offset: i64,
-    /// Rate of the clock; 1 is right.
+    /// The clock's rate; 1 means no drift.
     pub clock_rate: f64,
 }
 
-/// Condition of a link.
+/// The combined effect of the active faults on a link.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct LinkCondition {
-    /// Nothing passes.
+    /// True if a network partition blocks the link.
     pub cut: bool,
-    /// Added to the latency.
+    /// The delay that faults add to the link's latency.
     pub extra: Span,
-    /// Lower bound of the share of transmissions that are lost.
+    /// The packet loss rate that faults impose, from 0 to 1. The link's own loss rate applies if it is higher.
     pub loss: f64,
-    /// The end of that: what a stream sends again later is not lost by it.
+    /// The time at which the injected packet loss ends. Retransmissions after that time are unaffected.
     pub lossy_until: Instant,
 }
 
-/// Conditions of all processes and links.
+/// The combined effect of the active faults on every process and link.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Conditions {
-    /// By index of the process.
+    /// The fault state of each process, by process index.
     pub processes: Vec<ProcessCondition>,
-    /// By index of the link.
+    /// The fault state of each link, by link index.
     pub links: Vec<LinkCondition>,
 }
 
-/// Effects of the active faults on each process and link.
+/// The effects of the active faults on each process and link.
+///
+/// A condition is recomputed from all effects on its process or link whenever one starts or ends, so overlapping faults cannot undo each
+/// other. The cost of a fault depends only on its targets.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ActiveEffects {
     processes: Vec<Effects>,
@@ -125,17 +126,17 @@ impl Default for ProcessCondition {
 }
 
 impl ProcessCondition {
-    /// True if the process exists: neither it nor its host is down.
+    /// True if the process has not crashed and its host is up. A paused process counts as running.
     pub fn is_running(&self) -> bool {
         !self.crashed && !self.host_down
     }
 
-    /// True if the process exists but does nothing.
+    /// True if the process is frozen by a pause fault. False if it has also crashed or its host is down.
     pub fn stands_still(&self) -> bool {
         self.paused && self.is_running()
     }
 
-    /// True time that a span of the local clock takes.
+    /// Converts a duration on the local clock to simulation time.
     pub fn true_span(&self, local: Span) -> Span {
         if self.clock_rate == 1.0 {
             local
@@ -146,7 +147,7 @@ impl ProcessCondition {
 }
 
 impl Conditions {
-    /// Conditions without any fault.
+    /// Creates the fault-free state for the given numbers of processes and links.
     pub fn usual(processes: usize, links: usize) -> Self {
         Self {
             processes: vec![ProcessCondition::default(); processes],
@@ -172,7 +173,7 @@ impl ActiveEffects {
         effects.retain(|(_, effect)| *effect != Effect::Pause);
     }
 
-    /// No effects on that many processes and links.
+    /// Creates an empty set of effects for the given numbers of processes and links.
     pub fn none(processes: usize, links: usize) -> Self {
         Self {
             processes: vec![Effects::default(); processes],
@@ -200,7 +201,7 @@ impl ActiveEffects {
         }
     }
 
-    /// Condition of a process under all effects on it.
+    /// The combined effect of the active faults on a process.
     pub fn process(&self, process: u32) -> ProcessCondition {
         let mut condition = ProcessCondition::default();
         for (_, effect) in &self.processes[process as usize].0 {
@@ -209,7 +210,7 @@ impl ActiveEffects {
         condition
     }
 
-    /// Condition of a link under all effects on it.
+    /// The combined effect of the active faults on a link.
     pub fn link(&self, link: u32) -> LinkCondition {
         let mut condition = LinkCondition::default();
         for (_, effect) in &self.links[link as usize].0 {

@@ -1,11 +1,11 @@
-//! A disk: records are appended at once and durable after a sync.
-//!
-//! One sync runs at a time and covers all records that were appended before it began, so writes that wait together share
-//! its cost (group commit). A crash keeps the synced records and drops the rest.
+//! A simulated disk.
 
 use std::collections::VecDeque;
 
-/// A log of records `R` and the waiters `W` for their durability.
+/// A simulated disk: an append-only log of records `R`, and the waiters `W` that wait for them to become durable.
+///
+/// One sync runs at a time and covers all records appended before it started, so concurrent writes share its cost (group commit). A crash
+/// keeps the synced records and drops the rest.
 #[derive(Clone, Debug)]
 pub struct Disk<R, W> {
     log: Vec<R>,
@@ -36,7 +36,8 @@ impl<R, W> Disk<R, W> {
         self.log.push(record);
     }
 
-    /// Keeps `waiter` until every record so far is durable; returns it if all are durable already.
+    /// Queues `waiter` until all records appended so far are durable, and returns `None`. If they are already durable, returns
+    /// `Some(waiter)` instead.
     pub fn wait(&mut self, waiter: W) -> Option<W> {
         if self.log.len() == self.durable {
             return Some(waiter);
@@ -45,7 +46,7 @@ impl<R, W> Disk<R, W> {
         None
     }
 
-    /// Begins a sync if there is something to sync and none runs. The caller ends it.
+    /// Starts a sync if there are unsynced records and none is in progress. If it returns true, call [`Self::end_sync`] later.
     pub fn begin_sync(&mut self) -> bool {
         let begins = self.syncing.is_none() && self.durable < self.log.len();
         if begins {
@@ -54,7 +55,7 @@ impl<R, W> Disk<R, W> {
         begins
     }
 
-    /// Ends the running sync. Returns the number of durable records of this life of the process.
+    /// Completes the sync in progress. Returns the number of records synced since the last crash.
     pub fn end_sync(&mut self) -> u64 {
         let end = self.syncing.take().unwrap_or(self.durable);
         self.synced += end - self.durable;
@@ -62,7 +63,7 @@ impl<R, W> Disk<R, W> {
         self.synced as u64
     }
 
-    /// The next waiter whose records are durable.
+    /// Removes and returns the next waiter whose records are durable.
     pub fn next_ready(&mut self) -> Option<W> {
         let ready = self
             .waiting
@@ -75,7 +76,7 @@ impl<R, W> Disk<R, W> {
         }
     }
 
-    /// The process is gone: only durable records are left.
+    /// Drops the unsynced records and all waiters.
     pub fn crash(&mut self) {
         self.log.truncate(self.durable);
         self.synced = 0;
@@ -83,7 +84,7 @@ impl<R, W> Disk<R, W> {
         self.waiting.clear();
     }
 
-    /// Drops durable records that nobody needs any more, as if in the background.
+    /// Drops the durable records for which `is_needed` returns false. Compaction takes no simulated time.
     pub fn compact(&mut self, is_needed: impl Fn(&R) -> bool) {
         let (before, durable) = (self.log.len(), self.durable);
         let mut place = 0;

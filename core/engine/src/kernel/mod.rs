@@ -1,6 +1,6 @@
 //! The simulation kernel: event queue, network, clocks, disks and fault effects. It knows no node kind.
 //!
-//! Order and loss belong to a connection. [`Network`] serves a message that has a connection to itself, and resolves its losses at
+//! Ordering and loss are modelled per connection. [`Network`] carries a message that has a dedicated connection, and resolves its losses at
 //! send time. `Streams` serves messages that share a connection, where the repair of a loss depends on later traffic.
 
 mod clock;

@@ -1,14 +1,4 @@
 //! Links: whether and when a message arrives.
-//!
-//! ```text
-//! send --> wait for the line (bandwidth) --> latency (drawn, plus what faults add) --> receive
-//!             stream:   a loss costs a retransmission timeout, doubled each time
-//!             datagram: a loss is a loss; may arrive twice, may be overtaken
-//! ```
-//!
-//! Each message has a connection to itself, so it shares only the bandwidth with other messages of its link.
-//! A stream over a cut link keeps its messages and retries until the link heals or the stream gives up; the doubling
-//! timeout is that of TCP (RFC 6298, section 5.5).
 
 use std::collections::BTreeMap;
 
@@ -18,66 +8,75 @@ use netsplit_base::time::{Instant, SECOND, Span};
 
 use crate::kernel::LinkCondition;
 
-/// Properties of a link.
+/// The latency, loss and bandwidth settings of a network link.
 #[derive(Clone, Debug)]
 pub struct LinkProfile {
-    /// Latency, one way.
+    /// The distribution of the one-way latency.
     pub latency: Sampler,
-    /// Share of transmissions lost.
+    /// The fraction of transmissions that are lost.
     pub loss: f64,
-    /// Probability of a further, independent loss, whatever `loss` and faults say.
+    /// The probability that a transmission is lost to a second source of packet loss, which is independent of `loss` and of faults.
     pub added_loss: f64,
-    /// Share of datagrams that arrive twice.
+    /// The fraction of datagrams that are duplicated.
     pub duplicate: f64,
-    /// Share of datagrams that are held back.
+    /// The fraction of datagrams that are delayed, so that later ones can overtake them.
     pub reorder: f64,
-    /// Delay of datagrams that are held back.
+    /// The extra delay of a reordered datagram.
     pub reorder_by: Span,
     /// Bytes per second; `None` means no limit.
     pub bandwidth: Option<u64>,
-    /// True for a stream, false for datagrams.
+    /// True for a TCP-like stream, which retransmits lost messages; false for UDP-like datagrams.
     pub stream: bool,
-    /// First retransmission timeout of a stream.
+    /// The initial retransmission timeout (RTO), which doubles with each retransmission. Applies only if `stream` is true.
     pub retransmit: Span,
 }
 
-/// Fate of a message.
+/// The result of sending a message on a link.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Transit {
-    /// It arrives, perhaps twice.
+    /// The message arrives at this time, and its duplicate, if any, at the second time.
     Arrives(Instant, Option<Instant>),
-    /// It is lost for good.
+    /// The message is lost and not retransmitted.
     Lost,
-    /// The link is cut, and the stream keeps the message until it heals.
+    /// The link is partitioned. The message is buffered for retransmission after the partition heals.
     Held,
 }
 
-/// Inputs of the draws for a message.
+/// The inputs that determine a message's random draws.
+#[doc(alias = "MessageRng")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct MessageLuck {
-    /// The source of draws.
+    /// The random number generator.
     pub luck: Luck,
-    /// The route that the message takes, by name.
+    /// The hashed name of the message's route (caller-to-callee edge).
     pub entity: Entity,
-    /// The fortune of the call.
+    /// The key from which the call's random numbers derive.
     pub fortune: Fortune,
-    /// The attempt of the call that it belongs to.
+    /// The attempt number of the message's call.
     pub attempt: u16,
-    /// True for an answer.
+    /// True if the message is a response; false if it is a request.
     pub answer: bool,
 }
 
 /// Number of tries after which a stream gives up: with a first timeout of 200 ms, after 102 s.
 pub(super) const TRIES: u32 = 10;
 
-/// The state of every link. `M` is a message.
+/// The simulated network: it decides whether and when a message `M` arrives.
+///
+/// ```text
+/// send --> queue for bandwidth --> latency (sampled, plus injected delay) --> receive
+///             stream:   a loss costs a retransmission timeout, doubled each time
+///             datagram: never retransmitted; may be duplicated or reordered
+/// ```
+///
+/// Each message has a dedicated connection, so it shares only the bandwidth with other messages of its link. During a partition, a stream
+/// keeps its messages and retransmits until the link heals or the stream gives up. The timeout doubles as in TCP (RFC 6298, section 5.5).
 #[derive(Clone, Debug)]
 pub struct Network<M> {
     links: Vec<Line>,
     /// Sending process of each link.
     senders: Vec<u32>,
-    /// Messages that streams keep while their links are cut, by sender and link, oldest first. Together, so that the end
-    /// of a cut or of a process costs what it concerns.
+    /// Messages held at partitioned links, by sender and link, oldest first. A heal or a crash visits only its own entries.
     held: BTreeMap<(u32, u32), Vec<Held<M>>>,
     /// Number of messages that were ever held.
     ever_held: u64,
@@ -92,7 +91,7 @@ struct Line {
     free_at: Instant,
 }
 
-/// A message that a stream keeps while its link is cut.
+/// A message that a stream holds during a partition.
 #[derive(Clone, Debug)]
 struct Held<M> {
     /// Ordinal among all messages that were ever held.
@@ -102,7 +101,7 @@ struct Held<M> {
 }
 
 impl MessageLuck {
-    /// The draw for a purpose; `try_number` distinguishes the draws of one message.
+    /// The message's random number for `purpose`. Each `try_number` gives an independent number, as for a retransmission.
     pub fn draw(self, purpose: Purpose, try_number: u32) -> netsplit_base::luck::Draw {
         let leg = (try_number << 1) as u16 | u16::from(self.answer);
         self.luck.draw(
@@ -114,7 +113,7 @@ impl MessageLuck {
 }
 
 impl<M> Network<M> {
-    /// Idle links, given the sending process of each.
+    /// Creates a network of idle links. `senders` holds the index of each link's sending process.
     pub fn new(senders: Vec<u32>) -> Self {
         Self {
             links: vec![Line::default(); senders.len()],
@@ -125,7 +124,7 @@ impl<M> Network<M> {
         }
     }
 
-    /// Sends a message on a link. Its size in bytes is asked for only where the link has a bandwidth.
+    /// Sends a message on a link. `size` returns the message's size in bytes, and is called only if the link has a bandwidth limit.
     #[inline]
     pub fn send(
         &mut self,
@@ -191,7 +190,7 @@ impl<M> Network<M> {
         self.links[link as usize].departure(now, profile.bandwidth, || size)
     }
 
-    /// Keeps a message of a stream until its link heals.
+    /// Buffers a stream message on a partitioned link until the partition heals.
     pub fn hold(&mut self, link: u32, sent: Instant, message: M) {
         let held = Held {
             number: self.ever_held,
@@ -204,8 +203,10 @@ impl<M> Network<M> {
         self.now_held += 1;
     }
 
-    /// Hands over the messages kept for links that healed, oldest first, each with the moment of its next try; `None` for
-    /// the moment if the stream has given up. Each link comes with the first wait of its stream.
+    /// Removes and returns the messages that were buffered on partitioned links that have now healed, oldest first.
+    ///
+    /// `healed` lists `(link index, initial retransmission timeout)` pairs. Each message is returned with the time of its next
+    /// retransmission, or with `None` if the sender has stopped retransmitting it.
     pub fn release(
         &mut self,
         now: Instant,
@@ -225,7 +226,7 @@ impl<M> Network<M> {
             .collect()
     }
 
-    /// Forgets the messages kept for a process that is gone, and hands them over, oldest first.
+    /// Removes and returns the messages that a crashed process has buffered on partitioned links, oldest first. `sender` is its process index.
     pub fn forget(&mut self, sender: u32) -> impl Iterator<Item = M> {
         let its_own = self.held.range((sender, 0)..=(sender, u32::MAX));
         let places: Vec<_> = its_own.map(|(place, _)| *place).collect();
@@ -236,7 +237,7 @@ impl<M> Network<M> {
         forgotten.into_iter().map(|held| held.message)
     }
 
-    /// Number of messages that are kept.
+    /// Number of messages held at partitioned links.
     pub fn held(&self) -> usize {
         self.now_held
     }
@@ -302,7 +303,7 @@ fn waits(first: Span, losses: u32) -> Span {
     first * ((1 << losses) - 1)
 }
 
-/// The next try of a stream that first sent at `sent`; `None` if it has given up.
+/// The next retransmission of a message first sent at `sent`; `None` if the stream has given up.
 fn next_try(first: Span, sent: Instant, now: Instant) -> Option<Instant> {
     (1..TRIES)
         .map(|tries| sent + waits(first, tries))

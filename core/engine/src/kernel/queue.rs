@@ -1,16 +1,4 @@
 //! Event queue, ordered by time, then class, then order of scheduling.
-//!
-//! ```text
-//!            soon: sorted                      later: a heap
-//!   next <-- [ 3 | 4 | 4 | 7 | ... | 60 ] <--- { 61, 90, 75, ... }
-//!                  ^ most events go in here
-//! ```
-//!
-//! Most events are scheduled to happen soon: the next arrival, a message in flight. So the soonest are kept sorted, where
-//! the next one is taken without a comparison and a new one finds its place after a few. Their number is limited, since
-//! an insertion moves keys; the rest wait in a heap. Events stay where they were put, and only their keys move.
-//!
-//! While the heap is large, new keys go to a timing wheel instead, whose bucket width follows the density of events.
 
 use std::cell::Cell;
 use std::cmp::Reverse;
@@ -20,17 +8,29 @@ use netsplit_base::time::{Instant, Span};
 
 use super::wheel::Wheel;
 
-/// Class of an event: decides which goes first at the same instant.
+/// The priority class of an event, which orders events scheduled for the same instant.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[repr(u8)]
 pub enum Class {
-    /// Faults and interventions: a message that arrives at the very moment of a crash finds it done.
+    /// Faults and interventions. They run first, so a message that arrives at the instant of a crash finds the process down.
     Fault = 0,
     /// All other events.
     Normal = 1,
 }
 
-/// Queue of pending events.
+/// The queue of pending events, ordered by time, then [`Class`], then scheduling order.
+///
+/// ```text
+///            soon: sorted                      later: a heap
+///   next <-- [ 3 | 4 | 4 | 7 | ... | 60 ] <--- { 61, 90, 75, ... }
+///                  ^ most events go in here
+/// ```
+///
+/// Most events are scheduled to happen soon: the next arrival, a message in flight. So the soonest are kept sorted, where
+/// the next one is taken without a comparison and an insertion needs only a few comparisons. The sorted list is bounded, since
+/// an insertion shifts its entries; later events wait in a heap. Only sort keys move, never the events themselves.
+///
+/// While the heap is large, new keys go to a timing wheel instead, whose bucket width follows the density of events.
 #[derive(Clone, Debug)]
 pub struct Queue<E> {
     /// Keys of the soonest events, the next one last. No other key is below one of these.
@@ -40,9 +40,9 @@ pub struct Queue<E> {
     wheel: Wheel,
     /// Work that the wheel's bucket width has wasted: empty buckets, and keys of overfull ones.
     wasted: usize,
-    /// Events, each in a place of its own.
+    /// The slab that stores the events.
     events: Vec<E>,
-    /// Places of events that have happened.
+    /// Free indices in `events`.
     free: Vec<u32>,
     scheduled: u64,
 }
@@ -51,14 +51,14 @@ pub struct Queue<E> {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Sequence(u64);
 
-/// Sort key of an event, with the place where it is kept.
+/// The sort key of an event, with its slab index (`place`).
 ///
-/// From the highest bit down: time, class, order of scheduling, place. No two events have the first three in common, so
-/// the place decides nothing. It is one number, because that is compared without a branch.
+/// From the highest bit down: time, class, scheduling order, slab index. The first three are unique, so the index never affects the order.
+/// One integer compares without a branch.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) struct Key(u128);
 
-/// Bits of a place: room for 134 million pending events.
+/// Bits of the slab index: room for 134 million pending events.
 const PLACE_BITS: u32 = 27;
 
 /// Bits of the order of scheduling: room for 68 billion events in a run, hours of computing.
@@ -105,7 +105,7 @@ impl<E: Copy> Default for Queue<E> {
 }
 
 impl<E: Copy> Queue<E> {
-    /// A queue without events.
+    /// Creates an empty queue.
     pub fn new() -> Self {
         Self {
             soon: Vec::with_capacity(SOON),
@@ -118,9 +118,9 @@ impl<E: Copy> Queue<E> {
         }
     }
 
-    /// Schedules an event. One at [`Instant::NEVER`] never happens and is dropped.
+    /// Schedules an event. An event at [`Instant::NEVER`] is dropped.
     ///
-    /// Inlined, so that the caller writes the event where it stays, without a copy.
+    /// It is inlined so that the event is constructed in place.
     #[inline(always)]
     pub fn schedule(&mut self, at: Instant, class: Class, event: E) {
         if at == Instant::NEVER {
@@ -172,7 +172,7 @@ impl<E: Copy> Queue<E> {
         self.soon.is_empty()
     }
 
-    /// Stores an event in a free place. Returns the place.
+    /// Stores an event in the slab and returns its index.
     #[inline]
     fn keep(&mut self, event: E) -> u32 {
         if let Some(place) = self.free.pop() {

@@ -20,9 +20,9 @@ pub(super) struct Wheel {
     from: Instant,
     /// A bucket spans `2^shift` nanoseconds.
     shift: u32,
-    /// By bucket: the place of its first event.
+    /// By bucket: the slab index of its first event.
     heads: Vec<u32>,
-    /// By place: the event's key, and the place of the next event in its bucket.
+    /// By slab index: the event's key, and the index of the next event in its bucket.
     links: Vec<(Key, u32)>,
     len: usize,
 }

@@ -10,15 +10,16 @@ use netsplit_base::summary::Line;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 
-use super::course::{Course, levels};
+use super::time_axis::{Course, levels};
 use crate::plan::Plan;
 use crate::recording::{ClientRequest, Observation, Recording, StoreCall};
 
-/// A run to be measured.
+/// The evaluation context of a run: its plan, its recording and a cache of [`Derived`] data that all observers share.
+#[doc(alias = "EvaluationContext")]
 pub struct Facts<'a> {
-    /// The plan.
+    /// The resolved scenario that was simulated.
     pub plan: &'a Plan,
-    /// Its recording.
+    /// The recording of the run.
     pub recording: &'a Recording,
     /// Requests that arrived from here on might have ended later than the run.
     known_until: Instant,
@@ -27,7 +28,7 @@ pub struct Facts<'a> {
 
 /// Data that is computed from a run once, however many metrics need it.
 pub trait Derived: 'static {
-    /// Computes it.
+    /// Computes the data from a run.
     fn of(facts: &Facts<'_>) -> Self;
 }
 
@@ -38,7 +39,7 @@ impl fmt::Debug for Facts<'_> {
 }
 
 impl<'a> Facts<'a> {
-    /// The facts of a run.
+    /// Creates the evaluation context of a run.
     pub fn new(plan: &'a Plan, recording: &'a Recording) -> Self {
         Self {
             plan,
@@ -67,27 +68,28 @@ impl<'a> Facts<'a> {
         Rc::clone(found).downcast().ok()
     }
 
-    /// The window in which requests are measured. It ends with the run at the latest; if the run was cut short, it ends
-    /// before the arrival of requests whose end could not be seen.
+    /// The start and end of the measurement window, clamped to the end of the run.
+    ///
+    /// In a truncated run the window ends earlier still, to exclude the last requests, whose outcomes are unknown.
     pub fn window(&self) -> (Instant, Instant) {
         let (from, to) = self.plan.window;
         let to = to.min(self.recording.end).min(self.known_until);
         (from, to.max(from))
     }
 
-    /// Length of the measured window in seconds.
+    /// Length of the measurement window in seconds.
     pub fn seconds(&self) -> f64 {
         let (from, to) = self.window();
         (to - from).as_secs()
     }
 
-    /// Converts a count in the measured window to a rate per second; `None` if the window is empty.
+    /// Converts a count in the measurement window to a rate per second; `None` if the window is empty.
     pub fn rate(&self, count: u64) -> Option<f64> {
         let seconds = self.seconds();
         (seconds > 0.0).then(|| count as f64 / seconds)
     }
 
-    /// The requests that arrived in the measured window, in that order.
+    /// The requests that arrived in the measurement window, in arrival order.
     pub fn measured(&self) -> &'a [ClientRequest] {
         let operations = &self.recording.operations;
         let before = |moment| operations.partition_point(|operation| operation.arrived < moment);
@@ -95,7 +97,7 @@ impl<'a> Facts<'a> {
         &operations[before(from)..before(to)]
     }
 
-    /// Observations of the processes of a node, in the order in which they were made.
+    /// The protocol events that a node's processes recorded, in time order.
     pub fn observations_of(&self, node: &NodeShape) -> impl Iterator<Item = &'a Observation> {
         let recording = self.recording;
         let places = self.get::<ByNode>();
@@ -104,8 +106,9 @@ impl<'a> Facts<'a> {
             .map(move |place| &recording.observations[places.observations[index][place] as usize])
     }
 
-    /// A line for each node with the sum of a number of its processes at each moment; each observation comes with that of its process from
-    /// then on. What is so when the run begins was so before.
+    /// Builds one chart line per node, by summing a gauge over the node's processes.
+    ///
+    /// `noted` pairs each observation with the gauge's new value at the observing process. Values at time zero count as initial values.
     pub fn levels(&self, noted: impl Iterator<Item = (&'a Observation, i64)>) -> Vec<Line> {
         let (shape, course) = (&self.plan.shape, Course::of(self.recording));
         let mut known = vec![0; shape.processes.len()];
@@ -137,8 +140,8 @@ impl<'a> Facts<'a> {
     }
 }
 
-/// In a run that was cut short, the last moment at which a request could arrive and still be seen to end, had it taken as
-/// long as the slowest one that was. Other runs have no such bound: their cool-down gives requests the time to end.
+/// For a truncated run, its end minus the highest observed latency: later arrivals may not have had time to complete. Complete runs need no
+/// such bound, because they have a cool-down.
 fn known_until(recording: &Recording) -> Instant {
     if recording.truncated.is_none() {
         return Instant::NEVER;
@@ -151,7 +154,7 @@ fn known_until(recording: &Recording) -> Instant {
     Instant(recording.end.0.saturating_sub(longest.0))
 }
 
-/// Share of a whole, from 0 to 1; `None` if the whole is 0.
+/// The ratio `part / whole`; `None` if `whole` is 0.
 pub fn share(part: u64, whole: u64) -> Option<f64> {
     (whole > 0).then(|| part as f64 / whole as f64)
 }

@@ -5,23 +5,24 @@ use netsplit_base::time::Span;
 
 use super::Facts;
 
-/// Time for which a message without an answer counts as in transit when a run ends.
+/// The grace period at the end of a run: an unanswered message younger than this counts as in flight, not as lost.
 #[doc(hidden)]
 pub const IN_TRANSIT: Span = Span::from_millis(1_000);
 
-/// Result of a check.
+/// The result of a correctness check on a run.
+#[doc(alias = "CheckResult")]
 #[derive(Clone, PartialEq, Debug)]
 pub struct Judgement {
-    /// The result.
+    /// Whether the check passed, failed or was inconclusive.
     pub holds: Holds,
     /// One sentence on what was checked and found.
     pub says: String,
-    /// Evidence of a violation.
+    /// The counterexample that shows the violation; `None` unless the check failed.
     pub evidence: Option<Evidence>,
 }
 
 impl Judgement {
-    /// The result of examining `count` cases: failed with a violation, inconclusive with no case, else passed.
+    /// The result of checking `count` cases: failed if there is a `violation`, inconclusive if `count` is 0, and otherwise passed.
     ///
     /// `cases` is a plural noun phrase that names them, such as "committed transactions".
     pub fn checked(count: usize, cases: &str, says: String, violation: Option<Evidence>) -> Self {
@@ -36,7 +37,7 @@ impl Judgement {
         }
     }
 
-    /// A violation.
+    /// A failed check, with its explanation (`says`) and counterexample (`evidence`).
     pub fn failed(says: String, evidence: Evidence) -> Self {
         Self {
             holds: Holds::No,
@@ -45,7 +46,7 @@ impl Judgement {
         }
     }
 
-    /// Neither passed nor failed; `says` gives the reason.
+    /// An inconclusive result: the check neither passed nor failed. `says` gives the reason.
     pub fn inconclusive(says: String) -> Self {
         Self {
             holds: Holds::Undecided,
@@ -54,20 +55,20 @@ impl Judgement {
         }
     }
 
-    /// Inconclusive, because the run has none of these cases.
+    /// An inconclusive result for a run with nothing to check. `cases` names the missing items, such as "committed transactions".
     #[doc(hidden)]
     pub fn empty(cases: &str) -> Self {
         Self::inconclusive(format!("Nothing to check: this run has no {cases}."))
     }
 
-    /// Passes unless there is evidence of a violation, even if nothing was examined.
+    /// A failed check if `evidence` holds a counterexample; otherwise a passed check, even if nothing was examined.
     #[doc(hidden)]
     #[deprecated(note = "use `Judgement::checked`, which does not pass without cases")]
     pub fn by(says: String, evidence: Option<Evidence>) -> Self {
         Self::checked(1, "", says, evidence)
     }
 
-    /// Withholds a pass while `count` cases, which the check left out, are unfinished at the end of the run.
+    /// Makes the result inconclusive if `count`, the number of cases still unfinished at the end of the run, is not 0. A failure stays a failure.
     #[must_use]
     #[doc(hidden)]
     pub fn unless_unfinished(self, count: usize, cases: &str) -> Self {
@@ -79,7 +80,7 @@ impl Judgement {
         ))
     }
 
-    /// For a property of the final state, which a truncated run can neither pass nor fail.
+    /// Makes the result inconclusive if the run was truncated. Use it for checks of the final state.
     #[must_use]
     #[doc(hidden)]
     pub fn of_final_state(self, facts: &Facts<'_>) -> Self {

@@ -6,19 +6,19 @@
 //! A verdict can pass only through [`Judgement::checked`], which takes the number of cases examined. A truncated run never passes, and
 //! work that the recording lists as unfinished does not count as a violation.
 
-mod course;
 mod facts;
 mod judgement;
 mod moment;
 mod quantile;
+mod time_axis;
 
-pub use course::{Course, levels, ratio};
 pub use facts::{Derived, Facts, share};
 #[doc(hidden)]
 pub use judgement::IN_TRANSIT;
 pub use judgement::Judgement;
 pub use moment::{FlightState, Moment, NodeTable, ProcessState, State};
 pub use quantile::{histogram, mean, quantiles};
+pub use time_axis::{Course, levels, ratio};
 
 use netsplit_base::frame::Row;
 use netsplit_base::panel::{Mark, StateTimeline};
@@ -30,37 +30,37 @@ use crate::plan::Plan;
 use crate::recording::{Observation, Recording};
 use crate::vocabulary::written_by;
 
-/// Everything that one pattern observes of a run.
+/// The metrics, correctness checks, charts, tables and log text that one design pattern, such as caching, contributes to a run's results.
 #[derive(Clone, Copy, Debug)]
 pub struct Observer {
-    /// Numbers of the whole run.
+    /// Metrics over the whole run.
     pub metrics: &'static [MetricDefinition],
     /// Checks of the whole run.
     pub verdicts: &'static [VerdictDefinition],
-    /// Numbers over time.
+    /// Time series charts.
     pub charts: &'static [ChartDefinition],
-    /// Numbers over something else than time.
+    /// Plots whose x-axis is not time.
     pub curves: &'static [CurveDefinition],
-    /// Models of such numbers.
+    /// Analytical predictions that are drawn beside the measured plots in `curves`.
     pub expectations: &'static [ExpectationDefinition],
-    /// States over time.
+    /// Timelines of discrete states, such as the states of a circuit breaker.
     pub timelines: &'static [TimelineDefinition],
-    /// Writes that were confirmed and are gone.
+    /// Detectors of lost acknowledged writes.
     pub losses: &'static [LossDefinition],
-    /// State of the processes of a node at a moment; prepared once for a recording.
+    /// Builders of per-node state tables; each runs once per recording.
     pub tables: &'static [TableMaker],
-    /// Lines of the log.
+    /// Formatters that turn observations into log lines.
     pub tells: &'static [Tell],
-    /// Rows of a process in the inspector.
+    /// Functions that return the rows shown for a process in the UI's inspector panel.
     pub rows: &'static [fn(&Moment<'_>, u32) -> Vec<Row>],
-    /// Marks on processes.
+    /// Functions that return the badge, if any, shown on a process in the diagram.
     pub marks: &'static [fn(&Moment<'_>, u32) -> Option<Mark>],
-    /// Marks on routes.
+    /// Functions that return the badge, if any, shown on a route (caller-to-callee edge) in the diagram.
     pub route_marks: &'static [fn(&Moment<'_>, u32) -> Option<Mark>],
 }
 
 impl Observer {
-    /// An observer of nothing, to fill in what a pattern has.
+    /// An empty observer, as the base for struct update syntax.
     pub const NONE: Self = Self {
         metrics: &[],
         verdicts: &[],
@@ -77,59 +77,61 @@ impl Observer {
     };
 }
 
-/// A write that was confirmed and is gone.
+/// An acknowledged write that was lost.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Loss {
-    /// From when on.
+    /// The time of the loss.
     pub at: Instant,
-    /// A process that should have it.
+    /// Index of a process that should hold the write but does not.
     pub process: u32,
-    /// The key.
+    /// The key of the lost write.
     pub key: u32,
-    /// The value.
+    /// The value of the lost write.
     pub value: u32,
 }
 
 impl Loss {
-    /// The client's request that wrote it: every request writes a value of its own.
+    /// The id of the client request that made the write, derived from the unique value that it wrote; `None` if the value is 0.
     pub fn request(&self) -> Option<u32> {
         self.value.checked_sub(written_by(0))
     }
 }
 
-/// How a pattern finds what it has lost.
+/// A detector of lost acknowledged writes.
 #[derive(Clone, Copy, Debug)]
 pub struct LossDefinition {
-    /// True for a scenario that has the pattern.
+    /// Tests whether the detector applies to a plan.
     pub applies: fn(&Plan) -> bool,
-    /// Finds the losses of a run.
+    /// Finds the acknowledged writes that a run lost.
     pub find: fn(&Facts<'_>) -> Vec<Loss>,
 }
 
-/// Makes the table of a node in a recording, if it has one of this kind.
+/// Builds a node's state table from a recording; `None` if the table does not apply to the node.
 pub type TableMaker = fn(&Plan, &Recording, u32) -> Option<Box<dyn NodeTable>>;
 
-/// Describes an observation in a few words, if it is worth a line of the log; the flag is true if something went wrong.
+/// A log formatter: returns an observation's log line, if it has one, and whether the line reports a problem.
+#[doc(alias = "LogFormatter")]
 pub type Tell = fn(&Facts<'_>, &Observation) -> Option<(String, bool)>;
 
-/// Applies to every scenario.
+/// An `applies` predicate that is true for every scenario.
 pub fn always(_: &Plan) -> bool {
     true
 }
 
-/// Place of a metric among all.
+/// The display priority of a metric.
+#[doc(alias = "Priority")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Shown {
-    /// Among the first.
+    /// Listed with the headline metrics.
     First,
-    /// After those.
+    /// Listed after the headline metrics.
     Later,
 }
 
 /// A metric: its definition, and how it is measured.
 #[derive(Clone, Copy, Debug)]
 pub struct MetricDefinition {
-    /// Name in objectives and on the command line.
+    /// The identifier used in objectives (SLOs) and on the command line.
     pub id: &'static str,
     /// Name as displayed.
     pub name: &'static str,
@@ -137,27 +139,27 @@ pub struct MetricDefinition {
     pub unit: Unit,
     /// Direction in which the value improves.
     pub better: Better,
-    /// Place among all metrics.
+    /// Display priority.
     pub shown: Shown,
-    /// Id of the chart and name of the line that show it over time.
+    /// The chart id and line name that show the metric over time.
     pub line: Option<(&'static str, &'static str)>,
-    /// Definition in full.
+    /// The full definition, shown as help text.
     pub text: &'static str,
-    /// True for a scenario to which it applies.
+    /// Tests whether the metric applies to a plan.
     pub applies: fn(&Plan) -> bool,
-    /// Measures it; `None` if there was nothing to measure.
+    /// Computes the value; `None` if there was nothing to measure.
     pub measure: fn(&Facts<'_>) -> Option<f64>,
-    /// Sentence on what the value includes or leaves out, if that matters.
+    /// Returns an optional one-sentence caveat on what the value includes or omits.
     pub note: fn(&Facts<'_>) -> Option<String>,
 }
 
-/// The value needs no note.
+/// A `note` function for metrics that need no note.
 pub fn no_note(_: &Facts<'_>) -> Option<String> {
     None
 }
 
 impl MetricDefinition {
-    /// The metric in a run, if it applies.
+    /// Measures the metric in a run; `None` if it does not apply.
     pub fn of(&self, facts: &Facts<'_>) -> Option<Metric> {
         (self.applies)(facts.plan).then(|| Metric {
             id: self.id.to_owned(),
@@ -175,21 +177,21 @@ impl MetricDefinition {
     }
 }
 
-/// A verdict: its name, and how it is found.
+/// The definition of a verdict: a named pass/fail correctness check of a run.
 #[derive(Clone, Copy, Debug)]
 pub struct VerdictDefinition {
-    /// Name in objectives.
+    /// The identifier by which a scenario's objectives refer to this check.
     pub id: &'static str,
     /// Name as displayed.
     pub name: &'static str,
-    /// True for a scenario to which it applies.
+    /// Tests whether the verdict (correctness check) applies to a plan.
     pub applies: fn(&Plan) -> bool,
     /// Checks a run.
     pub check: fn(&Facts<'_>) -> Judgement,
 }
 
 impl VerdictDefinition {
-    /// The verdict on a run, if it applies.
+    /// Runs the check; `None` if it does not apply to the scenario.
     pub fn of(&self, facts: &Facts<'_>) -> Option<Verdict> {
         (self.applies)(facts.plan).then(|| {
             let Judgement {
@@ -211,48 +213,48 @@ impl VerdictDefinition {
 /// A chart over time: its title, and how its lines are measured.
 #[derive(Clone, Copy, Debug)]
 pub struct ChartDefinition {
-    /// Name.
+    /// The chart's id.
     pub id: &'static str,
     /// Title as displayed.
     pub title: &'static str,
     /// Unit of the values.
     pub unit: Unit,
-    /// True for a scenario to which it applies.
+    /// Tests whether the chart applies to a plan.
     pub applies: fn(&Plan) -> bool,
-    /// Measures its lines.
+    /// Computes the chart's lines.
     pub lines: fn(&Facts<'_>) -> Vec<Line>,
 }
 
-/// States over time.
+/// The definition of a kind of state timeline, such as the states of a circuit breaker.
 #[derive(Clone, Copy, Debug)]
 pub struct TimelineDefinition {
-    /// True for a scenario to which they apply.
+    /// Tests whether the timelines apply to a plan.
     pub applies: fn(&Plan) -> bool,
-    /// Finds them, for each node or call that has some.
+    /// Computes one timeline for each relevant node or call.
     pub find: fn(&Facts<'_>) -> Vec<StateTimeline>,
 }
 
-/// A curve over something else than time: its title, and how its points are measured.
+/// The definition of a plot whose x-axis is not time.
 #[derive(Clone, Copy, Debug)]
 pub struct CurveDefinition {
-    /// Name.
+    /// The curve's id.
     pub id: &'static str,
     /// Title as displayed.
     pub title: &'static str,
-    /// Definition in full.
+    /// The full definition, shown as help text.
     pub text: &'static str,
-    /// Unit of the numbers on the axis.
+    /// Unit of the x-axis.
     pub x: Unit,
     /// Unit of the values.
     pub unit: Unit,
-    /// True for a scenario to which it applies.
+    /// Tests whether the curve applies to a plan.
     pub applies: fn(&Plan) -> bool,
-    /// Measures its points.
+    /// Computes the curve's points.
     pub points: fn(&Facts<'_>) -> Vec<(f64, f64)>,
 }
 
 impl CurveDefinition {
-    /// The curve of a run, if it applies.
+    /// Computes the curve for a run; `None` if it does not apply.
     pub fn of(&self, facts: &Facts<'_>) -> Option<Curve> {
         (self.applies)(facts.plan).then(|| Curve {
             id: self.id.to_owned(),
@@ -266,23 +268,23 @@ impl CurveDefinition {
     }
 }
 
-/// Model of a curve, which is drawn beside what was measured.
+/// An analytical prediction that is drawn beside a measured curve.
 #[derive(Clone, Copy, Debug)]
 pub struct ExpectationDefinition {
-    /// Name of the curve.
+    /// The id of the measured curve.
     pub curve: &'static str,
-    /// Name of its line.
+    /// The label of the predicted line.
     pub name: &'static str,
     /// The assumptions of the model, in a sentence.
     pub says: &'static str,
-    /// True for a scenario to which it applies.
+    /// Tests whether the prediction applies to a plan.
     pub applies: fn(&Plan) -> bool,
-    /// Values that it expects at these places of the axis; none if it cannot tell.
+    /// The predicted values at these x-coordinates; empty if the model has no prediction.
     pub values: fn(&Facts<'_>, &[f64]) -> Vec<f64>,
 }
 
 impl ExpectationDefinition {
-    /// Adds the model to its curve.
+    /// Adds the predicted line to `curve`, if the prediction applies to that curve and run.
     pub fn add_to(&self, curve: &mut Curve, facts: &Facts<'_>) {
         if curve.id == self.curve && (self.applies)(facts.plan) {
             let places: Vec<f64> = curve.points.iter().map(|(place, _)| *place).collect();

@@ -1,4 +1,4 @@
-//! A moment of a run: how each process is, as the trace tells, folded up to there.
+//! The state of a run at one instant, rebuilt from the trace.
 
 use std::fmt;
 
@@ -10,44 +10,45 @@ use crate::plan::Plan;
 use crate::recording::{Entry, Recording, What};
 use crate::vocabulary::{BreakerState, MessageKind, ReportName, Status};
 
-/// A moment of a run.
+/// A snapshot of a run at one instant.
+#[doc(alias = "Snapshot")]
 #[derive(Clone, Copy, Debug)]
 pub struct Moment<'a> {
-    /// The plan.
+    /// The resolved scenario that was simulated.
     pub plan: &'a Plan,
-    /// Its recording.
+    /// The recording of the run.
     pub recording: &'a Recording,
-    /// The moment; what happened at that moment is part of it.
+    /// The instant. Events at exactly this time are included.
     pub at: Instant,
-    /// State of processes and routes at the moment.
+    /// State of processes and routes (caller-to-callee edges) at the moment.
     pub state: &'a State,
-    /// Conditions that the active faults make.
+    /// The effects of the active faults.
     pub conditions: &'a Conditions,
 }
 
-/// A table of what the processes of a node hold, prepared for every moment of a recording.
+/// A table of the data in a node's processes, which can be read at any instant of a recording.
 pub trait NodeTable: fmt::Debug + Send + Sync {
-    /// The table at a moment.
+    /// The contents of the table at the snapshot's instant.
     fn at(&self, moment: &Moment<'_>) -> StateTable;
 }
 
 impl Moment<'_> {
-    /// Status of a process.
+    /// The status of a process at this instant, such as up, paused or crashed.
     pub fn status(&self, process: u32) -> Status {
         self.state.processes[process as usize].status
     }
 
-    /// The last value that a process reported of a part of its state.
+    /// The last value that a process reported under `name`.
     pub fn report(&self, process: u32, name: ReportName) -> Option<u64> {
         self.state.processes[process as usize].reports[name as usize]
     }
 
-    /// State of the breaker of a process for a route.
+    /// The state of the circuit breaker that a calling process has for a route (caller-to-callee edge).
     pub fn breaker(&self, process: u32, route: u16) -> BreakerState {
         self.state.breakers[self.plan.shape.load_balancer(process, route)]
     }
 
-    /// Condition of a process.
+    /// The combined effect of the active faults on a process at this instant.
     pub fn condition(&self, process: u32) -> &ProcessCondition {
         &self.conditions.processes[process as usize]
     }
@@ -58,47 +59,47 @@ impl Moment<'_> {
     }
 }
 
-/// State of everything after some entry of the trace.
+/// The state of all processes, messages and faults after a prefix of the trace.
 #[derive(Clone, Debug)]
 pub struct State {
-    /// Entries applied so far.
+    /// Number of trace entries applied so far.
     pub applied: usize,
-    /// By index of the process.
+    /// The state of each process, by index.
     pub processes: Vec<ProcessState>,
-    /// Messages under way.
+    /// Messages in flight.
     pub flights: Vec<FlightState>,
-    /// By place of the caller, see [`crate::plan::Shape::load_balancers`].
+    /// Breaker states by caller and route, see [`crate::plan::Shape::load_balancers`].
     breakers: Vec<BreakerState>,
-    /// By index of the fault.
+    /// Whether each fault is active, by index.
     pub active: Vec<bool>,
 }
 
 /// State of a process.
 #[derive(Clone, Debug, Default)]
 pub struct ProcessState {
-    /// Its condition, in a word.
+    /// Whether the process is up, paused or down.
     pub status: Status,
-    /// Requests that hold a slot.
+    /// Number of requests that hold a thread.
     pub busy: u32,
-    /// Requests that wait for one.
+    /// Number of requests queued for a thread.
     pub queued: u32,
     reports: [Option<u64>; ReportName::COUNT],
 }
 
-/// A message under way.
+/// A message in flight.
 #[derive(Clone, Copy, Debug)]
 pub struct FlightState {
-    /// Its link.
+    /// Index of the network link that carries the message.
     pub link: u32,
-    /// The request that it is about.
+    /// The id of the client request that the message belongs to.
     pub request: u32,
-    /// Attempt of the call.
+    /// The attempt number of the message's call.
     pub attempt: u16,
-    /// Its kind.
+    /// The kind of message.
     pub kind: MessageKind,
-    /// Moment of sending.
+    /// The send time.
     pub sent: Instant,
-    /// Moment of arrival, as far as it was known at the sending.
+    /// The arrival time, as expected when the message was sent.
     pub arrives: Instant,
 }
 
@@ -118,7 +119,7 @@ impl State {
         }
     }
 
-    /// Applies an entry, for a look at the moment `at` or a later one: a message that has landed by then is nowhere to be seen.
+    /// Applies a trace entry while building a snapshot for time `at` or later. Messages that arrive by `at` are not tracked as in flight.
     pub fn apply(&mut self, plan: &Plan, entry: &Entry, at: Instant) {
         self.applied += 1;
         match entry.what {

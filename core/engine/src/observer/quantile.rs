@@ -3,7 +3,8 @@
 use netsplit_base::summary::Histogram;
 use netsplit_base::time::Span;
 
-/// Quantiles by nearest rank (Hyndman and Fan 1996, definition 1), for rising `shares`; `None` if there are no values.
+/// Nearest-rank quantiles (Hyndman and Fan 1996, definition 1). `shares` are ascending fractions, such as 0.99 for p99. Each is `None`
+/// if `values` is empty.
 ///
 /// The values are partitioned around each quantile, which takes a fraction of the time of sorting them.
 pub fn quantiles<const N: usize>(values: &mut [Span], shares: [f64; N]) -> [Option<Span>; N] {
@@ -32,7 +33,7 @@ const PER_DECADE: f64 = 20.0;
 /// Lower limit of latencies in the histogram, in seconds: bins of equal ratio never reach zero.
 const SHORTEST: f64 = 1e-9;
 
-/// Counts of latencies in bins of equal ratio.
+/// A latency histogram with logarithmic bins.
 pub fn histogram(latencies: &[Span]) -> Histogram {
     let (Some(first), Some(last)) = (latencies.iter().min(), latencies.iter().max()) else {
         return Histogram::default();

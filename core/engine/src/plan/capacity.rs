@@ -4,7 +4,7 @@ use netsplit_base::time::Instant;
 
 use super::{Change, Plan};
 
-/// The slots of one process of a node: each limit with the time from which it applies.
+/// The history of a node's per-process concurrency limit, as `(start time, limit)` pairs.
 #[doc(hidden)]
 pub struct Capacity(Vec<(Instant, u32)>);
 
@@ -27,8 +27,10 @@ impl Capacity {
         Some(Self(limits))
     }
 
-    /// Utilisation of `processes` processes in a time range, given their slots in use times nanoseconds; `None` if the range is
-    /// empty. Requests that outlast a lowered limit count as full utilisation.
+    /// The thread utilisation, from 0 to 1, in a time range; `None` if the range is empty.
+    ///
+    /// `slot_area` is the total busy time, in thread-nanoseconds, and `processes` is the number of processes that it covers. The result
+    /// is capped at 1, because running requests can exceed a concurrency limit that was just lowered.
     #[doc(hidden)]
     pub fn utilisation(
         &self,
@@ -40,7 +42,7 @@ impl Capacity {
         (available > 0.0).then(|| (slot_area / available).min(1.0))
     }
 
-    /// The slots of one process times nanoseconds, in a time range.
+    /// The thread-nanoseconds available to one process in a time range.
     #[doc(hidden)]
     pub fn available(&self, (from, to): (Instant, Instant)) -> f64 {
         let ends = self.0.iter().skip(1).map(|(at, _)| *at).chain([to]);

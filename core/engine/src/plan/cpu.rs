@@ -2,13 +2,13 @@
 
 use netsplit_base::time::Span;
 
-/// The CPU of each process of a node.
+/// The CPU resources of each process of a node: cores, and a Kubernetes-style request and limit.
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct CpuSettings {
     /// Number of threads that can run at once.
     pub cores: u32,
-    /// The requested CPU in cores. An autoscaler measures usage against it.
+    /// The Kubernetes-style CPU request, in cores. An autoscaler measures utilisation relative to it.
     pub request: f64,
     /// CPU time that all threads together may use in one period; unlimited if `None`.
     pub quota: Option<Span>,
@@ -31,7 +31,7 @@ impl CpuSettings {
         }
     }
 
-    /// The highest sustained usage, in cores.
+    /// The maximum sustained CPU usage that the cores and the quota allow, in cores.
     pub fn capacity(&self) -> f64 {
         let cores = f64::from(self.cores);
         let limit = |quota: Span| cores.min(quota.0 as f64 / self.period.0 as f64);

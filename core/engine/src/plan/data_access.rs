@@ -1,9 +1,9 @@
 //! Route extensions for database clients.
 
-/// A request keeps its pooled connection until its handler ends.
+/// Marker setting for database calls: a request keeps its pooled connection until its handler ends.
 #[derive(Clone, Copy, Debug)]
 pub struct HoldsConnection;
 
-/// Reads avoid the callee's primary.
+/// Marker setting for database calls: reads prefer the callee's followers to its primary.
 #[derive(Clone, Copy, Debug)]
 pub struct ReadsFromFollowers;

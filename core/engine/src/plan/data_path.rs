@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::{Op, Settings, Shape};
 use crate::vocabulary::{RequestKind, Verb};
 
-/// The caches and backends on the path of one type of request.
+/// The caches and backends (nodes that persist writes) that one type of request can reach.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[doc(hidden)]
 pub struct DataPath {
@@ -16,7 +16,9 @@ pub struct DataPath {
 }
 
 impl DataPath {
-    /// Follows a request from these routes on. Services run the handler of its type; other nodes may take any of their routes.
+    /// Finds the caches and backends that a request can reach, starting from `routes` (caller-to-callee edges).
+    ///
+    /// A service follows its handler for `verb` and `kind`; other nodes may call any of their dependencies.
     #[doc(hidden)]
     pub fn new(
         shape: &Shape,
@@ -60,13 +62,13 @@ impl DataPath {
         ops.into_iter().filter(counts).flat_map(Op::routes).copied()
     }
 
-    /// True if a node on the path answers reads with the value of a write.
+    /// True if the path includes a node whose reads return previously written values, such as a store.
     #[doc(hidden)]
     pub fn has_values(&self) -> bool {
         self.has_values
     }
 
-    /// True if both paths have backends, and share no backend and no cache.
+    /// True if the two paths access separate data: each reaches a backend (a node that persists writes), and they share no backend or cache.
     #[doc(hidden)]
     pub fn is_unrelated_to(&self, other: &Self) -> bool {
         !self.backends.is_empty()

@@ -1,6 +1,4 @@
 //! Nodes whose replicas are created and removed during a run.
-//!
-//! The shape has a process for every replica that can exist at once. Those beyond the initial count are absent at first.
 
 use std::ops::Range;
 
@@ -9,7 +7,10 @@ use netsplit_machines::traffic::{AutoscalerSettings, RolloutSettings};
 
 use super::Plan;
 
-/// A node under a deployment controller.
+/// The settings of a node whose replicas are scaled or rolled out during a run, like a Kubernetes Deployment.
+///
+/// The plan reserves processes for the maximum number of replicas that can exist at once. Processes beyond the initial replica count
+/// start as absent.
 #[derive(Clone, PartialEq, Debug, Default)]
 #[non_exhaustive]
 pub struct DeploymentPlan {
@@ -21,34 +22,34 @@ pub struct DeploymentPlan {
     pub price: f64,
     /// The autoscaler, if there is one.
     pub autoscale: Option<AutoscalerSettings>,
-    /// The consumer lag per replica that the autoscaler aims for, in place of a utilisation.
+    /// The autoscaler's target consumer lag, in events per replica. If set, the autoscaler scales on lag instead of utilisation.
     pub target_lag: Option<u32>,
-    /// The preStop delay and the grace period. Without them, a removed replica is killed at once.
+    /// The graceful shutdown settings, as `(preStop delay, termination grace period)`. If `None`, a removed replica is killed at once.
     pub shutdown: Option<(Span, Span)>,
-    /// Pairs of a fault and the number of replicas that it sets.
+    /// Scheduled scaling steps, as `(index of the triggering fault, new replica count)` pairs.
     pub scales: Vec<(u32, u32)>,
-    /// The versions after the initial one, which is version 0.
+    /// The software versions that are rolled out during the run. The initial version, numbered 0, is not listed.
     pub releases: Vec<Release>,
 }
 
-/// A new version of a node.
+/// A new software version that is rolled out to a node's replicas.
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Release {
-    /// The fault that starts its rollout.
+    /// Index of the fault (scheduled scenario event) that starts the rollout.
     pub fault: u32,
-    /// The strategy and its limits.
+    /// The rollout strategy and its limits.
     pub settings: RolloutSettings,
     /// Time from the creation of a replica to the start of its process, during the rollout and its rollback.
     pub boot: Span,
-    /// The fraction of requests that the version fails.
+    /// The fraction of requests that fail on a replica running this version, from 0 to 1.
     pub errors: f64,
-    /// The factor by which its work takes longer.
+    /// The multiplier for this version's service times; 1 means no slowdown.
     pub slowdown: f64,
 }
 
 impl Release {
-    /// A version without defects.
+    /// Creates a release with no added errors and no slowdown.
     pub fn new(fault: u32, settings: RolloutSettings, boot: Span) -> Self {
         Self {
             fault,

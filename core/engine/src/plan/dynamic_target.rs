@@ -1,43 +1,43 @@
 //! Targets that are known only when their fault begins: `leader:db` is the leader at that time.
-//!
-//! The resolved target is recorded, so views need not query the machines. Nothing before the fault depends on it.
 
 use super::shape::Shape;
 
-/// Target of a fault, as far as it is known before the run.
+/// A fault target that is resolved when the fault starts, such as `leader:db`.
+///
+/// The resolved target is recorded, so views need not query the machines. Nothing before the fault depends on it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct DynamicTarget {
-    /// Leaders among the targets, in the order of the scenario.
+    /// The fault's `leader:` targets, in the order in which the scenario lists them.
     pub leaders: Vec<LeaderTarget>,
     #[doc(hidden)]
     pub hits: Hits,
 }
 
-/// The leader of a store, and replicas beside it.
+/// A target that selects a store's leader, and optionally some of its other replicas.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LeaderTarget {
-    /// The target as it was written.
+    /// The target as written in the scenario, such as `leader:db`.
     pub text: String,
     /// Index of the store among the nodes.
     pub store: u16,
-    /// So many replicas beside it: those that follow it in the order of their numbers, around the end.
+    /// Number of replicas to target in addition to the leader. They are the replicas that follow the leader in index order, wrapping around.
     pub beside: u32,
-    /// True if it is on the second of two sides.
+    /// For a fault between two groups of processes, such as a partition: true if the target is in the second group.
     #[doc(hidden)]
     pub second: bool,
 }
 
-/// Processes or links to hit, once it is known who leads.
+/// The kind of target that a fault affects once the leaders are known.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[doc(hidden)]
 pub enum Hits {
-    /// Processes: the leaders, and nobody else.
+    /// Only the processes that the leader targets select.
     Processes,
     /// Links between two sides, see [`links_between`].
     Links(Sides),
 }
 
-/// Two groups of processes: for each process whether it belongs; all links or all the rest if left out.
+/// The two sides of a link fault, as membership flags by process. An omitted side is all other processes; omitting both selects all links.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[doc(hidden)]
 pub struct Sides {
@@ -52,18 +52,18 @@ pub struct Sides {
 /// Processes and links that a fault with a [`DynamicTarget`] hit when it began.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct ResolvedTarget {
-    /// Index of the fault in the scenario.
+    /// Index of the fault in the plan's `faults`.
     pub fault: u32,
-    /// The processes of each of its leader targets; none where nobody led.
+    /// For each `leader:` target of the fault, the indices of the processes that it selected; empty if that store had no leader.
     pub found: Vec<Vec<u32>>,
-    /// Processes that it hits.
+    /// Indices of the affected processes.
     pub processes: Vec<u32>,
-    /// Links that it hits.
+    /// Indices of the affected network links.
     pub links: Vec<u32>,
 }
 
 impl DynamicTarget {
-    /// Resolves the target, given the process that leads a store, if one does.
+    /// Resolves the target. `leader` returns a store's current leader, if any.
     pub fn resolve(
         &self,
         shape: &Shape,
@@ -89,7 +89,7 @@ impl DynamicTarget {
         }
     }
 
-    /// The sides with the leaders in them.
+    /// Adds the resolved leader targets to their sides.
     fn joined(&self, sides: &Sides, found: &[Vec<u32>]) -> Sides {
         let mut sides = sides.clone();
         for (target, processes) in self.leaders.iter().zip(found) {
@@ -120,7 +120,8 @@ impl LeaderTarget {
     }
 }
 
-/// The links from one side to the other, and back unless one way.
+/// The indices of the network links from the first group of processes in `sides` to the second. Includes the reverse links unless the
+/// fault is one-way.
 #[doc(hidden)]
 pub fn links_between(shape: &Shape, sides: &Sides) -> Vec<u32> {
     let within =
@@ -146,12 +147,12 @@ pub fn links_between(shape: &Shape, sides: &Sides) -> Vec<u32> {
 }
 
 impl ResolvedTarget {
-    /// True if anything was there to be hit.
+    /// True if the target resolved to at least one process or link.
     pub fn hits_something(&self) -> bool {
         !self.processes.is_empty() || !self.links.is_empty()
     }
 
-    /// The label of its fault, with the processes in place of the targets.
+    /// The fault's label, with each leader target replaced by the processes that it selected.
     pub fn label(&self, plan: &super::Plan) -> String {
         let fault = &plan.faults[self.fault as usize];
         let targets = fault
@@ -172,7 +173,7 @@ impl ResolvedTarget {
         label
     }
 
-    /// Notices of leaders that were not there to be hit.
+    /// A warning message for each `leader:` target whose store had no leader when the fault started.
     pub fn notices(&self, plan: &super::Plan) -> Vec<String> {
         let fault = &plan.faults[self.fault as usize];
         let targets = fault

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use super::Settings;
 
-/// Additional settings of a node or route: at most one value of each type.
+/// Additional settings of a node or route (caller-to-callee edge): at most one value of each type.
 #[derive(Clone, Default)]
 pub struct Extensions(Vec<Arc<dyn Any + Send + Sync + RefUnwindSafe>>);
 
@@ -20,7 +20,7 @@ impl std::fmt::Debug for Extensions {
 }
 
 impl Extensions {
-    /// The value of a type, if there is one.
+    /// The stored value of type `T`, if any.
     pub fn get<T: Any>(&self) -> Option<&T> {
         self.0
             .iter()
@@ -28,7 +28,7 @@ impl Extensions {
             .find_map(|value| (&**value as &dyn Any).downcast_ref())
     }
 
-    /// Adds a value, which overrides an earlier one of its type.
+    /// Stores a value, overriding any earlier value of type `T`.
     pub fn insert<T: Any + Send + Sync + RefUnwindSafe>(&mut self, value: T) {
         self.0.push(Arc::new(value));
     }
@@ -36,22 +36,22 @@ impl Extensions {
 
 #[doc(hidden)]
 impl Settings {
-    /// The additional settings of a node.
+    /// The extension settings of a node: a map with at most one value of each type.
     pub fn node_extensions(&self, node: usize) -> &Extensions {
         &self.nodes[node].handlers.extensions
     }
 
-    /// The additional settings of a node, for the planner.
+    /// Mutable access to the extension settings of a node.
     pub fn node_extensions_mut(&mut self, node: usize) -> &mut Extensions {
         &mut self.nodes[node].handlers.extensions
     }
 
-    /// The additional settings of a route.
+    /// The extension settings of a route (caller-to-callee edge): a map with at most one value of each type.
     pub fn route_extensions(&self, route: usize) -> &Extensions {
         &self.message_times[route].extensions
     }
 
-    /// The additional settings of a route, for the planner.
+    /// Mutable access to the extension settings of a route (caller-to-callee edge).
     pub fn route_extensions_mut(&mut self, route: usize) -> &mut Extensions {
         &mut self.message_times[route].extensions
     }

@@ -1,4 +1,4 @@
-//! Faults, resolved: when each begins and ends, what it does and whom it hits.
+//! Resolved faults: their times, effects and targets.
 
 use netsplit_base::params::Path;
 use netsplit_base::time::{Instant, Span};
@@ -6,66 +6,69 @@ use netsplit_base::time::{Instant, Span};
 use super::dynamic_target::DynamicTarget;
 use crate::kernel::Effect;
 
-/// A fault that hits processes or links for a time.
+/// A fault with its times and targets resolved.
 #[derive(Clone, PartialEq, Debug)]
 pub struct PlannedFault {
-    /// Its place in the scenario, or that of the chaos that it is a part of.
+    /// Index of the fault in the scenario, or of the `chaos` fault that generated it.
     pub origin: u32,
-    /// Its path in the scenario, by its name if it has one: `faults.outage`.
+    /// The fault's path in the scenario, by name if it has one: `faults.outage`.
     pub path: Path,
-    /// Its effect, in a few words.
+    /// A short description of the fault.
     pub label: String,
     /// Start time; [`Instant::NEVER`] if it is disabled.
     pub from: Instant,
-    /// End time; [`Instant::NEVER`] if it lasts.
+    /// End time; [`Instant::NEVER`] if the fault is permanent.
     pub to: Instant,
-    /// For a `set`: the time at which a later `set` replaces its value, or `from` if it only restores the initial value. Otherwise
-    /// [`Instant::NEVER`].
+    /// The time at which a later `set` fault (settings change) overrides this one.
+    ///
+    /// Equals `from` if this fault only restores the initial value. [`Instant::NEVER`] if it is never overridden or is not a `set` fault.
     pub replaced: Instant,
-    /// Its effect; `None` for a `set`, which changes settings instead.
+    /// The fault's effect; `None` for a `set`, which changes settings instead.
     pub effect: Option<Effect>,
-    /// Processes that it hits.
+    /// Indices of the affected processes.
     pub processes: Vec<u32>,
-    /// Links that it hits.
+    /// Indices of the affected network links.
     pub links: Vec<u32>,
-    /// Its target, if that is known only when it begins.
+    /// The part of the target that is resolved only when the fault starts, such as a leader.
     pub dynamic_target: Option<DynamicTarget>,
-    /// How its effect comes and goes for each process on its own, if it does.
+    /// For random outages and rolling updates, the schedule by which individual processes stop and restart; `None` for other faults.
     pub turns: Option<Turns>,
 }
 
-/// How a fault hits processes in turn.
+/// The schedule by which a fault takes individual processes down.
+#[doc(alias = "FaultSchedule")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Turns {
-    /// Each at random.
+    /// Each process fails and recovers independently, at random.
     Outages(Outages),
-    /// One after the other.
+    /// The processes restart in a rolling update.
     Rollout(Rollout),
 }
 
 /// A rolling update.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Rollout {
-    /// Number of processes that have to serve at any time.
+    /// The minimum number of processes that must keep serving.
     pub serve: u32,
-    /// Time that one takes to come back.
+    /// The time that a process takes to restart.
     pub boot: Span,
 }
 
-/// Mean times for which the processes that a fault hits are up and down in turn.
+/// Random outages: each target process alternates between up and down with these mean times.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Outages {
     /// Mean time to failure.
     pub mttf: Span,
     /// Mean time to repair.
     pub mttr: Span,
-    /// Its number among the scenario's faults of this kind: several on one process have luck of their own.
+    /// Index among the scenario's random-outage faults, so that several such faults on one process use independent random numbers.
     pub place: u32,
 }
 
 impl PlannedFault {
-    /// True if it changes anything: a clock that is set right, work that takes as long as ever, and a target that is
-    /// gone do not. Where a target is known only when the fault begins, what was found says the rest.
+    /// True if the fault can affect the run; false if it has no target or is a no-op, such as a slowdown by a factor of 1.
+    ///
+    /// A dynamic target counts as a target here, although it may resolve to nothing during the run.
     pub fn does_something(&self) -> bool {
         let Some(effect) = self.effect else {
             return self.from != Instant::NEVER;
@@ -75,13 +78,13 @@ impl PlannedFault {
     }
 }
 
-/// A change at a moment of the run.
+/// A scheduled change: a fault starts or ends, or new settings apply.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Change {
     /// The fault of that index begins.
     Begin(u32),
     /// The fault of that index ends.
     End(u32),
-    /// The fault of the first index brings the settings of the second.
+    /// A `set` fault applies new settings: the index of the fault, and the index of the settings.
     Settings(u32, u32),
 }

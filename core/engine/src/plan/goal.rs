@@ -1,25 +1,25 @@
-//! Objectives, read: `availability >= 99.9%`, `p99 <= 250ms`, or the name of a verdict.
+//! Parsed objectives (SLOs): `availability >= 99.9%`, `p99 <= 250ms`, or the name of a verdict.
 //!
-//! Metrics and verdicts are made of recordings, which know the plan: it gets their names handed in, as a catalogue.
+//! Metrics and verdicts depend on the plan, so the parser receives their names as a [`Catalogue`].
 
 use netsplit_base::params::{Money, Rate, Share, shorten, unknown};
 use netsplit_base::summary::Holds;
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
 
-/// The metrics and verdicts that an objective may name.
+/// The metrics and verdicts (correctness checks) that an objective (SLO) may refer to.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Catalogue {
-    /// Metrics, each with its unit.
+    /// The id and unit of each metric.
     pub metrics: Vec<(&'static str, Unit)>,
-    /// Those of them that may be asked of one type of requests: `p99 of search`.
+    /// The ids of the metrics that can also be measured for a single request type, as in `p99 of search`.
     pub of_types: Vec<&'static str>,
-    /// Verdicts.
+    /// The ids of the verdicts (correctness checks).
     pub verdicts: Vec<&'static str>,
 }
 
 impl Catalogue {
-    /// Unit of a metric, also of one of a type of requests.
+    /// The unit of a metric. `id` may name a request type: `p99 of search`.
     pub fn unit_of(&self, id: &str) -> Option<Unit> {
         let (name, _) = parts(id);
         let mut metrics = self.metrics.iter();
@@ -28,7 +28,7 @@ impl Catalogue {
     }
 }
 
-/// Name of a metric, and the type of requests that it is of, if it is of one.
+/// Splits an id such as `p99 of search` into its metric and optional request type.
 fn parts(id: &str) -> (&str, Option<&str>) {
     match id.split_once(" of ") {
         Some((name, kind)) => (name, Some(kind)),
@@ -36,33 +36,34 @@ fn parts(id: &str) -> (&str, Option<&str>) {
     }
 }
 
-/// An objective, read.
+/// A parsed objective (SLO): a bound on a metric, or a verdict that must pass.
+#[doc(alias = "SLO")]
 #[derive(Clone, PartialEq, Debug)]
 pub enum Goal {
-    /// A metric on one side of a bound.
+    /// A metric that must meet a bound.
     Metric {
         /// Name of the metric.
         id: String,
-        /// Side of the bound.
+        /// Whether the bound is a minimum or a maximum.
         comparison: Comparison,
         /// The bound, in the base unit of the metric.
         bound: f64,
     },
-    /// A verdict that must hold.
+    /// A verdict (correctness check) that must pass.
     Verdict(String),
 }
 
-/// A side of a bound.
+/// The comparison operator of an objective.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Comparison {
-    /// At least.
+    /// The value must be greater than or equal to the bound.
     AtLeast,
-    /// At most.
+    /// The value must be less than or equal to the bound.
     AtMost,
 }
 
 impl Comparison {
-    /// Whether a value is on this side of a bound.
+    /// Checks `value` against `bound`.
     pub fn holds(self, value: f64, bound: f64) -> Holds {
         let holds = match self {
             Self::AtLeast => value >= bound,
@@ -73,10 +74,10 @@ impl Comparison {
 }
 
 impl Goal {
-    /// Reads an objective.
+    /// Parses an objective.
     ///
     /// # Errors
-    /// A sentence that says what was found and what is allowed.
+    /// A message that says what was expected and what was found.
     pub fn parse(text: &str, catalogue: &Catalogue) -> Result<Self, String> {
         let refuse = |expected: &str, found: &str| {
             format!("expected {expected}, found \"{}\"", shorten(found.trim()))
@@ -133,10 +134,10 @@ fn example(unit: Unit) -> &'static str {
     }
 }
 
-/// Checks that the type of requests is there that a metric is of.
+/// Checks that the request type in a metric id such as `p99 of search` exists.
 ///
 /// # Errors
-/// A sentence that says what was found and what is allowed.
+/// A message that says what was expected and what was found.
 pub fn check_type<'a>(
     id: &str,
     mut types: impl Iterator<Item = &'a str> + Clone,
@@ -151,8 +152,7 @@ pub fn check_type<'a>(
     Err(unknown("request type", kind, known))
 }
 
-/// A bound as people write it, in the base unit of the metric: with its unit, or as a plain number. One below zero is read as
-/// well, so that it can be said that no run gets there.
+/// Parses a bound, with or without a unit, into the metric's base unit. Negative bounds parse too, so that a notice can report them.
 fn magnitude(text: &str, unit: Unit) -> Option<f64> {
     if let Some(size) = text.strip_prefix('-').filter(|size| !size.starts_with('-')) {
         return magnitude(size, unit).map(|size| -size);

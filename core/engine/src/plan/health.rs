@@ -3,24 +3,24 @@
 use netsplit_base::time::Span;
 use netsplit_machines::detection::ProbeSettings;
 
-/// A periodic test of a process.
+/// The settings of a periodic health check or probe of a process.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct CheckSettings {
-    /// The endpoint of an HTTP check, or 0 if it names none. `None` for a TCP check, which the host answers.
+    /// For an HTTP check, the id of the API endpoint to call (0 for the default handler). `None` for a TCP check, which the host answers.
     pub endpoint: Option<u16>,
     /// Time between checks.
     pub interval: Span,
     /// Time from the start of a process to its first check.
     pub delay: Span,
-    /// The timeout and the thresholds.
+    /// The timeout of a check, and the success and failure thresholds.
     pub probe: ProbeSettings,
 }
 
-/// The active health checks of a route.
+/// The active health checks of a route (caller-to-callee edge).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct HealthCheckSettings {
-    /// The check of each callee process.
+    /// The health check that is sent to each callee instance.
     pub check: CheckSettings,
-    /// The checks are ignored while the healthy fraction of the callee is below this, in thousandths.
+    /// The panic threshold, in thousandths: health checks are ignored while the healthy fraction of callee instances is below it.
     pub panic_threshold: u32,
 }

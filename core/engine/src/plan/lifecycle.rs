@@ -8,15 +8,15 @@ use super::{Settings, Shape};
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct LifecycleSettings {
-    /// False if callers address the replicas by identity and never drop one, as with a store.
+    /// True if replicas can be added to and removed from load balancing. False if callers address fixed replicas, as with a store.
     pub has_endpoints: bool,
-    /// The time that the removal of an endpoint takes to reach the callers.
+    /// The propagation delay from a replica's removal from load balancing until callers stop selecting it.
     pub endpoint_delay: Span,
-    /// True if a replica whose process is down is removed even without a readiness probe.
+    /// True if a replica is removed from load balancing when its process is down, even if it has no readiness probe.
     pub remove_exited: bool,
-    /// False if no startup probe guards the boot.
+    /// True if a startup probe checks the process while it boots.
     pub startup_probe: bool,
-    /// The node's failover monitor: a process that is not a replica.
+    /// Process index of the node's failover monitor, if it has one. The monitor is not a replica.
     pub monitor: Option<u32>,
 }
 
@@ -46,7 +46,7 @@ impl Settings {
         self.node_extensions_mut(node.into()).insert(own);
     }
 
-    /// The processes that a rollout replaces: its target without failover monitors, unless the target is a single process.
+    /// Returns the processes in `target` except failover monitors, which a rollout does not replace. A single-process target is returned unchanged.
     pub fn without_monitors(&self, shape: &Shape, target: &[u32]) -> Vec<u32> {
         let is_replica = |process: &u32| {
             self.lifecycle(shape.processes[*process as usize].node)

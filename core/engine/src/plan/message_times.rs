@@ -1,11 +1,11 @@
-//! Messages between two nodes, and the time that each kind of them takes on top of the latency of their link.
+//! Extra delays by message kind, on top of link latency.
 
 use netsplit_base::luck::Sampler;
 
 use super::Extensions;
 use crate::vocabulary::MessageKind;
 
-/// Times of kinds of messages on a route, beyond the latency of its links.
+/// The extra delay of each message kind on a route (caller-to-callee edge), on top of link latency.
 #[derive(Clone, Debug, Default)]
 pub struct MessageTimes {
     times: Vec<(MessageKind, Sampler)>,
@@ -13,7 +13,7 @@ pub struct MessageTimes {
 }
 
 impl MessageTimes {
-    /// These times.
+    /// Creates the delays from a distribution for each message kind.
     pub fn of_kinds(times: Vec<(MessageKind, Sampler)>) -> Self {
         Self {
             times,
@@ -21,7 +21,7 @@ impl MessageTimes {
         }
     }
 
-    /// Time of messages of that kind, if it is more than nothing.
+    /// The extra delay of a message kind, if it has one.
     #[inline]
     pub fn of(&self, kind: MessageKind) -> Option<&Sampler> {
         let mut all = self.times.iter();

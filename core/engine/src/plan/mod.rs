@@ -57,34 +57,34 @@ use netsplit_base::topology::NodeShape;
 
 use crate::driver::Leadership;
 
-/// Everything that a simulation needs.
+/// The input of a simulation: a validated scenario with names resolved to indices.
 #[derive(Clone, Debug)]
 pub struct Plan {
-    /// Nodes, processes, routes and links; fixed for the whole run.
+    /// Nodes, processes, routes (caller-to-callee edges) and links; fixed for the whole run.
     pub shape: Arc<Shape>,
-    /// Every value that may change in the middle of a run: the first holds from the start.
+    /// The successive versions of the settings that may change during a run. The first applies from the start.
     pub settings: Vec<Arc<Settings>>,
-    /// Faults.
+    /// The faults to inject, with their times and targets resolved.
     pub faults: Vec<PlannedFault>,
-    /// Changes with their times, in order.
+    /// The schedule of fault starts, fault ends and settings changes, in time order.
     pub changes: Vec<(Instant, Change)>,
-    /// Length of the run.
+    /// The length of the run, in simulated time.
     pub duration: Span,
-    /// The window in which requests are measured, by their intended arrival.
+    /// The measurement window. A request is measured if its intended arrival time falls inside.
     pub window: (Instant, Instant),
-    /// Objectives of the user.
+    /// The scenario's objectives (SLOs), each with its source text.
     pub goals: Vec<(String, Goal)>,
-    /// Width of a bin of the series.
+    /// The width of a time series bin.
     pub bin: Span,
-    /// Extent of the trace.
+    /// The trace sampling settings.
     pub tracing: Tracing,
-    /// Expected size of the run.
+    /// The estimated numbers of client requests and simulation events in the run.
     pub expected: Expected,
-    /// Parts of the scenario that do nothing.
+    /// Warnings about settings that have no effect.
     pub notices: Vec<Notice>,
-    /// Names of the types of requests, in the order of their numbers.
+    /// The names of the request types, in index order.
     pub request_types: Vec<String>,
-    /// Cost of a stale answer to each of them, in dollars.
+    /// The cost of a stale response for each request type, in dollars.
     pub stale_costs: Vec<f64>,
     /// Price of the processes that exist at the start, in dollars a month.
     pub price: f64,
@@ -94,27 +94,26 @@ pub struct Plan {
     pub limits: RunLimits,
 }
 
-/// Extent of the trace of a run. It depends on what is expected of the load, never on faults, so that an
-/// intervention cannot change what was traced before it.
+/// Trace sampling settings. They depend only on the fault-free load estimate, so adding a fault does not change the trace before that fault starts.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Tracing {
-    /// Share of the requests that are traced.
+    /// The fraction of requests that are traced.
     pub share: f64,
-    /// The load of a process is noted no more often than this.
+    /// The minimum interval between two load samples of a process.
     pub load_gap: Span,
 }
 
-/// About how much happens in a run, if nothing goes wrong.
+/// The estimated size of a run without faults.
 #[derive(Clone, Copy, PartialEq, Default, Debug)]
 pub struct Expected {
-    /// Requests of clients.
+    /// Number of client requests.
     pub requests: f64,
-    /// Events.
+    /// Number of simulation events.
     pub events: f64,
 }
 
 impl Plan {
-    /// True if an objective asks for the metric or the verdict of that name.
+    /// True if an objective refers to this metric or verdict (correctness check).
     pub fn wants(&self, name: &str) -> bool {
         let mut goals = self.goals.iter();
         goals.any(|(_, goal)| match goal {
@@ -122,12 +121,12 @@ impl Plan {
         })
     }
 
-    /// Name of a process for people, by its index: `Database 2`.
+    /// The display name of a process: `Database 2`.
     pub fn process_label(&self, process: u32) -> &str {
         &self.shape.topology.processes[process as usize].label
     }
 
-    /// The nodes whose processes run what has values of that type, with these values at the start of the run.
+    /// The nodes whose driver settings have type `M`, each with its initial settings.
     pub fn nodes_with<M: 'static>(&self) -> impl Iterator<Item = (&NodeShape, &M)> {
         let nodes = self.shape.topology.nodes.iter();
         nodes
@@ -135,7 +134,7 @@ impl Plan {
             .filter_map(|(node, settings)| Some((node, settings.machine_as()?)))
     }
 
-    /// The stores that one of their replicas leads, and what it needs for that.
+    /// Iterates over the stores that have a leader, each with the condition that a process must meet to count as its leader.
     pub fn led_stores(&self) -> impl Iterator<Item = (&NodeShape, Leadership)> {
         let nodes = self.shape.topology.nodes.iter();
         let leadership = |settings: &NodeSettings| settings.machine.as_ref()?.leadership();
@@ -144,7 +143,7 @@ impl Plan {
             .filter_map(move |(node, settings)| Some((node, leadership(settings)?)))
     }
 
-    /// Number of bins of the series.
+    /// Number of time bins in each time series of the run.
     pub fn bins(&self) -> usize {
         self.duration.0.div_ceil(self.bin.0) as usize
     }

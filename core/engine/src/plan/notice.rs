@@ -1,4 +1,4 @@
-//! Notices: parts of a scenario that can be run and yet mean nothing, or not what was meant.
+//! Notices: warnings about settings that are valid but have no effect, or probably not the intended one.
 
 use std::fmt;
 
@@ -15,19 +15,20 @@ const VANISHED: &str = ", but the node has no such instance, so the fault has no
 /// The end of the problem of [`Notice::empty_area`].
 const EMPTY_AREA: &str = ", but no instance is there, so the fault has no effect";
 
-/// Something worth knowing about a scenario that is fine otherwise.
+/// A warning about a valid scenario, such as a setting that has no effect.
+#[doc(alias = "Warning")]
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct Notice {
-    /// Its place, as a dotted path.
+    /// The dotted path of the setting.
     pub path: String,
-    /// The setting, and why it does nothing.
+    /// The warning text, which names the setting and explains the problem.
     pub problem: String,
-    /// A remedy.
+    /// A suggested fix.
     pub advice: String,
 }
 
 impl Notice {
-    /// A notice about a place.
+    /// Creates a notice about the setting at `path`.
     #[doc(hidden)]
     pub fn new(path: &Path, problem: String, advice: impl Into<String>) -> Self {
         Self {
@@ -37,7 +38,7 @@ impl Notice {
         }
     }
 
-    /// The notice of a fault that begins when the run is over.
+    /// Warns that a fault starts after the run has ended.
     #[doc(hidden)]
     pub fn late(path: &Path, at: Span, duration: Span) -> Self {
         let problem = format!(
@@ -46,7 +47,7 @@ impl Notice {
         Self::new(path, problem, "start the fault earlier or raise `duration`")
     }
 
-    /// The notice of a fault between two groups of processes that no link joins.
+    /// Warns that no link connects the two sides of a fault.
     #[doc(hidden)]
     pub fn between_nobody(path: &Path) -> Self {
         let problem = "no link connects the two sides, so the fault has no effect";
@@ -57,7 +58,7 @@ impl Notice {
         )
     }
 
-    /// The notice of a target that has fewer processes than it would need.
+    /// Warns that a fault targets an instance that its node does not have.
     #[doc(hidden)]
     pub fn vanished(path: &Path, target: &str) -> Self {
         let target = shorten(target);
@@ -69,7 +70,7 @@ impl Notice {
         )
     }
 
-    /// The notice of a zone or region that a node names, but has too few replicas to use.
+    /// Warns that a fault targets a zone or region with no instance, because the node has too few replicas to place one there.
     #[doc(hidden)]
     pub fn empty_area(path: &Path, target: &str) -> Self {
         let problem = format!("the fault targets {}{EMPTY_AREA}", shorten(target));
@@ -81,12 +82,14 @@ impl Notice {
     }
 
     /// True if this notice was made by [`Self::vanished`] or [`Self::empty_area`].
+    ///
+    /// Kept for compatibility only, because it depends on the wording. Use `planner::missing_target`.
     #[doc(hidden)]
     pub fn is_vanished(&self) -> bool {
         self.problem.ends_with(VANISHED) || self.problem.ends_with(EMPTY_AREA)
     }
 
-    /// The notice of a rolling update whose processes all have to serve.
+    /// Warns that a rolling update cannot replace any process, because its minimum number of serving processes leaves none to spare.
     #[doc(hidden)]
     pub fn irreplaceable(path: &Path, processes: usize) -> Self {
         let problem = format!(
@@ -95,7 +98,7 @@ impl Notice {
         Self::new(path, problem, "lower `serve` or add a replica")
     }
 
-    /// The notice of an objective that every run of this length meets, or none.
+    /// Returns a warning if an objective (SLO) always passes or always fails, given the possible range of its metric; otherwise `None`.
     #[doc(hidden)]
     pub fn settled(
         path: &Path,

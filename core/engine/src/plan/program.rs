@@ -1,41 +1,4 @@
 //! Handlers as small programs: steps compiled to flat instructions with jumps.
-//!
-//! ```text
-//! work 5ms                    0  work 5ms
-//! try [ call a, call b ]      1  call a          fails -> 4
-//! else [ call c ]             2  call b          fails -> 4
-//!                             3  jump 5
-//!                             4  call c
-//!                             5  (the end: answer)
-//!
-//! cached c, load [ call d ]   0  read c          fails -> 2
-//!                             1  jump 4
-//!                             2  call d
-//!                             3  put into c      fails -> 4
-//!                             4  (the end: answer)
-//!
-//! locked l, do [ call d ]     0  lock l
-//!                             1  call d          fails -> 4
-//!                             2  unlock l
-//!                             3  jump 6
-//!                             4  unlock l
-//!                             5  fail as 1 did
-//!                             6  (the end: answer)
-//!
-//! branch [ a ] or [ b ]       0  branch 1 or 3
-//!                             1  a
-//!                             2  end of the arm -> 5
-//!                             3  b
-//!                             4  end of the arm -> 5
-//!
-//! parallel [ a ], [ b ]       0  fork subtasks at 1 and 3, then -> 5
-//!                             1  a
-//!                             2  end of the subtask
-//!                             3  b
-//!                             4  end of the subtask
-//! ```
-//!
-//! An instruction's index keys its random draws, so appending steps does not change the draws of earlier ones.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -46,133 +9,135 @@ use netsplit_base::time::Span;
 use crate::driver::{Deed, Reach};
 use crate::vocabulary::{Outcome, RequestKind, Verb};
 
-/// One instruction of a handler.
+/// One instruction of a compiled request handler.
 #[derive(Clone, Debug)]
 pub enum Op {
-    /// Works for a time.
+    /// Keeps the thread busy for a sampled service time.
     Work(Sampler),
-    /// Calls on these routes at once, and waits for all.
+    /// Makes parallel calls on these routes (caller-to-callee edges) and waits for all responses.
     Calls(Vec<u16>),
-    /// Calls on these routes at once, and waits for none.
+    /// Makes calls on these routes (caller-to-callee edges) without waiting for the responses.
     Async(Vec<u16>),
-    /// Reads on this route.
+    /// Sends a read of the request's key on this route (caller-to-callee edge).
     Read(u16),
-    /// Writes on this route what was read, unless it has changed.
+    /// Sends a compare-and-set on this route (caller-to-callee edge): the write succeeds only if the key still has the value read earlier.
     CompareAndSet(u16),
-    /// Has a transaction carried out on this route.
+    /// Runs a named transaction on a database.
     Transaction {
-        /// The route.
+        /// Index of the route (caller-to-callee edge) to the database.
         route: u16,
-        /// Place of the transaction among those of the database.
+        /// Index of the transaction in the database's list.
         number: u32,
-        /// A read if any replica may run it; otherwise a write.
+        /// A read if any replica may run the transaction; otherwise a write.
         verb: Verb,
     },
-    /// Waits on this route for the lock of the key.
+    /// Acquires the key's lock from the lock service on this route (caller-to-callee edge).
     Lock(u16),
-    /// Gives it back, and waits for nobody.
+    /// Releases the key's lock without waiting for a response.
     Unlock(u16),
-    /// Fails as the last instruction did that has failed.
+    /// Fails again with the outcome of the most recent failed instruction, like rethrowing an exception.
     Raise,
-    /// Puts a value into the cache on this route.
+    /// Puts a value into the cache on this route (caller-to-callee edge).
     Put {
-        /// The route.
+        /// Index of the route (caller-to-callee edge) to the cache.
         route: u16,
-        /// The value.
+        /// Which value to store, or an invalidation.
         what: Put,
-        /// False if nobody waits for it.
+        /// True if the handler waits for the cache's response.
         waits: bool,
     },
-    /// Publishes an event on this route.
+    /// Publishes an event on this route (caller-to-callee edge).
     Publish {
-        /// The route, to a broker.
+        /// Index of the route (caller-to-callee edge) to the broker.
         route: u16,
-        /// The topic.
+        /// The id of the topic to publish to.
         topic: RequestKind,
-        /// False if nobody waits until the broker has it.
+        /// True if the handler waits for the broker's acknowledgement.
         waits: bool,
     },
-    /// Publishes an event with the acknowledgement of the one that is handled.
+    /// A transactional publish: emits an event to this topic atomically with the acknowledgement of the event being consumed.
     Enclose(RequestKind),
-    /// Hands the request on, as it is, on this route.
+    /// Forwards the request unchanged on this route (caller-to-callee edge).
+    #[doc(alias = "forward")]
     HandOn(u16),
-    /// Calls on these routes at once, and waits until enough have succeeded.
+    /// Calls these routes (caller-to-callee edges) in parallel and waits until enough have succeeded (scatter-gather).
     Gather {
-        /// The routes.
+        /// Indices of the routes (caller-to-callee edges) to call.
         routes: Vec<u16>,
-        /// Number of answers that are enough.
+        /// The number of successful responses required.
         need: u16,
-        /// Time for which it waits for all of them.
+        /// How long to wait for all responses before settling for `need`.
         within: Option<Span>,
     },
-    /// Fails by chance.
+    /// Fails the request at random, with the given outcomes and probabilities.
     Fail(Failures),
-    /// Hands the request to what the process runs, which replies.
+    /// Passes the request to the process's driver (stateful component), which replies.
     Act,
-    /// Hands the request to what the process runs, which passes it on and replies.
+    /// Passes the request to the process's driver (stateful component), which forwards it and replies.
     Pass {
-        /// The routes that it may take.
+        /// Indices of the routes (caller-to-callee edges) on which the request may be forwarded.
         routes: Vec<u16>,
-        /// Those of them that it takes.
+        /// The fan-out: one shard, two shards or all shards.
         reach: Reach,
     },
-    /// Asks what the process runs for something in the middle of a request.
+    /// Runs a cache operation on the process's driver (stateful component), then continues.
     Consult(Deed),
-    /// Goes on at another instruction.
+    /// Jumps to another instruction.
     Jump(u16),
-    /// Calls a named endpoint on this route.
+    /// Calls a named endpoint on this route (caller-to-callee edge).
     Endpoint {
-        /// The route.
+        /// Index of the route (caller-to-callee edge) on which the call is made.
         route: u16,
-        /// The number of the endpoint: see [`super::Shape::endpoint`].
+        /// The id of the callee's API endpoint; see [`super::Shape::endpoint`].
         endpoint: u16,
     },
-    /// Takes time, like [`Self::Work`] with options.
+    /// Takes a sampled amount of time. Unlike [`Self::Work`], the time can be spent waiting off the CPU, and can be correlated with the
+    /// request's other durations.
     Timed {
-        /// The duration.
+        /// The distribution of the duration.
         time: Sampler,
         /// Correlation with the other durations of the same client request, from 0 to 1.
         correlation: f64,
-        /// False if the thread only waits.
+        /// True if the time is CPU work; false if the thread only waits.
         uses_cpu: bool,
     },
-    /// Jumps to a random arm. Each arm has its cumulative probability and its first instruction.
+    /// Jumps to a randomly chosen branch arm. Each arm is a `(cumulative probability, index of its first instruction)` pair.
     Branch(Vec<(f64, u16)>),
     /// Ends an arm of a branch, and jumps to the instruction after the last arm.
     EndArm(u16),
-    /// Runs step lists as subtasks.
+    /// Starts the subtasks of a `repeat`, `parallel` or `async` step.
     Fork(Fork),
     /// Ends a subtask.
     EndSubtask,
-    /// Crashes the process for this ratio of client requests.
+    /// Treats this fraction of client requests as poison messages, which crash the process.
     Poison(f64),
 }
 
 /// The subtasks of a `repeat`, `parallel` or `async` step.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Fork {
-    /// The first instruction of each step list. The subtasks take the lists in turn.
+    /// Index of the first instruction of each subtask body. Subtask `i` runs body `i % bodies.len()`.
     pub bodies: Vec<u16>,
     /// Number of subtasks.
     pub count: u32,
     /// Maximum number of subtasks that run at once.
     pub concurrency: u32,
-    /// False if the handler continues at once and ignores the results.
+    /// True if the handler waits for the subtasks; false if it continues at once and ignores their results.
     pub waits: bool,
-    /// The instruction after the last list.
+    /// Index of the instruction at which the parent handler continues.
     pub next: u16,
 }
 
-/// Failures that a handler brings about by chance.
+/// The random failures of a `fail` step.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Failures {
-    /// Those that every attempt meets, since the request is to blame: each with the share of it and all before it.
+    /// Permanent failures, which recur on every attempt of a request, each with its cumulative probability.
     pub lasting: Vec<(Outcome, f64)>,
-    /// Those that the next attempt may not meet.
+    /// Transient failures, as `(outcome, cumulative probability)` pairs. Each attempt is decided independently, so a retry may succeed.
     pub passing: Vec<(Outcome, f64)>,
 }
 
-/// HTTP statuses of failures, and how they end a request.
+/// The HTTP statuses that a `fail` step accepts, each with its outcome.
 pub const STATUSES: [(&str, Outcome); 10] = [
     ("400", Outcome::BadRequest),
     ("401", Outcome::Unauthorized),
@@ -186,7 +151,7 @@ pub const STATUSES: [(&str, Outcome); 10] = [
     ("504", Outcome::GatewayTimeout),
 ];
 
-/// True if every attempt of a request meets that failure, since the request is to blame.
+/// True if the failure is permanent: the request itself causes it, so every retry fails too.
 pub fn lasts(outcome: Outcome) -> bool {
     let failure = outcome.failure();
     outcome != Outcome::Error && failure.is_some_and(|failure| !failure.is_transient())
@@ -195,16 +160,16 @@ pub fn lasts(outcome: Outcome) -> bool {
 /// A value that is put into a cache.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Put {
-    /// The value that the steps before have found.
+    /// The value that the preceding steps loaded.
     Found,
     /// The value that the request writes.
     Written,
-    /// None: the cache drops what it has.
+    /// No value: the key is invalidated.
     Nothing,
 }
 
 impl Op {
-    /// The endpoint that its call names, if any.
+    /// The id of the named API endpoint that this instruction calls, if any.
     pub fn endpoint(&self) -> Option<u16> {
         match self {
             Self::Endpoint { endpoint, .. } => Some(*endpoint),
@@ -212,7 +177,7 @@ impl Op {
         }
     }
 
-    /// The routes of its calls.
+    /// Indices of the routes (caller-to-callee edges) on which this instruction makes calls.
     pub fn routes(&self) -> &[u16] {
         match self {
             Self::Work(_)
@@ -245,11 +210,48 @@ impl Op {
     }
 }
 
-/// The instructions of a handler. Beyond the last one the request is answered.
+/// A handler compiled to flat instructions with jumps. The response is sent after the last instruction.
+///
+/// ```text
+/// work 5ms                    0  work 5ms
+/// try [ call a, call b ]      1  call a          fails -> 4
+/// else [ call c ]             2  call b          fails -> 4
+///                             3  jump 5
+///                             4  call c
+///                             5  (end: send the response)
+///
+/// cached c, load [ call d ]   0  read c          fails -> 2
+///                             1  jump 4
+///                             2  call d
+///                             3  put into c      fails -> 4
+///                             4  (end: send the response)
+///
+/// locked l, do [ call d ]     0  lock l
+///                             1  call d          fails -> 4
+///                             2  unlock l
+///                             3  jump 6
+///                             4  unlock l
+///                             5  rethrow the failure of 1
+///                             6  (end: send the response)
+///
+/// branch [ a ] or [ b ]       0  branch 1 or 3
+///                             1  a
+///                             2  end of the arm -> 5
+///                             3  b
+///                             4  end of the arm -> 5
+///
+/// parallel [ a ], [ b ]       0  fork subtasks at 1 and 3, then -> 5
+///                             1  a
+///                             2  end of the subtask
+///                             3  b
+///                             4  end of the subtask
+/// ```
+///
+/// An instruction's index keys its random draws, so appending steps does not change the draws of earlier ones.
 #[derive(Clone, Debug, Default)]
 pub struct Program {
     ops: Vec<Op>,
-    /// For each instruction the place to go on at if it fails; without, the handler fails.
+    /// Each instruction's jump target on failure; with `None`, the handler fails.
     handlers: Vec<Option<u16>>,
     /// The `try` blocks whose alternative gives a degraded response.
     tried: Vec<Range<u16>>,
@@ -257,7 +259,7 @@ pub struct Program {
     usage: Vec<Usage>,
 }
 
-/// How a request uses an instruction, given the branches and forks around it.
+/// How often a request executes an instruction, given the branches and forks around it.
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[doc(hidden)]
 pub struct Usage {
@@ -265,7 +267,7 @@ pub struct Usage {
     pub mean: f64,
     /// Maximum number of executions.
     pub max: u32,
-    /// True inside an `async` step.
+    /// True if the instruction is inside an `async` step, which the handler does not wait for.
     pub is_async: bool,
 }
 
@@ -279,17 +281,17 @@ impl Default for Usage {
     }
 }
 
-/// The alternative to an instruction that has failed.
+/// The fallback path of a failed instruction.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Alternative {
-    /// The instruction where it begins.
+    /// The first instruction of the fallback path.
     pub next: u16,
-    /// True if the answer is not the whole one then.
+    /// True if the fallback gives a degraded response.
     pub is_partial: bool,
 }
 
 impl Program {
-    /// A program of these instructions, none of which is guarded.
+    /// Creates a program without fallback paths.
     pub fn of(ops: Vec<Op>) -> Self {
         let handlers = vec![None; ops.len()];
         Self {
@@ -300,20 +302,20 @@ impl Program {
         }
     }
 
-    /// The same, but the instruction at one place goes on at another if it fails.
+    /// Makes the instruction at index `place` jump to `alternative` if it fails.
     #[must_use]
     pub fn with_alternative(mut self, place: u16, alternative: u16) -> Self {
         self.handlers[place as usize] = Some(alternative);
         self
     }
 
-    /// The instruction at that place, if there is one.
+    /// The instruction at index `place`, if any.
     #[inline]
     pub fn op(&self, place: u16) -> Option<&Op> {
         self.ops.get(place as usize)
     }
 
-    /// The alternative if the instruction at that place fails.
+    /// The fallback path of the instruction at index `place`, if it has one.
     pub fn on_failure(&self, place: u16) -> Option<Alternative> {
         let next = self.handlers.get(place as usize).copied().flatten()?;
         let mut tried = self.tried.iter();
@@ -332,18 +334,20 @@ impl Program {
         Some(alternative)
     }
 
-    /// True if it calls nobody: what the request asks for is done here.
+    /// True if the program calls no other node.
     pub fn is_leaf(&self) -> bool {
         self.ops.iter().all(|op| op.routes().is_empty())
     }
 
-    /// The instructions.
+    /// The handler's instructions, in program order.
     pub fn ops(&self) -> &[Op] {
         &self.ops
     }
 
-    /// A compiled program. `handlers` has, for each instruction, the place to go on at if it fails; `tried` are the `try` blocks
-    /// whose alternative gives a degraded response.
+    /// Creates a program from compiled instructions.
+    ///
+    /// `handlers[i]` is the index to jump to if instruction `i` fails. `tried` holds the instruction ranges of the `try` blocks whose
+    /// fallback gives a degraded response.
     #[doc(hidden)]
     pub fn compiled(ops: Vec<Op>, handlers: Vec<Option<u16>>, tried: Vec<Range<u16>>) -> Self {
         Self {
@@ -354,20 +358,20 @@ impl Program {
         }
     }
 
-    /// The same program with the usage of each instruction.
+    /// Attaches the per-request execution counts ([`Usage`]) of the instructions, in program order.
     #[doc(hidden)]
     #[must_use]
     pub fn with_usage(self, usage: Vec<Usage>) -> Self {
         Self { usage, ..self }
     }
 
-    /// The usage of the instruction at that place.
+    /// How often a request executes the instruction at index `place`.
     #[doc(hidden)]
     pub fn usage(&self, place: usize) -> Usage {
         self.usage.get(place).copied().unwrap_or_default()
     }
 
-    /// The instructions with their usage.
+    /// Iterates over the instructions, each with how often one request executes it.
     #[doc(hidden)]
     pub fn used_ops(&self) -> impl Iterator<Item = (&Op, Usage)> {
         let ops = self.ops.iter().enumerate();
@@ -375,13 +379,13 @@ impl Program {
     }
 }
 
-/// The programs of a node.
+/// The compiled request handlers of a node, selected by operation, request type or API endpoint.
 #[derive(Clone, Debug, Default)]
 pub struct Handlers {
     verbs: [Program; Verb::COUNT],
-    /// Programs that its machine starts by itself, by the numbers that it knows.
+    /// The background handlers, which the node's driver (stateful component) starts without an incoming request.
     pub background: Vec<Program>,
-    /// For types of requests that the node treats on their own, by number of the type.
+    /// The programs of the request types that have their own handler.
     types: BTreeMap<RequestKind, Program>,
     /// By number of the endpoint: its programs for reads and for writes.
     endpoints: BTreeMap<u16, [Program; 2]>,
@@ -391,7 +395,7 @@ pub struct Handlers {
 }
 
 impl Handlers {
-    /// The program that `of` gives for each verb.
+    /// Creates the default handlers by calling `of` for each operation (read, write and so on).
     pub fn each(of: impl FnMut(Verb) -> Program) -> Self {
         Self {
             verbs: Verb::ALL.map(of),
@@ -403,13 +407,15 @@ impl Handlers {
         }
     }
 
-    /// The same, with programs for types of requests.
+    /// Sets the handlers of specific request types, which override the default handlers.
     #[must_use]
     pub fn with_types(self, types: BTreeMap<RequestKind, Program>) -> Self {
         Self { types, ..self }
     }
 
-    /// The same, with programs for reads and writes at named endpoints. Requests of a `rejected` type do not reach them.
+    /// Sets the `[read, write]` handlers of named API endpoints, by endpoint id.
+    ///
+    /// Requests of the types in `rejected` bypass these handlers and run the handler of their request type.
     #[must_use]
     pub fn with_endpoints(
         self,
@@ -423,7 +429,7 @@ impl Handlers {
         }
     }
 
-    /// The program for a request to an endpoint; 0 names none.
+    /// The handler for a request to a named API endpoint. Falls back to [`Self::of`] if `endpoint` is 0 or has no handler for the request.
     #[inline]
     pub fn at(&self, endpoint: u16, verb: Verb, kind: RequestKind) -> &Program {
         if endpoint == 0 {
@@ -452,31 +458,31 @@ impl Handlers {
         named.chain(others).chain(&self.background)
     }
 
-    /// The programs of all named endpoints for a verb.
+    /// The handler that each named API endpoint runs for the operation `verb`.
     #[doc(hidden)]
     pub fn endpoints(&self, verb: Verb) -> impl Iterator<Item = &Program> {
         let all = self.endpoints.values();
         all.map(move |programs| &programs[usize::from(verb.mutates())])
     }
 
-    /// The same, with one program for every verb.
+    /// Makes `program` the default handler of every operation (read, write and so on).
     #[must_use]
     pub fn with_all_verbs(self, program: &Program) -> Self {
         let verbs = Verb::ALL.map(|_| program.clone());
         Self { verbs, ..self }
     }
 
-    /// Adds what is done for a type of requests.
+    /// Sets the handler of a request type.
     pub fn add_type(&mut self, kind: RequestKind, program: Program) {
         self.types.insert(kind, program);
     }
 
-    /// The program for a type of requests, if the type has its own.
+    /// The handler specific to a request type, if there is one.
     pub fn of_type(&self, kind: RequestKind) -> Option<&Program> {
         self.types.get(&kind)
     }
 
-    /// The program for a request.
+    /// The handler for a request: the one specific to its type `kind`, or else the default handler for `verb`.
     #[inline]
     pub fn of(&self, verb: Verb, kind: RequestKind) -> &Program {
         let own = if self.types.is_empty() {
@@ -487,13 +493,13 @@ impl Handlers {
         own.unwrap_or(&self.verbs[verb as usize])
     }
 
-    /// True if a request may crash the process.
+    /// True if any handler has a poison-message instruction, which can crash the process.
     pub fn has_poison(&self) -> bool {
         let mut ops = self.all().flat_map(Program::ops);
         ops.any(|op| matches!(op, Op::Poison(_)))
     }
 
-    /// Every program.
+    /// Iterates over all handlers, including background and endpoint handlers.
     pub fn all(&self) -> impl Iterator<Item = &Program> {
         let own = self.verbs.iter().chain(self.types.values());
         own.chain(&self.background)

@@ -1,4 +1,4 @@
-//! The policies of calls, resolved to what the machines take.
+//! Call policies, resolved to the settings of their state machines.
 
 use netsplit_base::luck::Draw;
 use netsplit_base::time::Span;
@@ -11,7 +11,7 @@ use super::health::HealthCheckSettings;
 use crate::gate::Gates;
 use crate::vocabulary::{Outcome, Verb};
 
-/// The policies of a call.
+/// The call policies of a route (caller-to-callee edge), such as timeouts, retries and load balancing.
 #[derive(Clone, Debug)]
 #[expect(
     clippy::struct_excessive_bools,
@@ -22,59 +22,59 @@ pub struct RouteSettings {
     pub timeout: Option<Span>,
     /// Time limit of the call with all its attempts.
     pub deadline: Option<Span>,
-    /// True if requests say how long their caller will wait.
+    /// True if requests propagate the caller's deadline.
     pub propagate: bool,
-    /// Rules for further attempts.
+    /// The retry policy.
     pub retry: Retry,
-    /// Outcomes that are worth another attempt.
+    /// The outcomes that are retried.
     pub retried: Outcomes,
-    /// True if the callee can tell a repeated write from a new one.
+    /// True if the callee deduplicates retried writes.
     pub knows_repetitions: bool,
-    /// True if any process of the callee answers reads, whoever leads.
+    /// True if reads may go to any replica of the callee, not only to its leader.
     pub spreads_reads: bool,
     /// True if the callee has several processes, of which only the leader takes writes.
     pub has_primary: bool,
-    /// True if the caller comes back when the callee tells it to.
+    /// True if the caller honours the callee's `Retry-After`.
     pub heeds_retry_after: bool,
-    /// Limits on all retries of a caller together, if there are any.
+    /// The limits on a caller's total retries, such as a retry budget.
     pub retry_limits: Option<RetryLimitSettings>,
-    /// Rules for a second attempt while the first is under way.
+    /// The hedging policy: when to send a second attempt while the first is in flight.
     pub hedge: Option<HedgingSettings>,
-    /// The outcomes that count as failures for `eject`.
+    /// The outcomes that outlier detection counts as failures.
     pub eject_on: Outcomes,
-    /// Further rules of `eject`.
+    /// Additional outlier detection rules.
     pub eject_rules: EjectionRules,
-    /// Restrictions on the choice of a process, if load balancing alone does not decide.
+    /// Instance selection rules on top of load balancing, such as backup instances and the target of a retry.
     pub hosts: Option<HostRules>,
-    /// Rules by which processes of the callee are left out.
+    /// The outlier detection settings.
     pub eject: Option<EjectionSettings>,
     /// Active health checks of the processes of the callee.
     pub health_check: Option<HealthCheckSettings>,
-    /// The registry that the caller asks for the processes of the callee, if it does.
+    /// The service discovery settings, if the caller looks up the callee in a registry.
     pub discovery: Option<DiscoverySettings>,
     /// The TTL of DNS responses, if the caller finds the callee's processes through DNS.
     pub dns_ttl: Option<Span>,
-    /// True if the callee is told when nobody waits any more.
+    /// True if the caller cancels abandoned attempts at the callee.
     pub cancels: bool,
-    /// The gates that every attempt must pass.
+    /// The admission control policies that every attempt must pass, such as a rate limiter or a circuit breaker.
     pub gates: Gates,
-    /// True if one of them holds connections.
+    /// True if calls go through a connection pool.
     pub has_pool: bool,
     /// True if the pool keeps separate connections for each process of the callee.
     pub pools_per_instance: bool,
-    /// True if one of them, or the caller's machine, may choose the process of the callee.
+    /// True if an attempt may be pinned to a callee instance, by admission control (such as a connection pool) or by the caller's driver.
     pub binds: bool,
     /// True if the circuit breaker admits and counts a call once, with all its attempts.
     pub breaker_counts_calls: bool,
     /// Round trips that open a connection: one for TCP, plus those of the TLS handshake.
     pub connect_round_trips: u16,
-    /// Time limit of each of these round trips.
+    /// The timeout of each handshake round trip.
     pub connect_timeout: Option<Span>,
-    /// True if a fixed answer stands in for one that failed.
+    /// True if a failed call returns a static fallback response.
     pub fallback: bool,
-    /// How a process is chosen.
+    /// The load-balancing algorithm.
     pub policy: Policy,
-    /// An algorithm that takes the place of `policy`.
+    /// A weighted or hash-based load-balancing algorithm that overrides `policy`, if set.
     pub selection: Option<Selection>,
     /// Size of a request in bytes.
     pub request_size: u64,
@@ -82,7 +82,7 @@ pub struct RouteSettings {
     pub response_size: u64,
 }
 
-/// A load-balancing algorithm that needs more input than a [`Policy`] gets.
+/// A load-balancing algorithm that needs weights or the request's key, which a [`Policy`] does not receive.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Selection {
@@ -90,28 +90,29 @@ pub enum Selection {
     Weighted(Vec<u32>),
     /// Consistent hashing of the request's key.
     ConsistentHash,
-    /// Consistent hashing with each process's outstanding requests bounded by this percentage of the mean.
+    /// Consistent hashing with bounded loads. The field caps each instance's outstanding requests, as a percentage of the mean over all instances.
     BoundedHash(u32),
 }
 
-/// Restrictions on the choice of a process of the callee.
+/// Rules for selecting a callee instance on top of load balancing, such as backup instances and the target of a retry.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct HostRules {
     /// The process that a retry goes to.
     pub retry: RetryHost,
-    /// Number of the callee's last processes that are chosen only if no other can be.
+    /// Number of backup instances. They are the callee's last instances, and are used only when no other is available.
     pub backups: u32,
-    /// Only every nth retry follows `retry`; the others go to the same process.
+    /// How often retries may switch instance. With a value of `n`, every `n`th retry picks an instance by the `retry` rule; other
+    /// retries reuse the previous instance unless it is out of load balancing.
     pub redispatch: u32,
-    /// The outcomes after which a retry waits for its backoff; all if `None`.
+    /// The failure outcomes for which the backoff delay applies; other failures are retried at once. If `None`, the delay applies to every outcome.
     pub backoff_on: Option<Outcomes>,
     /// True if an error response counts for outlier detection only when it is retried.
     pub ejects_retried_only: bool,
 }
 
 impl HostRules {
-    /// Rules with these values.
+    /// Creates rules with a retry target and a number of backups; the other fields get their defaults.
     pub const fn new(retry: RetryHost, backups: u32) -> Self {
         Self {
             retry,
@@ -127,31 +128,31 @@ impl HostRules {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum RetryHost {
-    /// Any but the last one, if there is another.
+    /// The retry goes to a different instance than the previous attempt, unless no other is available.
     Other,
     /// The load balancer's next choice.
     Any,
-    /// The last one.
+    /// The instance of the previous attempt.
     Same,
-    /// One that the call has not tried.
+    /// An instance that the call has not tried.
     Untried,
 }
 
-/// How a caller knows which processes of a callee there are.
+/// Service discovery: how a caller looks up the instances of its callee.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct DiscoverySettings {
-    /// The route to the registry.
+    /// Index of the route (caller-to-callee edge) to the registry.
     pub registry: u16,
-    /// Time until it asks again.
+    /// The interval between lookups.
     pub refresh: Span,
 }
 
-/// Some of the ways in which an attempt can end.
+/// A set of [`Outcome`]s.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Outcomes(u32);
 
 impl Outcomes {
-    /// True if this is one of them.
+    /// True if the set contains `outcome`.
     pub fn contain(self, outcome: Outcome) -> bool {
         self.0 & 1 << outcome as u32 != 0
     }
@@ -200,17 +201,17 @@ impl RouteSettings {
         !self.spreads_reads || verb.mutates()
     }
 
-    /// True if an attempt has a gate to pass.
+    /// True if the call has any admission control policy (gate), such as a circuit breaker or a bulkhead.
     pub fn has_gates(&self) -> bool {
         self.gates.iter().any(Option::is_some)
     }
 
-    /// True if the caller may leave out some processes of the callee.
+    /// True if outlier detection or service discovery may exclude instances of the callee.
     pub fn leaves_out(&self) -> bool {
         self.eject.is_some() || self.discovery.is_some()
     }
 
-    /// The values of the gate of that type, if the call has one.
+    /// The settings of the call's admission control policy (gate) whose settings type is `G`, if there is one.
     pub fn gate_as<G: 'static>(&self) -> Option<&G> {
         let gates = self.gates.iter().flatten();
         let mut found = gates.filter_map(|gate| gate.as_any().downcast_ref());

@@ -6,7 +6,7 @@ use netsplit_base::params::Bytes;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct RunLimits {
-    /// Maximum size of the recording and of everything in flight.
+    /// The maximum estimated memory, in bytes, of the recording and of all in-flight work.
     pub memory: Bytes,
     /// Maximum number of simulated events.
     pub events: u64,

@@ -1,4 +1,4 @@
-//! Every value that may change in the middle of a run, resolved to what a simulation needs.
+//! The resolved settings that may change during a run.
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;
@@ -20,126 +20,127 @@ use crate::driver::{MachineSettings, Reach};
 use crate::kernel::LinkProfile;
 use crate::vocabulary::{RequestKind, Verb};
 
-/// The live part of a plan.
+/// The part of a plan that a `set` fault can change during a run.
 #[derive(Clone, Debug)]
 pub struct Settings {
-    /// By index of the node.
+    /// The settings of each node, by index.
     pub nodes: Vec<NodeSettings>,
-    /// By index of the route.
+    /// The call policies of each route (caller-to-callee edge), by index.
     pub routes: Vec<RouteSettings>,
-    /// By index of [`Shape::distances`].
+    /// The link properties for each entry of [`Shape::distances`].
     pub profiles: Vec<LinkProfile>,
-    /// Time of kinds of messages on top of that, by index of the route.
+    /// The extra delays by message kind, for each route (caller-to-callee edge).
     pub message_times: Vec<MessageTimes>,
-    /// Priorities of the types of requests, by number; the first is that of plain requests.
+    /// The queueing priority of each request type, by type id; higher values are served first. Entry 0 is for untyped requests.
     pub priorities: Vec<u8>,
 }
 
-/// The live values of a node.
+/// The resolved settings of a node.
 #[derive(Clone, Debug, Default)]
 pub struct NodeSettings {
-    /// Slots of a process, and the queue before them.
+    /// The thread pool and queue of each process.
     pub pool: PoolSettings,
-    /// How work slows down in its processes, if it does.
+    /// The model of how contention and warm-up lengthen service times; `None` if neither applies.
     pub pace: Option<Pace>,
     /// The CPU that the work of each process shares. If `None`, every thread has a core of its own.
     pub cpu: Option<CpuSettings>,
-    /// Programs for its requests.
+    /// The compiled request handlers.
     pub handlers: Handlers,
-    /// Requests that it sends by itself.
+    /// The workload, if the node is a client.
     pub workload: Option<WorkloadSettings>,
-    /// Machine that its processes run beside their slots.
+    /// The settings of the node's driver (stateful component), if it has one.
     pub machine: Option<Arc<dyn MachineSettings>>,
-    /// Time of a sync of the disk, where there is one.
+    /// The duration of a disk sync, if the node has a disk.
     pub fsync: Option<Sampler>,
-    /// The most connections that one process accepts, if that is limited.
+    /// The connection limit of each process, if any.
     pub accepts: Option<u32>,
-    /// How its processes start, if they are asked whether they are ready.
+    /// The boot time and startup probe, if configured.
     pub startup: Option<StartupSettings>,
-    /// The probe that lists and unlists its processes.
+    /// The readiness probe, which adds a process to load balancing or removes it.
     pub readiness: Option<CheckSettings>,
-    /// The probe that restarts its processes.
+    /// The liveness probe, which restarts a process that fails it.
     pub liveness: Option<CheckSettings>,
-    /// A process crashes when it holds more requests than this.
+    /// The number of requests that a process can hold before it runs out of memory and crashes; unlimited if `None`.
     pub max_requests: Option<u32>,
     /// Probability that a request fails, independently of faults.
     pub error_rate: f64,
-    /// Forged request types, whose successful execution is recorded. Empty for nodes that only forward requests.
+    /// The request types that carry no valid credentials (`forged` in the scenario). Executing such a request successfully is recorded
+    /// as a violation. Empty for nodes that only forward requests.
     pub forged: Vec<RequestKind>,
 }
 
-/// How a process starts.
+/// The boot time and startup probe of a process.
 #[derive(Clone, Debug)]
 pub struct StartupSettings {
-    /// Time until it has its program and opens its connections.
+    /// The boot time, after which the process opens its connections.
     pub takes: Sampler,
-    /// Settings of the probes that ask whether it is ready.
+    /// The settings of the startup probe.
     pub probe: ProbeSettings,
 }
 
 /// Workload of a client.
 #[derive(Clone, Debug)]
 pub struct WorkloadSettings {
-    /// The load.
+    /// The arrival model: open or closed loop.
     pub load: Load,
-    /// The mix of requests.
+    /// The proportions of reads and writes, or of request types, and their key distributions.
     pub mix: MixSettings,
-    /// The first key.
+    /// The lowest key that the client uses.
     pub first: u32,
 }
 
-/// Mix of a client's requests.
+/// The request mix of a client: which operations it sends, in which proportions and on which keys.
 #[derive(Clone, Debug)]
 pub enum MixSettings {
-    /// Reads and writes.
+    /// Untyped reads and writes in a given ratio.
     Plain {
-        /// Share of reads.
+        /// The fraction of requests that are reads.
         reads: f64,
         /// Distribution of the keys.
         keys: Zipf,
     },
-    /// Requests of the scenario's types.
+    /// A weighted mix of the request types that the scenario declares.
     Types(Vec<TypeSettings>),
 }
 
-/// A type of requests, as a client sends it.
+/// One request type in a client's mix.
 #[derive(Clone, Debug)]
 pub struct TypeSettings {
-    /// Number of the type.
+    /// The id of the request type.
     pub kind: RequestKind,
-    /// Share of the requests that are of this type or one before it.
+    /// The cumulative probability of this type and all earlier ones.
     pub up_to: f64,
-    /// The operation.
+    /// The kind of operation, such as a read or a write.
     pub verb: Verb,
     /// Distribution of the keys.
     pub keys: Zipf,
 }
 
-/// Load of a client.
+/// The arrival model of a client.
 #[derive(Clone, Debug)]
 pub enum Load {
-    /// At a rate.
+    /// An open loop: requests arrive at a given rate, regardless of responses.
     Open {
         /// The rate over time.
         curve: RateCurve,
-        /// Poisson, else evenly spaced.
+        /// True for Poisson arrivals, false for evenly spaced ones.
         poisson: bool,
-        /// Number of users who come back; 0 if each request comes from somebody new.
+        /// Number of returning users; 0 if each request comes from a new user.
         users: u32,
     },
-    /// So many users, each with at most one request at a time.
+    /// A closed loop: a fixed number of users, each with at most one request in flight.
     Closed {
         /// Number of users.
         users: u32,
-        /// Time between an answer and the next request.
+        /// The think time between a response and the user's next request.
         think: Sampler,
-        /// Mean of that time, in seconds.
+        /// The mean think time, in seconds.
         think_mean: f64,
-        /// Requests of each user, if there is an end.
+        /// The number of requests per user; unlimited if `None`.
         requests: Option<u32>,
-        /// Operations of each user in turn; by chance if empty.
+        /// The sequence of operations that each user repeats; random if empty.
         journey: Vec<Verb>,
-        /// True if reads name the last write of their user.
+        /// True if reads carry a session token for the user's last write.
         tokens: bool,
     },
 }
@@ -155,7 +156,7 @@ impl Settings {
             .as_deref()
     }
 
-    /// True if a call may be made more than once.
+    /// True if any operation may execute more than once, through retries, hedging or a node's own protocol.
     pub fn may_repeat(&self) -> bool {
         let mut routes = self.routes.iter();
         let mut machines = self.nodes.iter().filter_map(|node| node.machine.as_ref());
@@ -163,20 +164,20 @@ impl Settings {
             || machines.any(|machine| machine.repeats())
     }
 
-    /// See [`MachineSettings::deduplicates_attempts`].
+    /// True if the node deduplicates the retries of one call; see [`MachineSettings::deduplicates_attempts`].
     #[doc(hidden)]
     pub fn deduplicates_attempts(&self, node: usize) -> bool {
         let machine = self.nodes[node].machine.as_ref();
         machine.is_some_and(|machine| machine.deduplicates_attempts())
     }
 
-    /// True if attempts may be tied to each other.
+    /// True if any call is hedged with tied requests, where the first attempt to start executing cancels the others.
     pub fn may_tie(&self) -> bool {
         let mut hedges = self.routes.iter().filter_map(|route| route.hedge);
         hedges.any(|hedge| hedge.tied)
     }
 
-    /// About how much happens in a run, if nothing goes wrong.
+    /// Estimates the numbers of client requests and simulation events in a fault-free run that lasts until `end`.
     #[doc(hidden)]
     pub fn expected(&self, shape: &Shape, end: Instant) -> Expected {
         let mut known = BTreeMap::new();
@@ -193,9 +194,9 @@ impl Settings {
         expected
     }
 
-    /// About how many events one call to an endpoint on a route causes: two messages, work, and what it calls in turn.
+    /// Estimates the events of one call to an endpoint: two messages, its work and its nested calls.
     ///
-    /// Each pair is looked at once: over all ways to it, a chain of calls could double the work at every step.
+    /// Results are memoised in `known`, because the number of paths can grow exponentially.
     fn events_of_call(
         &self,
         shape: &Shape,
@@ -241,14 +242,14 @@ impl Settings {
 }
 
 impl NodeSettings {
-    /// The machine that its processes run beside their slots, if it is of that type.
+    /// The node's driver settings, or those of its embedded store, if they have type `M`.
     pub fn machine_as<M: 'static>(&self) -> Option<&M> {
         let machine = self.machine.as_ref()?;
         let own = machine.as_any().downcast_ref();
         own.or_else(|| machine.embedded()?.as_any().downcast_ref())
     }
 
-    /// The same program for every verb.
+    /// Creates handlers that run `program` for every operation (read, write and so on).
     pub fn handled_by(program: &Program) -> Handlers {
         Handlers::each(|_| program.clone())
     }

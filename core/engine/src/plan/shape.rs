@@ -7,134 +7,138 @@ use netsplit_base::topology::Topology;
 
 use crate::vocabulary::RequestKind;
 
-/// The fixed part of a plan.
+/// The part of a plan that never changes during a run: nodes, processes, routes (caller-to-callee edges) and links.
 #[derive(Clone, Debug)]
 pub struct Shape {
-    /// The part that pictures need.
+    /// The topology that diagrams show.
     pub topology: Topology,
-    /// Traits of each node, for others.
+    /// The capabilities of each node.
     pub traits: Vec<Traits>,
-    /// The luck of each node.
+    /// The hashed name of each node, from which its random numbers derive.
     pub entities: Vec<Entity>,
-    /// Processes, in the order of the topology.
+    /// All processes (node instances), in the same order as in `topology`.
     pub processes: Vec<ProcessPlan>,
-    /// Routes, in the order of the topology.
+    /// All routes (caller-to-callee edges), in the same order as in `topology`.
     pub routes: Vec<RoutePlan>,
-    /// For each link, which of [`Shape::distances`] it spans.
+    /// For each network link, the index of its entry in [`Shape::distances`].
     pub link_profiles: Vec<u16>,
-    /// Every combination of route and distance that a link has.
+    /// The distinct `(route index, distance)` pairs among the network links. Links with the same pair share their latency and loss settings.
     pub distances: Vec<(u16, Distance)>,
-    /// For each node the routes on which it calls.
+    /// The outgoing routes (caller-to-callee edges) of each node.
     pub routes_of: Vec<Vec<u16>>,
-    /// For each client node its route; the other nodes have none.
+    /// For each node, the index of the route (caller-to-callee edge) on which it sends its workload; `None` if the node is not a client.
     pub client_routes: Vec<Option<u16>>,
-    /// For each store whose processes talk to each other the route between them; the other nodes have none.
+    /// For each node, the index of the route (call-graph edge) that carries messages between its own replicas; `None` if they exchange none.
     pub peer_routes: Vec<Option<u16>>,
-    /// Names of the topics of events. They are numbered after the types of requests.
+    /// The names of the event topics. Topics and request types share one id space, in which the topics come last.
     pub topics: Vec<String>,
-    /// The handler names that calls give as their `endpoint`, sorted.
+    /// The names of all API endpoints that calls refer to, sorted. An endpoint's id is its position in this list, from 1.
     pub endpoints: Vec<String>,
-    /// Number of types of requests.
+    /// Number of request types.
     pub request_types: u8,
-    /// Failover monitors that span the zones of their replicas, in ascending order. Each stands for a quorum with a member in
-    /// every such zone, as Redis Sentinel, etcd and Kafka's controllers are deployed, so it is lost only with a majority of them.
+    /// Process indices of the failover monitors that span their replicas' zones, in ascending order.
+    ///
+    /// Each models a quorum with one member per zone, as Redis Sentinel, etcd and Kafka's controllers are deployed. It fails only when
+    /// a majority of those zones fail.
     pub multi_zone_monitors: Vec<u32>,
 }
 
-/// Traits of a node, which others ask for instead of its kind.
+/// The capabilities of a node. Other code checks these instead of the node's kind.
+#[doc(alias = "Capabilities")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(
     clippy::struct_excessive_bools,
     reason = "independent flags, each asked by its name"
 )]
 pub struct Traits {
-    /// Requests come from it: a client.
+    /// The node is a client: it generates requests.
     pub sends: bool,
-    /// It keeps keys and values, and is judged by what it answers: a store.
+    /// The node is a key-value store, whose responses are checked for consistency.
     pub is_store: bool,
-    /// Its answers may be older than the values in the stores: a cache.
+    /// The node is a cache, so its responses may be stale.
     pub is_cache: bool,
-    /// It says whether it has a key, and takes what others have found: a cache beside a store.
+    /// The node is a cache-aside cache: it reports misses, and its callers fill it.
     pub is_aside: bool,
-    /// Each process of its only caller contains one of its processes: an in-process cache.
+    /// The node is an in-process cache, with one instance inside each process of its only caller.
     pub is_in_process: bool,
-    /// It keeps what is written: a fallback for a write would confirm what nobody has kept.
+    /// The node persists the writes that it receives.
     pub keeps_writes: bool,
-    /// It is no store, but answers a read with the value of the last write: a table.
+    /// A read from the node returns the last written value, although the node is not a key-value store (see `is_store`).
     pub returns_values: bool,
-    /// It grants locks.
+    /// The node is a lock service.
     pub grants_locks: bool,
-    /// It lists the processes of those that register there.
+    /// The node is a service registry.
     pub is_registry: bool,
-    /// It shares out events among the processes that register there, and chooses who gets each.
+    /// The node has consumer groups, and picks the member that receives each event.
     pub has_groups: bool,
-    /// One of its processes leads the others: a fault may hit whoever does.
+    /// The node has a leader, which a fault can target.
     pub is_led: bool,
-    /// It knows the repetition of a write from a new write.
+    /// The node deduplicates retried writes.
     pub remembers_requests: bool,
-    /// It forwards each request to one callee and executes nothing itself, as a load balancer does.
+    /// The node forwards each request to one callee and executes nothing itself, as a load balancer does.
     pub forwards: bool,
-    /// It routes each request to the shard that owns its key.
+    /// The node routes each request to the shard that owns its key.
     pub is_router: bool,
-    /// Any of its processes answers reads, whoever leads.
+    /// True if any replica can serve reads, not only the leader.
     pub spreads_reads: bool,
-    /// Some calls to it are transactions on their key and a second one.
+    /// Some calls to the node are transactions on two keys.
     pub pairs_keys: bool,
-    /// Why it cannot carry out a compare-and-set, if it cannot.
+    /// The reason why compare-and-set is unsupported; `None` if it is supported.
     pub cannot_compare: Option<&'static str>,
-    /// Why nobody may call it, if nobody may.
+    /// The reason why the node cannot be called; `None` if it can.
     pub refuses_calls: Option<&'static str>,
-    /// It has handlers for events.
+    /// The node has event handlers.
     pub takes_events: bool,
-    /// It makes its calls by itself, when nobody waits for them: they may lead in a circle.
+    /// The node calls other nodes asynchronously, so its calls are allowed to form a cycle in the call graph.
     pub calls_later: bool,
-    /// It asks others by a protocol of its own, with its own timeouts: such messages follow no policies of calls.
+    /// The node talks to other nodes through its own protocol, with its own timeouts. Call policies such as retries do not apply to those messages.
     pub has_protocol: bool,
 }
 
-/// A process.
+/// One process (instance) of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ProcessPlan {
-    /// Index of its node.
+    /// Index of the node that the process belongs to.
     pub node: u16,
-    /// Its number among the node's processes, from 0.
+    /// Index of the process within its node, from 0.
     pub replica: u32,
-    /// Its luck, by name.
+    /// The hashed name of the process, from which its random numbers derive.
     pub entity: Entity,
 }
 
-/// A call from one node to another.
+/// A route: a directed edge from a calling node to a called node, with a pair of network links for each pair of their processes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct RoutePlan {
     /// Index of the calling node.
     pub from: u16,
     /// Index of the called node.
     pub to: u16,
-    /// Its luck, by name.
+    /// The hashed name of the route (caller-to-callee edge), from which its random numbers derive.
     pub entity: Entity,
-    /// Index of its first link.
+    /// Index of the first network link between the two nodes. The other links follow consecutively.
     pub first_link: u32,
     /// Number of processes of the called node.
     pub callees: u32,
-    /// Those of them that take calls, counted from 0: the first, and the one after the last.
+    /// The half-open index range of the callee's processes that accept calls.
     pub endpoints: (u32, u32),
-    /// Index of the load balancer of its first caller; each calling process has one.
+    /// The simulation-wide index of this edge's first client-side load balancer. Each calling process has one, and their indices are consecutive.
     pub first_load_balancer: u32,
 }
 
 /// How far apart two processes are.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Distance {
-    /// In one zone.
+    /// Both processes are in the same availability zone.
     Zone,
-    /// In two zones of a region.
+    /// The processes are in different zones of the same region.
     Region,
-    /// In two regions, in the order of their names.
+    /// The processes are in these two different regions, sorted by name.
     Wide(String, String),
 }
 
 impl RoutePlan {
-    /// The link of a request from one process to another; the answer takes the next one.
+    /// Index of the network link that carries requests between two processes, each given by its index within its node. Responses use
+    /// that link index plus 1.
     #[inline]
     pub fn link(&self, caller: u32, callee: u32) -> u32 {
         self.first_link + (caller * self.callees + callee) * 2
@@ -142,23 +146,26 @@ impl RoutePlan {
 }
 
 impl Shape {
-    /// True if a route carries a protocol between the processes of one node. A service that calls itself has an ordinary route.
+    /// True if the call-graph edge with index `route` carries protocol messages between the replicas of one node. False for a service
+    /// that calls itself.
     pub fn is_between_peers(&self, route: u16) -> bool {
         let from = self.routes[route as usize].from;
         self.peer_routes[from as usize] == Some(route)
     }
 
-    /// True if requests come from a node.
+    /// True if the node is a client.
     pub fn is_client(&self, node: u16) -> bool {
         self.traits[node as usize].sends
     }
 
-    /// Processes of a node.
+    /// The number of processes of a node.
     pub fn replicas(&self, node: u16) -> u32 {
         self.topology.nodes[node as usize].replicas
     }
 
-    /// The replicas of the callee that take calls, for each calling process of each route.
+    /// Iterates over all client-side load balancers, yielding the index range of the instances that each one chooses from.
+    ///
+    /// A process has one load balancer for each outgoing route (call-graph edge).
     pub fn load_balancers(&self) -> impl Iterator<Item = Range<u32>> {
         let each = |route: &RoutePlan| {
             let endpoints = route.endpoints.0..route.endpoints.1;
@@ -167,8 +174,10 @@ impl Shape {
         self.routes.iter().flat_map(each)
     }
 
-    /// How far each process that takes the calls of a route is from a caller: in its zone, in its region, or elsewhere. Of an in-process
-    /// cache, only the caller's own instance is near.
+    /// The distance from the instance with index `caller` to each target instance of the call-graph edge `route`: 0 for the same zone, 1
+    /// for the same region, 2 for another region.
+    ///
+    /// For an in-process cache, it is 0 for the caller's own instance and 1 for the others.
     pub fn distances(&self, route: u16, caller: u32) -> Vec<u8> {
         let plan = &self.routes[route as usize];
         let distance = |callee| {
@@ -185,18 +194,18 @@ impl Shape {
         (plan.endpoints.0..plan.endpoints.1).map(distance).collect()
     }
 
-    /// True if a route leads to an in-process cache, and so uses no network.
+    /// True if a route (caller-to-callee edge) leads to an in-process cache, and so uses no network.
     pub fn is_in_process(&self, route: u16) -> bool {
         self.traits[self.routes[route as usize].to as usize].is_in_process
     }
 
-    /// The number of the load balancer of a calling process for a route of its node.
+    /// Index of the client-side load balancer that `process` uses for an outgoing route (caller-to-callee edge).
     pub fn load_balancer(&self, process: u32, route: u16) -> usize {
         let caller = self.processes[process as usize].replica;
         (self.routes[route as usize].first_load_balancer + caller) as usize
     }
 
-    /// The number of an endpoint, from 1, if a call names it.
+    /// Looks up the 1-based id of a named API endpoint; `None` if no call uses that name.
     pub fn endpoint(&self, name: &str) -> Option<u16> {
         let place = self
             .endpoints
@@ -204,20 +213,20 @@ impl Shape {
         u16::try_from(place.ok()? + 1).ok()
     }
 
-    /// The number of a topic.
+    /// Looks up a topic's id by its name. An unknown name gives the id after that of the last topic.
     pub fn topic(&self, name: &str) -> RequestKind {
         let place = self.topics.iter().take_while(|known| *known != name);
         RequestKind(self.request_types + 1 + place.count() as u8)
     }
 
-    /// The name of the topic of that number.
+    /// Looks up a topic's name by its id; empty if the id is unknown.
     pub fn topic_name(&self, topic: RequestKind) -> &str {
         let place = topic.0.checked_sub(self.request_types + 1);
         let name = place.and_then(|place| self.topics.get(place as usize));
         name.map_or("", String::as_str)
     }
 
-    /// The index of the node of that name.
+    /// Looks up a node's index by its name.
     pub fn node(&self, name: &str) -> Option<u16> {
         let mut nodes = self.topology.nodes.iter();
         nodes
@@ -225,7 +234,7 @@ impl Shape {
             .map(|node| node as u16)
     }
 
-    /// The route from a node to the node of that name.
+    /// Index of the route (caller-to-callee edge) from node `from` to the node named `callee`.
     pub fn route(&self, from: u16, callee: &str) -> Option<u16> {
         let to = self.node(callee)?;
         self.routes

@@ -26,7 +26,7 @@ impl GateSettings for BreakerSettings {
 }
 
 impl Plan {
-    /// True if a route has a breaker at any time of the run.
+    /// True if a route (caller-to-callee edge) has a breaker at any time of the run.
     pub fn has_breaker(&self, route: usize) -> bool {
         let mut settings = self.settings.iter();
         settings.any(|settings| {
@@ -46,7 +46,7 @@ struct BreakerGate {
 #[derive(Clone, Copy)]
 struct Passed {
     permit: Permit,
-    /// Its number among the attempts that asked a breaker.
+    /// Index of its record in the recording's breaker calls.
     number: u32,
 }
 

@@ -1,5 +1,4 @@
-//! Requests of callers as commands of a replicated state machine, and its replies as callers see them: the same for every
-//! mode that agrees on a log.
+//! Converts requests to state machine commands, and replies to outcomes, for every mode with a replicated log.
 
 use netsplit_machines::consensus::key_value::{Command, CommandResult};
 use netsplit_machines::consensus::{ClientCommand, ClientReply, Payload, Stamp};
@@ -7,7 +6,7 @@ use netsplit_machines::consensus::{ClientCommand, ClientReply, Payload, Stamp};
 use crate::packet::Request;
 use crate::vocabulary::{Outcome, Verb};
 
-/// Turns a request into a command of the state machine. Each call is a session of one command: its attempts are carried out once.
+/// Converts a request to a state machine command. Each call is its own client session, so its retries are deduplicated.
 pub(super) fn command_of(request: &Request) -> ClientCommand<Command, u32> {
     let (key, value) = (request.key, request.written());
     let execute = |command| ClientCommand::Execute {

@@ -12,7 +12,7 @@ use netsplit_machines::replication::leader_follower::{
 use crate::driver::{Driver, Leadership, ReadPromise};
 use crate::driver::{Effect, MachineSettings, Protocol, Runtime, TaskId, TimerKey, Timers};
 use crate::packet::Request;
-use crate::protocols::noted::{LogEntry, Noted};
+use crate::protocols::log_observer::{LogEntry, Noted};
 use crate::vocabulary::{MessageKind, Outcome, ReplicaRole, ReportName, Verb};
 
 /// A replica or the monitor, and its timers.
@@ -242,7 +242,7 @@ impl MachineSettings for LeaderFollowerSettings {
     }
 }
 
-/// Settings with a minimum number of in-sync replicas. They downcast to [`LeaderFollowerSettings`].
+/// Leader-follower replication settings with a minimum number of in-sync replicas. They downcast to [`LeaderFollowerSettings`].
 #[derive(Clone, Copy, Debug)]
 #[doc(hidden)]
 pub struct StrictLeaderFollower {
@@ -251,7 +251,7 @@ pub struct StrictLeaderFollower {
 }
 
 impl StrictLeaderFollower {
-    /// See [`LeaderFollower::set_min_in_sync`].
+    /// Adds a minimum number of in-sync replicas to `settings`; see [`LeaderFollower::set_min_in_sync`].
     pub fn new(settings: LeaderFollowerSettings, min_in_sync: u32) -> Self {
         Self {
             settings,

@@ -6,9 +6,9 @@
 mod breaker;
 mod commands;
 mod leader_follower;
+mod log_observer;
 mod multi_leader;
 mod multi_paxos;
-mod noted;
 mod paxos;
 mod quorum;
 mod raft;
@@ -16,5 +16,5 @@ pub mod saga;
 
 #[doc(hidden)]
 pub use leader_follower::StrictLeaderFollower;
-pub use noted::LogEntry;
+pub use log_observer::LogEntry;
 pub use raft::RaftWithLease;

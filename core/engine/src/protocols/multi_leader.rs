@@ -18,15 +18,15 @@ pub(super) struct MultiLeaderReplica {
     machine: MultiLeader<TaskId>,
     me: u32,
     settings: MultiLeaderSettings,
-    /// Crashes so far: what an earlier life wanted to be sent was asked for by the others.
+    /// Number of crashes so far. Send timers from before a crash are ignored; anti-entropy delivers those writes.
     life: u32,
-    /// Number of times that the timer of the exchange was set.
+    /// The generation of the anti-entropy timer.
     exchanges: u32,
     /// Writes that it has applied or queued. Anti-entropy sends queued writes again, and they must not be applied twice.
     received: BTreeSet<Dot>,
 }
 
-/// The timer of the exchange; those of writes that wait are numbered by the life of the process.
+/// The anti-entropy timer. Timers of delayed writes are numbered by the process's incarnation.
 const EXCHANGE: u32 = 0;
 
 /// The timer of reads that wait.
@@ -52,7 +52,7 @@ impl Protocol for MultiLeaderReplica {
     type Reply = Reply;
     type Input = Input<TaskId>;
 
-    /// It shows again what it had shown before, which is no news.
+    /// Replays the log without observing its writes again.
     fn recover(&mut self, life: u32, log: &[Write], doing: &mut Vec<Effect<Self>>) {
         self.life = life;
         self.received = log.iter().map(|write| write.dot).collect();
@@ -165,7 +165,7 @@ impl Protocol for MultiLeaderReplica {
         }
     }
 
-    /// All do, so none does.
+    /// Every replica accepts writes, so there is no single leader.
     fn leads(&self) -> Option<u64> {
         None
     }
@@ -183,7 +183,7 @@ impl Protocol for MultiLeaderReplica {
         }
     }
 
-    /// Its own writes are taken down when it takes them: what it has then, they have seen.
+    /// Observes a local write when it is accepted, which fixes its causal dependencies.
     fn observe_record(&mut self, write: &Write, run: &mut dyn Runtime) {
         if write.dot.replica == self.me {
             run.observe(Observed::Written {
@@ -202,7 +202,7 @@ impl Protocol for MultiLeaderReplica {
     }
 }
 
-/// A store has nine replicas at most.
+/// Converts a change to an observation. Replica indices fit a byte: a store has at most nine.
 fn observed(change: &Change) -> Observed {
     match *change {
         Change::Merged(write, counts) => Observed::Merged {

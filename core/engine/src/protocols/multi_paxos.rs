@@ -1,4 +1,4 @@
-//! A store that a Multi-Paxos group keeps, see [`netsplit_machines::consensus::multi_paxos`].
+//! A store replicated by Multi-Paxos, see [`netsplit_machines::consensus::multi_paxos`].
 
 use std::any::Any;
 use std::ops::Range;
@@ -15,7 +15,7 @@ use crate::driver::{Driver, Leadership, MachineSettings, ReadPromise, Replica};
 use crate::driver::{Effect, Protocol, Runtime, TaskId, TimerKey, Timers};
 use crate::packet::Request;
 use crate::protocols::commands::{command_of, outcome_of, written_by};
-use crate::protocols::noted::{LogEntry, Noted, shared};
+use crate::protocols::log_observer::{LogEntry, Noted, shared};
 use crate::vocabulary::{MessageKind, Outcome, ReplicaRole, ReportName};
 
 /// A replica of the group, and its timers.
@@ -24,7 +24,7 @@ pub(super) struct MultiPaxosReplica {
     parameters: Parameters,
     timers: Timers<2>,
     noted: Noted,
-    /// The log as it was taken down.
+    /// The log as last observed.
     log: Vec<LogEntry>,
 }
 
@@ -39,7 +39,7 @@ impl MultiPaxosReplica {
         }
     }
 
-    /// Ballots as one number each: who leads two of them leads two terms.
+    /// Maps each ballot to a distinct term number.
     fn term(&self, ballot: Ballot) -> u32 {
         ballot.round as u32 * self.parameters.replicas + ballot.proposer
     }
@@ -66,7 +66,7 @@ impl MultiPaxosReplica {
         self.noted.role(role, term, run);
     }
 
-    /// Entries that were proposed again are the same as before; others give way, and what follows them is taken down anew.
+    /// Observes rewritten entries. Unchanged ones are skipped; the log is observed again from the first difference.
     fn note_entries(&mut self, after: usize, count: usize, run: &mut dyn Runtime) {
         let end = after + count;
         let written = self.replica.log()[..end].iter().skip(after);
@@ -180,7 +180,7 @@ impl Protocol for MultiPaxosReplica {
         outcome_of(reply)
     }
 
-    /// All that is carried out here by now, and so what was read or written.
+    /// The applied index, which covers the value just read or written.
     fn seen(&self, _: &Self::Reply) -> u32 {
         if self.parameters.follower_reads {
             self.replica.chosen() as u32
@@ -189,7 +189,7 @@ impl Protocol for MultiPaxosReplica {
         }
     }
 
-    /// A leader is noted with its first record: that has what it takes over from others.
+    /// A new leader is observed later, with its first record, which holds the entries that it adopts.
     fn observe_step(&mut self, run: &mut dyn Runtime) {
         if self.replica.role() != Role::Leader {
             self.note_role(run);
@@ -219,7 +219,7 @@ impl MachineSettings for Parameters {
         Box::new(Replica::new(number, MultiPaxosReplica::new(number, *self)))
     }
 
-    /// A sync; each of the others is asked and answers once its disk is done.
+    /// A local sync, plus a request, a sync and a response for each other replica.
     fn expected_events(&self) -> f64 {
         3.0 * f64::from(self.replicas)
     }

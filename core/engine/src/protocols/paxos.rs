@@ -1,4 +1,4 @@
-//! A store that agrees entry by entry, see [`netsplit_machines::consensus::paxos`].
+//! A store that runs Paxos for each log entry, see [`netsplit_machines::consensus::paxos`].
 
 use std::any::Any;
 
@@ -22,9 +22,9 @@ pub(super) struct PaxosProcess {
     paxos: Paxos<Command, KeyValue, TaskId>,
     me: u32,
     parameters: Parameters,
-    /// Number of times that the timer was set: only the last one counts.
+    /// The timer's generation; earlier ones are stale.
     timer: u32,
-    /// Records that were taken down.
+    /// Number of records observed so far.
     observed: usize,
 }
 
@@ -45,7 +45,7 @@ impl Protocol for PaxosProcess {
     type Record = Record<Command>;
     type Timer = Timer;
     type Reply = ClientReply<CommandResult>;
-    /// `None` where a disk is done: the machine waits for no more than that its messages leave.
+    /// `None` for a completed sync, which only releases held messages.
     type Input = Option<Input<Command, u32, TaskId>>;
 
     fn recover(&mut self, _: u32, log: &[Self::Record], _: &mut Vec<Effect<Self>>) {
@@ -106,7 +106,7 @@ impl Protocol for PaxosProcess {
         outcome_of(reply)
     }
 
-    /// The process that is asked proposes.
+    /// There is no leader: the process that receives a request proposes it.
     fn leads(&self) -> Option<u64> {
         None
     }
@@ -175,7 +175,7 @@ impl MachineSettings for Parameters {
         Box::new(Replica::new(number, PaxosProcess::new(number, *self)))
     }
 
-    /// Each acceptor is asked twice and answers, with a sync each time; everybody hears what was chosen, and notes it.
+    /// Two round trips and two syncs per acceptor, plus a decision message and a sync per process.
     fn expected_events(&self) -> f64 {
         6.0 * f64::from(self.acceptors) + 2.0 * f64::from(self.processes)
     }

@@ -1,5 +1,5 @@
-//! A store of quorums: every process is a replica and coordinates what callers ask of it, unless some only coordinate, or
-//! only stand in for replicas; see [`netsplit_machines::replication::quorum`].
+//! A quorum store, see [`netsplit_machines::replication::quorum`]. Every process is both a replica and a coordinator, unless the store has
+//! dedicated coordinators or spares.
 
 use std::any::Any;
 
@@ -17,17 +17,17 @@ use crate::driver::{
 use crate::packet::Request;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, Verb};
 
-/// Timers of one operation, and of what a process does by itself; the rest of a timer's number is the life of the process.
+/// Number of timer kinds. A timer's number is `incarnation * KINDS + kind`.
 const KINDS: u32 = 4;
 
 /// A replica that coordinates, or a process whose number is beyond those of the replicas: a spare, or just a coordinator.
 pub(super) struct QuorumReplica {
     quorum: Quorum<TaskId>,
     me: u32,
-    /// Crashes so far.
+    /// The incarnation: the number of crashes so far.
     life: u32,
     settings: QuorumSettings,
-    /// Records that were taken down, of all lives: what is durable never goes.
+    /// Number of durable records observed so far, across restarts.
     observed: usize,
     checkpoint: Checkpoint<Slot, Record>,
 }
@@ -133,7 +133,7 @@ impl Protocol for QuorumReplica {
         Input::Synced { records }
     }
 
-    /// No timer is set twice before it runs out, and none needs to be stopped: who sets it knows what is over.
+    /// Timers need no generation: none is reset, and the state machine ignores those of finished operations.
     fn setting(&mut self, timer: Timer) -> TimerKey {
         let (kind, round) = match timer {
             Timer::GiveUp(round) => (0, round),
@@ -153,7 +153,7 @@ impl Protocol for QuorumReplica {
         }
     }
 
-    /// The coordinator knows which operations are over; what a process does by itself ends with its life.
+    /// Background timers from before a crash are dropped. The coordinator itself ignores timers of finished operations.
     fn expired(&mut self, key: TimerKey) -> Option<Self::Input> {
         let round = Round {
             incarnation: key.timer / KINDS,
@@ -187,12 +187,12 @@ impl Protocol for QuorumReplica {
         }
     }
 
-    /// The process that is asked coordinates.
+    /// There is no leader: the process that receives a request coordinates it.
     fn leads(&self) -> Option<u64> {
         None
     }
 
-    /// Takes other settings from the next operation on.
+    /// Applies new settings from the next operation on.
     fn configure(&mut self, settings: &dyn MachineSettings) {
         if let Some(settings) = settings.as_any().downcast_ref::<QuorumSettings>() {
             self.settings = *settings;
@@ -265,7 +265,7 @@ impl MachineSettings for QuorumSettings {
         Box::new(Replica::new(number, QuorumReplica::new(number, *self)))
     }
 
-    /// A sync; each of the others is asked and answers; a disk and a timer. Every replica works.
+    /// An estimate of one sync plus three events per replica.
     fn expected_events(&self) -> f64 {
         1.0 + 3.0 * f64::from(self.replicas)
     }

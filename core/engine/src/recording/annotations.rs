@@ -8,17 +8,17 @@ use crate::driver::TaskId;
 use crate::payload::Payload;
 use crate::vocabulary::{Outcome, Verb};
 
-/// A detail of a followed request, or of a process that may serve one.
+/// An additional detail, such as a payload or CPU throttling, that is recorded when requests are selected for detailed tracing.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Annotation {
     /// A process admitted a request with this verb and payload.
     Received(TaskId, Verb, Payload),
-    /// A task responded with this outcome and value.
+    /// A task (request in progress) responded with this outcome and value.
     Responded(TaskId, Outcome, u32),
     /// A write was not executed, because its idempotency key was known.
     Deduplicated(TaskId),
-    /// A process has used up its CPU quota (true), or may run again (false).
+    /// CPU throttling of the process with this index started (true) or ended (false).
     Throttled(u32, bool),
 }
 
@@ -39,7 +39,7 @@ impl Recorder {
 }
 
 impl Recording {
-    /// The annotations in the order of time. Empty unless the run followed requests.
+    /// The extra events of the requests selected for detailed tracing, in time order. Empty if no request was selected.
     #[doc(hidden)]
     pub fn annotations(&self) -> &[(Instant, Annotation)] {
         &self.unfinished.annotations

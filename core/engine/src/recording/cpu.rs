@@ -8,9 +8,9 @@ use super::recorder::{Recorder, time_in};
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct CpuSeries {
-    /// Bin by bin.
+    /// The CPU usage in each time bin.
     pub bins: Vec<CpuUsage>,
-    /// In the measured window.
+    /// The CPU usage in the measurement window.
     pub window: CpuUsage,
 }
 
@@ -20,7 +20,7 @@ pub struct CpuSeries {
 pub struct CpuUsage {
     /// CPU time that was used.
     pub used: Span,
-    /// CPU time that the cores and the limits of the running processes allowed.
+    /// CPU time that was available to the running processes, given their cores and CPU limits.
     pub available: Span,
     /// Quota periods with a runnable thread (`nr_periods` in `cpu.stat`).
     pub periods: u64,

@@ -5,15 +5,15 @@ use std::hash::{Hash, Hasher};
 
 use netsplit_base::luck::mixed;
 
-/// 64 bits that stand for everything that was added.
+/// A 64-bit hash that is the same on every platform.
 ///
-/// Built on [`Hash`], with the platform taken out of it: `usize` counts as 64 bits, bytes as little endian.
-/// Each word is mixed in by the finaliser of `SplitMix64` (Steele, Lea and Flood 2014, figure 9).
+/// It builds on [`Hash`], but treats `usize` as 64 bits and bytes as little endian. Each word is mixed in by the finaliser of `SplitMix64`
+/// (Steele, Lea and Flood 2014, figure 9).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Digest(u64);
 
 impl Digest {
-    /// Adds a value.
+    /// Mixes a value into the hash.
     pub fn add(&mut self, value: &impl Hash) {
         value.hash(self);
     }

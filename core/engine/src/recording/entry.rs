@@ -4,104 +4,105 @@ use netsplit_base::time::Instant;
 
 use crate::vocabulary::{BreakerState, MessageKind, Outcome, ReportName, Status};
 
-/// One thing that happened.
+/// An entry of the trace.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Entry {
-    /// When.
+    /// The time of the event.
     pub at: Instant,
-    /// What.
+    /// The kind of event and its details.
     pub what: What,
 }
 
-/// An event of a run, as an observer of the whole system sees it.
+/// A trace event, such as a sent message or a status change.
+#[doc(alias = "TraceEvent")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum What {
     /// A message left its sender.
     Sent {
-        /// The link it travels on.
+        /// Index of the network link that carries the message.
         link: u32,
-        /// The request of a client that it is about.
+        /// The id of the client request that the message belongs to.
         request: u32,
-        /// When it arrives, as far as is known when it leaves.
+        /// The arrival time, as expected when the message was sent.
         arrives: Instant,
         /// The kind of message.
         kind: MessageKind,
-        /// Attempt of the call that it belongs to, from 1.
+        /// The attempt number of the message's call, from 1.
         attempt: u16,
     },
     /// A message reached its receiver.
     Received {
-        /// The link it travelled on.
+        /// Index of the network link on which the message arrived.
         link: u32,
-        /// The request of a client that it is about.
+        /// The id of the client request that the message belongs to.
         request: u32,
         /// The kind of message.
         kind: MessageKind,
-        /// Attempt of the call that it belongs to, from 1.
+        /// The attempt number of the message's call, from 1.
         attempt: u16,
     },
-    /// A message did not reach its receiver, or not yet: a stream sends it again.
+    /// A transmission was lost. A stream will retransmit it.
     Lost {
-        /// The link it was lost on.
+        /// Index of the network link on which the message was lost.
         link: u32,
-        /// The request of a client that it is about.
+        /// The id of the client request that the message belongs to.
         request: u32,
         /// The kind of message.
         kind: MessageKind,
-        /// Attempt of the call that it belongs to, from 1.
+        /// The attempt number of the message's call, from 1.
         attempt: u16,
     },
-    /// A process works on so many requests now, and so many wait.
+    /// The load of a process changed.
     Load {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
-        /// Requests that hold a slot.
+        /// Number of requests that hold a thread.
         busy: u32,
-        /// Requests that wait for a slot.
+        /// Number of requests queued for a thread.
         queued: u32,
     },
-    /// A process went up, down, or stands still.
+    /// The status of a process changed.
     Status {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
-        /// How it is now.
+        /// The new status.
         status: Status,
     },
-    /// A machine reported a part of its state.
+    /// A driver (stateful component) reported a state value.
     Report {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
-        /// Which part.
+        /// The name of the value.
         name: ReportName,
-        /// Its value.
+        /// The new value.
         value: u64,
     },
-    /// A breaker of a process changed its state.
+    /// A circuit breaker of a calling process changed state.
     Breaker {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
-        /// Index of the route that it guards.
+        /// Index of the route (caller-to-callee edge) that the breaker guards.
         route: u16,
-        /// The state from now on.
+        /// The breaker's new state.
         state: BreakerState,
     },
     /// A fault began or ended.
     Fault {
-        /// Index of the fault in the scenario.
+        /// Index of the fault in the plan's `faults`.
         fault: u32,
-        /// True if it began.
+        /// True if the fault started, false if it ended.
         begins: bool,
     },
     /// A client sent a request for the first time.
     Invoked {
-        /// The request.
+        /// The id of the client request.
         request: u32,
     },
     /// A client's request ended.
     Completed {
-        /// The request.
+        /// The id of the client request.
         request: u32,
-        /// Its outcome.
+        /// The request's outcome.
         outcome: Outcome,
     },
 }

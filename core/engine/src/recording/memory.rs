@@ -1,8 +1,8 @@
-//! Memory of a recording, counted by things at fixed sizes: the same on every platform.
+//! Estimates a recording's memory from fixed item sizes, so the result is the same on every platform.
 
 use super::Recording;
 
-/// Bytes of each thing that is written down.
+/// The assumed size of each kind of record, in bytes.
 pub(super) const ENTRY: u64 = 32;
 pub(super) const OPERATION: u64 = 40;
 const STORE_CALL: u64 = 40;
@@ -10,7 +10,7 @@ const OBSERVATION: u64 = 40;
 const GUARDED: u64 = 64;
 
 impl Recording {
-    /// Bytes that it takes, series of fixed length left out.
+    /// The estimated memory use of the recording, in bytes. Time series are excluded, because their size is fixed.
     pub fn memory(&self) -> u64 {
         self.entries.len() as u64 * ENTRY
             + self.operations.len() as u64 * OPERATION

@@ -1,4 +1,4 @@
-//! Messages, taken down as they leave, arrive and are lost.
+//! Records sent, received and lost messages.
 
 use netsplit_base::time::Instant;
 
@@ -6,21 +6,21 @@ use super::Recorder;
 use super::entry::What;
 use crate::vocabulary::MessageKind;
 
-/// A message, as the trace knows it.
+/// The fields that identify a message in the trace.
 #[derive(Clone, Copy, Debug)]
 pub struct MessageNote {
-    /// The link it travels on.
+    /// Index of the network link that carries the message.
     pub link: u32,
-    /// The request that it is about.
+    /// The id of the client request that the message belongs to.
     pub request: u32,
     /// The kind of message.
     pub kind: MessageKind,
-    /// Attempt of the call.
+    /// The attempt number of the message's call.
     pub attempt: u16,
 }
 
 impl Recorder {
-    /// A message leaves and will arrive.
+    /// Records that a message was sent, with its expected arrival time.
     pub fn sent(&mut self, now: Instant, note: MessageNote, arrives: Instant) {
         let MessageNote {
             link,
@@ -40,7 +40,7 @@ impl Recorder {
         );
     }
 
-    /// A message arrives.
+    /// Records that a message arrived.
     pub fn received(&mut self, now: Instant, note: MessageNote) {
         let MessageNote {
             link,
@@ -59,7 +59,7 @@ impl Recorder {
         );
     }
 
-    /// A message is lost.
+    /// Records that a message was lost.
     pub fn lost(&mut self, now: Instant, note: MessageNote) {
         let MessageNote {
             link,

@@ -3,27 +3,27 @@
 //! Operations and time series are exact and complete. Only the trace is sampled, by request, when a run is large.
 
 mod annotations;
+mod breaker_calls;
 mod cpu;
 mod digest;
 mod entry;
-mod guarded;
 mod memory;
 mod messages;
 mod observation;
 mod pairs;
-mod passing;
 mod recorder;
 mod saga_writes;
 mod series;
 mod steps;
 mod unfinished;
+mod unsampled;
 
 #[doc(hidden)]
 pub use annotations::Annotation;
+pub use breaker_calls::{Asked, Guarded, Told};
 pub use cpu::{CpuSeries, CpuUsage};
 pub use digest::Digest;
 pub use entry::{Entry, What};
-pub use guarded::{Asked, Guarded, Told};
 pub use messages::MessageNote;
 pub use observation::Observation;
 pub use pairs::with_second_keys;
@@ -44,95 +44,95 @@ use crate::vocabulary::{RequestKind, Verb};
 #[doc(hidden)]
 pub use crate::vocabulary::Outcome;
 
-/// The observed facts of a run.
+/// The output of a run, from which every metric, verdict (correctness check) and view is computed.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Recording {
     /// When the run ended.
     pub end: Instant,
-    /// Why it ended before its time, if it did.
+    /// The limit that truncated the run, if any.
     pub truncated: Option<Budget>,
     /// Number of simulated events.
     pub events: u64,
-    /// Width of a bin of the series.
+    /// The width of a time series bin.
     pub bin: Span,
-    /// Every request of every client, in the order of arrival. Its index is its number.
+    /// Every client request, in arrival order. Unless the run is sampled, a request's id is its index in this list.
     pub operations: Vec<ClientRequest>,
-    /// Requests for each one that was kept; 0 if all were. Not part of the digest.
+    /// The sampling factor: one request in this many was kept; 0 if all were. Excluded from the recording's digest (hash).
     pub sampled: u32,
-    /// The type of each of them, where the scenario has types.
+    /// The type of each request in `operations`, if the scenario declares request types.
     pub kinds: Vec<RequestKind>,
     /// Every call to a store, in the order in which they began.
     pub store_calls: Vec<StoreCall>,
-    /// Actions of machines, in the order in which they happened.
+    /// The protocol events, such as elections and commits, that all processes recorded, in time order.
     pub observations: Vec<Observation>,
-    /// Targets that were known only when their faults began, in that order.
+    /// The fault targets that were resolved during the run, such as `leader:db`, in the order of resolution.
     pub resolved_targets: Vec<ResolvedTarget>,
-    /// Every call that asked a breaker, in the order in which they did.
+    /// Every call that a circuit breaker admitted or rejected, in order.
     pub guarded: Vec<Guarded>,
-    /// Requests that were in flight at the end, counted where they are.
+    /// Number of requests in flight at the end, counted from the simulation's state.
     pub in_flight: u64,
-    /// By index of the process.
+    /// The load series of each process, by index.
     pub processes: Vec<ProcessSeries>,
-    /// By index of the node.
+    /// The request counts and time totals of each node over the whole run, by node index.
     pub nodes: Vec<NodeTotals>,
-    /// Nodes in the measured window, by index. Not part of the digest.
+    /// The totals of each node in the measurement window, by index. Excluded from the recording's digest (hash).
     pub windows: Vec<NodeWindow>,
-    /// By index of the route.
+    /// The time series of attempt counts for each route (caller-to-callee edge), by route index.
     pub routes: Vec<RouteSeries>,
-    /// CPU usage by index of the node, for nodes with `cpu` settings. Not part of the digest.
+    /// CPU usage by index of the node, for nodes with `cpu` settings. Excluded from the recording's digest (hash).
     pub cpus: BTreeMap<u16, CpuSeries>,
-    /// The trace.
+    /// The trace: the messages, load changes and state changes from which the run is replayed.
     pub entries: Vec<Entry>,
-    /// The steps of the requests that were followed. Not part of the digest.
+    /// The events of the requests that were selected for detailed tracing. Excluded from the recording's digest (hash).
     pub steps: Vec<Step>,
-    /// Work that was unfinished at the end. Not part of the digest.
+    /// Work that was unfinished at the end. Excluded from the recording's digest (hash).
     pub unfinished: Unfinished,
 }
 
-/// How much of a run is kept.
+/// The level of detail of a recording.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum Level {
-    /// All of it: every moment can be looked at.
+    /// Records everything, including the trace, so the run can be replayed.
     #[default]
     Full,
-    /// All but the trace: metrics and verdicts are the same, moments cannot be looked at.
+    /// Everything but the trace. Metrics and verdicts (correctness checks) are the same, but the run cannot be replayed.
     Totals,
-    /// One client's request of so many, and sums: memory does not grow with the others. Metrics are estimated from those that are kept;
-    /// verdicts, which need all, are not given.
+    /// Records one in this many client requests, plus totals, to save memory. Metrics are estimated from the sample, and correctness
+    /// checks are skipped.
     Sample(u32),
 }
 
-/// A budget that ends a run when it is used up.
+/// A resource limit that truncates a run when it is reached.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Budget {
-    /// Events.
+    /// The limit on simulation events.
     Events,
-    /// Memory of the recording and of what is in flight.
+    /// The memory limit for the recording and the work in flight.
     Memory,
-    /// The time of whoever waits for it.
+    /// A wall-clock limit, imposed by the program that runs the simulation.
     Time,
 }
 
-/// A request of a client.
+/// The record of one client request: its operation, timing and outcome.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ClientRequest {
-    /// When it was meant to be sent: latency is measured from here.
+    /// The intended send time, from which latency is measured.
     pub arrived: Instant,
-    /// When it ended; [`Instant::NEVER`] if it did not.
+    /// The completion time; [`Instant::NEVER`] if still in flight at the end of the run.
     pub completed: Instant,
     /// Index of the client among the nodes.
     pub client: u16,
-    /// Which of the client's users sent it.
+    /// Index of the sending user within the client.
     pub user: u32,
-    /// The operation.
+    /// The kind of operation, such as a read or a write.
     pub kind: Verb,
-    /// The key.
+    /// The data key that is read or written.
     pub key: u32,
-    /// The value that it writes, or that it has read; 0 if none. Every write has a value of its own.
+    /// The value written or read; 0 if none. Every write has a unique value.
     pub value: u32,
-    /// How it ended.
+    /// The outcome; `None` if still in flight at the end of the run.
     pub outcome: Option<Outcome>,
-    /// How often it ended: more than once is a violation.
+    /// The number of completions recorded for the request: 0 while it is in flight, then 1. A higher count indicates a simulator bug.
     pub endings: u8,
 }
 
@@ -141,51 +141,51 @@ pub struct ClientRequest {
 pub struct StoreCall {
     /// Index of the store among the nodes.
     pub store: u16,
-    /// Attempts that were made.
+    /// Number of attempts that the call made.
     pub attempts: u16,
-    /// The client's request that it was for.
+    /// The id of the client request that caused the call.
     pub request: u32,
-    /// The operation.
+    /// The kind of operation, such as a read or a write.
     pub kind: Verb,
-    /// The key.
+    /// The data key that is read or written.
     pub key: u32,
-    /// The value that it writes, or that it has read; 0 if none.
+    /// The value written or read; 0 if none.
     pub value: u32,
-    /// The value that the key must have for it to write; 0 is none.
+    /// The value that a compare-and-set expects; 0 if none.
     pub expected: u32,
     /// When the first attempt was made.
     pub invoked: Instant,
-    /// When it ended; [`Instant::NEVER`] if it did not.
+    /// The completion time; [`Instant::NEVER`] if still in flight at the end of the run.
     pub completed: Instant,
-    /// How it ended.
+    /// The outcome; `None` if still in flight at the end of the run.
     pub outcome: Option<Outcome>,
 }
 
 impl ClientRequest {
-    /// How long it took, if it ended.
+    /// The request's latency; `None` if it did not complete.
     pub fn latency(&self) -> Option<Span> {
         (self.completed != Instant::NEVER).then(|| self.completed - self.arrived)
     }
 
-    /// How long it took, or had taken when the run ended.
+    /// The request's latency, or its age at `end` if it was still in flight.
     pub fn latency_until(&self, end: Instant) -> Span {
         self.completed.min(end) - self.arrived
     }
 
-    /// True if it ended with an answer to go on with, if only a fallback's, or a no for a good reason.
+    /// True if the request succeeded, got a fallback response, or was declined by a business rule.
     pub fn is_success(&self) -> bool {
         let is_answer = |outcome: Outcome| outcome.is_success() || outcome == Outcome::Declined;
         self.outcome.is_some_and(is_answer)
     }
 
-    /// True if it ended with all that was asked for, and no fallback on the way.
+    /// True if the request succeeded without any fallback.
     pub fn is_full(&self) -> bool {
         self.outcome == Some(Outcome::Success)
     }
 }
 
 impl Recording {
-    /// True if a fault of the plan changes anything, given what it hit if that was settled only when it began.
+    /// True if the fault with index `fault` could affect this run: it is not a no-op, and its target did not resolve to nothing.
     pub fn does_something(&self, plan: &Plan, fault: u32) -> bool {
         let mut resolved = self.resolved_targets.iter();
         let resolved = resolved.find(|resolved| resolved.fault == fault);
@@ -193,17 +193,17 @@ impl Recording {
             && resolved.is_none_or(ResolvedTarget::hits_something)
     }
 
-    /// Requests that each of those that are kept stands for.
+    /// The number of requests that each recorded request represents; 1 without sampling.
     pub fn times(&self) -> u64 {
         u64::from(self.sampled.max(1))
     }
 
-    /// A digest of all of it: equal wherever the same scenario and seed ran.
+    /// A hash of the recording, for determinism checks. The same scenario and seed give the same digest on every platform.
     pub fn digest(&self) -> Digest {
         self.digest_before(Instant::NEVER)
     }
 
-    /// A digest of what was known before a moment: no intervention at or after it may change that.
+    /// A hash of the part of the recording before `moment`. A fault or settings change at or after that time must not change the hash.
     pub fn digest_before(&self, moment: Instant) -> Digest {
         let mut digest = Digest::default();
         digest.add_all(self.entries.iter().take_while(|entry| entry.at < moment));
@@ -249,12 +249,12 @@ impl Recording {
 }
 
 impl StoreCall {
-    /// True if it surely wrote nothing, because the first attempt already found another value than the expected one.
+    /// True if a compare-and-set definitely wrote nothing: its only attempt found an unexpected value.
     pub fn is_conflict(&self) -> bool {
         self.outcome == Some(Outcome::Conflict) && self.attempts == 1
     }
 
-    /// True if it surely did nothing: it was refused at its only attempt, or found another value than the expected one.
+    /// True if the call definitely had no effect: its only attempt was rejected or found an unexpected value.
     pub fn is_untouched(&self) -> bool {
         let refused = [
             Outcome::Rejected,

@@ -1,17 +1,17 @@
-//! What machines did, exactly and never sampled: what verdicts about protocols are computed from.
+//! Observations: the exact record of protocol events, from which verdicts are computed.
 
 use netsplit_base::time::Instant;
 
 use crate::vocabulary::Observed;
 
-/// Something that a machine did.
+/// A protocol event that a process recorded, such as a role change or a commit.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Observation {
-    /// When.
+    /// The time of the event.
     pub at: Instant,
-    /// The process that runs the machine.
+    /// The process that recorded the event.
     pub process: u32,
-    /// Its action.
+    /// The kind of event and its details.
     pub what: Observed,
 }
 

@@ -1,11 +1,11 @@
-//! Calls that write two keys: a history of single keys has them twice.
+//! Calls that write two keys, which appear twice in a single-key history.
 
 use std::collections::BTreeMap;
 
 use super::{Observation, StoreCall};
 use crate::vocabulary::Observed;
 
-/// The calls to a store, and after each one that its observations show to have written a second key, the same for that key.
+/// Returns `calls` with each write that committed two keys expanded into two calls, one per key. The second keys come from the events in `observed`.
 pub fn with_second_keys<'a>(
     calls: &[&StoreCall],
     observed: impl Iterator<Item = &'a Observation>,

@@ -1,11 +1,11 @@
-//! Takes down a run while it happens.
+//! Records a run in progress.
 
 use netsplit_base::time::{Instant, Span};
 
 use super::entry::{Entry, What};
 use super::memory::{ENTRY, OPERATION};
-use super::passing::{Passing, Place};
 use super::series::{Bins, NodeTotals, NodeWindow, ProcessSeries, RouteSeries};
+use super::unsampled::{Passing, Place};
 use super::{
     Asked, Budget, ClientRequest, Guarded, Level, Observation, Recording, StoreCall, Told,
 };
@@ -14,13 +14,13 @@ use crate::vocabulary::{
     BreakerState, Feedback, Observed, Outcome, ReportName, RequestKind, Status, Verb, written_by,
 };
 
-/// About how many entries a traced event has: most are a message that arrives, and another that leaves because of it.
+/// Estimated trace entries per traced event: most events receive one message and send another.
 const ENTRIES_OF_AN_EVENT: f64 = 2.5;
 
-/// The most bytes for which room is made before a run.
+/// The maximum number of bytes to preallocate.
 const ROOM: u64 = 32_000_000;
 
-/// Takes down a run while it happens.
+/// Builds the [`Recording`] of a run in progress.
 #[derive(Clone, Debug)]
 pub struct Recorder {
     pub(super) recording: Recording,
@@ -42,15 +42,15 @@ pub struct Recorder {
     nodes: Vec<u16>,
     pub(super) bins: Bins,
     load_gap: Span,
-    /// The next turn among all that happens to breakers.
+    /// The sequence counter for circuit breaker events.
     turn: u32,
     /// The last report of each process on each part of its state, and its time.
     reports: Vec<[Option<(Instant, u64)>; ReportName::COUNT]>,
-    /// By number, true for each request whose steps are taken down.
+    /// By request number: true if its steps are recorded.
     pub(super) followed: Vec<bool>,
 }
 
-/// Requests that wait in all processes of a node, and since when so many.
+/// The total queue length of a node, and the time of its last change.
 #[derive(Clone, Copy, Debug, Default)]
 struct Queue {
     since: Instant,
@@ -70,7 +70,7 @@ struct Load {
 }
 
 impl Recorder {
-    /// A recorder for a run of that plan.
+    /// Creates a recorder for a run of `plan`, at the given level of detail.
     pub fn new(plan: &Plan, level: Level) -> Self {
         let (bins, shape) = (plan.bins(), &plan.shape);
         let entries = match level {
@@ -111,12 +111,12 @@ impl Recorder {
         }
     }
 
-    /// True if all is kept that verdicts need.
+    /// True if every request is recorded, as verdicts (correctness checks) require.
     pub fn keeps_all(&self) -> bool {
         self.recording.sampled == 0
     }
 
-    /// A client's request of that type arrives. Returns its number.
+    /// Records the arrival of a client request of type `of`. Returns the request's id.
     pub fn invoke(
         &mut self,
         now: Instant,
@@ -179,7 +179,7 @@ impl Recorder {
         }
     }
 
-    /// The type of a request.
+    /// The request type of the client request with this id; type 0 if the request is untyped.
     #[inline]
     pub fn kind_of(&self, request: u32) -> RequestKind {
         if !self.keeps_all() {
@@ -194,7 +194,7 @@ impl Recorder {
         self.request(request).map_or(0, |request| request.value)
     }
 
-    /// A client's request ends.
+    /// Records the completion of a client request.
     pub fn complete(&mut self, now: Instant, request: u32, outcome: Outcome, value: u32) {
         let operation = match self.place_of(request) {
             Place::Kept(place) => self.recording.operations.get_mut(place),
@@ -211,7 +211,7 @@ impl Recorder {
         }
     }
 
-    /// A call to a store begins. Returns its number, if it is kept.
+    /// Records the start of a store call. Returns its index, or `None` in a sampled run.
     pub fn call_store(&mut self, call: StoreCall) -> Option<u32> {
         let number = self.recording.store_calls.len() as u32;
         self.keeps_all().then(|| {
@@ -220,7 +220,7 @@ impl Recorder {
         })
     }
 
-    /// A call to a store has ended.
+    /// Records the result of a store call.
     pub fn store_answered(
         &mut self,
         now: Instant,
@@ -236,7 +236,7 @@ impl Recorder {
         }
     }
 
-    /// Whose request it is, client and user, and when it arrived.
+    /// The `(client node index, user index, arrival time)` of a client request; all zero if the recorder does not hold the request.
     pub fn sender_of(&self, request: u32) -> (u16, u32, Instant) {
         self.request(request)
             .map_or((0, 0, Instant::ZERO), |request| {
@@ -244,7 +244,7 @@ impl Recorder {
             })
     }
 
-    /// Writes to the trace.
+    /// Appends an event to the trace, if the recording level is [`Level::Full`].
     #[inline]
     pub fn trace(&mut self, now: Instant, what: What) {
         match self.level {
@@ -254,22 +254,22 @@ impl Recorder {
         }
     }
 
-    /// A process is up, down or paused from now on.
+    /// Records a status change of a process.
     pub fn status(&mut self, now: Instant, process: u32, status: Status) {
         self.trace(now, What::Status { process, status });
     }
 
-    /// A fault begins, and it is known now whom it hits.
+    /// Records the resolved target of a fault that is starting.
     pub fn resolve_target(&mut self, target: ResolvedTarget) {
         self.recording.resolved_targets.push(target);
     }
 
-    /// Whom the faults hit that began so far, where that was not known before.
+    /// The dynamic fault targets resolved so far.
     pub fn resolved_targets(&self) -> &[ResolvedTarget] {
         &self.recording.resolved_targets
     }
 
-    /// A machine did something that a verdict is about.
+    /// Records a protocol event. At [`Level::Sample`], only deployment events are kept.
     pub fn observe(&mut self, at: Instant, process: u32, what: Observed) {
         // Cost and utilisation need the replica counts, even in a sampled run.
         if self.keeps_all() || matches!(what, Observed::Deployment(_)) {
@@ -278,13 +278,13 @@ impl Recorder {
         }
     }
 
-    /// A turn among all that happens to breakers.
+    /// Allocates the next sequence number for a circuit breaker event.
     pub fn next_turn(&mut self) -> u32 {
         self.turn += 1;
         self.turn
     }
 
-    /// A call asks a breaker whether it may be made. Returns its number, if it is kept.
+    /// Records a circuit breaker's admission decision. Returns the index for [`Self::told`].
     pub fn asked(&mut self, asked: Asked) -> u32 {
         let number = self.recording.guarded.len() as u32;
         let turn = self.next_turn();
@@ -299,7 +299,7 @@ impl Recorder {
         number
     }
 
-    /// A call that a breaker let pass has ended; `local` is the caller's clock.
+    /// Records the result of a call that a circuit breaker admitted. `local` is the time on the caller's clock.
     pub fn told(&mut self, number: u32, at: Instant, local: Instant, shows: Feedback) {
         let turn = self.next_turn();
         if let Some(guarded) = self.recording.guarded.get_mut(number as usize) {
@@ -312,7 +312,7 @@ impl Recorder {
         }
     }
 
-    /// A breaker of a process is in another state from now on.
+    /// Records a state change of a circuit breaker.
     pub fn breaker(&mut self, now: Instant, process: u32, route: u16, state: BreakerState) {
         self.trace(
             now,
@@ -324,7 +324,7 @@ impl Recorder {
         );
     }
 
-    /// A machine reports parts of its state; what has not changed is not written again.
+    /// Records a driver's state values, skipping those that have not changed.
     pub fn report(&mut self, now: Instant, process: u32, parts: &[(ReportName, u64)]) {
         let gap = self.load_gap;
         for (name, value) in parts.iter().copied() {
@@ -344,7 +344,7 @@ impl Recorder {
         }
     }
 
-    /// The load of a process is another from now on.
+    /// Records the new numbers of busy and queued requests of a process.
     #[inline]
     pub fn load(&mut self, now: Instant, process: u32, busy: u32, queued: u32) {
         self.load_with_slots(now, process, busy, queued, busy);
@@ -398,7 +398,7 @@ impl Recorder {
         Span(bins.map(|bin| bin.slot_area).sum()) + (now - load.since) * u64::from(load.slots)
     }
 
-    /// Counts a load that ends now.
+    /// Adds a period of constant load, ending now, to the time series.
     #[inline(always)]
     fn integrate(&mut self, now: Instant, process: u32, load: Load) {
         if load.since == now || load.busy + load.queued == 0 {
@@ -413,7 +413,7 @@ impl Recorder {
         }
     }
 
-    /// Counts a load bin by bin. What the window has of a bin is known at the end if it has all of it, and else only here.
+    /// Splits a period of load over its bins. Bins partly in the measured window are added to its totals here; whole ones at the end.
     #[cold]
     fn share_out(&mut self, now: Instant, process: u32, load: Load) {
         let node = self.nodes[process as usize];
@@ -434,7 +434,7 @@ impl Recorder {
         self.window.0 <= at && at < self.window.1
     }
 
-    /// Of a node's processes one has another queue from now on.
+    /// Updates a node's total queue length when the queue of one process changes.
     fn queue(&mut self, now: Instant, process: u32, before: u32, after: u32) {
         let node = self.nodes[process as usize] as usize;
         let Queue { since, length } = self.queues[node];
@@ -448,13 +448,13 @@ impl Recorder {
         };
     }
 
-    /// A request was let into a process.
+    /// Counts a request that a process admitted.
     pub fn entered(&mut self, process: u32) {
         let node = self.nodes[process as usize];
         self.recording.nodes[node as usize].arrived += 1;
     }
 
-    /// A request that was let in at `arrived` left a process.
+    /// Counts the departure of a request that was admitted at `arrived`.
     #[inline(always)]
     pub fn left(&mut self, now: Instant, process: u32, arrived: Instant) {
         let (leaves, came) = (self.is_in_window(now), self.is_in_window(arrived));
@@ -469,7 +469,7 @@ impl Recorder {
         }
     }
 
-    /// A request that was let in at `arrived` is still inside at the end.
+    /// Accounts for a request that was admitted at `arrived` and is still in the process when the run ends.
     pub fn still_inside(&mut self, end: Instant, process: u32, arrived: Instant) {
         let came = self.is_in_window(arrived);
         let index = self.nodes[process as usize] as usize;
@@ -486,20 +486,21 @@ impl Recorder {
         self.probe_time[process as usize] += u128::from((now - arrived).0);
     }
 
-    /// A process has done a piece of work, and somebody still waits for what it is part of, or nobody does.
+    /// Adds the service time `work` to the total of the process's node. If `waits` is false, the caller has given up, so the time also
+    /// counts as wasted work.
     pub fn worked(&mut self, process: u32, work: Span, waits: bool) {
         let node = &mut self.recording.nodes[self.nodes[process as usize] as usize];
         node.worked += u128::from(work.0);
         node.wasted += if waits { 0 } else { u128::from(work.0) };
     }
 
-    /// True if a client's request has ended.
+    /// True if the client request has completed, or if the recorder does not hold a request with this id.
     pub fn has_ended(&self, request: u32) -> bool {
         self.request(request)
             .is_none_or(|request| request.outcome.is_some())
     }
 
-    /// An attempt begins. `original`: neither a retry nor because of one.
+    /// Counts the start of an attempt. `original` is true if it is neither a retry nor caused by one.
     pub fn attempt(&mut self, now: Instant, route: u16, original: bool) {
         let bin = self.bins.at(now);
         let is_measured = self.is_in_window(now);
@@ -512,7 +513,7 @@ impl Recorder {
         }
     }
 
-    /// An attempt begins that its caller's own gates refuse: nothing is sent.
+    /// Counts an attempt that client-side admission control, such as a circuit breaker, rejected before it was sent.
     pub fn refused(&mut self, now: Instant, route: u16, original: bool) {
         let bin = self.bins.at(now);
         let series = &mut self.recording.routes[route as usize];
@@ -521,7 +522,7 @@ impl Recorder {
         series.originals += u64::from(original);
     }
 
-    /// An attempt ends.
+    /// Counts the outcome of an attempt.
     #[inline]
     pub fn attempt_ended(&mut self, now: Instant, route: u16, outcome: Outcome) {
         let bin = self.bins.at(now);
@@ -531,13 +532,13 @@ impl Recorder {
         series.failures[bin] += u32::from(outcome.is_failure());
     }
 
-    /// Bytes that were written down so far. What is not kept counts as if it were: a run ends at the same event, at
-    /// whatever level it is recorded.
+    /// The estimated bytes recorded so far. Omitted trace entries count too, so that a run is truncated at the same event with or without
+    /// its trace.
     pub fn memory(&self) -> u64 {
         self.recording.memory() + self.untraced * ENTRY + self.passing.count() as u64 * OPERATION
     }
 
-    /// Ends the recording.
+    /// Closes the time series at `end` and returns the finished recording.
     pub fn close(
         mut self,
         end: Instant,
@@ -569,13 +570,13 @@ impl Recorder {
     }
 }
 
-/// The part of a stretch of time that lies in a window, in nanoseconds.
+/// The overlap of a time range with a window, in nanoseconds.
 pub(super) fn time_in(window: (Instant, Instant), from: Instant, to: Instant) -> u64 {
     let (from, to) = (from.max(window.0), to.min(window.1));
     to.0.saturating_sub(from.0)
 }
 
-/// For how many things room is made beforehand if about so many are expected: what grows by doubling is copied each time.
+/// The capacity to preallocate for about `expected` items, to avoid reallocation.
 fn room(expected: f64, size: u64) -> usize {
     const MARGIN: f64 = 1.05;
     ((expected * MARGIN) as u64).min(ROOM / size) as usize

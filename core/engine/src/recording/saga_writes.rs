@@ -9,13 +9,13 @@ use crate::protocols::saga::pairing::Procedure;
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct SagaWrite {
-    /// The step.
+    /// Identifies the saga and the step that ran the transaction.
     pub step: Key,
-    /// True if it belongs to the step's compensation.
+    /// True if the transaction belongs to the step's compensation; false if it belongs to the action.
     pub compensates: bool,
-    /// The transaction.
+    /// The named database transaction that was called.
     pub procedure: Procedure,
-    /// The database's node and the number of each commit, including commits that were lost later.
+    /// A `(database node index, commit number)` pair for each commit, including commits that were lost later.
     pub commits: Vec<(u16, u32)>,
 }
 

@@ -1,4 +1,4 @@
-//! Exact sums over time: what each process and route did, bin by bin.
+//! Exact time series for each process and route.
 
 use std::ops::Range;
 
@@ -7,78 +7,85 @@ use netsplit_base::time::{Instant, Span};
 use super::Digest;
 use crate::vocabulary::Outcome;
 
-/// The load of one process, bin by bin.
+/// The time series of one process's load.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct ProcessSeries {
-    /// Bin by bin.
+    /// The load in each time bin.
     pub bins: Vec<ProcessBin>,
 }
 
-/// The load of one process in one bin.
+/// The load of one process in one time bin.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct ProcessBin {
-    /// Requests in progress, with or without a slot, times nanoseconds.
+    /// The time integral of requests in progress, with or without a thread, in request-nanoseconds.
     pub busy_area: u64,
-    /// Requests that held a slot, times nanoseconds: lock waiters and a broker's backlog hold none. Not part of the digest.
+    /// The time integral of busy threads, in thread-nanoseconds. Excluded from the recording's digest (hash).
+    ///
+    /// Unlike `busy_area`, it omits work that holds no thread, such as requests waiting for a lock and events waiting in a broker.
     pub slot_area: u64,
-    /// Requests that waited, times nanoseconds.
+    /// The time integral of the queue length, in request-nanoseconds.
     pub queue_area: u64,
-    /// The most requests that waited at once.
+    /// The maximum queue length.
     pub queue_max: u32,
 }
 
-/// The events of one route, bin by bin, by the moment at which they happened.
+/// The attempt counts of one route (caller-to-callee edge), per time bin.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct RouteSeries {
-    /// Attempts that began.
+    /// Number of attempts started in each time bin.
     pub attempts: Vec<u32>,
-    /// Attempts that ended in failure.
+    /// Number of attempts that failed in each time bin.
     pub failures: Vec<u32>,
-    /// Attempts that ended, well or badly. Not part of the digest, as are those below that say so.
+    /// Number of attempts that ended in each time bin, with any outcome. Excluded from the recording's digest (hash).
     pub ended: Vec<u32>,
-    /// Attempts that began and were never sent, because a gate of the caller refused them. Not part of the digest.
+    /// Number of attempts in each time bin that client-side admission control rejected before they were sent. Excluded from the
+    /// recording's digest (hash).
     pub refused: Vec<u32>,
-    /// Attempts of the measured window that were sent. Not part of the digest.
+    /// The counts of attempts sent in the measurement window. Excluded from the recording's digest (hash).
     pub window: RouteWindow,
-    /// Attempts of the whole run that neither were retries nor came from one.
+    /// Number of attempts in the whole run that were neither retries nor caused by one.
     pub originals: u64,
-    /// Attempts of the whole run that ended so, in the order of [`Outcome::ALL`].
+    /// The number of attempts with each outcome over the whole run, in the order of [`Outcome::ALL`].
     pub outcomes: [u64; Outcome::ALL.len()],
 }
 
 /// Outcomes that every digest covers.
 const FIRST_OUTCOMES: usize = 12;
 
-/// Attempts of a route that began in the measured window.
+/// The counts of attempts that started on a route (caller-to-callee edge) in the measurement window.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct RouteWindow {
-    /// All of them; on a route between machines, messages.
+    /// Number of attempts or, for traffic between replicas, of protocol messages.
     pub attempts: u64,
-    /// Those that neither were retries nor came from one.
+    /// Number of attempts that were neither retries nor caused by one.
     pub originals: u64,
 }
 
-/// A node in the measured window. Not part of the digest: it follows from what is.
+/// The load and residence-time totals of a node in the measurement window. Excluded from the recording's digest (hash).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct NodeWindow {
-    /// Requests in progress, with or without a slot, times nanoseconds.
+    /// The time integral of requests in progress, with or without a thread, in request-nanoseconds.
     pub busy_area: u128,
-    /// Requests that held a slot, times nanoseconds.
+    /// The time integral of busy threads, in thread-nanoseconds.
     pub slot_area: u128,
-    /// Requests that waited, times nanoseconds.
+    /// The time integral of the queue length, in request-nanoseconds.
     pub queue_area: u128,
-    /// The most requests that waited in all of its processes at once.
+    /// The maximum total queue length over the node's processes.
     pub queue_max: u32,
-    /// Requests that left.
+    /// Number of requests that left the node.
     pub left: u64,
-    /// Requests that came in and have left, and how long they stayed, in nanoseconds.
+    /// The count and total residence time, in nanoseconds, of requests that arrived in the window and have left.
     pub stays: (u64, u128),
-    /// Requests that came in and are still inside, if for longer than those that left stayed in the mean.
+    /// The count and total age, in nanoseconds, of requests that arrived in the window and are unfinished at the end of the run.
+    ///
+    /// Only requests older than the mean residence time in `stays` are counted.
     pub longer: (u64, u128),
 }
 
 impl NodeWindow {
-    /// Mean time that a request stays, in seconds: who is still inside never makes it shorter.
+    /// The mean time that a request spends in the node, in seconds; `None` if no request finished.
+    ///
+    /// An unfinished request is included, with its age, only if that age exceeds the mean of the finished requests.
     pub fn mean_stay(&self) -> Option<f64> {
         let count = self.stays.0 + self.longer.0;
         let time = self.stays.1 + self.longer.1;
@@ -98,40 +105,40 @@ impl NodeWindow {
     }
 }
 
-/// Totals of a node over the whole run.
+/// The request counts and time totals of a node over the whole run.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct NodeTotals {
-    /// Requests that were let in.
+    /// Number of admitted requests.
     pub arrived: u64,
-    /// Requests that left, answered or dropped in a crash.
+    /// Number of requests that left the node, either with a response or by being dropped in a crash.
     pub left: u64,
-    /// Time that all requests together spent inside, in nanoseconds, those still inside at the end included.
+    /// The total residence time of all requests, including unfinished ones, in nanoseconds.
     pub time_inside: u128,
-    /// Time of work that was done, in nanoseconds.
+    /// The total service time, in nanoseconds.
     pub worked: u128,
-    /// Of that, the part for which nobody waited any more when it was done.
+    /// Wasted work, in nanoseconds: the part of `worked` that finished after its caller had given up.
     pub wasted: u128,
-    /// Requests inside, times nanoseconds: the same seen from the other side (Little's law).
+    /// The time integral of requests in the node, in request-nanoseconds. By Little's law it equals `time_inside`.
     pub area: u128,
 }
 
-/// The bin that the present moment is in. Time only goes on, so it is found without a division.
+/// A cursor on the current time bin. Time never goes back, so most lookups need no division.
 #[derive(Clone, Debug)]
 pub(super) struct Bins {
     width: Span,
     last: usize,
     /// The measured window.
     window: (Instant, Instant),
-    /// Those that lie in it as a whole.
+    /// The bins that lie entirely in the measured window.
     measured: Range<usize>,
     index: usize,
-    /// The start of the bin; [`Instant::NEVER`] if the window has a part of it.
+    /// The start of the current bin; [`Instant::NEVER`] if it straddles an edge of the window.
     from: Instant,
     until: Instant,
 }
 
 impl Bins {
-    /// So many bins, at the first.
+    /// Creates a cursor on the first of `count` bins.
     pub(super) fn new(width: Span, count: usize, window: (Instant, Instant)) -> Self {
         let last = count.saturating_sub(1);
         let first = window.0.0.div_ceil(width.0).min(last as u64) as usize;
@@ -150,7 +157,7 @@ impl Bins {
         bins
     }
 
-    /// The bin that `now` is in, which is not before the last moment that was asked about.
+    /// The bin of `now`, which must not decrease between calls.
     #[inline]
     pub(super) fn at(&mut self, now: Instant) -> usize {
         if now >= self.until {
@@ -159,13 +166,13 @@ impl Bins {
         self.index
     }
 
-    /// True if all since `from` lies in the present bin, and the window has all of that bin or nothing.
+    /// True if `from` is in the current bin, and that bin does not straddle an edge of the window.
     #[inline]
     pub(super) fn need_no_parts_since(&self, from: Instant) -> bool {
         from >= self.from
     }
 
-    /// The bins that lie in the measured window as a whole.
+    /// The bins that lie entirely in the measured window.
     pub(super) fn measured(&self) -> Range<usize> {
         self.measured.clone()
     }
@@ -182,7 +189,7 @@ impl Bins {
         };
     }
 
-    /// The parts of a stretch of time, each with its bin.
+    /// Splits a time range at the bin boundaries.
     pub(super) fn parts(
         &self,
         mut from: Instant,
@@ -196,7 +203,7 @@ impl Bins {
         })
     }
 
-    /// The bin around a moment, and where it ends: what comes after the last bin belongs to it.
+    /// The bin that contains `moment`, and its end. The last bin is open-ended.
     fn around(&self, moment: Instant) -> (usize, Instant) {
         let index = moment.0 / self.width.0;
         if index >= self.last as u64 {
@@ -214,7 +221,7 @@ impl ProcessSeries {
         }
     }
 
-    /// Adds a stretch of time with the same load, all of it in one bin.
+    /// Adds a period of constant load within one bin.
     #[inline]
     pub(super) fn add(&mut self, index: usize, time: Span, busy: u32, queued: u32, slots: u32) {
         let bin = &mut self.bins[index];
@@ -239,7 +246,7 @@ impl ProcessSeries {
 }
 
 impl RouteSeries {
-    /// True if the route carried any attempt or message.
+    /// True if the route (caller-to-callee edge) carried any attempt or message.
     #[doc(hidden)]
     pub fn was_used(&self) -> bool {
         self.attempts.iter().any(|count| *count > 0)
@@ -255,7 +262,7 @@ impl RouteSeries {
         }
     }
 
-    /// Attempts of the whole run.
+    /// The total number of attempts in the whole run.
     pub fn total(&self) -> u64 {
         self.attempts.iter().map(|count| u64::from(*count)).sum()
     }

@@ -1,5 +1,5 @@
-//! The steps of single requests, for the question where their time went. An ordinary run follows none: it is made again for those that are
-//! asked about, and is the same run.
+//! Detailed steps of selected (*followed*) requests, for latency breakdowns. An ordinary run records none; it is repeated with the same
+//! seed to follow the requests of interest.
 
 use netsplit_base::time::Instant;
 
@@ -8,94 +8,95 @@ use crate::driver::TaskId;
 use crate::packet::CallId;
 use crate::vocabulary::Outcome;
 
-/// One step of a request that is followed.
+/// One event in the life of a request that was selected for detailed tracing with [`Recorder::follow`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Step {
-    /// When.
+    /// The time of the step.
     pub at: Instant,
-    /// The request.
+    /// The id of the client request.
     pub request: u32,
-    /// Event of a call or a task that belongs to it.
+    /// The event in one of the request's calls or tasks.
     pub what: Stepped,
 }
 
-/// Events of the calls of a request, and of the tasks that they become.
+/// An event in a request's calls, or in the tasks that serve them.
+#[doc(alias = "StepEvent")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Stepped {
     /// A call begins.
     Called {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
-        /// The task that waits for it, if one does.
+        /// The task (request in progress) that waits for the call, if any.
         by: Option<TaskId>,
-        /// Index of the route.
+        /// Index of the route (caller-to-callee edge).
         route: u16,
     },
-    /// An attempt is due, and asks the gates of its caller.
+    /// An attempt is ready to be sent, and enters client-side admission control.
     Due {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
     },
-    /// An attempt leaves.
+    /// An attempt is sent.
     Sent {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
-        /// Its number, from 1.
+        /// The attempt number, from 1.
         attempt: u16,
-        /// The process that it goes to, counted from 0 among those of the callee.
+        /// Index of the receiving instance within the callee.
         callee: u32,
     },
-    /// An attempt is over for its caller; one that a gate refused was never sent.
+    /// An attempt ends at its caller. This includes attempts that admission control rejected before they were sent.
     Over {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
-        /// Its number, from 1.
+        /// The attempt number, from 1.
         attempt: u16,
-        /// How it ended.
+        /// The attempt's outcome.
         outcome: Outcome,
     },
     /// A call has ended.
     Ended {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
     },
-    /// An attempt was let into a process.
+    /// A process admits an attempt.
     Entered {
-        /// The task that it is there.
+        /// The task (request in progress) that serves the attempt.
         task: TaskId,
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
-        /// Its number, from 1.
+        /// The attempt number, from 1.
         attempt: u16,
     },
-    /// A task has a slot.
+    /// A task (request in progress) gets a thread.
     Begun {
-        /// The task.
+        /// The id of the task (a request in progress inside a process).
         task: TaskId,
     },
-    /// A task begins a piece of work.
+    /// A task (request in progress) begins a piece of work.
     Works {
-        /// The task.
+        /// The id of the task (a request in progress inside a process).
         task: TaskId,
-        /// When that is done.
+        /// The time at which the work finishes.
         until: Instant,
     },
-    /// A task has its answer, which leaves.
+    /// A task (request in progress) sends its response.
     Left {
-        /// The task.
+        /// The id of the task (a request in progress inside a process).
         task: TaskId,
     },
-    /// A task starts a subtask and waits for it.
+    /// A task (request in progress) starts a subtask and waits for it.
     Forked {
-        /// The subtask.
+        /// The id of the new subtask.
         task: TaskId,
-        /// The task that waits.
+        /// The task (request in progress) that waits.
         parent: TaskId,
     },
 }
 
 impl Recorder {
-    /// Follows these requests from their beginning.
+    /// Selects client requests, by id, for detailed tracing: each of their [`Step`]s is recorded.
     pub fn follow(&mut self, requests: &[u32]) {
         for request in requests {
             let count = self.followed.len().max(*request as usize + 1);
@@ -104,7 +105,7 @@ impl Recorder {
         }
     }
 
-    /// Takes down a step of a request, if it is followed.
+    /// Records an event of a request, if [`Self::follow`] has selected that request.
     #[inline]
     pub fn step(&mut self, at: Instant, request: u32, what: Stepped) {
         if self.follows(request) {

@@ -24,18 +24,18 @@ pub struct Unfinished {
     pub(crate) retried_writes: Vec<RetriedWrite>,
 }
 
-/// A request that submitted a write to a replicated store more than once. Only the store's data shows how often it was applied.
+/// A client request that retried a write to a replicated store, so the write may have been applied more than once.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 #[doc(hidden)]
 pub struct RetriedWrite {
     /// Index of the store's node.
     pub store: u16,
-    /// The client's request.
+    /// The id of the client request.
     pub request: u32,
-    /// The request's distinct writes to the store.
+    /// Number of distinct writes that the request made to the store, not counting retries.
     pub intended: u32,
-    /// The most executions that their attempts can have caused.
+    /// The maximum number of times that the request's writes can have executed, counting retries.
     pub submitted: u32,
 }
 
@@ -62,26 +62,26 @@ impl Unfinished {
         events.is_some_and(|events| events.binary_search(&(route, event)).is_ok())
     }
 
-    /// The writes whose number of executions is in doubt.
+    /// The writes to replicated stores that were retried, and so may have been applied more than once.
     #[doc(hidden)]
     pub fn retried_writes(&self) -> &[RetriedWrite] {
         &self.retried_writes
     }
 
-    /// True if any node has work for the request.
+    /// True if any node still had work for the client request when the run ended.
     #[doc(hidden)]
     pub fn has(&self, request: u32) -> bool {
         let mut work = self.work.range((request, 0)..=(request, u16::MAX));
         work.next().is_some()
     }
 
-    /// True if the node has work for the request.
+    /// True if `node` still had work for the client request when the run ended.
     #[doc(hidden)]
     pub fn has_at(&self, request: u32, node: u16) -> bool {
         self.work.contains(&(request, node))
     }
 
-    /// True if the process is down or still restoring its state.
+    /// True if the process was down or still recovering when the run ended.
     #[doc(hidden)]
     pub fn is_unready(&self, process: u32) -> bool {
         self.unready.contains(&process)

@@ -1,29 +1,29 @@
 //! Limits of a run: events, and memory.
 //!
-//! Memory is counted by things, each at a fixed size, never by what a platform or an allocator makes of them: a run must end
-//! at the same event on every machine. The sizes are upper bounds, held to by a test.
+//! Memory is estimated from item counts and fixed sizes, so a run is truncated at the same event on every platform. A test checks that the
+//! sizes are upper bounds.
 
 use super::run::Simulation;
 use crate::recording::Budget;
 
-/// Memory is looked at every so many events: one event may begin a thousand calls.
+/// Number of events between memory checks. It is small, because one event may start a thousand calls.
 const NOW_AND_THEN: u64 = 256;
 
-/// A request inside a process, with its place in the queue before the slots.
+/// Bytes per task, including its queue entry.
 const TASK: u64 = 144;
-/// A call that somebody waits for.
+/// Bytes per call in flight.
 const CALL: u64 = 224;
 /// The lineage of an ended call, with its share of a B-tree node.
 const LINEAGE: u64 = 32;
-/// An event to come, or one that waits at a process that stands still.
+/// Bytes per event that is scheduled, or held at a paused process.
 const EVENT: u64 = 72;
 /// A message that a stream keeps for retransmission.
 const HELD: u64 = 88;
-/// A letter: most are far smaller, some carry many entries of a log.
+/// Bytes per protocol message. Most are far smaller, but some carry many log entries.
 const LETTER: u64 = 1000;
 /// A call of a saga step, with the history of that step.
 const STEP_CALL: u64 = 300;
-/// A record on the disk of a machine, and what the machine keeps because of it.
+/// Bytes per disk record, including the state that it causes.
 const RECORD: u64 = 200;
 /// A session's version vector, with its index entry.
 const VERSION_VECTOR: u64 = 320;
@@ -37,7 +37,7 @@ impl Simulation {
         self.transport.payload_count()
     }
 
-    /// Returns the budget that is used up, if one is. Memory is looked at now and then, always at the same events.
+    /// The exhausted limit, if any. Memory is checked at fixed event counts, to keep runs deterministic.
     pub(super) fn over_budget(&mut self) -> Option<Budget> {
         if self.events >= self.budget {
             self.truncated = Some(Budget::Events);
@@ -81,7 +81,7 @@ mod tests {
     use crate::simulation::state::call::Call;
     use crate::simulation::state::task::Task;
 
-    /// Size of one thing in a map of slots.
+    /// The size of one slot map entry.
     const fn slot<T>() -> u64 {
         size_of::<T>() as u64 + 8
     }

@@ -11,7 +11,7 @@ use crate::recording::What;
 use crate::vocabulary::{Outcome, RequestKind, Verb};
 
 impl Simulation {
-    /// Lets every client begin.
+    /// Starts the workload of every client.
     pub(super) fn start_clients(&mut self) {
         for client in 0..self.shape.traits.len() as u16 {
             let Some(workload) = self.workload(client) else {
@@ -51,13 +51,13 @@ impl Simulation {
         self.schedule(at, Event::Arrival { client, ordinal });
     }
 
-    /// A request of an open loop arrives, whatever became of those before it.
+    /// Sends an open-loop request and schedules the next arrival.
     pub(super) fn open_arrival(&mut self, client: u16, ordinal: u32) {
         self.invoke(client, 0, ordinal);
         self.schedule_arrival(client, ordinal + 1);
     }
 
-    /// A user thinks, then sends.
+    /// Schedules a user's next request after the think time.
     fn schedule_thought(&mut self, client: u16, user: u32, ordinal: u32) {
         let key = DrawKey::ordinal(u64::from(user) << 32 | u64::from(ordinal));
         let draw = self
@@ -196,7 +196,7 @@ impl Simulation {
 }
 
 impl TypeSettings {
-    /// The type of a request.
+    /// Draws a request type.
     fn choose(types: &[Self], draw: Draw) -> &Self {
         let share = draw.uniform();
         let place = types.partition_point(|one| one.up_to <= share);
@@ -206,7 +206,7 @@ impl TypeSettings {
 }
 
 impl Load {
-    /// The operation of a user's request of that number, unless chance decides.
+    /// The operation of a user's nth request; `None` if it is random.
     fn verb(&self, ordinal: u32) -> Option<Verb> {
         match self {
             Self::Closed { journey, .. } if !journey.is_empty() => {

@@ -1,7 +1,7 @@
-//! Connections that a process has accepted: how many there may be, and what each costs.
+//! The connections that a process has accepted: their limit and their cost.
 //!
-//! A host that is gone closes nothing: whoever accepted its connections keeps them, and their places. Those that it had accepted itself
-//! are closed when it is back and knows nothing of them.
+//! A host that goes down closes nothing, so its outgoing connections still count against its callees' limits. Its incoming connections are
+//! reset when it comes back.
 
 use std::collections::BTreeMap;
 
@@ -36,7 +36,7 @@ impl Simulation {
         }
     }
 
-    /// Gives a connection a place at its callee. Returns false if there is none.
+    /// Accepts a connection at its callee. Returns false at the connection limit.
     pub(super) fn accepts(&mut self, call: CallId, link: u32) -> bool {
         let process = self.receiver(link);
         let node = self.processes[process].node;
@@ -53,7 +53,7 @@ impl Simulation {
         has_room
     }
 
-    /// The other side has closed a connection: on the way out it was the caller, on the way back the callee.
+    /// Handles a close from the peer: the caller on a request link, the callee on a response link.
     pub(super) fn close_connection(&mut self, process: u32, link: u32, call: CallId) {
         self.transport.close(link, call);
         if !link.is_multiple_of(2) {
@@ -64,7 +64,7 @@ impl Simulation {
         }
     }
 
-    /// A process is gone. Its host, if it is there, closes the connections that it had accepted.
+    /// Drops the accepted connections of a crashed process. If its host is up, the callers are notified.
     pub(super) fn drop_connections_of(&mut self, process: u32, host_is_there: bool) {
         let connections = &mut self.processes[process].connections;
         if connections.open() == 0 {
@@ -75,7 +75,7 @@ impl Simulation {
         self.close_all(closed);
     }
 
-    /// A process is up again, and knows none of the connections that were lost with its host.
+    /// Resets the connections that were lost in a host failure, once the process is back.
     pub(super) fn close_lost_connections(&mut self, process: u32) {
         let lost = self.processes[process].connections.take_lost();
         self.close_all(lost);

@@ -1,4 +1,4 @@
-//! Sending and receiving: what the network and the state of the receiver make of a packet.
+//! Sends packets, and delivers them according to the state of the network and the receiver.
 
 use netsplit_base::luck::{DrawKey, Entity, Purpose};
 
@@ -22,7 +22,7 @@ impl Simulation {
         self.shape.topology.links[link as usize].route as u16
     }
 
-    /// True if what has this luck is written to the trace. Where all is traced, nothing needs to be drawn.
+    /// True if this draw key is in the trace sample.
     pub(super) fn is_traced(&self, entity: Entity, key: DrawKey) -> bool {
         let share = self.plan.tracing.share;
         share >= 1.0 || self.luck.draw(entity, Purpose::Sample, key).chance(share)
@@ -128,7 +128,7 @@ impl Simulation {
         }
     }
 
-    /// A packet is at the end of its link.
+    /// Delivers a packet that has reached the end of its link.
     pub(super) fn deliver(&mut self, packet: Packet) {
         if self.faults.link(packet.link).cut {
             return self.block(packet);

@@ -1,4 +1,4 @@
-//! Running drivers: when each acts, and what each may reach.
+//! Invokes drivers and implements their runtime.
 
 use std::rc::Rc;
 
@@ -17,7 +17,7 @@ use crate::protocols::saga::StepCall;
 use crate::recording::{Annotation, Stepped};
 use crate::vocabulary::{MessageKind, NO_REQUEST, Observed, Outcome, ReportName};
 
-/// A process, as its driver reaches the rest.
+/// The runtime of one process's driver.
 pub(super) struct Context<'a> {
     run: &'a mut Simulation,
     process: u32,
@@ -37,7 +37,7 @@ impl Simulation {
         self.processes.put_driver(process, driver);
     }
 
-    /// Lets every driver begin.
+    /// Starts the driver of every launched process.
     pub(super) fn start_machines(&mut self) {
         for process in self.processes.ids() {
             if self.processes.replica(process).is_launched() {
@@ -46,13 +46,13 @@ impl Simulation {
         }
     }
 
-    /// A process is up and reads what its disk has.
+    /// Restores a process's driver from its disk.
     pub(super) fn recover_machine(&mut self, process: u32) {
         let life = self.processes.machine(process).map_or(0, |own| own.life);
         self.drive(process, |driver, run| driver.recover(life, run));
     }
 
-    /// A process is gone: the disk keeps what it has.
+    /// Crashes a process's driver and starts a new incarnation.
     pub(super) fn crash_machine(&mut self, process: u32) {
         if let Some(own) = self.processes.machine(process) {
             own.life += 1;
@@ -71,14 +71,14 @@ impl Simulation {
         }
     }
 
-    /// A timer of a driver has run out. A process that is gone has none.
+    /// Delivers a timer to a driver, unless its process is down.
     pub(super) fn timer(&mut self, process: u32, key: TimerKey) {
         if self.faults.process(process).is_running() {
             self.drive(process, |driver, run| driver.timer(key, run));
         }
     }
 
-    /// The work of a request is done: the driver acts on it.
+    /// Passes a request to the driver after its service time.
     pub(super) fn act(&mut self, process: u32, task: TaskId, request: &Request) {
         if self.processes.machine(process).is_none() {
             return self.finish_task(task, Outcome::Error, 0);
@@ -93,7 +93,7 @@ impl Simulation {
         });
     }
 
-    /// The disk of a process that is down is replaced by an empty one.
+    /// Replaces the disk of a stopped process with an empty one.
     #[doc(hidden)]
     pub fn lose_disk(&mut self, process: u32) {
         self.drive(process, |driver, run| {
@@ -102,7 +102,7 @@ impl Simulation {
         });
     }
 
-    /// Lets the drivers that run act on new settings.
+    /// Notifies the running drivers of new settings.
     pub(super) fn tell_machines_of_settings(&mut self) {
         for process in self.processes.ids() {
             // What one that stands still begins waits with it.

@@ -6,24 +6,24 @@ use crate::packet::{CallId, Packet};
 use crate::plan::Change;
 use crate::vocabulary::{CrashCause, Outcome};
 
-/// Something that will happen. Small and plain, because the queue moves it about.
+/// A scheduled simulation event. It is kept small, because it is copied in and out of the queue.
 ///
 /// The tag takes four bytes, so that a packet follows it without padding and no field shares a word with it.
 #[derive(Clone, Copy, Debug)]
 #[repr(u32)]
 pub enum Event {
-    /// The next request of an open loop arrives.
+    /// The next request of an open-loop client arrives.
     Arrival {
-        /// The client.
+        /// Node index of the client.
         client: u16,
-        /// Number of the request, from 0.
+        /// The request's sequence number at its client, from 0.
         ordinal: u32,
     },
-    /// A user of a closed loop has thought enough.
+    /// The think time of a closed-loop user ends.
     Thought {
-        /// The client.
+        /// Node index of the client.
         client: u16,
-        /// The user.
+        /// Index of the user within the client.
         user: u32,
         /// Number of the user's next request, from 0.
         ordinal: u32,
@@ -32,144 +32,144 @@ pub enum Event {
     Resend(Packet),
     /// A packet arrives.
     Deliver(Packet),
-    /// A task has waited long enough for all answers: from now on fewer will do.
+    /// A scatter-gather step stops waiting for all responses, and accepts the required minimum.
     WaitedForAll {
-        /// The task.
+        /// The id of the task (a request in progress inside a process).
         task: TaskId,
-        /// The instruction that it was at.
+        /// Index of the scatter-gather instruction.
         place: u16,
     },
-    /// A piece of work is done.
+    /// A task (request in progress) finishes a work step.
     Worked(TaskId),
-    /// An attempt has taken as long as it may.
+    /// An attempt times out.
     TimedOut {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
-        /// The attempt.
+        /// The attempt number within the call.
         attempt: u16,
     },
-    /// A call was refused by a gate of its caller.
+    /// Client-side admission control, such as a circuit breaker, rejected a call.
     FailedFast {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
         /// The outcome of the attempt.
         outcome: Outcome,
     },
-    /// A call that waited at a gate may go on.
+    /// Client-side admission control, such as a bulkhead, admits a queued call.
     Admitted {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
     },
-    /// An attempt has waited at a gate as long as it may.
+    /// An attempt times out while it is queued in client-side admission control.
     WaitedEnough {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
-        /// The attempts before it.
+        /// Number of earlier attempts.
         attempt: u16,
     },
-    /// A caller has waited long enough before the next attempt.
+    /// The backoff before a retry ends.
     Retry {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
     },
-    /// An attempt has taken so long that a second one is due.
+    /// The hedge delay of an attempt ends.
     Hedge {
-        /// The call.
+        /// The id of the call, which all its attempts share.
         call: CallId,
-        /// The attempt.
+        /// The attempt number within the call.
         attempt: u16,
     },
     /// A disk has finished a sync.
     Synced {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
-        /// The life of the process that began the sync.
+        /// The incarnation (crash count) of the process when it started the sync, to detect a stale event.
         life: u32,
     },
-    /// A timer of a process has run out.
+    /// A driver's timer expires.
     Timer {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
-        /// The timer, and the number of its setting.
+        /// The timer and its generation.
         key: TimerKey,
     },
-    /// A timer has run out by a clock that may change its rate.
+    /// A timer expires on a process's local clock, whose drift rate may change while the timer runs.
     Local {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
-        /// The number of the timer.
+        /// The id of the timer.
         number: u32,
-        /// Changes of the clock's rate when this was scheduled.
+        /// The number of clock rate changes at scheduling time. A later change makes the event stale.
         version: u32,
     },
-    /// A gate of a caller looks after what it holds.
+    /// The timer of a gate (admission control policy) expires.
     WakeGate {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
-        /// The route.
+        /// Index of the route (caller-to-callee edge).
         route: u16,
-        /// The gate.
+        /// Index of the gate (admission control policy) among those of the call.
         gate: u8,
-        /// The number that the gate has given it.
+        /// The timer id that the gate (admission control policy) chose.
         number: u32,
     },
-    /// A new process has its program.
+    /// A process finishes booting.
     Booted {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
-        /// Number of its starts and stops by then.
+        /// The process's count of starts and stops at scheduling time, to detect a stale event.
         starts: u32,
     },
-    /// A new process is asked whether it is ready.
+    /// A startup probe is due.
     Probe {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
-        /// Number of its starts and stops by then.
+        /// The process's count of starts and stops at scheduling time, to detect a stale event.
         starts: u32,
     },
     /// A process that was stopped is started again.
     Restart {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
-        /// Number of its starts and stops by then.
+        /// The process's count of starts and stops at scheduling time, to detect a stale event.
         starts: u32,
     },
-    /// Never scheduled: rollouts use [`Event::Deployment`].
+    /// Unused: rollouts schedule [`Event::Deployment`] instead.
     RollOn {
-        /// The fault that it is.
+        /// Index of the rollout fault.
         fault: u32,
     },
     /// A fault begins or ends, or an intervention changes settings.
     Change(Change),
-    /// A process fails at random, or is back.
+    /// A random outage of a process starts or ends.
     Outage(Outage),
-    /// The CPU of a process may have finished some work, run out of quota or begun a period.
+    /// A process's CPU scheduler wakes up, because work may have finished, the quota may have run out, or a new quota period begins.
     WakeCpu {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
     },
-    /// The deadline of a task expires, perhaps while it is on a CPU.
+    /// The deadline of a task (request in progress) expires, possibly while the task is running on a CPU.
     CpuDeadline(TaskId),
-    /// The health check with this number is due.
+    /// An active health check is due. The second field is its sequence number, from 0.
     HealthCheck(HealthCheck, u32),
-    /// A readiness or liveness probe reaches a stage.
+    /// A readiness or liveness probe starts, reaches its process, passes or fails.
     Kubelet(ProbeId, ProbeStage),
-    /// A process crashes because of its requests.
+    /// A process crashes by running out of memory or handling a poison message.
     Crash {
-        /// The process.
+        /// Index of the process, among all processes of the simulation.
         process: u32,
-        /// Number of its starts and stops by then.
+        /// The process's count of starts and stops at scheduling time, to detect a stale event.
         starts: u32,
-        /// The cause.
+        /// Why the process crashes.
         cause: CrashCause,
     },
-    /// A timer of a controller or a replica.
+    /// A timer of a deployment controller or of a replica's lifecycle expires.
     Deployment(DeploymentEvent),
-    /// The first timer of a list expires.
+    /// The earliest timer in a [`TimerList`] expires.
     FirstTimer(TimerList),
 }
 
-/// Timers whose state is kept outside the event queue.
+/// Identifies a group of timers that is kept outside the event queue: attempt timeouts, hedge delays or retransmission timers.
 #[derive(Clone, Copy, Debug)]
 pub struct TimerList(pub(super) TimerOwner);
 
@@ -238,42 +238,42 @@ pub(crate) enum ProbeKind {
     Liveness,
 }
 
-/// The stages of a check.
+/// The stages of one readiness or liveness check.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ProbeStage {
-    /// It starts.
+    /// The check starts.
     Due,
-    /// Its request reaches the process.
+    /// The probe's request reaches the process.
     Arrived,
-    /// It succeeded.
+    /// The check succeeded.
     Passed,
-    /// It failed or timed out.
+    /// The check failed or timed out.
     Failed,
 }
 
-/// A timer of a lifecycle machine.
+/// The expiry of a timer of a deployment controller or of a replica's lifecycle.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub enum DeploymentEvent {
-    /// A timer of the controller with this index.
+    /// A timer of the deployment controller with this index.
     Controller(u32, ControllerTimer),
-    /// A timer of the replica of this process.
+    /// A lifecycle timer of the replica with this process index.
     Replica(u32, ReplicaTimer),
 }
 
-/// The timers of a controller.
+/// The timers of a deployment controller.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub enum ControllerTimer {
-    /// The controller compares the replicas with its goal.
+    /// The controller reconciles the actual replicas with the desired state.
     Reconcile,
     /// The autoscaler evaluates its metric.
     Autoscale,
-    /// The analysis of a rollout checks this version.
+    /// The controller checks the error rate of a software version that is being rolled out. The field is the version number.
     Analyse(u32),
 }
 
-/// The timers of a replica. A number is the generation that set the timer.
+/// The lifecycle timers of a replica. A `u32` field is the replica's generation when the timer was set, to detect stale timers.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub enum ReplicaTimer {
@@ -281,18 +281,18 @@ pub enum ReplicaTimer {
     Launch(u32),
     /// A terminating replica checks whether it has drained its requests.
     Drain(u32),
-    /// The removal of its endpoint reaches the callers.
+    /// The replica's removal from load balancing has propagated to its callers.
     Unlist,
 }
 
-/// A process goes down or up, by a fault that makes it fail at random.
+/// The start or end of a random outage of one process.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Outage {
-    /// The fault.
+    /// Index of the fault that causes the outages.
     pub fault: u32,
-    /// The process.
+    /// Index of the process, among all processes of the simulation.
     pub process: u32,
-    /// Number of changes by this fault so far; after an even number the process is up.
+    /// Number of up/down transitions that this fault has caused in the process so far. After an even number, the process is up.
     pub number: u32,
 }
 

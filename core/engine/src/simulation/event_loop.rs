@@ -1,4 +1,4 @@
-//! The simulation: takes the next event, lets the node that it concerns act, and takes down what happened.
+//! The event loop: it takes the next event, dispatches it and records the result.
 
 use std::sync::Arc;
 
@@ -26,22 +26,22 @@ use crate::kernel::{Class, Queue};
 use crate::plan::Plan;
 use crate::recording::{Budget, Level, Recorder, Recording};
 
-/// How far a run is.
+/// Whether a run has ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Progress {
-    /// There is more to come.
+    /// The run has not reached its end yet; call [`Simulation::advance`] again.
     Running,
-    /// It has ended.
+    /// The run has reached its planned end or a resource limit, or has no events left.
     Ended,
 }
 
 impl Simulation {
-    /// A run of that plan, at its start, recorded in full.
+    /// Creates a simulation with a full recording.
     pub fn new(plan: Arc<Plan>, seed: Seed) -> Self {
         Self::at_level(plan, seed, Level::Full)
     }
 
-    /// A run of that plan, at its start.
+    /// Creates a simulation that records at the given level of detail.
     pub fn at_level(plan: Arc<Plan>, seed: Seed, level: Level) -> Self {
         let shape = Arc::clone(&plan.shape);
 
@@ -84,17 +84,18 @@ impl Simulation {
         simulation
     }
 
-    /// The same run, but it ends after so many events at the latest.
+    /// Limits the run to this number of events.
     #[must_use]
     pub fn with_budget(mut self, events: u64) -> Self {
         self.budget = events;
         self
     }
 
-    /// The same run up to a moment, and other luck from then on.
+    /// Simulates up to the time `moment`, then derives all further random numbers from `seed`.
     ///
-    /// An earlier draw belongs to the past, even if it shows later: the arrival of a message that is under way, the end of a piece
-    /// of work that has begun, a timer that runs, the next request of a client.
+    /// Earlier draws stand even if they take effect later: the arrival of a message in flight, the end of work in progress, a running
+    /// timer, or a client's next request.
+    #[doc(alias = "reseed")]
     #[must_use]
     pub fn with_luck_from(mut self, moment: Instant, seed: Seed) -> Self {
         while self.queue.next_at().is_some_and(|next| next < moment)
@@ -106,14 +107,14 @@ impl Simulation {
         self
     }
 
-    /// The same run, but each step of these requests is taken down.
+    /// Selects client requests, by id, for detailed tracing: the recording's `steps` will list their calls, attempts and work.
     #[must_use]
     pub fn following(mut self, requests: &[u32]) -> Self {
         self.recorder.follow(requests);
         self
     }
 
-    /// Simulates up to so many events.
+    /// Simulates up to `events` more events, and reports whether the run has ended.
     pub fn advance(&mut self, events: u32) -> Progress {
         for _ in 0..events {
             let is_over = self.over_budget().is_some();
@@ -130,19 +131,19 @@ impl Simulation {
         Progress::Running
     }
 
-    /// Simulates to the end and returns what was observed.
+    /// Simulates until the planned end of the run, or until the event or memory limit truncates it. Returns the recording.
     pub fn run(mut self) -> Recording {
         while self.advance(u32::MAX) == Progress::Running {}
         self.finish()
     }
 
-    /// Share of the run's time that has passed, from 0 to 1.
+    /// The fraction of the run's duration that has been simulated, from 0 to 1.
     pub fn progress(&self) -> f64 {
         self.now.as_secs() / self.end.as_secs()
     }
 
-    /// Ends the run where it is, because the time for it is over. Where that is depends on the machine,
-    /// so such a run is not the same everywhere.
+    /// Truncates the run because a wall-clock limit has expired. The point of truncation depends on the computer's speed, so the result is
+    /// not reproducible.
     pub fn cut_short(&mut self) {
         self.truncated = Some(Budget::Time);
     }
@@ -154,7 +155,10 @@ impl Simulation {
         recorder.close(self.now, self.events, 0, Some(Budget::Time))
     }
 
-    /// Ends the run where it is and returns what was observed.
+    /// Returns the recording without simulating any more events.
+    ///
+    /// The recording ends at the planned end of the run, or at the current time if the run was truncated. To stop early, call
+    /// [`Self::cut_short`] first.
     pub fn finish(mut self) -> Recording {
         let end = if self.truncated.is_some() {
             self.now
@@ -288,7 +292,7 @@ impl Simulation {
         }
     }
 
-    /// Handles a timer that has run out. Apart from the loop that takes events, because such timers are rare.
+    /// Handles an expired timer of a drifting clock. These are rare, so they stay out of the main loop.
     fn handle_local(&mut self, event: Event) {
         match event {
             Event::TimedOut { call, attempt } => self.timed_out(call, attempt),
@@ -346,8 +350,8 @@ impl Simulation {
         }
     }
 
-    /// Lets tasks begin that were given a slot, and machines hear of their calls. In a loop, not by recursion: each may free a slot
-    /// at once.
+    /// Runs ready tasks and delivers call results to drivers. It loops instead of recursing, since each task may free a thread for the
+    /// next.
     fn begin_ready(&mut self) {
         loop {
             while let Some(task) = self.tasks.pop_ready() {
@@ -365,7 +369,7 @@ impl Simulation {
         self.processes.local_now(process, self.now)
     }
 
-    /// Takes down the load of a process after it changed.
+    /// Records the load of a process after it changed.
     pub(super) fn note_load(&mut self, process: u32) {
         let own = &self.processes[process];
         let working = own.machine.as_ref().map_or(0, |machine| machine.working);

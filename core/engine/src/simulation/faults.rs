@@ -1,4 +1,4 @@
-//! Faults begin and end: the conditions of what they hit are computed afresh, and whoever is hit acts on the difference.
+//! Starts and ends faults: recomputes the conditions of their targets and applies the changes.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use crate::plan::{Change, Turns};
 use crate::recording::What;
 
 impl Simulation {
-    /// Schedules all that the plan says will change.
+    /// Schedules the plan's faults and settings changes.
     pub(super) fn schedule_changes(&mut self) {
         for (at, change) in &self.plan.changes {
             self.queue
@@ -21,7 +21,7 @@ impl Simulation {
         }
     }
 
-    /// Something changes.
+    /// Applies a scheduled change.
     pub(super) fn change(&mut self, change: Change) {
         match change {
             Change::Begin(fault) => self.begin_fault(fault),
@@ -113,7 +113,7 @@ impl Simulation {
         hit
     }
 
-    /// More slots may have become free.
+    /// Starts queued tasks, in case new settings have added threads.
     fn use_new_slots(&mut self) {
         for process in self.processes.ids() {
             let still = self.faults.process(process).stands_still();
@@ -123,7 +123,7 @@ impl Simulation {
         }
     }
 
-    /// Computes the conditions of processes and links afresh, and lets whoever is hit act on the difference.
+    /// Recomputes the conditions of processes and links, and applies the differences.
     pub(super) fn renew_conditions(&mut self, processes: &[u32], links: &[u32]) {
         let renewed = self.faults.renew_processes(processes);
         let healed = self.faults.renew_links(links);
@@ -171,7 +171,7 @@ impl Simulation {
         }
     }
 
-    /// A process stands still no more: it goes on, or it is gone and its host refuses what waited.
+    /// Releases the held events of a paused process that has resumed or crashed.
     fn resume_process(&mut self, process: u32) {
         for event in self.faults.resume(process) {
             self.schedule(self.now, event);
@@ -181,7 +181,7 @@ impl Simulation {
         }
     }
 
-    /// A process is gone with all that it had in memory.
+    /// Crashes a process, dropping its volatile state.
     fn stop(&mut self, process: u32, host_is_there: bool) {
         self.drop_tasks_of(process, host_is_there);
         self.drop_calls_of(process);

@@ -1,12 +1,11 @@
-//! Processes that fail at random moments and come back, each on its own.
+//! Random outages: each process fails and recovers independently.
 //!
 //! ```text
 //!       Exp(MTTF)         Exp(MTTR)
 //! up -------------> down -----------> up ...      up for MTTF / (MTTF + MTTR) of the time
 //! ```
 //!
-//! Each of these times is a draw of its own, by the process and how often it has failed: who fails when depends on
-//! nothing else that happens.
+//! Each duration is drawn by process and failure count, so the outage schedule is independent of everything else in the run.
 
 use netsplit_base::luck::{DrawKey, Purpose};
 
@@ -16,7 +15,7 @@ use crate::kernel::Class;
 use crate::plan::Turns;
 
 impl Simulation {
-    /// A fault begins: the processes that it hits are up, and will fail.
+    /// Schedules the first random outage of each target process.
     pub(super) fn begin_outages(&mut self, fault: u32, processes: &[u32]) {
         for process in processes {
             self.schedule_outage(Outage {

@@ -23,13 +23,13 @@ use crate::kernel::Queue;
 use crate::plan::{Plan, Settings, Shape};
 use crate::recording::{Budget, Recorder};
 
-/// A run in progress.
+/// A discrete-event simulation in progress: it executes a plan and produces a recording.
 pub struct Simulation {
     pub(super) plan: Arc<Plan>,
     pub(super) shape: Arc<Shape>,
     pub(super) settings: Arc<Settings>,
     pub(super) luck: Luck,
-    /// The luck with which the run began.
+    /// The run's original random number generator, which reseeding does not replace.
     pub(super) first_luck: Luck,
     /// `None` once the run has been reseeded.
     pub(super) seed: Option<Seed>,

@@ -1,7 +1,7 @@
-//! Timers that run by the clock of a host, and follow it where its rate changes.
+//! Timers on a host's local clock, which follow changes of its rate.
 //!
-//! A timer is an event at a true moment, as long as the clock keeps its rate. Where a fault may change the rate, timers are kept by
-//! the time that the clock will have passed, and their events are scheduled anew whenever it goes faster or slower.
+//! While the rate is constant, a timer is an ordinary event. If a fault may change the rate, timers are stored by elapsed local time and
+//! rescheduled on each change.
 
 use netsplit_base::time::{Instant, Span};
 
@@ -9,7 +9,7 @@ use super::event::Event;
 use super::run::Simulation;
 
 impl Simulation {
-    /// Schedules what happens after so much time of a process's own clock.
+    /// Schedules an event after `span` on the process's local clock.
     pub(super) fn schedule_locally(&mut self, process: u32, span: Span, event: Event) {
         let at = self.now + self.faults.process(process).true_span(span);
         if self.processes[process].timers.is_none() {
@@ -19,7 +19,7 @@ impl Simulation {
         }
     }
 
-    /// Starts a timer of a clock that may change its rate. At the present one it runs out at `at`.
+    /// Starts a timer on a clock that may drift. `at` is its expiry at the current rate.
     #[cold]
     fn start_timer(&mut self, process: u32, span: Span, event: Event, at: Instant) {
         if let Some(timers) = &mut self.processes[process].timers {
@@ -33,13 +33,13 @@ impl Simulation {
         }
     }
 
-    /// A timer of a process has run out, unless its clock has changed its rate since.
+    /// The event of an expired timer; `None` if a rate change has rescheduled it.
     pub(super) fn ran_out(&mut self, process: u32, number: u32, version: u32) -> Option<Event> {
         let timers = self.processes[process].timers.as_mut()?;
         timers.expire(number, version)
     }
 
-    /// The clock of a process goes at another rate from now on, and with it all of its timers.
+    /// Changes the rate of a process's clock and reschedules its timers.
     pub(super) fn change_rate(&mut self, process: u32, rate: f64) {
         let now = self.now;
         let Some(timers) = self.processes[process].timers.as_mut() else {

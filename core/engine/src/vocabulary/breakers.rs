@@ -1,15 +1,15 @@
-//! Words of breakers.
+//! Circuit breaker states and transitions.
 
 words! {
     /// State of a breaker.
     #[derive(Default)]
     pub enum BreakerState {
-        /// It lets them pass and watches.
+        /// Calls pass, and their outcomes are counted.
         #[default]
         Closed = "closed",
-        /// It refuses them.
+        /// Calls are rejected.
         Open = "open",
-        /// It lets a few pass, to see.
+        /// A limited number of probe calls pass.
         HalfOpen = "half open",
     }
 }
@@ -17,23 +17,23 @@ words! {
 words! {
     /// Cause of a change of a breaker's state.
     pub enum Cause {
-        /// How calls ended.
+        /// The outcomes of recent calls.
         Calls = "calls",
-        /// It was open long enough.
+        /// The open period expired.
         Time = "time",
-        /// Its process crashed, and a new life begins with a closed breaker.
+        /// The process crashed, and restarts with a closed breaker.
         Crash = "crash",
     }
 }
 
 words! {
-    /// Verdict on the callee at the end of a call.
+    /// How a circuit breaker counts a completed call.
     pub enum Feedback {
-        /// It has failed.
+        /// The call counts as a failure.
         Failure = "failure",
-        /// It has done what it should.
+        /// The call counts as a success.
         Success = "success",
-        /// Nothing: nobody waited for the end.
+        /// The call was cancelled and is not counted.
         Nothing = "nothing",
     }
 }

@@ -1,13 +1,13 @@
-//! Words of connections, and of processes that need them to start.
+//! Connection, endpoint and startup events.
 
 words! {
-    /// A change of a connection, as the process sees it that accepts them.
+    /// A connection event at the accepting process.
     pub enum ConnectionChange {
-        /// One was opened.
+        /// A connection was opened.
         Opened = "opened",
-        /// One was refused, because there are too many.
+        /// A connection was refused, because the limit was reached.
         Refused = "refused",
-        /// One was closed.
+        /// A connection was closed.
         Closed = "closed",
     }
 }
@@ -15,29 +15,29 @@ words! {
 words! {
     /// A change in a caller's view of one instance of its callee.
     pub enum EndpointChange {
-        /// The caller has no connection to it, and failed to open one.
+        /// The caller has no connection to the instance, and failed to open one.
         Unreachable = "cannot connect to",
-        /// The caller has a connection to it again.
+        /// The caller has reconnected to the instance.
         Reconnected = "reconnects to",
-        /// A DNS response names it as the new primary.
+        /// A DNS response names the instance as the new primary.
         Primary = "learns from DNS that the primary is",
-        /// A DNS response adds it.
+        /// A DNS response adds the instance.
         Added = "learns from DNS to use",
-        /// A DNS response no longer lists it.
+        /// A DNS response no longer lists the instance.
         Removed = "learns from DNS to stop using",
     }
 }
 
 words! {
-    /// How the start of a process went on.
+    /// A stage in the startup of a process.
     pub enum StartupChange {
-        /// It is not ready yet.
+        /// The process has started and is not ready yet.
         Begun = "starts",
-        /// It serves.
+        /// The process is ready and serves traffic.
         Done = "is ready and serves traffic",
-        /// It was never ready, and is restarted.
+        /// The process failed its startup probe and is restarted.
         GivenUp = "fails its startup probe and restarts",
-        /// It is gone, whether it served or not.
+        /// The process stopped, before or after it became ready.
         Stopped = "stops",
     }
 }
@@ -45,15 +45,15 @@ words! {
 words! {
     /// Why a process crashed without a fault.
     pub enum CrashCause {
-        /// It held too many requests.
+        /// The process held too many requests and ran out of memory.
         OutOfMemory = "runs out of memory and crashes",
-        /// It handled a poison message.
+        /// The process handled a poison message.
         Poison = "crashes on a poison message",
     }
 }
 
 impl StartupChange {
-    /// The event in a few words, if it marks a moment.
+    /// A short description, if the event is notable.
     pub(super) fn says(self) -> Option<String> {
         matches!(self, Self::Done | Self::GivenUp).then(|| self.word().to_owned())
     }

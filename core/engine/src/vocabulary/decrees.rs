@@ -1,6 +1,6 @@
-//! Words of decrees: how replicas come to one value for each place in their log.
+//! Paxos observations. A *decree* is one Paxos instance, which chooses the value of one log entry.
 
-/// A ballot: its round, and the number of its proposer among the processes of its node.
+/// A Paxos ballot number, which packs a round and the index of the proposer within its node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct BallotId(pub u32);
 
@@ -8,32 +8,32 @@ impl BallotId {
     /// Bits of the proposer: a store has 18 processes at most.
     const BITS: u32 = 5;
 
-    /// The ballot of a round of a proposer.
+    /// Creates a proposer's ballot for a round.
     pub const fn new(round: u32, proposer: u32) -> Self {
         Self(round << Self::BITS | proposer & ((1 << Self::BITS) - 1))
     }
 
-    /// The round, from 1; 0 is no ballot.
+    /// The ballot's round, from 1; 0 means that there is no ballot.
     pub const fn round(self) -> u32 {
         self.0 >> Self::BITS
     }
 
-    /// The number of the proposer, from 0.
+    /// Index of the proposer within its node, from 0.
     pub const fn proposer(self) -> u32 {
         self.0 & ((1 << Self::BITS) - 1)
     }
 }
 
-/// A value of a decree.
+/// A value proposed in a Paxos instance.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct DecreeValue {
-    /// The ballot in which it was proposed first: no other value was.
+    /// The ballot in which the value was first proposed. It serves as the value's unique id.
     pub proposed: BallotId,
-    /// The first value that it writes to a key; 0 if it writes none.
+    /// The value of the proposal's first write; 0 if the proposal has no write.
     pub writes: u32,
 }
 
-/// How a process takes part in a decree. All of it is durable when it is observed.
+/// A process's step in a Paxos instance (a decree). Each step is durable when it is observed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum DecreeChange {
     /// A proposer begins a ballot.

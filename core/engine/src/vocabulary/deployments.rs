@@ -1,31 +1,31 @@
 //! Observations of deployment controllers.
 
-/// A step of a deployment. A step that concerns no single replica is recorded at the node's first process.
+/// A scaling, rollout or replica lifecycle event. An event that concerns no single replica is recorded at the node's first process.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[non_exhaustive]
 pub enum DeploymentChange {
     /// The replica is created.
     Created {
-        /// Its version; the initial one is 0.
+        /// The replica's version; the initial one is 0.
         version: u32,
     },
     /// The replica starts to shut down.
     Terminating,
     /// The replica is removed.
     Removed {
-        /// Requests that were still in it.
+        /// Number of in-flight requests that were aborted.
         aborted: u32,
     },
     /// The desired number of replicas changes.
     Scaled {
-        /// The number before.
+        /// The previous replica count.
         from: u32,
-        /// The number from now on.
+        /// The new replica count.
         to: u32,
     },
-    /// The autoscaler has measured the ready replicas.
+    /// The autoscaler sampled the utilisation of the ready replicas.
     Measured {
-        /// Their utilisation in percent.
+        /// The utilisation of the ready replicas, in percent.
         percent: u32,
     },
     /// A rollout starts.
@@ -33,31 +33,32 @@ pub enum DeploymentChange {
         /// The new version.
         version: u32,
     },
-    /// The analysis of a rollout has checked the new version.
+    /// Rollout analysis (an error-rate test) has checked the new version.
     Checked {
         /// Requests since the last check.
         requests: u32,
-        /// Those of them that failed.
+        /// Failed requests since the last check.
         failures: u32,
-        /// False if the rollback starts.
+        /// True if the version passed the check; false if a rollback starts.
         passed: bool,
     },
     /// A rollout or its rollback is complete.
     Completed {
-        /// The version of all replicas.
+        /// The software version that all replicas now run.
         version: u32,
     },
     /// The replica stops, to restart with the same identity and disk.
     Replaced {
-        /// Requests that were still in it.
+        /// Number of in-flight requests that were aborted.
         aborted: u32,
     },
-    /// A replica cannot be created yet, because terminating replicas hold all instance names.
+    /// The creation of a replica is postponed, because the node has reached its maximum number of processes, counting replicas that are
+    /// still terminating.
     Postponed,
 }
 
 impl DeploymentChange {
-    /// The step in a few words, if it marks a moment.
+    /// A short description, if the event is notable.
     pub(super) fn says(self) -> Option<String> {
         Some(match self {
             Self::Created { version } => format!("is created with version {}", version + 1),

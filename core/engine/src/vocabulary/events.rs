@@ -1,4 +1,4 @@
-//! Words of events.
+//! Event ids.
 
 use super::RequestKind;
 
@@ -7,20 +7,20 @@ use super::RequestKind;
 pub struct EventId(pub u32);
 
 impl EventId {
-    /// Bits of the number: a run ends before it has so many events.
+    /// Bits of the event number. No run has enough events to exceed them.
     const BITS: u32 = 24;
 
-    /// The event of that number, from 1; 0 as long as no broker has numbered it.
+    /// Creates an event id. `number` counts from 1, and is 0 until a broker assigns it.
     pub const fn new(topic: RequestKind, number: u32) -> Self {
         Self((topic.0 as u32) << Self::BITS | number & ((1 << Self::BITS) - 1))
     }
 
-    /// The topic, which is numbered after the types of requests.
+    /// The id of the event's topic. Topics and request types share one id space, in which the topics come last.
     pub const fn topic(self) -> RequestKind {
         RequestKind((self.0 >> Self::BITS) as u8)
     }
 
-    /// The number.
+    /// The event's number at its broker.
     pub const fn number(self) -> u32 {
         self.0 & ((1 << Self::BITS) - 1)
     }

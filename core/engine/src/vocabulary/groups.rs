@@ -1,18 +1,19 @@
-//! Members of a group of replicas, as one of them knows them.
+//! The membership of a replica group, as one replica sees it.
 
-/// Members that decide: a bit for each replica of the group, from the lowest on.
+/// The membership of a consensus group, as bit sets in which bit 0 is the first replica.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct GroupMembers {
-    /// The members.
+    /// The voting members, as a bit set of replica indices.
     pub members: u16,
-    /// The members before, where a majority of them is needed as well; 0 otherwise.
+    /// During joint consensus, the voters of the old configuration, as a bit set of replica indices; otherwise 0. A quorum needs a
+    /// majority of them too.
     pub outgoing: u16,
-    /// Replicas that join and have no vote yet; 0 where the replica does not lead.
+    /// The learners (non-voting replicas that are catching up), as a bit set of replica indices. Only the leader tracks them.
     pub learners: u16,
 }
 
 impl GroupMembers {
-    /// The first replicas of a group, so many; 16 at most.
+    /// A group of the first `count` replicas, at most 16.
     pub const fn first(count: u32) -> Self {
         let members = match u16::MAX.checked_shl(count) {
             Some(others) => !others,
@@ -25,7 +26,7 @@ impl GroupMembers {
         }
     }
 
-    /// The same members, without those who have no vote.
+    /// The membership without its learners.
     #[must_use]
     pub const fn voters(self) -> Self {
         Self {
@@ -34,7 +35,7 @@ impl GroupMembers {
         }
     }
 
-    /// True if these replicas can decide without the others: a majority, of both lists if there are two.
+    /// True if `replicas`, a bit set of replica indices, is a quorum: a majority of the members and, during joint consensus, of the old members.
     pub const fn is_decided_by(self, replicas: u16) -> bool {
         let Self {
             members, outgoing, ..
@@ -44,12 +45,12 @@ impl GroupMembers {
         has_new && (has_old || outgoing == 0)
     }
 
-    /// As one number, for reports.
+    /// Packs the three bit sets into one `u64`, so that a driver can report the membership as a single state value.
     pub const fn packed(self) -> u64 {
         self.members as u64 | (self.outgoing as u64) << 16 | (self.learners as u64) << 32
     }
 
-    /// The members that a number stands for.
+    /// The inverse of [`Self::packed`].
     pub const fn unpacked(number: u64) -> Self {
         Self {
             members: number as u16,
@@ -58,7 +59,7 @@ impl GroupMembers {
         }
     }
 
-    /// In words: `1 2 3`, while they change `1 2 3 and 1 2 4`, and `1 2 3, 4 is a learner`.
+    /// Formats the membership: `1 2 3`, `1 2 3 and 1 2 4` during joint consensus, or `1 2 3, 4 is a learner`.
     pub fn says(self) -> String {
         let mut says = list(self.members);
         if self.outgoing != 0 {

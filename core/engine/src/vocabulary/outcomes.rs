@@ -5,27 +5,27 @@ use netsplit_machines::resilience;
 words! {
     /// How a request, a call or an attempt ended.
     pub enum Outcome {
-        /// With what was asked for.
+        /// The request succeeded.
         Success = "success",
-        /// With what a caller on the way makes do with when a call of its own fails.
+        /// A degraded response: a downstream call failed, and its caller used a fallback.
         Fallback = "fallback",
         /// The callee answered with an error.
         Error = "error",
         /// The queue of the callee was full.
         Rejected = "rejected",
-        /// The connection was refused or broken: the process was not there.
+        /// The connection was refused or reset, because the process was down.
         Refused = "refused",
         /// No answer within the timeout, or no time left before the deadline.
         Timeout = "timeout",
         /// The process is not the leader, and did nothing.
         NotLeader = "not leader",
-        /// The leader was deposed on the way: it may have taken effect or not.
+        /// The leader was deposed during the request, which may or may not have taken effect.
         Deposed = "deposed",
         /// The caller's breaker was open: nothing was sent.
         BreakerOpen = "breaker open",
         /// Too few replicas have answered in time: a write may have taken effect or not.
         Unavailable = "unavailable",
-        /// The saga failed, and what it had done was compensated: it was as if nothing had happened.
+        /// The saga failed, and its completed steps were compensated.
         Compensated = "compensated",
         /// A compare-and-set found another value than the expected one, and nothing was written.
         Conflict = "conflict",
@@ -33,27 +33,27 @@ words! {
         BulkheadFull = "bulkhead full",
         /// A cache does not have the key.
         Miss = "miss",
-        /// Nobody waits any more: another attempt was faster, or the caller gave up.
+        /// The attempt was cancelled, because another attempt won or the caller gave up.
         Cancelled = "cancelled",
-        /// A limit of calls was reached: nothing was done (HTTP 429).
+        /// A rate limit rejected the request (HTTP 429).
         TooManyRequests = "too many requests",
-        /// The request is wrong (HTTP 400).
+        /// The request is invalid (HTTP 400).
         BadRequest = "bad request",
-        /// The caller did not say who it is (HTTP 401).
+        /// The caller is not authenticated (HTTP 401).
         Unauthorized = "unauthorized",
-        /// The caller may not do this (HTTP 403).
+        /// The caller lacks permission (HTTP 403).
         Forbidden = "forbidden",
-        /// The thing that was asked for does not exist (HTTP 404).
+        /// The resource does not exist (HTTP 404).
         NotFound = "not found",
-        /// The callee got no sense out of what it calls itself (HTTP 502).
+        /// The callee got an invalid response from its own dependency (HTTP 502).
         BadGateway = "bad gateway",
         /// The callee is overloaded or not ready (HTTP 503).
         ServiceUnavailable = "service unavailable",
-        /// The callee got no answer in time from what it calls itself (HTTP 504).
+        /// The callee's call to its own dependency timed out (HTTP 504).
         GatewayTimeout = "gateway timeout",
-        /// A requirement of a transaction does not hold, such as enough money: nothing was done.
+        /// A precondition of the transaction failed, such as sufficient funds. Nothing was written.
         Declined = "declined",
-        /// The transaction was given up, and none of it was done.
+        /// The transaction was aborted and had no effect.
         Aborted = "aborted",
         /// The caller's pool had no connection in time: nothing was sent.
         NoConnection = "no connection",
@@ -61,17 +61,17 @@ words! {
 }
 
 impl Outcome {
-    /// True if the caller got an answer to go on with, if only a fallback's.
+    /// True for a success or a fallback response.
     pub const fn is_success(self) -> bool {
         matches!(self, Self::Success | Self::Fallback)
     }
 
-    /// True if something went wrong; a miss or a no is an answer as good as any, and what was cancelled might have become one.
+    /// True for a failure. Cache misses, declined requests and cancellations are not failures.
     pub const fn is_failure(self) -> bool {
         !self.is_success() && !matches!(self, Self::Miss | Self::Declined | Self::Cancelled)
     }
 
-    /// True if it is settled for good: who asks again hears the same.
+    /// True for a definitive result: a success, a fallback, a cache miss, or a compensated, aborted or declined transaction.
     pub const fn is_settled(self) -> bool {
         matches!(
             self,
@@ -84,12 +84,12 @@ impl Outcome {
         )
     }
 
-    /// True if the callee did what it should, if perhaps not what was asked for.
+    /// True if the outcome is no sign of an unhealthy callee: a definitive result (see [`Self::is_settled`]), a client error or a cancellation.
     pub const fn is_sound(self) -> bool {
         self.is_settled() || self.is_of_asker() || matches!(self, Self::Cancelled)
     }
 
-    /// True if it is the asker's to deal with: callers on the way hand it on as it is.
+    /// True for a client error, such as HTTP 4xx, which intermediate callers pass on unchanged.
     pub const fn is_of_asker(self) -> bool {
         matches!(
             self,
@@ -103,7 +103,7 @@ impl Outcome {
         )
     }
 
-    /// A failure in the words of the retry rules; a success is none.
+    /// The failure class that retry policies use; `None` if they do not treat the outcome as a failure.
     pub const fn failure(self) -> Option<resilience::Failure> {
         use resilience::Failure;
         Some(match self {

@@ -1,11 +1,11 @@
-//! Parts of the state of a process, as it reports them for the inspector.
+//! The state values that processes report for the inspector.
 
 use netsplit_base::unit::Unit;
 
 use super::{BallotId, GroupMembers};
 
 words! {
-    /// A part of the state of a machine that the page can show.
+    /// The name of a state value that a driver reports for the inspector.
     pub enum ReportName {
         /// Keys that a store has in memory.
         Keys = "keys",
@@ -15,55 +15,55 @@ words! {
         Role = "role",
         /// The latest term that a replica has seen.
         Term = "term",
-        /// The vote of a replica in its term: the number of a replica from 1; 0 is nobody.
+        /// The replica that this one voted for in its current term, from 1; 0 if it has not voted.
         Vote = "voted for",
         /// Entries in a replica's log.
         LogLength = "log",
         /// The last entry that a replica knows to be committed.
         CommitIndex = "commit index",
-        /// Operations that a coordinator waits for replicas for.
+        /// Operations for which a coordinator awaits replica responses.
         UnderWay = "operations in flight",
-        /// Sagas that an orchestrator has under way.
+        /// Sagas in progress at an orchestrator.
         Sagas = "sagas in progress",
         /// Total balance of all accounts of a participant, in dollars: the bits of a signed number.
         Balance = "total balance",
-        /// Transactions that a database or a coordinator has under way.
+        /// Open transactions at a database or coordinator.
         Transactions = "open transactions",
         /// Requests that wait for a lock.
         Waiting = "waiting for locks",
-        /// Locks that somebody has.
+        /// Locks that are currently held.
         Locks = "locks held",
-        /// Parts of transactions that a participant has promised and knows no decision on.
+        /// In-doubt transaction branches: prepared at a participant, with no known decision.
         InDoubt = "in doubt",
-        /// Keys of a router that are not at the shard where they should be.
+        /// Keys that a router has yet to migrate.
         Misplaced = "keys to migrate",
-        /// Events that a broker has not brought to an end, each counted for every subscriber.
+        /// Unfinished events at a broker, counted once per subscriber.
         Backlog = "event backlog",
-        /// Pieces that a ledger has taken for orders.
+        /// Units that a ledger has reserved for orders.
         Taken = "reserved",
         /// Events that an event store would have to replay after a restart.
         ToReplay = "events since the snapshot",
-        /// Events that a projection has seen.
+        /// Events that a projection has applied.
         Seen = "events applied",
-        /// Connections that others hold to a process.
+        /// Open incoming connections of a process.
         Connections = "connections",
-        /// The highest ballot of the next decree that a process takes part in.
+        /// The highest ballot that a process has joined for the next undecided log entry.
         Ballot = "ballot",
-        /// Decrees whose value a process knows.
+        /// Log entries whose chosen value a Paxos process knows.
         Decrees = "decided entries",
-        /// Requests that wait for a decree.
+        /// Requests that wait for a Paxos decision.
         Proposals = "pending proposals",
-        /// Processes of a cluster that one of them thinks to be up, itself included.
+        /// Cluster members that a process considers alive, itself included.
         Members = "members considered alive",
-        /// The one that it takes for the leader, from 1.
+        /// The member that a process considers the leader, from 1.
         Leader = "known leader",
         /// Processes that a registry lists.
         Listed = "registered instances",
-        /// Members of a group that change, as a replica knows them: [`GroupMembers`], packed.
+        /// A replica's view of a changing group membership, as packed [`GroupMembers`].
         Group = "members",
-        /// The last entry that a replica has a snapshot of in place of the log.
+        /// The last log index that a replica's snapshot covers.
         Snapshot = "snapshot up to entry",
-        /// Writes that a process keeps for others that are away.
+        /// Hinted writes that a process holds for unreachable replicas.
         Hints = "hinted writes",
         /// Events that wait for one with a lower sequence number.
         Buffered = "buffered out-of-order events",
@@ -73,7 +73,7 @@ words! {
 }
 
 impl ReportName {
-    /// The value as people read it.
+    /// Formats a value for display.
     pub fn print(self, value: u64) -> String {
         match self {
             Self::Role => ReplicaRole::ALL[value.min(3) as usize].word().to_owned(),
@@ -118,13 +118,13 @@ impl ReportName {
 words! {
     /// The role of a replica in the election of a leader.
     pub enum ReplicaRole {
-        /// It follows the leader.
+        /// Replicates the leader's log.
         Follower = "follower",
-        /// It asks whether it would be elected.
+        /// Runs a pre-vote to learn whether it could win an election.
         PreCandidate = "pre-candidate",
-        /// It stands for election.
+        /// Requests votes in an election.
         Candidate = "candidate",
-        /// It leads.
+        /// Accepts writes and replicates them.
         Leader = "leader",
     }
 }

@@ -4,20 +4,20 @@ words! {
     /// The condition of a process.
     #[derive(Default)]
     pub enum Status {
-        /// It runs.
+        /// The process is running.
         #[default]
         Up = "up",
-        /// It stands still and answers late.
+        /// The process is frozen, and responds after it resumes.
         Paused = "paused",
-        /// It crashed; its host refuses connections.
+        /// The process has crashed; its host refuses connections.
         Crashed = "crashed",
-        /// Its host is down: silence.
+        /// The host is down and drops packets silently.
         HostDown = "host down",
-        /// It runs, and is not ready yet: it refuses requests.
+        /// The process is not ready yet and refuses requests.
         Starting = "starting",
         /// The replica does not exist at the moment.
         Absent = "absent",
-        /// It is unlisted, and finishes its requests before it exits.
+        /// The process is removed from load balancing, and drains its requests before it exits.
         Terminating = "terminating",
     }
 }

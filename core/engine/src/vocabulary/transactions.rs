@@ -1,114 +1,116 @@
-//! How transactions get further, as verdicts need to know it.
+//! Observations of locks, transactions and sagas.
 
 use netsplit_base::time::Span;
 use netsplit_machines::transactions::database::Abort;
 use netsplit_machines::transactions::saga::{Effect, Phase};
 use netsplit_machines::transactions::two_phase::{Decision, Turn};
 
-/// A change of a lock.
+/// A change in the ownership of a leased lock.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum LeaseChange {
-    /// Somebody got it.
+    /// The lock was granted.
     Granted {
-        /// Time that it had waited.
+        /// How long the new owner waited.
         waited: Span,
     },
-    /// Its owner gave it back.
+    /// The owner released the lock.
     Returned,
-    /// Its owner did not.
+    /// The lease expired before the owner released the lock.
     Expired,
 }
 
-/// A step of a transaction of a database.
+/// A read, a write or the outcome of a database transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum TransactionChange {
-    /// It read an item of another transaction.
+    /// The transaction read an item that it had not written itself.
     Read {
-        /// The item: its column in its row.
+        /// The item: one column of one row.
         item: u32,
-        /// The commit that had written it; 0 is the start.
+        /// The sequence number of the commit that wrote the value; 0 for the initial value.
         commit: u32,
     },
-    /// It wrote an item.
+    /// The transaction wrote an item.
     Wrote {
-        /// The item.
+        /// The item written: one column of one row.
         item: u32,
-        /// The value.
+        /// The value that was written.
         value: i64,
     },
-    /// It has committed.
+    /// The transaction committed.
     Committed {
-        /// Number of the commit; 0 if it wrote nothing.
+        /// The commit's sequence number in its database; 0 if the transaction wrote nothing.
         commit: u32,
     },
-    /// It was aborted, and nothing is left of it.
+    /// The transaction was aborted and rolled back.
     Aborted(Abort),
-    /// The row that it writes was last written by this commit. Observed only where a failover can undo commits.
+    /// A write-write dependency: the transaction overwrote a row last written by the commit with sequence number `commit`. Recorded only
+    /// if a failover can lose commits.
     Follows {
-        /// The commit; 0 is the start.
+        /// The sequence number of the commit that last wrote the row; 0 if the row was in its initial state.
         commit: u32,
     },
-    /// It had committed, but the new primary does not have it.
+    /// The transaction committed, but was lost in a failover.
     Lost {
-        /// Number of the commit; 0 for a plain write.
+        /// The sequence number of the lost commit; 0 for a plain write outside a named transaction.
         commit: u32,
     },
 }
 
-/// How a transaction gets further that all parts promise first.
+/// A step of a two-phase or three-phase commit.
+#[doc(alias = "2PC")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum CommitmentChange {
-    /// Its coordinator asks for promises.
+    /// The coordinator started the prepare phase.
     Begun {
-        /// The life of the coordinator.
+        /// The incarnation of the coordinator that started the transaction.
         life: u16,
     },
-    /// Its coordinator has decided; a commit is durable.
+    /// The coordinator decided. A commit decision is durable at this point.
     Decided(Decision),
-    /// Everybody has carried it out, after so many messages.
+    /// All participants have applied the decision.
     Ended {
-        /// The messages between its coordinator and all participants.
+        /// Number of messages between the coordinator and the participants.
         messages: u32,
     },
-    /// The disk of a participant has what became of a part.
+    /// A participant durably logged a new state of its transaction branch.
     Part {
-        /// The life of the coordinator that began it.
+        /// The incarnation of the coordinator that started the transaction.
         life: u16,
-        /// The part.
+        /// Index of the transaction branch (one participant's part of the transaction), from 0.
         part: u16,
-        /// Its new state.
+        /// The branch's new state.
         turn: Turn,
     },
-    /// A part goes to the shard that has its account.
+    /// A transaction branch (one participant's part of a money transfer) was routed to the shard that owns the bank account that it updates.
     Routed {
-        /// The part, from 0.
+        /// Index of the transaction branch (one participant's part of the transaction), from 0.
         part: u16,
-        /// The route to the shard.
+        /// Index of the route (caller-to-callee edge) to the shard.
         route: u16,
     },
-    /// The store of a participant has not returned a record of a part. The records that are left of it are observed again.
+    /// A participant's store lost a log record of a transaction branch. The branch's surviving records are then reported again.
     Lost {
-        /// The life of the coordinator that began it.
+        /// The incarnation of the coordinator that started the transaction.
         life: u16,
-        /// The part.
+        /// Index of the transaction branch (one participant's part of the transaction), from 0.
         part: u16,
     },
 }
 
-/// How a saga gets further. All of it is durable when it is observed.
+/// A step in the progress of a saga. Each step is durable when it is observed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum SagaChange {
-    /// The log of its orchestrator says that it is so far.
+    /// The orchestrator logged a new phase.
     Phase(Phase),
-    /// Its orchestrator gave it up in the middle of its compensations.
+    /// The orchestrator abandoned the saga before its compensations finished.
     GivenUp,
-    /// The disk of a participant has what became of an order.
+    /// A participant logged the result of a command.
     Step {
-        /// The step.
+        /// Index of the step within the saga.
         step: u32,
-        /// The effect.
+        /// The effect that the command had at the participant.
         effect: Effect,
-        /// Change of the balance, in dollars: a million at most.
+        /// The signed change in the balance of the bank account that the step debits or credits, in dollars; at most one million in magnitude.
         change: i32,
     },
 }

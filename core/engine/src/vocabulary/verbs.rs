@@ -1,24 +1,24 @@
-//! Traits of each verb.
+//! The properties of each verb.
 
 use netsplit_machines::resilience;
 
 use super::{MessageKind, Verb};
 
-/// Traits of a verb, the same for everybody who carries it out.
+/// The properties of a [`Verb`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct VerbTraits {
-    /// As a sentence has it: `reads`.
+    /// The operation's name as used in a sentence, such as `reads`.
     pub says: &'static str,
-    /// True if it changes what it is about.
+    /// True if the verb modifies data.
     pub mutates: bool,
-    /// HTTP's method of the same kind: whether it may be repeated follows from it.
+    /// The equivalent HTTP method, which determines whether a retry is safe.
     pub method: resilience::Method,
-    /// The kind of its message.
+    /// The message kind of a request with this verb.
     pub message: MessageKind,
 }
 
 impl Verb {
-    /// The table of verbs.
+    /// The properties of this verb.
     pub const fn traits(self) -> VerbTraits {
         use resilience::Method;
         let (says, mutates, method, message) = match self {
@@ -41,7 +41,7 @@ impl Verb {
         }
     }
 
-    /// True if it changes what it is about.
+    /// True if the verb modifies data.
     pub const fn mutates(self) -> bool {
         self.traits().mutates
     }

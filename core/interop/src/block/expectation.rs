@@ -12,26 +12,27 @@ use serde_json::{Value, json};
 use super::keys::check_length;
 use super::text::Text;
 
-/// A design that a block shows, with the statements about it.
+/// A test case from a `netsplit` Markdown block: a scenario and its `expect` assertions. A block has one case for its initial state
+/// and one per walkthrough step.
 #[derive(Clone, Debug)]
 pub struct Case {
-    /// The number of the step, counted from 1; `None` for the block itself.
+    /// The number of the block's step that this case tests, starting at 1; `None` for the block's initial scenario.
     pub step: Option<usize>,
     /// The line on which the block or step starts.
     pub line: usize,
-    /// The statements.
+    /// The `expect` assertions to check on this case.
     pub expectations: Vec<Expectation>,
     /// Has an SLO for each statement, because some verdicts are computed only on request.
     plan: Plan,
 }
 
-/// One statement of `expect`: an SLO that must pass, or `not` and an SLO that must fail.
+/// One assertion in a block's `expect` list: an SLO that must pass or, if prefixed with `not`, must fail.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Expectation {
-    /// The statement as written.
+    /// The assertion as written in the block.
     pub text: String,
-    /// Its line in the block.
+    /// The assertion's line number within the block.
     pub line: usize,
 }
 
@@ -76,7 +77,7 @@ impl Case {
         })
     }
 
-    /// Runs one seed. [`Expectation::check`] reads the summary.
+    /// Simulates this case with `seed`. Pass the returned summary to [`Expectation::check`].
     pub fn run(&self, seed: u32, limits: RunLimits) -> Summary {
         let plan = Plan {
             limits,
@@ -91,7 +92,8 @@ impl Expectation {
         self.text.strip_prefix("not ").unwrap_or(&self.text)
     }
 
-    /// The outcome in a run of its [`Case`], with the measured value. An inconclusive SLO stays inconclusive under `not`.
+    /// Evaluates the assertion on a summary from [`Case::run`]. The result includes the measured value. `not` leaves an
+    /// inconclusive SLO inconclusive.
     pub fn check(&self, summary: &Summary) -> ObjectiveResult {
         let result = summary.objectives.iter().find(|slo| slo.want == self.slo());
         let is_negated = self.slo() != self.text;

@@ -57,7 +57,7 @@ declare! {
 }
 
 declare! {
-    /// A try of a story, with expectations.
+    /// A story step, with its expectations.
     pub(super) struct Step {
         /// The text.
         text: String;

@@ -27,7 +27,7 @@ use keys::Keys;
 pub use text::BlockError;
 use text::Text;
 
-/// A block whose keys are valid. Its settings are not yet checked against a scenario.
+/// A parsed `netsplit` block: the YAML or JSON that embeds a simulation in Markdown or HTML. Its settings are not yet validated against a scenario.
 #[derive(Clone, Debug)]
 pub struct Block {
     text: Text,
@@ -37,31 +37,31 @@ pub struct Block {
     inline: Value,
 }
 
-/// Where the scenario of a block comes from.
+/// The source of the scenario that a `netsplit` Markdown block embeds.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Source {
-    /// The block contains it.
+    /// The scenario is written in the block itself.
     Inline,
-    /// The lab with this id, which consists of lower-case letters, digits and hyphens.
+    /// The lab (built-in example scenario) with this id. An id consists of lower-case letters, digits and hyphens.
     Lab(String),
-    /// The file at this path, relative to the document.
+    /// The scenario file at this path, relative to the Markdown or HTML document that contains the block.
     File(String),
 }
 
-/// A block that is ready to run.
+/// A `netsplit` Markdown block whose scenario has been loaded and validated, so that it is ready to run.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Resolved {
-    /// The scenario with the block's settings, steps and embed options.
+    /// A shareable link that holds the scenario with the block's settings, walkthrough steps and embed options applied.
     pub link: Link,
     /// The block's title, or else the scenario's.
     pub title: String,
-    /// The height that the block asks for, in pixels.
+    /// The requested height of the embedded simulation, in pixels.
     pub height: Option<u32>,
-    /// The number of steps that an embed shows.
+    /// The number of walkthrough steps that the embedded simulation shows.
     pub steps: usize,
-    /// The block as it opens, then each step.
+    /// The test cases: one for the block's initial scenario, then one for each step.
     pub cases: Vec<Case>,
 }
 
@@ -81,17 +81,17 @@ impl Block {
         })
     }
 
-    /// The lab or file that [`Self::resolve`] needs.
+    /// The source of the block's scenario. The caller loads it and passes its text to [`Self::resolve`].
     pub fn source(&self) -> &Source {
         &self.source
     }
 
-    /// The error for a source that could not be loaded, at the key that names it.
+    /// Builds the error to report if the block's scenario cannot be loaded. The error points at the key that names the lab or file.
     pub fn source_error(&self, problem: impl Into<String>) -> Vec<BlockError> {
         self.text.locate(&self.source_issue(problem.into()))
     }
 
-    /// Applies the block to the text of its [source](Self::source). A block with an inline scenario ignores that text.
+    /// Applies the block's settings to `source`, the scenario text loaded from [`Self::source`]. A block with an inline scenario ignores `source`.
     ///
     /// # Errors
     /// Everything that is wrong with the scenario, or with a setting, option, step or expectation.

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use crate::input::scenario_json;
 
-/// An error in a block.
+/// An error in a `netsplit` Markdown block, with its position.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct BlockError {
@@ -16,7 +16,7 @@ pub struct BlockError {
     pub line: usize,
     /// The column, counted from 1 after the block's own indentation.
     pub column: usize,
-    /// The key, what was expected and what was found.
+    /// The error message, which names the key, the expected value and the value found.
     pub message: String,
 }
 

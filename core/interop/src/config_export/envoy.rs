@@ -217,13 +217,20 @@ fn cluster(policies: &Policies) -> Map {
         .with("name", name.as_str())
         .with("type", "STRICT_DNS")
         .with("load_assignment", assignment(policies))
-        .because("lb_policy", balance(call), "balance")
+        .because(
+            "lb_policy",
+            policies.knows("balance").then(|| balance(call)),
+            "balance",
+        )
         .because(
             "connect_timeout",
             time,
             "bounded by the call's timeout or deadline",
         )
-        .with("circuit_breakers", thresholds(call))
+        .with(
+            "circuit_breakers",
+            thresholds(call, policies.knows("bulkhead")),
+        )
         .with("health_checks", health_checks(call))
         .with("outlier_detection", outliers(call))
         .with("common_lb_config", common_lb_config(call))
@@ -246,7 +253,7 @@ pub(super) fn balance(call: &Call) -> &'static str {
     }
 }
 
-fn thresholds(call: &Call) -> Map {
+fn thresholds(call: &Call, lifts_limits: bool) -> Map {
     let bulkhead = call.bulkhead.as_ref();
     let limits = [
         (
@@ -261,6 +268,7 @@ fn thresholds(call: &Call) -> Map {
     ];
     let thresholds = limits
         .into_iter()
+        .filter(|(_, limit)| lifts_limits || limit.is_some())
         .fold(Map::default(), |map, (key, limit)| {
             let (limit, why) = limit.unwrap_or((u32::MAX, "no limit; Envoy's default is 1024"));
             map.because(key, limit, why)
@@ -375,16 +383,20 @@ fn virtual_host(policies: &Policies) -> Map {
         .with("routes", Yaml::List(vec![route]))
 }
 
-fn route(Policies { name, call, .. }: &Policies) -> Map {
+fn route(policies: &Policies) -> Map {
+    let Policies { name, call, .. } = policies;
     let (time, why) = match whole(call) {
-        (None, _) => (Span::ZERO, "no limit; Envoy's default is 15 s"),
-        (Some(time), why) => (time, why),
+        (None, _) => (
+            policies.knows("deadline").then_some(Span::ZERO),
+            "no limit; Envoy's default is 15 s",
+        ),
+        limited => limited,
     };
     let hedge = call.hedge.as_ref();
     let hedge = hedge.map(|_| json!({ "hedge_on_per_try_timeout": true }));
     Map::default()
         .with("cluster", name.as_str())
-        .because("timeout", seconds(time), why)
+        .because("timeout", time.map(seconds), why)
         .with("retry_policy", retries(call))
         .because("hedge_policy", hedge, "hedge")
 }

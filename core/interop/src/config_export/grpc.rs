@@ -144,7 +144,7 @@ const MOST: u32 = 5;
 
 fn write(all: &[Policies]) -> Export {
     let channels = all.iter().fold(Map::default(), |channels, policies| {
-        channels.with(&policies.called, channel(&policies.call))
+        channels.with(&policies.called, channel(policies))
     });
     Export {
         text: format!("{:#}\n", channels.json()),
@@ -152,9 +152,14 @@ fn write(all: &[Policies]) -> Export {
     }
 }
 
-fn channel(call: &Call) -> Map {
+fn channel(policies: &Policies) -> Map {
+    let call = &policies.call;
     Map::default()
-        .because("loadBalancingConfig", balancers(call), "balance")
+        .because(
+            "loadBalancingConfig",
+            policies.knows("balance").then(|| balancers(call)),
+            "balance",
+        )
         .with("methodConfig", Yaml::List(vec![method(call)]))
         .with("retryThrottling", throttling(call))
 }

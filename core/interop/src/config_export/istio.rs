@@ -80,7 +80,7 @@ fn write(all: &[Policies]) -> Export {
         callees.entry(&policies.callee).or_default().push(policies);
     }
     let services = callees.iter().map(|(callee, calls)| service(callee, calls));
-    let resources = all.iter().map(rule).chain(services);
+    let resources = all.iter().filter_map(rule).chain(services);
     let texts: Vec<_> = resources.map(|resource| resource.text()).collect();
     Export {
         text: texts.join("---\n"),
@@ -101,20 +101,27 @@ fn time(span: Span) -> String {
     seconds(span.max(Span::from_millis(1)))
 }
 
-fn rule(policies: &Policies) -> Map {
+fn rule(policies: &Policies) -> Option<Map> {
     let call = &policies.call;
-    let simple = Map::default().because("simple", balance(call), "balance");
+    let simple = Map::default().because(
+        "simple",
+        policies.knows("balance").then(|| balance(call)),
+        "balance",
+    );
     let policy = Map::default()
         .with("loadBalancer", simple)
         .with("connectionPool", pool(call))
         .with("outlierDetection", outliers(policies))
         .with("retryBudget", retry_budget(call));
+    if policy.is_empty() {
+        return None;
+    }
     let caller = json!({ "matchLabels": { "app": policies.caller } });
     let spec = Map::default()
         .with("host", policies.callee.as_str())
         .with("workloadSelector", caller)
         .with("trafficPolicy", policy);
-    resource("DestinationRule", &policies.name, spec)
+    Some(resource("DestinationRule", &policies.name, spec))
 }
 
 fn pool(call: &Call) -> Map {
@@ -207,7 +214,8 @@ fn service(callee: &str, calls: &[&Policies]) -> Map {
         to(callee),
         "default route for callers without policies",
     );
-    let others = others.with("retries", retries(&Call::default()));
+    let is_imported = calls.iter().any(|policies| policies.unknown.is_some());
+    let others = others.with("retries", retries(&Call::default(), !is_imported));
     let routes = calls.iter().map(|policies| route(policies));
     let routes: Yaml = routes.chain([others]).collect();
     let spec = Map::default()
@@ -229,12 +237,16 @@ fn route(policies: &Policies) -> Map {
         .with("match", caller)
         .with("route", to(&policies.callee))
         .because("timeout", whole.map(time), why)
-        .with("retries", retries(call))
+        .with("retries", retries(call, policies.knows("retry")))
 }
 
-fn retries(call: &Call) -> Map {
+fn retries(call: &Call, is_known: bool) -> Map {
     if !is_retried(call) {
-        return Map::default().because("attempts", 0, "no retries; Istio's default is 2");
+        return Map::default().because(
+            "attempts",
+            is_known.then_some(0),
+            "no retries; Istio's default is 2",
+        );
     }
     let retry = &call.retry;
     let base = Some(retry.base).filter(|_| backs_off(call));

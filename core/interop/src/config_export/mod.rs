@@ -3,6 +3,7 @@
 //! Each value names the policy that it comes from. Policies that a product lacks or interprets differently are reported in comments, or
 //! in separate notes if the format has no comments.
 
+mod assumed;
 mod envoy;
 mod grpc;
 mod istio;
@@ -25,27 +26,27 @@ use netsplit_model::scenario::{Call, Document, RetryHost};
 
 use policies::Policies;
 
-/// A product, and the form of its configuration.
+/// The proxy or resilience library whose configuration format is used for call policies.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Format {
-    /// Envoy: a whole file with listeners and clusters.
+    /// A complete Envoy configuration file, with listeners and clusters.
     Envoy,
-    /// Istio: resources of Kubernetes.
+    /// Istio's Kubernetes resources.
     Istio,
     /// gRPC: a service config for each channel.
     Grpc,
-    /// resilience4j: properties of Spring Boot.
+    /// Spring Boot properties for resilience4j.
     Resilience4j,
-    /// Polly: C# that builds pipelines.
+    /// C# code that builds Polly resilience pipelines.
     Polly,
 }
 
-/// Configuration of a product.
+/// Call policies exported as configuration for a proxy or library, such as Envoy.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Export {
-    /// The file.
+    /// The contents of the configuration file.
     pub text: String,
-    /// Remarks on it, where its format has no comments.
+    /// Notes on the export, for formats that cannot hold them as comments in `text`.
     pub notes: Vec<String>,
 }
 
@@ -139,25 +140,52 @@ struct Product {
     write: fn(&[Policies]) -> Export,
 }
 
+/// The policies whose defaults an export writes out, because a product has other defaults.
+const OVERRIDES: [&str; 4] = ["balance", "bulkhead", "deadline", "retry"];
+
 const NOTHING: &str = "This scenario has no policies on its calls (timeouts, retries, limits or circuit breakers), so there is nothing to export.";
 
-/// The policies of all calls of a scenario, for a product.
+/// Exports the policies (timeouts, retries and so on) of all of a scenario's calls in `format`. Policies that the importer guessed are omitted.
 ///
 /// # Errors
-/// Everything that is wrong with the scenario.
+/// Returns all validation errors if the scenario is invalid.
 pub fn export(document: &Document, format: Format) -> Result<Export, Issues> {
     experiment::plan(document)?;
-    let all = policies::of(&*document.scenario()?);
-    Ok(format.product().written(&all))
+    export_selected(document, format, &|_| true)
 }
 
-/// The policies of one call, for a product.
+/// Like [`export`], but exports only the calls selected by name.
+///
+/// # Errors
+/// If the scenario cannot be read.
+#[doc(hidden)]
+pub fn export_selected(
+    document: &Document,
+    format: Format,
+    is_selected: &dyn Fn(&str) -> bool,
+) -> Result<Export, Issues> {
+    let (known, omitted) = assumed::remove(document, is_selected)?;
+    let mut all = policies::of(&*known.scenario()?);
+    all.retain(|one| is_selected(&one.called));
+    for one in all.iter_mut().filter(|_| known.has_provenance()) {
+        let is_unknown = |key: &&str| {
+            let path = format!("calls.{}.{key}", one.called);
+            known.get(&path).is_none() && known.is_assumed(&path)
+        };
+        one.unknown = Some(OVERRIDES.into_iter().filter(is_unknown).collect());
+    }
+    Ok(format.product().written(&all, omitted))
+}
+
+/// Exports the policies (timeouts, retries and so on) of one call in `format`.
 pub fn export_call(called: &str, call: &Call, format: Format) -> Export {
-    format.product().written(&policies::of_call(called, call))
+    format
+        .product()
+        .written(&policies::of_call(called, call), Vec::new())
 }
 
 impl Format {
-    /// Every product, with the name that people type.
+    /// Every format, with its command-line name.
     pub const ALL: [(&str, Self); 5] = [
         ("envoy", Self::Envoy),
         ("istio", Self::Istio),
@@ -166,7 +194,7 @@ impl Format {
         ("polly", Self::Polly),
     ];
 
-    /// Its name as the product writes it.
+    /// The product's display name, such as `Envoy`.
     pub fn name(self) -> &'static str {
         match self {
             Self::Envoy => "Envoy",
@@ -198,8 +226,9 @@ impl FromStr for Format {
 
 impl Product {
     /// The policies, with remarks before them or beside them.
-    fn written(&self, all: &[Policies]) -> Export {
+    fn written(&self, all: &[Policies], omitted: Vec<String>) -> Export {
         let mut said = self.remarks(all);
+        said.extend(omitted);
         let Export { text, notes } = (self.write)(all);
         let Some(mark) = self.comment else {
             said.extend(notes);

@@ -23,6 +23,17 @@ pub(super) struct Policies {
     pub(super) call: Call,
     /// The paths of the extension keys that the call sets. No product's export has them.
     pub(super) extensions: Vec<String>,
+    /// In an imported scenario, the policies that only have an assumed default.
+    pub(super) unknown: Option<Vec<&'static str>>,
+}
+
+impl Policies {
+    /// False if the policy's default is only assumed, and so must not override the product's.
+    pub(super) fn knows(&self, policy: &str) -> bool {
+        self.unknown
+            .as_ref()
+            .is_none_or(|all| !all.contains(&policy))
+    }
 }
 
 /// Calls that have policies, in the order of their names.
@@ -60,6 +71,7 @@ fn listed<'a>(nodes: &[&str], calls: impl Iterator<Item = (&'a str, &'a Call)>) 
             callee,
             replicas: None,
             extensions: Vec::new(),
+            unknown: None,
             call,
         })
     });

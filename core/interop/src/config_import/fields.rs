@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 use super::directive::child_path;
 pub(super) use super::notes::Notes;
 
-/// Entries of one place. Names are compared without hyphens, underscores and capitals, as products do themselves.
+/// The unread fields of one configuration object. Names are compared ignoring case, hyphens and underscores.
 pub(super) struct Fields<'a> {
     pub(super) left: Vec<(&'a str, &'a Value)>,
     pub(super) path: String,
@@ -37,7 +37,7 @@ impl<'a> Fields<'a> {
         Some(self.left.remove(place).1)
     }
 
-    /// A value that `read` can read.
+    /// Takes a field and parses it with `read`. An invalid value is reported, with `allowed` as the expected form.
     pub(super) fn value<T>(
         &mut self,
         name: &str,
@@ -68,7 +68,7 @@ impl<'a> Fields<'a> {
         self.value(name, "a number", number)
     }
 
-    /// A share in percent: a number, or an object that holds one.
+    /// A percentage, given as a number or as an object that wraps one.
     pub(super) fn percent(&mut self, name: &str) -> Option<Share> {
         self.value(name, "a percentage", |value| {
             let percent = match value.as_object() {
@@ -98,7 +98,7 @@ pub(super) fn is_same(key: &str, name: &str) -> bool {
     plain(key).eq(plain(name))
 }
 
-/// Policies of a call, as a scenario has them.
+/// A call's policies as scenario JSON.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) struct Found(pub(super) Value);
 
@@ -108,7 +108,7 @@ impl Default for Found {
     }
 }
 
-/// A value as a scenario writes it.
+/// Conversion of a value to scenario JSON.
 pub(super) trait Written {
     fn written(self) -> Value;
 }
@@ -151,12 +151,12 @@ impl Found {
         here[name] = value;
     }
 
-    /// Failures that are worth another attempt, each once and in the order of their declaration.
+    /// Sets the retryable failures, deduplicated and in declaration order.
     pub(super) fn retry_on(&mut self, words: &[&str]) {
         self.failures("retry.on", words);
     }
 
-    /// Sets a list of failures, each once and in the order of their declaration.
+    /// Sets a list of failures, deduplicated and in declaration order.
     pub(super) fn failures(&mut self, path: &str, words: &[&str]) {
         let known = Failed::WORDS.iter().filter(|word| words.contains(word));
         let on: Value = known.map(|word| Value::from(*word)).collect();

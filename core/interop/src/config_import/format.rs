@@ -6,11 +6,11 @@ use netsplit_base::params::choose;
 
 use crate::config_export::Format;
 
-/// A configuration format that can be imported: every export [`Format`], and those that are only read.
+/// A configuration format from which call policies can be imported: any exportable [`Format`], or an import-only format.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum ImportFormat {
-    /// A format that is also exported.
+    /// A format that supports both import and export, such as Envoy.
     Exported(Format),
     /// nginx: `nginx.conf`, an included file, or the output of `nginx -T`.
     Nginx,
@@ -19,14 +19,14 @@ pub enum ImportFormat {
 }
 
 impl ImportFormat {
-    /// Every format, with the name that people type.
+    /// Every format, with its command-line name.
     pub fn all() -> Vec<(&'static str, Self)> {
         let exported = Format::ALL.map(|(word, format)| (word, format.into()));
         let read_only = [("nginx", Self::Nginx), ("haproxy", Self::Haproxy)];
         exported.into_iter().chain(read_only).collect()
     }
 
-    /// The name as the product writes it.
+    /// The product's display name.
     pub fn name(self) -> &'static str {
         match self {
             Self::Exported(format) => format.name(),

@@ -4,26 +4,29 @@ use netsplit_base::params::{Field, Issues, Path};
 use netsplit_model::scenario::Call;
 use serde_json::{Value, json};
 
-use super::proxy::UNLIMITED;
 use super::{Import, ImportFormat, names, remove, value_settings};
 use crate::config_export::Format;
 use crate::input::Refusal;
 
-/// The changes that merge an import into a call.
+/// The maximum of `connections.size`.
+const MAX_POOL_SIZE: u64 = 10_000;
+
+/// The scenario changes that merge imported policies into a call's existing policies.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Merge {
-    /// Paths and values for [`netsplit_model::scenario::change`].
+    /// The `(path, value)` assignments that perform the merge. Apply them with [`netsplit_model::scenario::change`].
     pub settings: Vec<(String, String)>,
-    /// How the import was adapted to the call, then the values that the call keeps.
+    /// Notes for the user: how the imported policies were adapted to the call, then which existing values were kept.
     pub notes: Vec<String>,
 }
 
 impl Import {
-    /// Merges this import of a `format` file into the call named `call`, whose policies are `existing`.
+    /// Computes the changes that merge the imported policies into `existing`, the current policies of the call named `call`. `format`
+    /// is the imported file's format.
     ///
     /// # Errors
-    /// If several different policies could apply. The refusal offers their names as values for `route` or `method`.
+    /// If several different policies could apply. The error lists their names as values for `route` or `method`.
     pub fn merge(
         &self,
         format: ImportFormat,
@@ -38,20 +41,13 @@ impl Import {
             let product = format.name();
             notes.push(format!("The {product} timeout covers all retry attempts, so it is imported as the call's deadline."));
         }
-        if existing.connections.is_some() || existing.reconnect.is_some() {
-            notes.extend(pool_instance_limits(&mut policies));
-        }
-        if matches!(format, ImportFormat::Nginx | ImportFormat::Haproxy) {
-            reset_extensions(&mut policies, existing);
-        }
-        // The pool's size already limits concurrency.
+        let is_proxy = matches!(format, ImportFormat::Nginx | ImportFormat::Haproxy);
         if existing.connections.is_some() {
-            if let Some(permits) = policies["bulkhead"].get("permits") {
-                policies["connections"] = json!({ "size": permits });
-                let note = "The call has a connection pool, so the imported concurrency limit sets the pool size (connections.size), and the imported queue limit is ignored.";
-                notes.push(note.to_owned());
-            }
-            remove(&mut policies, "bulkhead");
+            let replaces_bulkhead = is_proxy && existing.bulkhead.is_some();
+            notes.extend(size_pool(&mut policies, replaces_bulkhead).map(str::to_owned));
+        }
+        if is_proxy {
+            reset_extensions(&mut policies, existing);
         }
         let mut settings = value_settings(call, policies);
         let prefix = format!("calls.{call}.");
@@ -73,25 +69,31 @@ impl Import {
     }
 }
 
-/// Replaces per-instance limits, which a call with a connection pool cannot have, by their sum. Returns a note if there were any.
-fn pool_instance_limits(policies: &mut Value) -> Option<String> {
-    let bulkhead = policies.get_mut("bulkhead")?.as_object_mut()?;
-    let limits = bulkhead.remove("instance_permits")?;
-    bulkhead.remove("sticky");
-    let limits = limits
-        .as_array()?
-        .iter()
-        .map(|own| own.as_u64().filter(|own| *own > 0));
-    let total = limits
-        .sum::<Option<u64>>()
-        .into_iter()
-        .chain(bulkhead.get("permits")?.as_u64())
-        .min()?;
-    bulkhead.insert("permits".to_owned(), total.into());
-    if total >= u64::from(UNLIMITED) {
+/// Applies imported concurrency limits to the call's connection pool. Returns a note if there are any.
+fn size_pool(policies: &mut Value, replaces_bulkhead: bool) -> Option<&'static str> {
+    let bulkhead = policies.get("bulkhead")?.clone();
+    if let Some(limits) = bulkhead["instance_permits"].as_array() {
+        policies["connections"] = json!({ "per_instance": true });
+        if limits.iter().any(|limit| *limit == 0) {
+            return Some(
+                "The call now has a connection pool for each server. The pool size (connections.size) also limits every server.",
+            );
+        }
+        let highest = limits.iter().filter_map(Value::as_u64).max()?;
+        policies["connections"]["size"] = highest.min(MAX_POOL_SIZE).into();
+        return Some(
+            "The call now has a connection pool for each server, and the highest server limit sets the pool size (connections.size).",
+        );
+    }
+    if !replaces_bulkhead {
         remove(policies, "bulkhead");
     }
-    Some("The call keeps its own connections, so the per-server connection limits are added up into one limit.".to_owned())
+    policies["connections"] = json!({ "size": bulkhead.get("permits")? });
+    Some(if replaces_bulkhead {
+        "The call has a connection pool, so the imported concurrency limit also sets the pool size (connections.size)."
+    } else {
+        "The call has a connection pool, so the imported concurrency limit sets the pool size (connections.size), and the imported queue limit is ignored."
+    })
 }
 
 /// Resets the extension keys that an earlier import may have left in a policy that this import sets. `existing` does not show them.

@@ -35,36 +35,38 @@ use fields::{Found, Notes};
 pub use format::ImportFormat;
 pub use merge::Merge;
 
-/// Policies of a configuration.
+/// The call policies imported from a configuration.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Import {
-    /// Policies by the names that the configuration has for them, as `calls` of a scenario has them.
+    /// The policies, keyed by their names in the configuration. Each value has the format of an entry in a scenario's `calls`.
     pub policies: BTreeMap<String, Value>,
-    /// Settings that were not imported, each with its path and the reason, then the product defaults that were applied.
+    /// Notes for the user: first each setting that was not imported, with its path and the reason; then the proxy's or library's
+    /// defaults that were applied.
     pub notes: Vec<String>,
 }
 
 /// Maximum size of the input, in bytes.
 const MAX_BYTES: usize = 2_000_000;
 
-/// The choices that settle an ambiguous configuration.
+/// Options that select what to import from an ambiguous configuration file.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 #[non_exhaustive]
 pub struct ImportOptions {
-    /// The product. Without it, the format is detected.
+    /// The configuration format; `None` to detect it.
     pub format: Option<ImportFormat>,
-    /// The Envoy or Istio route, nginx upstream or location, HAProxy backend, resilience4j instance or Polly pipeline.
+    /// The name of the section to import: an Envoy or Istio route, nginx upstream or location, HAProxy backend, resilience4j instance
+    /// or Polly pipeline.
     pub route: Option<String>,
-    /// The gRPC method.
+    /// The gRPC method whose policies to import.
     pub method: Option<String>,
     /// The active Spring profiles, separated by commas.
     pub profile: Option<String>,
 }
 
-/// Reads the configuration of a product.
+/// Imports call policies (timeouts, retries and so on) from configuration text in `format`.
 ///
 /// # Errors
-/// A sentence, if the text cannot be read or has no policies.
+/// If the text cannot be read or has no policies.
 pub fn import(text: &str, format: Format) -> Result<Import, String> {
     let options = ImportOptions {
         format: Some(format.into()),
@@ -73,7 +75,7 @@ pub fn import(text: &str, format: Format) -> Result<Import, String> {
     import_with(text, &options).map_err(|refusal| refusal.to_string())
 }
 
-/// Reads a configuration with the given choices.
+/// Like [`import`], with options that select the format and the part of the configuration to import.
 ///
 /// # Errors
 /// If the text cannot be read, has no policies, or is ambiguous.
@@ -81,6 +83,27 @@ pub fn import_with(text: &str, options: &ImportOptions) -> Result<Import, Refusa
     check_size(text)?;
     let format = options.format.map_or_else(|| detect(text), Ok)?;
     check_options(options, format)?;
+    let import = read_policies(text, format, options)?;
+    if import.policies.is_empty() {
+        let cause = import.notes.first().map(|note| format!("; {note}"));
+        let (name, start, cause) = (format.name(), start(text), cause.unwrap_or_default());
+        let problem = format!("found no policies for {name} in {start}{cause}");
+        return Err(problem.into());
+    }
+    Ok(import)
+}
+
+/// Reads Istio resources, which may have no policies.
+pub(crate) fn import_mesh(text: &str) -> Result<Import, Refusal> {
+    check_size(text)?;
+    read_policies(text, Format::Istio.into(), &ImportOptions::default())
+}
+
+fn read_policies(
+    text: &str,
+    format: ImportFormat,
+    options: &ImportOptions,
+) -> Result<Import, Refusal> {
     let notes = Notes::default();
     let mut found = match format {
         ImportFormat::Exported(Format::Envoy) => envoy::read(text, options, &notes)?,
@@ -103,16 +126,10 @@ pub fn import_with(text: &str, options: &ImportOptions) -> Result<Import, Refusa
         |(_, value): &(String, Value)| value.as_object().is_some_and(|map| !map.is_empty());
     let policies: BTreeMap<_, _> = fitted.filter(is_full).collect();
     let notes = notes.said();
-    if policies.is_empty() {
-        let cause = notes.first().map(|note| format!("; {note}"));
-        let (name, start, cause) = (format.name(), start(text), cause.unwrap_or_default());
-        let problem = format!("found no policies for {name} in {start}{cause}");
-        return Err(problem.into());
-    }
     Ok(Import { policies, notes })
 }
 
-/// Detects the product that a configuration is for.
+/// Detects the format of a configuration file, such as Envoy or nginx.
 ///
 /// # Errors
 /// If the text matches no product, or several; the refusal then offers them as values for the option `as`.
@@ -176,7 +193,7 @@ fn start(text: &str) -> String {
     format!("the text starting with \"{line}\"")
 }
 
-/// The policies without the values that a call cannot have, which are reported.
+/// Removes and reports the values that fail validation as call policies.
 fn fitted(name: &str, mut value: Value, notes: &Notes) -> Value {
     let consequence = match name {
         "" => "left out".to_owned(),
@@ -196,7 +213,7 @@ fn fitted(name: &str, mut value: Value, notes: &Notes) -> Value {
     }
 }
 
-/// Removes the value at a path, or the innermost part on the way there that is.
+/// Removes the value at a path, or else its deepest existing ancestor. Returns true if anything was removed.
 fn remove(value: &mut Value, path: &str) -> bool {
     let (first, rest) = path.split_once('.').unwrap_or((path, ""));
     let Value::Object(map) = value else {
@@ -208,11 +225,14 @@ fn remove(value: &mut Value, path: &str) -> bool {
 }
 
 impl Import {
-    /// The policies for a call of a scenario, as settings for [`netsplit_model::scenario::change`]: those that were exported from it, those of
-    /// its callee, or the only ones. Each setting replaces a whole policy, such as `retry`; [`Self::merge`] merges instead.
+    /// Returns the assignments that apply the imported policies to `call`. Pass them to [`netsplit_model::scenario::change`].
+    ///
+    /// The entry of `policies` is looked up by the call's name, then by the callee's name. If neither matches and there is only one
+    /// entry, that entry is used. Each assignment replaces a whole policy, such as `retry`; to keep existing values, use
+    /// [`Self::merge`].
     ///
     /// # Errors
-    /// A sentence, if there are several and none is for this call.
+    /// If there are several policies and none matches this call.
     pub fn settings(&self, call: &str) -> Result<Vec<(String, String)>, String> {
         let policies = names::for_call(&self.policies, call).map_err(|refusal| {
             let names = refusal.choice.iter().flat_map(|choice| &choice.values);
@@ -227,7 +247,7 @@ impl Import {
     /// Like [`Self::settings`], but with one setting per value, so that the call keeps the values that the configuration does not set.
     ///
     /// # Errors
-    /// If several different policies could apply. The refusal offers their names as values for `route` or `method`.
+    /// If several different policies could apply. The error lists their names as values for `route` or `method`.
     pub fn settings_for(&self, call: &str) -> Result<Vec<(String, String)>, Refusal> {
         let policies = names::for_call(&self.policies, call)?.clone();
         Ok(value_settings(call, policies))

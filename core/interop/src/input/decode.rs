@@ -68,7 +68,7 @@ pub struct Decoder<R> {
 }
 
 impl<R: Read> Decoder<R> {
-    /// A decoder of `reader`, which needs no buffering.
+    /// Creates a decoder that reads from `reader`. The reader does not need to be buffered.
     pub fn new(reader: R) -> Self {
         Self {
             source: reader,

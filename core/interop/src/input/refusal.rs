@@ -4,23 +4,23 @@ use std::fmt;
 
 use netsplit_base::params::listed;
 
-/// The reason why a file was not read.
+/// The error for an input file that is invalid, unsupported or ambiguous.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Refusal {
-    /// What was expected and what was found.
+    /// The error message, which says what was expected and what was found.
     pub problem: String,
-    /// The choice that settles it, if the file is ambiguous.
+    /// If the file is ambiguous, the option that the user must set, with its possible values.
     pub choice: Option<Choice>,
 }
 
-/// A choice between the readings of an ambiguous file.
+/// An option that the user must set to disambiguate an input file, such as which column to read.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Choice {
     /// Name of the option, which is also the CLI flag without its dashes: `column`, `route`.
     pub option: &'static str,
-    /// The values that the file offers.
+    /// The option's possible values for this file.
     pub values: Vec<String>,
 }
 

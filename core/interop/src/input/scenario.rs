@@ -26,8 +26,9 @@ pub fn scenario(text: &str) -> Result<Document, Issues> {
     document.map_err(|issues| located(&json, issues))
 }
 
-/// A scenario as the text that [`Document::parse`] reads. JSON is unchanged. YAML becomes JSON with the position of each key
-/// in a comment, so [`located`] reports lines and columns of the YAML.
+/// Converts scenario text to JSON for [`Document::parse`]. JSON input is returned unchanged.
+///
+/// For YAML, each key's original position is kept in a comment, so [`located`] reports lines and columns of the YAML.
 ///
 /// # Errors
 /// If YAML is invalid, exceeds a limit, or is not exactly one map.

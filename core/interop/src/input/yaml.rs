@@ -18,13 +18,14 @@ const MAX_BYTES: usize = 2_000_000;
 /// # Errors
 /// A sentence with the line and column, if the text is neither YAML nor JSON, or exceeds a limit.
 pub(crate) fn read(text: &str) -> Result<Vec<Value>, String> {
+    check_size(text)?;
     let documents = read_with_tags(text)?;
     Ok(documents.into_iter().map(|(value, _)| value).collect())
 }
 
 /// Like [`read`], but pairs each document with a mask: nested maps that lead to `true` at each `!override` or `!reset` tag.
+/// The caller limits the size of the text.
 pub(crate) fn read_with_tags(text: &str) -> Result<Vec<(Value, Value)>, String> {
-    check_size(text)?;
     let text = text.trim_start_matches('\u{feff}');
     let document = |node: &Node| (node.to_value(), node.replaced());
     let yaml = || tree::parse(text).map(|documents| documents.iter().map(document).collect());

@@ -161,13 +161,13 @@ fn missing_ends(points: &[Point]) -> Vec<String> {
     if first.0 > 0.0 {
         notes.push(format!(
             "The data does not state a minimum latency, so the minimum is assumed to be {} (half of the lowest reported latency).",
-            first.1
+            super::assumed_minimum(first.1)
         ));
     }
     if last.0 < 1.0 {
         notes.push(format!(
-            "The highest percentile in the data is {:.4} %, so the tail latency beyond it is extrapolated.",
-            last.0 * 100.0
+            "The highest percentile in the data is {} %, so the tail latency beyond it is extrapolated.",
+            percent(last.0)
         ));
     }
     notes

@@ -8,6 +8,7 @@ use serde::de::IgnoredAny;
 use serde_json::{Deserializer, Map, Value as Json};
 
 use super::fit::{COORDINATED_OMISSION, Extracted, quoted};
+use super::fortio;
 use super::names::{Name, PLAIN_SUBJECT, percentile_groups};
 use super::percentiles::{Series, UNNAMED, select};
 use super::reports::K6_REQUESTS;
@@ -15,7 +16,7 @@ use super::request::{Request, only};
 use super::samples::{Samples, SeriesFilter};
 use super::stream::Input;
 use super::table::{Column, choose_column};
-use super::values::{MILLISECOND, NANOSECOND, Notation, SECOND, Value};
+use super::values::{MILLISECOND, NANOSECOND, Notation, SECOND, Value, probability};
 use crate::input::Refusal;
 
 /// Number of records from which the fields are taken.
@@ -68,6 +69,17 @@ pub(super) fn read(
     }
     let document = serde_json::from_str(input.whole("a JSON document")?);
     let document: Json = document.map_err(|error| format!("invalid JSON: {error}"))?;
+    if let Some((format, all)) = listed_percentiles(&document) {
+        request.forbid_column(format)?;
+        let mut extracted = select(
+            format,
+            &all,
+            |name| name == fortio::ALL_REQUESTS[1],
+            request,
+        )?;
+        extracted.notes.push(COORDINATED_OMISSION.to_owned());
+        return Ok(extracted);
+    }
     let mut all = Vec::new();
     collect(&document, "", &mut all);
     match sole_array(&document).filter(|_| all.is_empty()) {
@@ -86,6 +98,25 @@ pub(super) fn read(
         }
         None => summary(&document, all, request),
     }
+}
+
+/// The format and series of a report that lists its percentiles as records.
+fn listed_percentiles(document: &Json) -> Option<(&'static str, Vec<Series>)> {
+    if document[fortio::ALL_REQUESTS[1]].is_object() {
+        return Some(("a Fortio JSON report", fortio::json(document)));
+    }
+    let ends = [
+        (0.0, value(&document["fastest"])?),
+        (1.0, value(&document["slowest"])?),
+    ];
+    // ghz writes null if no request succeeded, and zeros in place of a percentile that it lacks.
+    let series = document.get("latencyDistribution")?.as_array().map(|rows| {
+        let point =
+            |row: &Json| probability(row["percentage"].as_f64()?).zip(value(&row["latency"]));
+        let values = rows.iter().filter_map(point).filter(|(at, _)| *at > 0.0);
+        Series::new(UNNAMED, values.chain(ends).collect(), Some(NANOSECOND))
+    });
+    Some(("a ghz JSON report", series.into_iter().collect()))
 }
 
 /// The document if it is an array, or its only array with the key.
@@ -237,6 +268,16 @@ struct Records<'a> {
 impl<'a> Records<'a> {
     fn new(preview: &[Json], request: &Request<'a>) -> Result<Self, Refusal> {
         let first = preview.first().unwrap_or(&Json::Null);
+        let is_rank = |key: &String| {
+            ["percentile", "percentage", "quantile"]
+                .iter()
+                .any(|own| key.eq_ignore_ascii_case(own))
+        };
+        if request.column.is_none() && first.as_object().is_some_and(|own| own.keys().any(is_rank))
+        {
+            let problem = "expected one JSON record per request, found one per percentile; write the percentiles as p50=20ms p99=180ms";
+            return Err(problem.to_owned().into());
+        }
         let is_vegeta = first["latency"].is_number()
             && first["bytes_in"].is_number()
             && first["code"].is_number();

@@ -25,6 +25,7 @@
 //! ```
 
 mod fit;
+mod fortio;
 mod jmeter_xml;
 mod json;
 mod names;
@@ -51,16 +52,16 @@ use request::Request;
 use stream::Input;
 use table::Layout;
 
-/// Latencies that were measured.
+/// An empirical latency distribution, imported from measurements.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Measured {
-    /// Points of (probability, span), both rising, as the data has them.
+    /// The `(cumulative probability, latency)` points from the data, in ascending order of both.
     pub points: Vec<(f64, Span)>,
-    /// Sentences on assumptions and on the limits of the data.
+    /// Notes for the user on the importer's assumptions and the limitations of the data.
     pub notes: Vec<String>,
 }
 
-/// Choices between the readings of a file. By default, the usual reading is taken.
+/// Options that select which latencies to read from a file, and their unit. Unset options are inferred from the file.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct LatencyOptions {
@@ -68,15 +69,15 @@ pub struct LatencyOptions {
     pub column: Option<String>,
     /// The unit of plain numbers. It overrides the unit in a header or metric name.
     pub unit: Option<Span>,
-    /// The metric, request name or run to read.
+    /// The name of the metric, request or benchmark run to read, if the file contains several.
     pub series: Option<String>,
 }
 
-/// The latencies of a file, and how they were read.
+/// The result of a latency import: the distribution, and a summary of how the file was interpreted.
 #[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Reading {
-    /// The latencies.
+    /// The imported latency distribution.
     pub measured: Measured,
     /// One sentence with the format, the column or series, the unit, and the rows used and skipped.
     pub summary: String,
@@ -98,7 +99,10 @@ fn read_request(input: &mut dyn BufRead, request: &Request<'_>) -> Result<Readin
 
 /// Detects the format, from the most distinctive to the least, and runs its reader.
 fn extract(input: Input<'_>, request: &Request<'_>) -> Result<Extracted, Refusal> {
-    if let Some(shape) = json::detect(&input) {
+    // Fortio's output may start with log lines in JSON.
+    if let Some(shape) =
+        json::detect(&input).filter(|_| !input.head().lines().any(fortio::is_marker))
+    {
         return json::read(shape, input, request);
     }
     if jmeter_xml::detect(input.head()) {
@@ -121,6 +125,11 @@ fn extract(input: Input<'_>, request: &Request<'_>) -> Result<Extracted, Refusal
     }
 }
 
+/// The minimum of data that states none.
+fn assumed_minimum(lowest: Span) -> Span {
+    lowest.scaled(0.5)
+}
+
 fn unknown(text: &str) -> Refusal {
     let found = shorten(text.trim().lines().next().unwrap_or_default());
     format!(
@@ -130,10 +139,10 @@ fn unknown(text: &str) -> Refusal {
 }
 
 impl Measured {
-    /// Reads latencies as [`read`] does by default. Plain numbers count in `unit` unless the text states their unit.
+    /// Like [`read`] with default options. Numbers without a unit are multiples of `unit`, unless the text states their unit.
     ///
     /// # Errors
-    /// One sentence: what was found and what is allowed.
+    /// If the text cannot be imported. The message says what was expected and what was found.
     pub fn read(text: &str, unit: Span) -> Result<Self, String> {
         let request = Request::with_default_unit(unit);
         let reading = read_request(&mut text.as_bytes(), &request);
@@ -142,12 +151,13 @@ impl Measured {
             .map_err(|refusal| refusal.to_string())
     }
 
-    /// The distribution through these points. A missing minimum or maximum is estimated from its neighbours.
+    /// Converts `points` to a distribution that the simulator can sample. If the data lacks a minimum or maximum, it is extrapolated
+    /// from the nearest points.
     pub fn distribution(&self) -> Distribution {
         let mut points = self.points.clone();
         let (first, last) = (points[0], points[points.len() - 1]);
         if first.0 > 0.0 {
-            points.insert(0, (0.0, first.1.scaled(0.5)));
+            points.insert(0, (0.0, assumed_minimum(first.1)));
         }
         if last.0 < 1.0 {
             let before = points[points.len() - 2].1;

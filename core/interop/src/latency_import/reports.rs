@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::fit::{COORDINATED_OMISSION, Extracted};
+use super::fortio;
 use super::names::Name;
 use super::percentiles::{Line, Series, UNNAMED, leading_value, select, words};
 use super::request::Request;
@@ -26,7 +27,13 @@ const WRK2_RECORDED: &str = "recorded";
 /// The metrics of k6 that measure a whole request.
 pub(super) const K6_REQUESTS: [&str; 2] = ["http_req_duration", "grpc_req_duration"];
 
-static TOOLS: [Tool; 9] = [
+static TOOLS: [Tool; 11] = [
+    Tool {
+        format: "a Fortio report",
+        is_marker: fortio::is_marker,
+        parse: fortio::text,
+        is_closed_loop: true,
+    },
     Tool {
         format: "a k6 summary",
         is_marker: |line| k6_trend(line).is_some(),
@@ -55,6 +62,12 @@ static TOOLS: [Tool; 9] = [
         format: "an ab report",
         is_marker: |line| line.starts_with(AB_HEADING),
         parse: ab,
+        is_closed_loop: true,
+    },
+    Tool {
+        format: "a ghz report",
+        is_marker: |line| line.starts_with("50 % in "),
+        parse: hey_or_oha,
         is_closed_loop: true,
     },
     Tool {
@@ -104,7 +117,10 @@ impl Tool {
             return Err(problem.to_owned().into());
         }
         let is_usual = |name: &str| {
-            K6_REQUESTS.contains(&name) || name == WRK2_RECORDED || Name::new(name).is_total()
+            K6_REQUESTS.contains(&name)
+                || name == WRK2_RECORDED
+                || name == fortio::ALL_REQUESTS[0]
+                || Name::new(name).is_total()
         };
         let mut extracted = select(self.format, &all, is_usual, request)?;
         if self.format == LOCUST || self.format == WRK {

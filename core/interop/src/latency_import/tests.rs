@@ -321,3 +321,42 @@ fn header_units_are_translated_or_refused() {
         );
     }
 }
+
+#[test]
+fn fortio_reports_give_seconds_of_all_requests() {
+    let text = "{\"level\":\"info\"}\nSleep times : count 7 avg 0.5 +/- 0.03 min 0.4 max 0.6 sum 3.5\n\
+        Aggregated Function Time : count 10 avg 0.02 +/- 0.02 min 5e-05 max 0.06 sum 0.2\n# range, mid point, percentile, count\n\
+        >= 5e-05 <= 0.007 , 0.0035 , 20.00, 2\n> 0.01 <= 0.06 , 0.035 , 100.00, 8\n# target 50% 0.014\n# target 99.9% 0.0600001\n\
+        Error cases : count 1 avg 0.01 +/- 0 min 0.01 max 0.01 sum 0.01\n# target 50% 0.01\n";
+    let json = r#"{"DurationHistogram": {"Min": 5e-5, "Max": 0.06, "Data": [{"End": 0.007, "Percent": 20}, {"End": 0.06, "Percent": 100}],
+        "Percentiles": [{"Percentile": 50, "Value": 0.014}, {"Percentile": 99.9, "Value": 0.06}]}, "Sizes": {"Min": 75, "Max": 75}}"#;
+    for report in [text, json] {
+        assert_eq!(
+            points(report, ""),
+            "0=50us 20=7ms 50=14ms 99.9=60ms 100=60ms"
+        );
+    }
+}
+
+#[test]
+fn ghz_reports_give_percentiles_and_not_samples() {
+    let text = "Summary:\n  Slowest:\t1.50 s\n  Fastest:\t2.00 ms\n\nLatency distribution:\n  50 % in 7.00 ms \n  99 % in 30.00 ms \n  0 % in 0 ns \n";
+    let rows = r#"[{"percentage": 50, "latency": 7e6}, {"percentage": 99, "latency": 3e7}, {"percentage": 0, "latency": 0}]"#;
+    let json = format!(
+        r#"{{"fastest": 2e6, "slowest": 15e8, "latencyDistribution": {rows}, "details": []}}"#
+    );
+    for report in [text, &json] {
+        assert_eq!(points(report, ""), "0=2ms 50=7ms 99=30ms 100=1.5s");
+        assert!(reading(report, "").summary.contains("ghz"));
+    }
+    assert!(
+        refusal(rows, "unit=1ns")
+            .problem
+            .contains("one per percentile")
+    );
+}
+
+#[test]
+fn the_note_gives_the_assumed_minimum() {
+    assert!(reading("p50=30ms p99=90ms", "").measured.notes[0].contains("assumed to be 15ms"));
+}

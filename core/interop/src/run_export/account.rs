@@ -1,10 +1,10 @@
-//! A run in sentences: what happened, in order.
+//! A chronological text summary of a run.
 
 use netsplit_base::sort;
 use netsplit_base::summary::{Better, Metric, Summary};
 
-/// The account of a run, in the order of its moments in seconds: faults, what proves that a verdict is violated, and when it was worst
-/// for those who waited for answers.
+/// The notable events of a run as `(seconds, sentence)` pairs in time order: faults, violations found by checks, and the
+/// worst availability and p99 latency.
 pub fn account(summary: &Summary) -> Vec<(f64, String)> {
     let faults = summary.faults.iter().filter(|fault| fault.is_ever_active());
     let faults = faults.flat_map(|fault| {
@@ -23,7 +23,7 @@ pub fn account(summary: &Summary) -> Vec<(f64, String)> {
     all
 }
 
-/// The moment at which the line of a metric was worst, unless it was the same all the time.
+/// The time and description of a metric's worst value; `None` if the metric is constant.
 fn worst(summary: &Summary, metric: &Metric) -> Option<(f64, String)> {
     let (chart, line) = summary.line_of(metric)?;
     let sign = if metric.better == Better::Higher {

@@ -1,4 +1,4 @@
-//! Calls to a store as a history of Jepsen: an invocation, and a completion that says what is known of it.
+//! Exports store calls as a Jepsen history of invocations and completions.
 //!
 //! ```text
 //! {:type :invoke, :f :write, :value [7 3], :process 0, :time 1000000}
@@ -30,7 +30,7 @@ pub(super) struct Event {
     at: Instant,
     kind: &'static str,
     function: &'static str,
-    /// The key, and with it nothing, a value, or the expected one with the new one.
+    /// A pair of the key and its operand: null, a value, or the expected and new values of a compare-and-set.
     value: Value,
     process: u32,
     /// The session id, which is the number of the user's first process. Omitted for that process.
@@ -38,7 +38,7 @@ pub(super) struct Event {
     is_end_to_end: bool,
     /// True if the event carries the `write-order` field, which declares that writes are ordered in real time.
     declares_order: bool,
-    /// Why it failed, where that says nothing about the value that was there.
+    /// The cause of a failure, unless it is a compare-and-set mismatch.
     error: Option<&'static str>,
 }
 
@@ -131,7 +131,7 @@ fn function(kind: Verb) -> &'static str {
     }
 }
 
-/// The end of a call, as far as its caller knows.
+/// The completion type that the caller observed: `ok`, `fail` or `info`.
 fn end(call: &StoreCall) -> &'static str {
     match completion(call) {
         Completion::Done | Completion::Returned(_) => "ok",
@@ -141,7 +141,7 @@ fn end(call: &StoreCall) -> &'static str {
     }
 }
 
-/// A value; 0 is none.
+/// A stored value as JSON; 0 means absent and becomes null.
 fn known(value: u32) -> Value {
     if value == 0 {
         Value::Null

@@ -1,4 +1,4 @@
-//! The architecture as a flowchart of Mermaid.
+//! Exports the architecture as a Mermaid flowchart.
 
 use std::fmt::Write;
 
@@ -19,7 +19,7 @@ pub(super) fn flowchart(topology: &Topology) -> String {
     text
 }
 
-/// A cylinder for what keeps data, a stadium for who only asks, else a box.
+/// The Mermaid brackets for a node's shape: a cylinder for storage, a stadium for a client, otherwise a box.
 fn form(node: &NodeShape) -> (&'static str, &'static str) {
     match node.kind.as_str() {
         "store" | "database" | "event-store" | "table" => ("[(", ")]"),

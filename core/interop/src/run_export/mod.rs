@@ -22,23 +22,23 @@ use netsplit_analysis::experiment::Run;
 use netsplit_base::params::{Issue, choose};
 use serde::{Deserialize, Serialize};
 
-/// A format.
+/// An export format for a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Format {
-    /// The calls to a store as a history of Jepsen, in EDN: for Knossos, Elle, and `netsplit check`.
+    /// Store calls as a Jepsen history in EDN, for Knossos, Elle and `netsplit check`.
     Edn,
-    /// The same in JSON, one event a line.
+    /// The Jepsen history as JSON Lines.
     Jsonl,
-    /// Every line of every chart, value by value.
+    /// Every chart series as CSV, with one row per data point.
     Csv,
     /// Requests and the work of each process over time, as trace events: for Perfetto and `chrome://tracing`.
     Perfetto,
-    /// The architecture as a flowchart: for Markdown.
+    /// The architecture as a Mermaid flowchart.
     Mermaid,
 }
 
 impl Format {
-    /// All formats, each with its name and the end of its files' names.
+    /// All formats, each with its name and file extension.
     pub const ALL: [(&str, Self, &str); 5] = [
         ("edn", Self::Edn, "edn"),
         ("jsonl", Self::Jsonl, "jsonl"),
@@ -47,16 +47,16 @@ impl Format {
         ("mermaid", Self::Mermaid, "mmd"),
     ];
 
-    /// End of the names of its files.
+    /// The file extension.
     pub fn extension(self) -> &'static str {
         let own = Self::ALL.iter().find(|(_, format, _)| *format == self);
         own.map_or("txt", |(.., extension)| extension)
     }
 
-    /// A run in this format.
+    /// Exports a run in this format.
     ///
     /// # Errors
-    /// If the run has nothing that the format could hold.
+    /// If the run recorded no data of the kind that this format exports.
     pub fn write(self, run: &Run) -> Result<String, Issue> {
         match self {
             Self::Edn => jepsen::history(run, jepsen::edn),

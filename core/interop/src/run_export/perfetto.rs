@@ -1,6 +1,6 @@
-//! A run as trace events: requests of clients and calls to stores as spans, load as counters, faults as spans over all.
+//! Exports a run as trace events. Client requests, store calls and faults become spans, and load becomes counters.
 //!
-//! Source: "Trace Event Format", the document of Google on what Chrome and Perfetto read.
+//! Source: Google, "Trace Event Format".
 
 use netsplit_analysis::experiment::Run;
 use netsplit_base::time::Instant;
@@ -17,12 +17,12 @@ pub(super) fn trace(run: &Run) -> String {
     json!({ "displayTimeUnit": "ms", "traceEvents": events }).to_string()
 }
 
-/// Microseconds, as the format wants them.
+/// A timestamp in microseconds, the format's time unit.
 fn micros(at: Instant) -> f64 {
     at.0 as f64 / 1e3
 }
 
-/// Number of the row of a node; faults have the first.
+/// The track number of a node. The first track shows faults.
 fn row(node: usize) -> usize {
     node + 1
 }
@@ -33,7 +33,7 @@ fn names(run: &Run) -> impl Iterator<Item = Value> {
     std::iter::once((0, "Faults")).chain(rows).map(|(row, name)| json!({ "ph": "M", "name": "process_name", "pid": row, "args": { "name": name } }))
 }
 
-/// A span that may overlap others: its begin and its end.
+/// The begin and end events of a span that may overlap others.
 fn span(
     node: usize,
     group: &str,

@@ -1,4 +1,4 @@
-//! A run in a page of Markdown: what a build server shows as the summary of a job, or a person pastes into a discussion.
+//! A one-page Markdown report of a run, for a CI job summary or a discussion.
 
 use std::fmt::Write as _;
 
@@ -9,7 +9,7 @@ use super::account;
 /// Characters that are markup inside a line of GitHub Flavored Markdown.
 const SPECIAL: [char; 12] = ['\\', '|', '*', '_', '`', '<', '[', ']', '#', '~', '&', '$'];
 
-/// The report: objectives, metrics, and what happened.
+/// A Markdown report of a run's SLOs, metrics and notable events.
 pub fn report(title: &str, seed: u32, summary: &Summary) -> String {
     let mut text = format!("## {}\n\n", markdown_text(title));
     if let Some(why) = &summary.truncated {

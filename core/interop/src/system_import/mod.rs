@@ -27,6 +27,7 @@ mod fit;
 mod gzip;
 mod manifests;
 mod notes;
+mod recorded;
 mod report;
 mod slug;
 #[cfg(test)]
@@ -43,34 +44,50 @@ use fit::capacity::Capacity;
 use fit::graph::Graph;
 use fit::load::Load;
 use fit::scenario::Fit;
-use manifests::Manifests;
+use manifests::{Manifests, Top};
 pub use report::{EntryFit, FileRead, FitReport, QuantileFit, WorkloadRead};
 use traces::{Forest, Spans, Visits};
 
-/// A scenario that was built from a system's files.
+/// A scenario generated from a real system's traces and Kubernetes manifests, with a report on its accuracy.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Model {
-    /// The scenario.
+    /// The generated scenario.
     pub document: Document,
-    /// What was read, and how closely the scenario matches it.
+    /// A report on the imported data, and on how closely the scenario matches it.
     pub report: FitReport,
 }
 
-/// Collects files, and then builds a [`Model`].
+/// Collects distributed traces and Kubernetes manifests, and builds a simulation [`Model`] from them.
 #[derive(Default, Debug)]
 pub struct Importer {
     spans: Spans,
     manifests: Manifests,
+    top: Top,
     files: Vec<FileRead>,
     sampling: Option<f64>,
+    /// The unrelated files that were skipped.
+    skipped: Vec<Issue>,
+}
+
+/// Why a file was not read.
+enum Refusal {
+    /// It is well-formed, but has neither traces nor manifests.
+    Unrelated(&'static str),
+    Invalid(String),
+}
+
+impl From<String> for Refusal {
+    fn from(problem: String) -> Self {
+        Self::Invalid(problem)
+    }
 }
 
 impl Importer {
     /// Sets the sampling probability of traces that do not state one. The default is 1.
     ///
     /// # Errors
-    /// If it is not above 0 and at most 1.
+    /// If `probability` is outside the range `(0, 1]`.
     pub fn set_sampling(&mut self, probability: f64) -> Result<(), Issues> {
         if !(1e-9..=1.0).contains(&probability) {
             let problem = format!(
@@ -82,11 +99,23 @@ impl Importer {
         Ok(())
     }
 
-    /// Reads a file of traces or manifests, which may be compressed with gzip. A file that is refused adds nothing.
+    /// Reads a file of traces, manifests or `kubectl top pods` output, which may be compressed with gzip. A file that is refused adds nothing.
     ///
     /// # Errors
     /// If it is damaged, too large, or in no known format. The path of the issue is `name`.
     pub fn add(&mut self, name: &str, input: impl Read) -> Result<(), Issues> {
+        let before = self.skipped.len();
+        self.add_or_skip(name, input)?;
+        let skipped = self.skipped.drain(before..).next();
+        skipped.map_or(Ok(()), |issue| Err(issue.into()))
+    }
+
+    /// Like [`Self::add`], but skips YAML and JSON that has neither traces nor manifests, such as Helm's `values.yaml`.
+    /// The report lists these files, and [`Self::finish`] fails if there are no others.
+    ///
+    /// # Errors
+    /// If the file is damaged or too large. The path of the issue is `name`.
+    pub fn add_or_skip(&mut self, name: &str, input: impl Read) -> Result<(), Issues> {
         let mut input = BufReader::new(input);
         let is_gzip = input
             .fill_buf()
@@ -96,38 +125,77 @@ impl Importer {
         } else {
             Box::new(input)
         };
-        let contents = self.read(Decoder::new(input)).map_err(|problem| {
-            let path = name.to_owned();
-            Issue { path, problem }
-        })?;
-        let name = name.to_owned();
-        self.files.push(FileRead { name, contents });
+        let issue = |problem: String| Issue {
+            path: name.to_owned(),
+            problem,
+        };
+        match self.read(name, Decoder::new(input)) {
+            Ok(contents) => self.files.push(FileRead {
+                name: name.to_owned(),
+                contents,
+            }),
+            Err(Refusal::Unrelated(problem)) => self.skipped.push(issue(problem.to_owned())),
+            Err(Refusal::Invalid(problem)) => return Err(issue(problem).into()),
+        }
         Ok(())
     }
 
     /// Reads a text, and describes its contents.
-    fn read(&mut self, mut input: impl Read) -> Result<String, String> {
+    fn read(&mut self, name: &str, mut input: impl Read) -> Result<String, Refusal> {
         let start = manifests::peek(&mut input)?;
         let input = start.as_slice().chain(input);
+        if Top::is_match(&start) {
+            let contents = self.top.add(input)?;
+            return Ok(contents);
+        }
         if manifests::is_manifest(&start) {
-            return self.manifests.add(input);
+            return self.manifests.add(name, input);
         }
         let before = self.spans.all.len();
         self.spans.file = self.files.len() as u32;
         if let Err(problem) = traces::read(input, &mut self.spans) {
             self.spans.all.truncate(before);
-            return Err(problem);
+            return Err(problem.into());
+        }
+        if self.spans.all.len() == before {
+            return Err(Refusal::Unrelated(
+                "expected traces as OTLP, Jaeger or Zipkin v2 JSON, or a Kubernetes or Compose manifest; found no span",
+            ));
         }
         let spans = counted(self.spans.all.len() - before, "span");
         Ok(format!("{}, {spans}", self.spans.format))
     }
 
-    /// Fits a scenario, and simulates it for the report.
+    /// Fits a scenario to the added files, then simulates it to report how closely it matches the traces.
     ///
     /// # Errors
     /// If no trace is complete, a trace is not a tree, or the system exceeds the limits of a scenario.
-    pub fn finish(self) -> Result<Model, Issues> {
+    pub fn finish(mut self) -> Result<Model, Issues> {
+        let skipped = std::mem::take(&mut self.skipped);
+        if let Some(issue) = skipped.first().filter(|_| self.files.is_empty()) {
+            return Err(issue.clone().into());
+        }
+        let mut model = self.build()?;
+        let note = |file: &Issue| {
+            format!(
+                "Skipped {}: it has no spans, Kubernetes resources or Compose services.",
+                file.path
+            )
+        };
+        model.report.notes.extend(skipped.iter().map(note));
+        recorded::add_guesses(&mut model.document)?;
+        if model.report.has_failed() {
+            model.document.set("recorded.fit", "failed".into())?;
+        }
+        Ok(model)
+    }
+
+    fn build(self) -> Result<Model, Issues> {
         let mut system = self.manifests.system().map_err(Issue::whole)?;
+        if !self.top.is_empty() && (self.spans.all.is_empty() || self.manifests.is_empty()) {
+            let problem = "expected traces and manifests with the `kubectl top` output, found at most one of them; a capacity needs the request rates and the CPU limits";
+            return Err(Issue::whole(problem).into());
+        }
         if self.spans.all.is_empty() && !self.manifests.is_empty() {
             return system.into_model(self.files);
         }
@@ -143,7 +211,7 @@ impl Importer {
         }
         let sampling = self.sampling.unwrap_or(1.0);
         let capacity = Capacity::fit(&mut visits, sampling);
-        let graph = Graph::new(&visits, &mut forest.names, &capacity, sampling);
+        let graph = Graph::new(&mut visits, &mut forest.names, &capacity, sampling);
         let load = Load::new(&visits, &graph, sampling, capacity.lowest_rate);
         let fit = Fit {
             visits: &visits,
@@ -153,14 +221,17 @@ impl Importer {
         };
         let mut draft = fit.draft();
         let notes = notes::of(&forest, fit, &draft, self.sampling);
-        draft.scenario["story"] = notes::story(forest.traces, fit);
+        let covered_traces = forest.traces_of(fit.covered());
+        draft.scenario["story"] = notes::story(covered_traces, fit);
         if !self.manifests.is_empty() {
-            system.extend(&mut draft, fit, &forest.names);
+            system.extend(&mut draft, fit, &forest.names, &self.top);
         }
+        recorded::add_load(&mut draft, fit)?;
         let document = draft.document()?;
         let mut report = FitReport {
             files: self.files,
             traces: forest.traces,
+            covered_traces,
             spans,
             services: forest.services(),
             edges: forest.edges(),

@@ -13,9 +13,11 @@ use super::fit::scenario::Fit;
 use super::fit::shape::MAX_COUNT;
 use super::traces::{Forest, Role, Vocabulary};
 
-const CAPACITY: &str = "Capacity cannot be estimated from traces recorded at a single request rate. Thread counts are assumed, not measured, so results above the recorded load are optimistic. To estimate thread counts, add traces recorded at a different load.";
+const CAPACITY: &str = "Capacity cannot be estimated from traces recorded at a single request rate. Thread counts are assumed, not measured, so a pass well above the recorded load is inconclusive unless each service has a measured CPU usage (`kubectl top pods`) and a CPU limit. To estimate thread counts, add traces recorded at a different load.";
 
-const POLICIES: &str = "Traces do not show timeouts or retry policies. The model assumes that a request fails when one of its calls fails, unless the traces show otherwise or the callee is a cache.";
+const POLICIES: &str = "Traces show a timeout or retry policy only where it took effect; other calls are simulated without one. The model assumes that a request fails when one of its calls fails, unless the traces show otherwise.";
+
+const CACHES: &str = "While a cache is down, an endpoint is assumed to take its cache-miss path if the traces show one (lookup, load, write), and otherwise to fail.";
 
 const REDACTION: &str = "Span names may contain user data, so uncommon words are redacted as `hidden` in the scenario and in this report, unless they appear in a route template (`http.route`) or service name.";
 
@@ -87,11 +89,15 @@ pub(super) fn of(
         "--sampling applies only to traces that do not state their own sampling probability."
             .to_owned(),
     );
+    note(
+        fit.availability_slo().is_none(),
+        "Over 2 % of the traced requests failed, and the assumed SLOs are not lowered to allow that. They cover the availability of the frequent, healthy entry points only; if there are none, the model fails an SLO of 99 %. Set `slos` to your own.".to_owned(),
+    );
     let assumed_roots = counted(forest.assumed_roots, "trace");
     note(
         forest.assumed_roots > 0,
         format!(
-            "No trace has a root span, so the top server span is assumed to be the entry point in {assumed_roots}. Its caller, such as a browser, proxy or load generator, propagated the trace context but exported no span."
+            "The top server span is assumed to be the entry point in {assumed_roots} without a root span. Its caller, such as a browser, proxy or load generator, propagated the trace context but exported no span."
         ),
     );
     let unnamed = counted(forest.unnamed, "span");
@@ -101,13 +107,55 @@ pub(super) fn of(
             "Found {unnamed} without a service name, which the model assigns to the service `unknown`. Set `service.name` in the tracer; export Zipkin traces as v2, not v1."
         ),
     );
-    notes.extend(fit.graph.keep_alive.iter().map(|pools| format!(
-        "After an idle period of {}, calls take longer to reach their callee. The extra delay after an idle period is assumed to be connection set-up, so calls between services use connection pools with that period as the idle timeout. If you know the real idle timeout, set `connections.idle`.",
-        Unit::Seconds.print(pools.timeout as f64 / 1e9)
+    notes.extend(fit.graph.idle_timeout.map(|idle| format!(
+        "After an idle period of {}, calls take longer to reach their callee. This may be connection set-up, which is not simulated, so the model may underestimate the effect of network delays. If you know the idle timeout, set `connections.idle` on the calls.",
+        Unit::Seconds.print(idle as f64 / 1e9)
     )));
+    notes.extend(failure_handling(fit));
     notes.extend(hidden_words(fit));
     notes.extend(left_out(forest, fit, draft));
     notes
+}
+
+/// The inferred timeouts, retries and optional dependencies.
+fn failure_handling(fit: Fit<'_>) -> Vec<String> {
+    let (graph, failures) = (fit.graph, &fit.graph.failures);
+    let link = |&(from, to): &(usize, usize)| {
+        format!("{} -> {}", graph.nodes[from].label, graph.nodes[to].label)
+    };
+    let policies = failures.policies.iter();
+    let timeouts = policies.clone().filter_map(|(pair, policy)| {
+        let timeout = Unit::Seconds.print(policy.timeout? as f64 / 1e9);
+        Some(format!("{} ({timeout})", link(pair)))
+    });
+    let retries = policies.filter_map(|(pair, policy)| {
+        let retry = policy.retry?;
+        let bound = if retry.is_limit { "" } else { "at least " };
+        Some(format!(
+            "{} ({bound}{} attempts)",
+            link(pair),
+            retry.attempts
+        ))
+    });
+    let optional = failures.optional.iter();
+    let optional = optional.map(|(endpoint, to)| link(&(graph.endpoints[*endpoint].node, *to)));
+    let lists: [(_, BTreeSet<_>); 4] = [
+        ("Timeouts inferred from the traces", timeouts.collect()),
+        ("Retries inferred from the traces", retries.collect()),
+        (
+            "These calls are optional at the endpoints that succeeded without them",
+            optional.collect(),
+        ),
+        (
+            "Some failures of these calls are simulated as successes of the same duration, because no timeout, retry or fallback reproduces their effect; the caller keeps its recorded error rate",
+            failures.absorbed.iter().map(link).collect(),
+        ),
+    ];
+    let lists = lists.into_iter().filter(|(_, links)| !links.is_empty());
+    let notes =
+        lists.map(|(title, links)| format!("{title}: {}.", Vec::from_iter(links).join(", ")));
+    let has_cache = graph.nodes.iter().any(|node| node.role == Role::Cache);
+    notes.chain(has_cache.then(|| CACHES.to_owned())).collect()
 }
 
 /// Explains the names that lost a word.

@@ -1,5 +1,9 @@
 //! Imports of small, constructed recordings whose answers follow from their construction.
 
+mod failures;
+mod files;
+mod identities;
+
 use std::io::{self, Read, Write as _};
 
 use flate2::Compression;
@@ -22,6 +26,27 @@ fn recording(traces: u64, rows: impl Fn(u64) -> Vec<Row>) -> Vec<Value> {
     };
     let trace = |trace| rows(trace).into_iter().map(move |row| span(trace, row));
     (0..traces).flat_map(trace).collect()
+}
+
+/// A recording whose spans have tags.
+fn tagged(traces: u64, rows: impl Fn(u64) -> Vec<(Row, Value)>) -> Vec<Value> {
+    let mut spans = recording(traces, |trace| {
+        rows(trace).iter().map(|row| row.0).collect()
+    });
+    for (span, (_, tags)) in spans.iter_mut().zip((0..traces).flat_map(rows)) {
+        span["tags"] = tags;
+    }
+    spans
+}
+
+fn import_files(files: &[(&str, &str)]) -> Result<Model, String> {
+    let mut importer = Importer::default();
+    let add = |(name, text): &(&str, &str)| importer.add_or_skip(name, text.as_bytes());
+    let model = files
+        .iter()
+        .try_for_each(add)
+        .and_then(|()| importer.finish());
+    model.map_err(|issues| issues.to_string())
 }
 
 fn import(input: impl Read) -> Result<Model, String> {
@@ -302,7 +327,7 @@ fn a_gzip_bomb_of_valid_spans_is_refused_before_its_end() {
 }
 
 #[test]
-fn slower_calls_after_an_idle_time_give_a_connection_pool() {
+fn slower_calls_after_an_idle_time_are_reported_but_get_no_pool() {
     // Three traces a second apart, then a pause of 8 s. A round trip takes 10 ms.
     let pool = |handshake: u64| {
         let model = model(&recording(150, |trace| {
@@ -315,16 +340,20 @@ fn slower_calls_after_an_idle_time_give_a_connection_pool() {
         }));
         let scenario = model.document.value();
         assert_eq!(scenario["network"]["links"]["a->b"]["latency"], "5ms");
-        let idle = scenario["calls"]["a->b"]["connections"]["idle"].as_str();
+        assert_eq!(scenario.get("calls"), None);
         (
-            idle.map(str::to_owned),
+            model
+                .report
+                .notes
+                .into_iter()
+                .find(|note| note.contains("idle")),
             model.report.entries[0].quantiles[1].simulated,
         )
     };
     assert_eq!(pool(0), (None, Some(0.035)));
     // The longest candidate below the pause, and one handshake in the tail.
     let (idle, p95) = pool(10);
-    assert_eq!(idle.as_deref(), Some("7.45s"));
+    assert!(idle.unwrap().contains("idle period of 7.45"));
     assert!((p95.unwrap() - 0.045).abs() < 0.001, "{p95:?}");
 }
 
@@ -399,8 +428,7 @@ fn a_gradual_slowdown_does_not_shorten_the_idle_timeout() {
         now += duration;
     }
     let model = model(&spans);
-    let pool = &model.document.value()["calls"]["a->b"]["connections"];
-    assert_eq!(pool["idle"], "3.81s");
+    assert!(model.report.notes.concat().contains("idle period of 3.81"));
 }
 
 #[test]
@@ -501,7 +529,7 @@ fn a_consumer_that_links_to_its_producer_subscribes_to_the_topic() {
 }
 
 #[test]
-fn a_top_server_span_is_the_entry_point_if_no_trace_has_a_root() {
+fn a_top_server_span_is_the_entry_point_behind_an_untraced_caller() {
     let mut spans = recording(4, |trace| {
         let parent = if trace == 3 { 8 } else { 1 };
         vec![
@@ -518,8 +546,8 @@ fn a_top_server_span_is_the_entry_point_if_no_trace_has_a_root() {
 
     spans[0]["parentId"] = json!("0");
     let rooted = model(&spans).report;
-    assert_eq!(rooted.entries[0].traces, 1);
-    assert!(rooted.notes.concat().contains("Skipped 4 spans"));
+    assert_eq!((rooted.entries[0].traces, rooted.covered_traces), (3, 3));
+    assert!(rooted.notes.concat().contains("Skipped 2 spans"));
 }
 
 #[test]

@@ -17,17 +17,18 @@ pub use crate::deprecated::key_value::*;
 
 /// A change to one key.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Command {
     /// Set a key to a value.
     Write {
-        /// The key.
+        /// The key being written.
         key: u32,
         /// New value of the key.
         value: u32,
     },
     /// Set a key to a value if it has the expected one.
     CompareAndSet {
-        /// The key.
+        /// The key to compare and update.
         key: u32,
         /// Expected value; `None` expects that the key has no value.
         expected: Option<u32>,
@@ -38,6 +39,7 @@ pub enum Command {
 
 /// Reply to a command or a read.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum CommandResult {
     /// Value that was read; `None` if the key has no value.
     Value(Option<u32>),
@@ -49,6 +51,7 @@ pub enum CommandResult {
 
 /// A key-value state machine with read, write and compare-and-set.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct KeyValue {
     values: BTreeMap<u32, u32>,
 }

@@ -22,7 +22,7 @@ pub enum Vote {
     Pending,
 }
 
-/// Smallest number of replicas that is more than half.
+/// The size of a majority quorum: `replicas / 2 + 1`.
 pub const fn majority(replicas: u64) -> u64 {
     replicas / 2 + 1
 }
@@ -34,14 +34,16 @@ pub fn reached(marks: &(impl Iterator<Item = u64> + Clone)) -> u64 {
     reached_by(majority(marks.clone().count() as u64), marks)
 }
 
-/// The highest value in `marks` that at least `needed` replicas have reached, or `u64::MAX` if there are too few replicas.
+/// The highest value that at least `needed` replicas have reached. `marks` has one value per replica, such as its match index.
+///
+/// Returns `u64::MAX` if there are too few replicas.
 pub fn reached_by(needed: u64, marks: &(impl Iterator<Item = u64> + Clone)) -> u64 {
     let at_least = |mark: u64| marks.clone().filter(|other| *other >= mark).count() as u64;
     let reached = marks.clone().filter(|mark| at_least(*mark) >= needed);
     reached.max().unwrap_or(u64::MAX)
 }
 
-/// Result of a vote, given one answer per replica, `None` for one that has not answered. Without replicas it is won.
+/// Tallies a majority vote. `answers` has one item per replica, `None` if it has not voted yet. An empty set of voters counts as won.
 pub fn vote(answers: &(impl Iterator<Item = Option<bool>> + Clone)) -> Vote {
     let count = |answer| answers.clone().filter(|given| *given == answer).count() as u64;
     let (yes, no, open) = (count(Some(true)), count(Some(false)), count(None));

@@ -7,10 +7,11 @@ use std::collections::BTreeMap;
 /// A command's deduplication ID: its client session and sequence number. Every retry carries the same stamp.
 #[doc(alias = "RequestId")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Stamp {
-    /// Session of the client, unique among clients.
+    /// The client's session ID, unique among clients.
     pub session: u64,
-    /// Number of the command in its session.
+    /// The command's sequence number within its session.
     pub sequence: u64,
     /// The lowest sequence number for which the client still awaits a reply; at most `sequence`.
     pub unanswered: u64,
@@ -18,6 +19,7 @@ pub struct Stamp {
 
 /// Session of one client.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Session<A> {
     /// Lowest sequence number whose reply may still be requested.
     unanswered: u64,
@@ -57,6 +59,11 @@ impl<A> Session<A> {
 /// Source: Ongaro 2014 (dissertation), section 6.3.
 #[doc(alias = "deduplication")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(
+    feature = "serde",
+    derive(serde::Serialize, serde::Deserialize),
+    serde(bound(deserialize = "S: serde::Deserialize<'de>, A: serde::Deserialize<'de> + Clone"))
+)]
 pub struct Sessions<S, A> {
     machine: S,
     sessions: SharedMap<Session<A>>,
@@ -72,12 +79,12 @@ impl<S: Default, A> Default for Sessions<S, A> {
 }
 
 impl<S, A: Clone> Sessions<S, A> {
-    /// The state machine, as of the last command.
+    /// The wrapped state machine, with all commands so far applied.
     pub fn machine(&self) -> &S {
         &self.machine
     }
 
-    /// Number of sessions plus the size of the state machine.
+    /// Number of sessions plus the number of items in the state machine.
     pub fn size<C>(&self) -> u64
     where
         S: StateMachine<C>,
@@ -85,9 +92,10 @@ impl<S, A: Clone> Sessions<S, A> {
         self.sessions.len() + self.machine.size()
     }
 
-    /// Applies a command unless it was applied before. `None` if its client has confirmed the reply.
+    /// Applies a command and returns its reply, or the cached reply for a duplicate. Returns `None` if the client has
+    /// already acknowledged that reply.
     ///
-    /// Without a stamp every attempt is applied.
+    /// `stamp` is the command's deduplication ID. With `None`, duplicates are not detected and every retry is applied.
     pub fn apply<C>(&mut self, stamp: Option<Stamp>, command: &C) -> Option<A>
     where
         S: StateMachine<C, Reply = A>,

@@ -62,6 +62,40 @@ fn digit(key: u64, level: u32) -> usize {
     ((key >> (level * DIGIT_BITS)) % FAN_OUT as u64) as usize
 }
 
+/// The serialized form is a plain map in key order, so no input can produce a malformed trie.
+#[cfg(feature = "serde")]
+mod serialization {
+    use super::{Node, SharedMap};
+    use serde::{Deserialize, Deserializer, Serialize, Serializer};
+    use std::collections::BTreeMap;
+
+    impl<V: Serialize> Serialize for SharedMap<V> {
+        fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+            let mut entries = BTreeMap::new();
+            let mut stack = Vec::from_iter(&self.root);
+            while let Some(node) = stack.pop() {
+                match &**node {
+                    Node::Leaf(key, value) => {
+                        entries.insert(key, value);
+                    }
+                    Node::Branch(children) => stack.extend(children.iter().flatten()),
+                }
+            }
+            entries.serialize(serializer)
+        }
+    }
+
+    impl<'de, V: Deserialize<'de> + Clone> Deserialize<'de> for SharedMap<V> {
+        fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+            let mut map = Self::default();
+            for (key, value) in BTreeMap::<u64, V>::deserialize(deserializer)? {
+                map.get_or_insert_with(key, || value.clone());
+            }
+            Ok(map)
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

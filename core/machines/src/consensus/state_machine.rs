@@ -9,7 +9,7 @@ use std::hash::Hash;
 ///
 /// Source: Schneider 1990, "Implementing fault-tolerant services using the state machine approach".
 pub trait StateMachine<C>: Clone + Eq + Hash + Debug + Default {
-    /// A query, which changes nothing.
+    /// A read-only query.
     type Query: Clone + Eq + Hash + Debug;
     /// Reply to a command or query.
     type Reply: Clone + Eq + Hash + Debug;

@@ -28,7 +28,7 @@ impl FixedTimeout {
         Self { timeout, last: now }
     }
 
-    /// True until the member has been silent for the timeout.
+    /// True if the monitored member is considered alive: less than the timeout has elapsed since its last heartbeat.
     pub fn is_up(&self, now: Instant) -> bool {
         now < self.suspects_at()
     }

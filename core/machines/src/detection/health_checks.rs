@@ -25,7 +25,7 @@ pub struct HealthChecks {
 }
 
 impl HealthChecks {
-    /// The backends are numbered from 0, and all start as up.
+    /// Creates the health state of backends `0..backends`, all initially up.
     pub fn new(backends: u32) -> Self {
         Self {
             probes: vec![Probe::new(true); backends as usize],
@@ -33,7 +33,7 @@ impl HealthChecks {
         }
     }
 
-    /// Takes the result of a check. Returns true if it marks the backend up or down.
+    /// Records a health check result. Returns true if the backend changed from up to down or back.
     pub fn report(&mut self, settings: ProbeSettings, backend: u32, passed: bool) -> bool {
         let has_changed = self.probes[backend as usize].ended(settings, passed);
         if has_changed {
@@ -53,9 +53,10 @@ impl HealthChecks {
         self.down.retain(|other| *other != backend);
     }
 
-    /// The backends that load balancing skips, in ascending order: the `unlisted` ones of `count`, and those that are down.
+    /// The backends that the load balancer should skip, in ascending order: those marked down, plus `unlisted` (not in service discovery).
     ///
-    /// In panic mode, while fewer than `threshold` thousandths of the listed backends are up, only the unlisted ones.
+    /// `count` is the total number of backends. If fewer than `threshold` thousandths of the listed ones are up (panic
+    /// mode), returns only `unlisted`.
     pub fn avoided(&self, unlisted: &[u32], count: u32, threshold: u32) -> Vec<u32> {
         let mut all = [unlisted, &self.down].concat();
         sort::ascending(&mut all);

@@ -9,6 +9,7 @@ use super::{
 
 /// A heartbeat message, which shows that its sender is alive.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Heartbeat;
 
 /// A failure detector in which every member sends heartbeats to all others and monitors theirs.
@@ -28,7 +29,7 @@ pub struct Heartbeats<S: Silence> {
 }
 
 impl<S: Silence> Heartbeats<S> {
-    /// The member with number `own` in a group of `size`.
+    /// Creates the failure detector for member index `own` in a group of `size` members.
     pub fn new(pace: Pace, settings: S::Settings, own: u32, size: u32) -> Self {
         Self {
             pace,

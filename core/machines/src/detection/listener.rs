@@ -9,7 +9,7 @@ use super::{Opinion, Output, Suspicions, Wake, wake_after};
 /// A heartbeat timeout policy, which decides when a silent member becomes suspected.
 #[doc(alias = "TimeoutPolicy")]
 pub trait Silence {
-    /// Its settings.
+    /// The policy's configuration, such as a timeout.
     type Settings: Copy + Debug;
 
     /// Starts monitoring a member, as if a heartbeat had arrived at `now`.
@@ -86,8 +86,8 @@ impl<S: Silence> Listener<S> {
         self.go_on(now, to, doing);
     }
 
-    /// Resumes monitoring the members in `to` after an outage. Failed members stay failed; the others are marked as up and get a fresh
-    /// timeout.
+    /// Resumes monitoring the members in `to` after the monitor itself was down. Failed members stay failed; the others are marked as up and
+    /// get a fresh timeout.
     #[doc(alias = "resume")]
     pub fn go_on<M>(
         &mut self,
@@ -136,7 +136,7 @@ impl<S: Silence> Listener<S> {
         }
     }
 
-    /// The status of a member.
+    /// Whether the given member is considered up, suspected or failed.
     pub fn opinion(&self, of: u32) -> Opinion {
         self.suspicions.of(of)
     }

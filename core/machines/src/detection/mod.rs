@@ -43,11 +43,12 @@ use netsplit_base::time::{Instant, Span};
 /// A member's status, as seen by another member's failure detector.
 #[doc(alias = "MemberStatus")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Opinion {
     /// The member is considered alive.
     #[default]
     Up,
-    /// The member is unresponsive, and its grace period is running.
+    /// The member is unresponsive. It is marked as failed unless it responds within the grace period.
     Suspected,
     /// The member is considered dead.
     Failed,
@@ -59,7 +60,7 @@ pub enum Opinion {
 pub struct Pace {
     /// Interval between heartbeats or probes.
     pub interval: Span,
-    /// Time for which a member is only suspected before it counts as failed.
+    /// The grace period: how long an unresponsive member stays suspected before it is marked as failed.
     pub grace: Span,
     /// True to send the first heartbeat or probe at startup; false to start at a random offset within the interval.
     pub together: bool,
@@ -71,7 +72,7 @@ pub struct Pace {
 pub struct Wake {
     /// Which timer this is. Each detector defines its own numbering.
     pub reason: u32,
-    /// The timer's generation.
+    /// The timer's generation number, which lets the detector ignore a timer that it has since replaced.
     pub setting: u32,
 }
 
@@ -80,11 +81,11 @@ pub struct Wake {
 pub enum Input<M> {
     /// The member starts or restarts with empty state. The driver must discard its earlier timers.
     Started,
-    /// A message of another member has arrived.
+    /// A message arrives from another member.
     Received {
-        /// The other member.
+        /// Index of the sending member.
         from: u32,
-        /// The message.
+        /// The received message.
         message: M,
     },
     /// A timer set by [`Output::Wake`] expires.
@@ -96,23 +97,23 @@ pub enum Input<M> {
 pub enum Output<M> {
     /// Send a message to another member.
     Send {
-        /// The other member.
+        /// Index of the destination member.
         to: u32,
-        /// The message.
+        /// The message to send.
         message: M,
     },
     /// Set a timer for a random duration between `min` and `max`.
     Wake {
         /// The timer ID to pass back in [`Input::Woken`].
         wake: Wake,
-        /// The shortest time.
+        /// Minimum delay before the timer fires.
         min: Span,
-        /// The longest time.
+        /// Maximum delay before the timer fires.
         max: Span,
     },
     /// A member's status changed.
     Thinks {
-        /// The member.
+        /// Index of the member whose status is reported.
         of: u32,
         /// The new status.
         opinion: Opinion,

@@ -7,7 +7,7 @@ use netsplit_base::time::{Instant, Span};
 
 use super::Silence;
 
-/// Settings of the detector.
+/// Settings of the [`PhiAccrual`] failure detector.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct PhiSettings {
     /// The phi value at which a member is suspected, in thousandths.

@@ -8,10 +8,10 @@ use super::{
     wake_after,
 };
 
-/// Settings of probes.
+/// The timeout and the failure and success thresholds of health probes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ProbeSettings {
-    /// Time limit for an answer; no longer than the interval.
+    /// How long to wait for a probe's response. It must not exceed the probe interval.
     pub timeout: Span,
     /// Number of consecutive failures after which a member is suspected.
     pub failures: u32,
@@ -47,12 +47,12 @@ impl Probe {
         }
     }
 
-    /// True if the member is ready.
+    /// True if the probed target is considered healthy.
     pub fn is_ready(&self) -> bool {
         self.is_ready
     }
 
-    /// Records a probe result. Returns true if readiness changed.
+    /// Records a probe result; `answered` is true for a success. Returns true if the target changed from healthy to unhealthy or back.
     pub fn ended(&mut self, settings: ProbeSettings, answered: bool) -> bool {
         if answered == self.is_ready {
             self.against = 0;
@@ -72,12 +72,13 @@ impl Probe {
     }
 }
 
-/// Messages between members.
+/// A message between [`Probes`] failure detectors.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ProbeMessage {
     /// A probe, with its round number.
     Ping(u32),
-    /// Acknowledges the ping of this round.
+    /// Acknowledges the `Ping` with the same round number.
     Ack(u32),
 }
 
@@ -116,7 +117,7 @@ struct Probed {
 const TIMEOUT: u32 = 0;
 
 impl Probes {
-    /// The member with number `own` in a group of `size`.
+    /// Creates the failure detector for member index `own` in a group of `size` members.
     pub fn new(pace: Pace, settings: ProbeSettings, own: u32, size: u32) -> Self {
         let probed = Probed {
             probe: Probe::new(true),

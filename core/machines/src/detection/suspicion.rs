@@ -10,7 +10,7 @@ use super::{Opinion, Output, Wake, wake_after};
 ///        silent                grace is over
 /// up ------------> suspected ----------------> failed
 ///  ^                   |                          |
-///  +--- shows itself --+--------------------------+
+///  +----- responds ----+--------------------------+
 /// ```
 ///
 /// With a grace period of zero, a suspected member fails immediately.
@@ -32,7 +32,7 @@ struct Suspicion {
 }
 
 impl Suspicions {
-    /// Starts with all members up. Member `i` uses the timer number `reason + i`.
+    /// Creates a table with all members up. The grace timer of member `i` gets the ID `reason + i` (see [`Wake::reason`]).
     pub fn new(grace: Span, reason: u32, members: u32) -> Self {
         Self {
             grace,
@@ -51,7 +51,7 @@ impl Suspicions {
         self.members.fill(Suspicion::default());
     }
 
-    /// The status of a member.
+    /// Whether the given member is considered up, suspected or failed.
     pub fn of(&self, member: u32) -> Opinion {
         self.members[member as usize].opinion
     }
@@ -74,13 +74,13 @@ impl Suspicions {
         wake_after(self.grace, wake, doing);
     }
 
-    /// True if `wake` ends the member's current grace period.
+    /// True if the expired timer `wake` marks the end of `member`'s current grace period; false for a stale timer.
     pub fn is_over(&self, member: u32, wake: Wake) -> bool {
         let own = self.members[member as usize];
         own.opinion == Opinion::Suspected && own.times == wake.setting
     }
 
-    /// The member whose grace timer `wake` is; `None` for any other timer.
+    /// If `wake` is a grace period timer, returns the index of the suspected member.
     pub fn member(&self, wake: Wake) -> Option<u32> {
         let member = wake.reason.checked_sub(self.reason)?;
         (member < self.members.len() as u32).then_some(member)

@@ -10,34 +10,36 @@ use super::{
     wake_after,
 };
 
-/// Settings of the protocol.
+/// Settings of the [`Swim`] failure detector.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct SwimSettings {
     /// Timeout of a direct ping, after which indirect pings are requested.
     pub timeout: Span,
     /// Number of members asked to ping indirectly.
     pub helpers: u32,
-    /// True to probe in shuffled round-robin order, which reaches every member within 2n-1 periods. False picks targets at random.
+    /// True to probe in shuffled round-robin order, which reaches each of `n` members within `2n - 1` periods. False picks targets at random.
     pub in_turn: bool,
 }
 
 /// A membership update, piggybacked on SWIM messages.
 #[doc(alias = "MembershipUpdate")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Fact {
-    /// The member.
+    /// Index of the member whose status is reported.
     pub of: u32,
     /// The member's status.
     pub opinion: Opinion,
-    /// The incarnation number that the status applies to.
+    /// The member's incarnation number, which it increments to refute a suspicion. An update with a higher number wins.
     pub incarnation: u32,
 }
 
 /// The updates piggybacked on a message.
 type News = Vec<Fact>;
 
-/// Messages between members.
+/// A SWIM protocol message. Each one carries piggybacked membership updates.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum SwimMessage {
     /// A probe, with a sequence number that the `Ack` echoes.
     Ping(u32, News),
@@ -109,7 +111,7 @@ const FACTS: usize = 8;
 const TIMES: u32 = 4;
 
 impl Swim {
-    /// The member with number `own` in a group of `size`.
+    /// Creates the failure detector for member index `own` in a group of `size` members.
     pub fn new(pace: Pace, settings: SwimSettings, own: u32, size: u32) -> Self {
         Self {
             pace,

@@ -2,41 +2,41 @@
 
 use netsplit_base::time::Span;
 
-/// A step in an event's life cycle. A subscriber is identified by its route from the broker.
+/// A step in the life cycle of a published event, from the broker to its subscribers.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum EventChange {
     /// The broker accepted and acknowledged the event, durably if it persists events.
     Published {
-        /// The client request that caused the event.
+        /// ID of the client request that caused the event.
         request: u32,
     },
     /// The event was delivered or redelivered to a subscriber.
     Delivered {
-        /// The subscriber.
+        /// The subscriber, identified by the index of its route (broker-to-subscriber edge).
         to: u16,
     },
     /// A service finished its handler for the event.
     Handled,
     /// The broker received a subscriber's acknowledgement.
     Acknowledged {
-        /// The subscriber.
+        /// The subscriber, identified by the index of its route (broker-to-subscriber edge).
         to: u16,
     },
     /// The event reached its delivery limit and went to the dead-letter queue.
     Dead {
-        /// The subscriber.
+        /// The subscriber, identified by the index of its route (broker-to-subscriber edge).
         to: u16,
     },
     /// The broker dropped the event without an acknowledgement from the subscriber.
     Dropped {
-        /// The subscriber.
+        /// The subscriber, identified by the index of its route (broker-to-subscriber edge).
         to: u16,
     },
-    /// A new broker leader's log ends with this event. Later events are lost.
+    /// A broker failover: this event is the last one in the new leader's log, and later events are lost.
     Led,
     /// The event's retention period ended before the subscriber acknowledged it.
     Expired {
-        /// The subscriber.
+        /// The subscriber, identified by the index of its route (broker-to-subscriber edge).
         to: u16,
     },
 }
@@ -46,27 +46,27 @@ pub enum EventChange {
 pub enum SourceChange {
     /// The event store persisted and applied an event.
     Appended {
-        /// The entity.
+        /// ID of the event-sourced entity (aggregate).
         entity: u32,
-        /// The number of the event.
+        /// The event ID.
         id: u32,
-        /// Change of the balance.
+        /// The signed amount that the event adds to the entity's balance.
         amount: i32,
         /// The entity's new balance.
         balance: i32,
     },
-    /// Replay after a restart gave an entity a different balance.
+    /// Replaying the event log after a restart gave an entity a different balance than it had before the restart.
     Restored {
-        /// The entity.
+        /// ID of the event-sourced entity (aggregate).
         entity: u32,
-        /// The balance from now on.
+        /// The entity's balance after the replay.
         balance: i32,
     },
-    /// An event store is ready after a restart.
+    /// An event store finished replaying its log after a restart, and is ready for requests.
     Replayed {
-        /// Events that it has replayed.
+        /// Number of events replayed.
         events: u32,
-        /// Duration, including the time to load the snapshot before them.
+        /// The recovery time, including loading the snapshot.
         took: Took,
     },
     /// A snapshot became durable.
@@ -81,12 +81,12 @@ pub enum SourceChange {
     },
     /// A projection finished rebuilding, and now serves reads.
     Rebuilt {
-        /// Duration.
+        /// How long the rebuild took.
         took: Took,
     },
 }
 
-/// A duration in microseconds, up to 71 minutes: half as large as a [`Span`], so that observations stay small.
+/// A compact 32-bit duration in microseconds. Conversion from a [`Span`] saturates at about 71 minutes.
 #[doc(alias = "Duration")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Took(u32);

@@ -4,21 +4,22 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// A domain event that changes an entity's balance.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct EntityEvent {
-    /// The entity.
+    /// ID of the event-sourced entity (aggregate).
     pub entity: u32,
     /// The event ID, starting at 1, used to detect duplicates.
     pub id: u32,
-    /// Change of the entity's balance.
+    /// The signed amount that the event adds to the entity's balance.
     pub amount: i32,
 }
 
 /// State of an entity, folded from its events.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Entity {
-    /// The newest event.
+    /// ID of the latest event applied to the entity.
     pub newest: u32,
-    /// Sum of all amounts.
+    /// The sum of the amounts of all applied events.
     pub balance: i32,
 }
 
@@ -86,7 +87,7 @@ struct Snapshot {
 }
 
 impl EventStore {
-    /// Appends an event to the log, if the entity is as expected.
+    /// Appends an event, unless it is a duplicate or the entity's version differs from `expected` (optimistic concurrency control).
     pub fn append(&mut self, event: EntityEvent, expected: Expected) -> Appended {
         let newest = self.newest.get(&event.entity).copied();
         if self.known.contains(&event.id) {
@@ -104,7 +105,9 @@ impl EventStore {
         self.newest.insert(event.entity, event.id);
     }
 
-    /// Applies the next durable event. `times` multiplies its amount: pass 1, or another value to model a bug in the handler.
+    /// Applies the next durable event to its entity, and returns the entity's new state.
+    ///
+    /// The event's amount is multiplied by `times`. Pass 1, or another value to simulate a bug in the event handler.
     pub fn apply(&mut self, event: EntityEvent, times: i32) -> Entity {
         let own = self.entities.entry(event.entity).or_default();
         own.newest = event.id;
@@ -124,7 +127,7 @@ impl EventStore {
         self.entities.iter().map(|(entity, own)| (*entity, *own))
     }
 
-    /// True if the log has an event of the entity that the disk may not have yet.
+    /// True if the entity has an event that was appended but not yet applied, and so may not be durable.
     pub fn is_ahead(&self, entity: u32) -> bool {
         let applied = self.entities.get(&entity).map(|own| own.newest);
         self.newest.get(&entity).copied() != applied
@@ -135,7 +138,7 @@ impl EventStore {
         self.snapshot.events
     }
 
-    /// Begins a snapshot of the present state. Returns how many entities it has.
+    /// Starts a snapshot of the current state, and returns the number of entities that it covers.
     pub fn begin_snapshot(&mut self) -> usize {
         let changed = std::mem::take(&mut self.changed);
         let state = |entity: u32| Some((entity, self.entity(entity)?));
@@ -164,7 +167,8 @@ impl EventStore {
         };
     }
 
-    /// Invalidates the snapshot if the code version changed. Snapshots are incremental, so they would carry an old version's bugs forward.
+    /// Discards the snapshot if `code`, the version of the event handler, has changed. Recovery then replays the whole log, so that state
+    /// computed by the old version is not reused.
     pub fn distrust(&mut self, code: u32) {
         if self.code != code {
             self.snapshot = Snapshot::default();
@@ -172,7 +176,9 @@ impl EventStore {
         }
     }
 
-    /// Loads the snapshot and replays the later events. Returns the numbers of entities loaded and events replayed.
+    /// Loads the snapshot and replays the later events of `log`. Returns `(entities loaded, events replayed)`.
+    ///
+    /// `times` gives the multiplier of each event's amount, normally 1; see [`Self::apply`].
     pub fn recover(
         &mut self,
         log: &[EntityEvent],

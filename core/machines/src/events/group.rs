@@ -5,32 +5,32 @@ use std::collections::BTreeSet;
 /// The rebalance protocol of a consumer group.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Rebalance {
-    /// Each member gives up all partitions when it joins again.
+    /// Stop-the-world: each member gives up all its partitions when it rejoins the consumer group.
     Eager,
     /// Members keep their partitions, except those that are reassigned.
     Cooperative,
 }
 
-/// A change of a group. Partitions and members have numbers from 0 on.
+/// A rebalance or a change of partition ownership in a consumer group. Partitions and members are identified by zero-based indices.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum GroupChange {
     /// A rebalance started, so all members must rejoin.
     Rebalances,
     /// A partition was assigned to a member.
     Owned {
-        /// The partition.
+        /// Zero-based index of the partition.
         partition: u16,
-        /// The member.
+        /// Index of the consumer that now owns the partition.
         by: u16,
     },
     /// A partition was revoked from its owner.
     GivenUp {
-        /// The partition.
+        /// Zero-based index of the partition.
         partition: u16,
     },
     /// A partition lost its owner to a failure or restart.
     Orphaned {
-        /// The partition.
+        /// Zero-based index of the partition.
         partition: u16,
     },
 }
@@ -48,8 +48,8 @@ pub enum GroupChange {
 /// times out and all other members have rejoined. With the eager protocol, every other partition also waits for the slowest member. A
 /// member finishes its current event when it gives up a partition.
 ///
-/// The group sees only heartbeats, failures and restarts. With static membership a restart is not reported, so a member that returns within
-/// its session keeps its partitions. A member that only paused for longer has lost them, whatever it does with its events in flight.
+/// The group sees only heartbeats, failures and restarts. With static membership a restart is not reported, so a member that returns within its
+/// session keeps its partitions. A member that pauses for longer than its session loses them, even if it is still processing events.
 ///
 /// Sources: Kreps, Narkhede and Rao 2011, "Kafka: a distributed messaging system for log processing", section 3.2; KIP-429, "Kafka
 /// Consumer Incremental Rebalance Protocol"; KIP-345, "Introduce static membership protocol".
@@ -72,7 +72,7 @@ struct Member {
 }
 
 impl Group {
-    /// Creates a group with all members up. Call [`Group::start`] to assign the partitions.
+    /// Creates a consumer group with all members up. Call [`Group::start`] to assign the partitions.
     pub fn new(rebalance: Rebalance, partitions: u16, members: u16) -> Self {
         let member = Member {
             is_up: true,
@@ -101,17 +101,18 @@ impl Group {
         self.share_out(changes);
     }
 
-    /// The owner of a partition.
+    /// Index of the consumer that owns `partition`; `None` while the partition is unassigned.
     pub fn owner(&self, partition: u32) -> Option<u16> {
         self.owners[partition as usize]
     }
 
-    /// The partitions of a member.
+    /// The partitions assigned to consumer `member`, in ascending order.
     pub fn partitions_of(&self, member: u16) -> impl Iterator<Item = u16> {
         self.members[member as usize].partitions.iter().copied()
     }
 
-    /// Handles a heartbeat. A new member triggers a rebalance, and during one the heartbeat counts as rejoining.
+    /// Handles a heartbeat from consumer `member`. A new consumer triggers a rebalance. During a rebalance, the heartbeat counts as the
+    /// consumer rejoining.
     pub fn heard(&mut self, member: u16, changes: &mut Vec<GroupChange>) {
         let own = &mut self.members[member as usize];
         if !std::mem::replace(&mut own.is_up, true) {
@@ -152,8 +153,8 @@ impl Group {
         self.end_if_complete(changes);
     }
 
-    /// A member has restarted and joins under a new id. The rebalance waits for the old id until its session expires; the caller then
-    /// reports the new member with [`Self::heard`].
+    /// Handles a consumer that restarted with a new member ID. The rebalance waits until the old ID's session expires; the
+    /// caller then reports the new member with [`Self::heard`].
     pub fn restarted(&mut self, member: u16, changes: &mut Vec<GroupChange>) {
         let own = &mut self.members[member as usize];
         if !own.is_up {

@@ -9,50 +9,50 @@ pub type Meaning = u8;
 /// The side effect of a transition.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Effect {
-    /// Reserves one unit, if available.
+    /// Reserves one unit of stock or funds, if available.
     Take,
-    /// Releases one unit, if the order holds any.
+    /// Releases one unit of stock or funds, if the order has reserved any.
     Return,
 }
 
-/// A transition of an order. States are numbers below 32, and an order begins in state 0.
+/// A transition in a customer order's state machine. States are numbers below 32, and an order starts in state 0.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Transition {
     /// The event type that triggers the transition.
     pub on: Meaning,
-    /// The guard: a bit mask of the allowed source states.
+    /// Bit mask of the states in which the transition is allowed: bit `i` stands for state `i`.
     pub from: u32,
-    /// The target state.
+    /// The number of the state that the customer order enters.
     pub into: u8,
-    /// Its effect, if it has one.
+    /// The reservation or release that the transition performs, if any.
     pub does: Option<Effect>,
 }
 
-/// How a ledger treats events that come late, early or twice.
+/// How a [`Ledger`] handles reordered and duplicate events.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Rule {
-    /// Ignores guards: every event triggers the first transition for its type.
+    /// No protection: every event triggers the first transition for its type, whatever the order's current state.
     Trust,
-    /// Like `Trust`, but ignores duplicates (an idempotent receiver).
+    /// An idempotent receiver: ignores duplicate events, but does not protect against reordering.
     Deduplicate,
-    /// A resequencer: buffers an event until all earlier events of its order have arrived and its guard holds.
+    /// A resequencer: buffers an event until all earlier events of the same customer order have arrived and the order's state allows it.
     Sequence,
-    /// An event whose guard does not hold is dropped.
+    /// Drops duplicates, and events that have no transition from the order's current state.
     State,
     /// Event sourcing: stores an order's events, and replays them in sequence when one arrives out of order.
     Replay,
 }
 
-/// A change of an order.
+/// A change to a customer order's state or reservation, returned by [`Ledger::hear`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Change {
-    /// One unit was reserved.
+    /// One unit of stock or funds was reserved.
     Taken,
     /// The reservation failed, because no unit was available.
     Refused,
-    /// One unit was released.
+    /// One reserved unit of stock or funds was released.
     Returned,
-    /// The order entered this state.
+    /// The customer order entered the state with this number.
     Entered(u8),
 }
 
@@ -97,18 +97,20 @@ struct Order {
 }
 
 impl Ledger {
-    /// Number of units currently reserved.
+    /// Number of units of stock or funds currently reserved, over all customer orders.
     pub fn taken(&self) -> u64 {
         self.taken
     }
 
-    /// Number of events that wait for one with a lower sequence number.
+    /// Number of out-of-order events buffered until their predecessors arrive.
     pub fn buffered(&self) -> u64 {
         self.buffered
     }
 
-    /// Handles an order's event, given as its type and its sequence number from 1. `willing` is true if a unit is available. Returns the
-    /// resulting changes in order.
+    /// Handles an event for the customer order with ID `order`, and returns the resulting changes, oldest first.
+    ///
+    /// `event` is `(event type, sequence number)`, with sequence numbers starting at 1. `willing` is true if a unit of stock or funds is
+    /// available to reserve.
     pub fn hear(
         &mut self,
         order: u32,

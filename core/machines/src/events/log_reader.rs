@@ -38,11 +38,11 @@ enum Stage {
 pub enum ReaderInput {
     /// The poll interval elapsed, or a fetch timed out.
     Wakes,
-    /// The log answers with events.
+    /// A fetch response arrives with a batch of events, which may be empty.
     Received {
         /// The offset of the first event.
         after: u32,
-        /// Number of events.
+        /// Number of events in the batch.
         count: u32,
         /// True if the log has further events.
         more: bool,

@@ -24,13 +24,13 @@ pub struct Outbox {
 /// An input to an [`Outbox`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum OutboxInput {
-    /// A transaction is durable, and its event with it.
+    /// The transaction with this number committed, and its event is now in the outbox table.
     Committed(u32),
     /// The relay's poll timer expires.
     Looks,
     /// The attempt to publish the oldest event ended.
     Published {
-        /// True if the broker has confirmed it.
+        /// True if the broker acknowledged the event.
         confirmed: bool,
     },
 }
@@ -38,7 +38,7 @@ pub enum OutboxInput {
 /// An action that an [`Outbox`] requests.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum OutboxOutput {
-    /// Publish an event.
+    /// Publish the event of the transaction with this number to the broker.
     Publish(u32),
     /// Delete a published event from the outbox table.
     Forget(u32),

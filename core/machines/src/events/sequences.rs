@@ -28,7 +28,7 @@ impl Sequences {
         }
     }
 
-    /// Numbers a newly accepted event for every reader of its topic.
+    /// Assigns a sequence number to an event that a broker has just accepted, separately for each consumer (reader) of `topic`.
     pub fn accept(&mut self, topic: u8, entity: u32, event: u32) {
         for place in 0..self.followed.len() {
             let (reader, followed) = self.followed[place];
@@ -38,7 +38,8 @@ impl Sequences {
         }
     }
 
-    /// An event's sequence number for a reader. Assigns the entity's next number on first use.
+    /// The one-based position of `event` among the events of `entity` that consumer `reader` receives. An event not seen before gets the next
+    /// number.
     pub fn number(&mut self, reader: u16, entity: u32, event: u32) -> u32 {
         let last = self
             .numbers

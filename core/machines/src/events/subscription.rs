@@ -1,130 +1,132 @@
-//! A subscription delivers a topic's events to one subscriber, from a partitioned log or a queue.
-//!
-//! ```text
-//!                                             acknowledged -> done
-//! published -> [lane] -> delivered --+
-//!                            ^        |      not acknowledged -> pause --+-> dead letter, after the delivery limit
-//!                            +--------|----------------------------------+
-//! ```
-//!
-//! A log has one lane for each partition. Events with the same key share a lane, which delivers one at a time, so a failing event blocks
-//! those behind it. A queue has a single lane that delivers concurrently, so other events overtake a failing one. In both, an event that
-//! awaits redelivery still counts as in flight, which limits the deliveries to a subscriber that is down.
-//!
-//! The consumer of a log fetches the waiting events of a lane as one batch, and processes them in order before it fetches again.
-//!
-//! In a consumer group ([`super::Group`]), a lane is closed while it has no owner. If its owner polls, the lane delivers the events that
-//! were present at the time of the poll.
-//!
-//! An event is committed when it is acknowledged (at-least-once) or when it is delivered (at-most-once).
-//!
-//! An event older than the retention period is dropped, whether or not it was delivered.
-//!
-//! Sources: Kreps, Narkhede and Rao 2011, "Kafka: a distributed messaging system for log processing", sections 3.2 and 3.3; Amazon
-//! SQS Developer Guide, "Visibility timeout" and "Dead-letter queues".
+//! Event delivery to one subscriber.
 
 use std::collections::{BTreeMap, VecDeque};
 
 use netsplit_base::time::Span;
 
-/// How the events of a topic reach a subscriber.
+/// Delivery settings of a [`Subscription`]: ordering, concurrency and redelivery.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct SubscriptionSettings {
-    /// Order of deliveries.
+    /// The ordering guarantee: per key (a partitioned log) or none (a queue).
     pub order: Order,
-    /// Deliveries that may be under way at once: partitions of a log, or messages in flight of a queue.
+    /// Maximum number of concurrent deliveries: the partition count of a log, or the in-flight limit of a queue.
     pub parallel: u32,
-    /// True if an event is committed as soon as it is delivered, before the work.
+    /// True to mark an event as consumed on delivery, before it is processed (at-most-once). False marks it on acknowledgement (at-least-once).
     pub commits_first: bool,
-    /// Deliveries after which an event is given up; `None` is never.
+    /// Maximum delivery attempts before an event is dead-lettered; `None` for no limit.
     pub deliveries: Option<u32>,
-    /// Pause before an event that was not acknowledged is delivered again.
+    /// Delay before an unacknowledged event is redelivered.
     pub pause: Span,
 }
 
-/// Order of the events of a subscription.
+/// The ordering guarantee of a [`Subscription`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Order {
-    /// A log: those of one key come one after the other.
+    /// A partitioned log: events with the same key are delivered one at a time, in publish order.
     ByKey,
-    /// A queue: each may pass the others.
+    /// A queue: events are delivered concurrently and may overtake each other.
     Free,
 }
 
-/// Something that happens to a subscription. Events are known by their numbers.
+/// An input to a [`Subscription`]. Events are identified by numeric IDs, and partitions (lanes) by index. A queue has one partition.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Input {
-    /// There is a new event.
+    /// An event was published to the topic.
     Published {
-        /// The event.
+        /// The event ID.
         event: u32,
-        /// Its key.
+        /// The event's partition key.
         key: u32,
     },
-    /// A delivery has ended.
+    /// A delivery attempt succeeded or failed.
     Ended {
-        /// The event.
+        /// The event ID.
         event: u32,
-        /// Number of the delivery. An earlier one than the last changes nothing: somebody else has the event since.
+        /// The attempt number from [`Output::Deliver`]. The input is ignored if the event has since been redelivered.
         delivery: u32,
-        /// How.
+        /// The outcome of the delivery attempt.
         end: End,
     },
-    /// The pause of an event is over.
+    /// The redelivery delay of the event with this ID has elapsed.
     Waited(u32),
-    /// From now on a lane delivers events as they come. So does every lane at first.
+    /// Resumes push delivery on this partition: events are delivered as they arrive. Every partition starts in this mode.
     Opened(u32),
-    /// A lane delivers what waits in it now, and then nothing until the next such question.
+    /// A consumer polls the partition with this index. The partition delivers its current backlog, then waits for the next poll.
     Asked(u32),
-    /// A lane delivers nothing. What is under way goes on.
+    /// Pauses delivery on this partition. Deliveries in flight continue.
     Closed(u32),
-    /// The same, and what is under way there is to be delivered again, or lost if it is committed: its subscriber has failed.
+    /// Pauses this partition because its consumer failed. The event in flight is requeued (subject to the delivery limit),
+    /// or lost if it was already committed.
     TakenBack(u32),
-    /// An event is too old to be kept. If it is under way, it may still be acknowledged.
+    /// The retention period of the event with this ID has ended. A delivery in flight may still be acknowledged.
     Expired(u32),
 }
 
-/// The end of a delivery.
+/// The outcome of a delivery attempt.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum End {
-    /// The subscriber has acknowledged it.
+    /// The subscriber acknowledged the event.
     Acknowledged,
-    /// It has not, or not in time.
+    /// The subscriber failed to process the event, or its acknowledgement timed out.
     Failed,
-    /// Nobody was there to take it. The lane is closed, and it is the next when the lane is opened.
+    /// The consumer was unreachable. With at-least-once delivery, the partition pauses and the event is requeued at the front, unless it has
+    /// reached the delivery limit.
     Unreached,
 }
 
-/// Something to be done.
+/// An action that a [`Subscription`] requests, or the final outcome of an event.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Output {
-    /// Deliver an event.
+    /// Deliver an event to the subscriber.
     Deliver {
-        /// The event.
+        /// The event ID.
         event: u32,
-        /// Number of the delivery, from 1.
+        /// The delivery attempt number, starting at 1.
         delivery: u32,
     },
-    /// Let an event wait for so long.
+    /// Set a redelivery timer for an event, and pass [`Input::Waited`] when it fires.
     Pause {
-        /// The event.
+        /// The event ID.
         event: u32,
-        /// Length of the pause.
+        /// The delay before redelivery.
         pause: Span,
     },
-    /// Never deliver an event again, not even after a crash.
+    /// Durably mark this event as consumed, so that it is not redelivered even after a crash.
     Commit(u32),
-    /// An event was acknowledged.
+    /// The subscriber acknowledged the event with this ID.
     Done(u32),
-    /// An event was given up after too many deliveries.
+    /// The event with this ID reached its delivery limit and was dead-lettered.
     Dead(u32),
-    /// An event that was committed before the work was not acknowledged.
+    /// The event with this ID is lost: it was committed before processing (at-most-once), and its delivery failed.
     Lost(u32),
-    /// An event became too old before it was acknowledged.
+    /// The retention period of the event with this ID ended before it was acknowledged.
     Expired(u32),
 }
 
-/// The events of a topic on their way to one subscriber.
+/// A subscription delivers a topic's events to one subscriber, from a partitioned log or a queue.
+///
+/// ```text
+///                                             acknowledged -> done
+/// published -> [lane] -> delivered --+
+///                            ^        |      not acknowledged -> pause --+-> dead letter, after the delivery limit
+///                            +--------|----------------------------------+
+/// ```
+///
+/// A log has one lane (FIFO) per partition. Events with the same key share a lane, which delivers one at a time, so a failing event blocks
+/// those behind it. A queue has a single lane that delivers concurrently, so other events overtake a failing one. In both, an event that
+/// awaits redelivery still counts as in flight, which limits the deliveries to a subscriber that is down.
+///
+/// The consumer of a log fetches the waiting events of a lane as one batch, and processes them in order before it fetches again.
+///
+/// In a consumer group ([`super::Group`]), a lane is closed while it has no owner. If its owner polls, the lane delivers the events that
+/// were present at the time of the poll.
+///
+/// An event is committed when it is acknowledged (at-least-once) or when it is delivered (at-most-once).
+///
+/// An event older than the retention period is dropped, whether or not it was delivered.
+///
+/// Sources: Kreps, Narkhede and Rao 2011, "Kafka: a distributed messaging system for log processing", sections 3.2 and 3.3; Amazon
+/// SQS Developer Guide, "Visibility timeout" and "Dead-letter queues".
 #[derive(Clone, Debug)]
 pub struct Subscription {
     settings: SubscriptionSettings,
@@ -210,7 +212,7 @@ struct Open {
 }
 
 impl Subscription {
-    /// A subscription without events.
+    /// Creates a subscription with an empty backlog.
     pub fn new(settings: SubscriptionSettings) -> Self {
         let lanes = match settings.order {
             Order::ByKey => settings.parallel,
@@ -223,7 +225,7 @@ impl Subscription {
         }
     }
 
-    /// Takes other settings. Order and number of lanes stay as they are.
+    /// Replaces the settings, except `order` and `parallel`, which are fixed at creation.
     pub fn configure(&mut self, settings: SubscriptionSettings) {
         let SubscriptionSettings {
             order, parallel, ..
@@ -235,17 +237,17 @@ impl Subscription {
         };
     }
 
-    /// Events that have not come to an end, in the order of their numbers.
+    /// The IDs of the outstanding events (queued, in flight or awaiting redelivery), in ascending order.
     pub fn open(&self) -> impl Iterator<Item = u32> {
         self.open.keys().copied()
     }
 
-    /// The lane of a key.
+    /// Index of the partition (lane) that `key` maps to; always 0 for a queue.
     pub fn lane(&self, key: u32) -> u32 {
         key % self.lanes.len() as u32
     }
 
-    /// True if the end of that delivery of an event still counts.
+    /// True if attempt number `delivery` is the event's latest delivery and is still in flight.
     pub fn awaits(&self, event: u32, delivery: u32) -> bool {
         let open = self.open.get(&event);
         open.is_some_and(|open| open.is_away && open.deliveries == delivery)
@@ -262,12 +264,12 @@ impl Subscription {
         )
     }
 
-    /// Number of events that are not finished.
+    /// Number of outstanding events: queued, in flight or awaiting redelivery.
     pub fn backlog(&self) -> usize {
         self.open.len()
     }
 
-    /// Takes an input, and adds what is to be done.
+    /// Handles one input, and appends the resulting outputs to `doing`.
     pub fn step(&mut self, input: Input, doing: &mut Vec<Output>) {
         match input {
             Input::Published { event, key } => {

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
-/// A write in the log.
+/// A write-ahead log (WAL) record: one write to one key.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Record {
-    /// The key.
+    /// The key being written.
     pub key: u32,
     /// New value of the key.
     pub value: u32,
@@ -16,56 +17,57 @@ pub struct Record {
 pub enum Input<T> {
     /// Read request.
     Read {
-        /// The request.
+        /// Identifier of the client request, repeated in the reply.
         request: T,
-        /// The key.
+        /// The key to read.
         key: u32,
     },
     /// Write request.
     Write {
-        /// The request.
+        /// Identifier of the client request, repeated in the reply.
         request: T,
-        /// Record to write.
+        /// The key and value to write.
         record: Record,
     },
     /// Request to write if the key has the expected value.
     CompareAndSet {
-        /// The request.
+        /// Identifier of the client request, repeated in the reply.
         request: T,
         /// Expected value; `None` expects that the key has no value.
         expected: Option<u32>,
         /// The record to write if the value matches.
         record: Record,
     },
-    /// The first `records` records are durable.
+    /// Reports completed disk writes: the first `records` records persisted since startup are now durable.
     Synced {
-        /// Number of records since the process started.
+        /// Cumulative number of records that have become durable since the process started.
         records: u64,
     },
 }
 
-/// Output of the store.
+/// An action that a [`Single`] store asks its caller to execute. `T` identifies a request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Output<T> {
     /// Append a record to the log.
     Persist(Record),
-    /// Hold back later outputs until every record so far is durable.
+    /// An fsync barrier: the caller must delay the outputs that follow until every record so far is durable.
     Sync,
-    /// Answer a request.
+    /// Send a response to a client.
     Reply {
-        /// The request.
+        /// Identifier of the request being answered.
         request: T,
-        /// The answer.
+        /// The result of a read, write or compare-and-set.
         answer: SingleReply,
     },
 }
 
-/// Answer to a request.
+/// The result of a read, write or compare-and-set.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum SingleReply {
     /// Value that was read; `None` if the key has no value.
     Value(Option<u32>),
-    /// The key has the new value.
+    /// The write or compare-and-set succeeded.
     Written,
     /// The compare-and-set failed, because the key's value differs from the expected one.
     Differs,
@@ -77,7 +79,7 @@ pub enum SingleReply {
 /// durable:  write ----> Persist, Sync, Reply      the reply leaves when the disk has the record
 ///           read  ----> Reply                     or Sync, Reply if the key has a write that the disk
 ///                                                 does not have yet: no answer may be undone by a crash
-/// memory:   write ----> Reply, Persist            a crash loses what was confirmed in between
+/// memory:   write ----> Reply, Persist            a crash loses acknowledged writes that are not yet on disk
 ///           read  ----> Reply
 /// both:     compare-and-set is a write if the key has the expected value, else answered like a read
 /// crash     memory is gone; recover() reads the log
@@ -101,7 +103,7 @@ pub struct Single {
 }
 
 impl Single {
-    /// The store after a crash, from the records of its log.
+    /// Rebuilds the store after a crash by replaying its write-ahead log.
     pub fn recover(log: &[Record]) -> Self {
         let values = log
             .iter()
@@ -113,7 +115,8 @@ impl Single {
         }
     }
 
-    /// Takes an input and appends the outputs. If `durable`, only durable writes are confirmed.
+    /// Handles one input, and appends the resulting outputs to `out`. If `durable` is true, a reply waits until the data
+    /// it depends on is on disk.
     pub fn step<T>(&mut self, durable: bool, input: Input<T>, out: &mut Vec<Output<T>>) {
         match input {
             Input::Read { request, key } => self.read(durable, request, key, out),

@@ -23,24 +23,24 @@ use netsplit_base::time::Span;
 /// Boggs 1976, "Ethernet", section 4, for the growth.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Backoff {
-    /// Growth of the wait. Default: exponential.
+    /// How the retry delay grows with each attempt. Default: exponential.
     pub growth: Growth,
-    /// Jitter of the wait. Default: full.
+    /// How the retry delay is randomised. Default: full jitter.
     pub jitter: Jitter,
 }
 
-/// Growth of the wait with the number of attempts.
+/// How the retry delay grows with the number of attempts.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Growth {
-    /// No wait.
+    /// No backoff: retry immediately.
     None,
     /// The delay is multiplied by `factor` after each attempt.
     Exponential {
-        /// The first wait. Default: 100 ms.
+        /// The delay before the first retry, before jitter. Default: 100 ms.
         base: Span,
-        /// The longest wait. Default: 10 s.
+        /// The maximum delay, before jitter. Default: 10 s.
         cap: Span,
-        /// Ratio of each wait to the one before. Default: 2.
+        /// The multiplier applied to the delay after each attempt. Default: 2.
         factor: f64,
     },
 }
@@ -50,13 +50,13 @@ pub enum Growth {
 pub enum Jitter {
     /// No jitter.
     None,
-    /// Uniform from zero to the wait.
+    /// Full jitter: uniformly random between zero and the exponential delay.
     Full,
-    /// Uniform from half of the wait to the wait.
+    /// Equal jitter: uniformly random between 50% and 100% of the exponential delay.
     Equal,
-    /// Uniform from the base to three times the last wait, whatever the attempt.
+    /// Decorrelated jitter: uniformly random between the base delay and three times the previous delay, limited by the cap.
     Decorrelated,
-    /// The wait plus a uniform extra of up to half of it.
+    /// Additive jitter: uniformly random between 100% and 150% of the exponential delay.
     Additive,
 }
 
@@ -74,8 +74,8 @@ impl Default for Backoff {
 }
 
 impl Backoff {
-    /// Wait after the n-th failed attempt, counted from 1. `previous` is the wait before that attempt, zero if it was the
-    /// first.
+    /// The retry delay after attempt number `attempt` (starting at 1) has failed. `previous` is the delay before that
+    /// attempt, or zero for the first. `draw` supplies the jitter's randomness.
     pub fn wait(&self, attempt: u32, previous: Span, draw: Draw) -> Span {
         match self.growth {
             Growth::None => Span::ZERO,

@@ -13,11 +13,11 @@ const DEPOSIT: i64 = 1000;
 /// Settings of a retry budget.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct BudgetSettings {
-    /// Allowed retries in thousandths of requests. Default: 200, a fifth.
+    /// Number of retries allowed per 1000 requests. Default: 200 (20%).
     pub ratio: u32,
     /// Retries per second that are allowed with few or no requests. Default: 10.
     pub minimum: u32,
-    /// Time after which requests and retries are forgotten. Default: 10 s.
+    /// Length of the sliding window over which requests and retries are counted. Default: 10 s.
     pub ttl: Span,
 }
 
@@ -70,13 +70,13 @@ pub struct RetryBudget {
 }
 
 impl RetryBudget {
-    /// A full budget.
+    /// Creates a budget with no request history. Until requests are recorded, it allows only the minimum retry rate.
     pub fn new(settings: BudgetSettings) -> Self {
         let recent = RecentTime::new(settings.ttl, SLICES);
         Self { settings, recent }
     }
 
-    /// Replaces the settings. The balance is kept unless `ttl` changes.
+    /// Replaces the settings. The recorded requests and retries are kept unless the window length (`ttl`) changes.
     pub fn configure(&mut self, settings: BudgetSettings) {
         if settings.ttl != self.settings.ttl {
             self.recent = RecentTime::new(settings.ttl, SLICES);
@@ -84,12 +84,12 @@ impl RetryBudget {
         self.settings = settings;
     }
 
-    /// Deposits for a request: a first attempt, not a retry.
+    /// Credits the budget for a new request. Call it for first attempts only, not for retries.
     pub fn deposit(&mut self, now: Instant) {
         self.recent.add(now, self.settings.deposit());
     }
 
-    /// Pays for a retry, if the balance covers it.
+    /// Charges one retry to the budget. Returns false, and charges nothing, if the budget is exhausted.
     pub fn try_withdraw(&mut self, now: Instant) -> bool {
         let affordable = self.retries_left(now) > 0;
         if affordable {
@@ -98,7 +98,7 @@ impl RetryBudget {
         affordable
     }
 
-    /// Number of retries that the balance covers now.
+    /// Number of retries that the budget currently allows.
     pub fn retries_left(&mut self, now: Instant) -> u32 {
         let balance = self
             .settings

@@ -11,7 +11,7 @@ pub struct BulkheadSettings {
     pub permits: u32,
     /// Maximum queue length.
     pub queue: u32,
-    /// Longest time that a call may wait.
+    /// Maximum time that a call may wait in the queue for a permit.
     pub wait: Span,
 }
 
@@ -19,7 +19,7 @@ pub struct BulkheadSettings {
 #[doc(alias = "Admission")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Entry {
-    /// The call holds a permit.
+    /// The call is admitted and holds a permit. Release it with [`Bulkhead::leave`] when the call ends.
     Entered,
     /// The call is queued. Remove it with [`Bulkhead::give_up`] if it is still waiting after this timeout.
     Queued(Span),
@@ -86,7 +86,7 @@ impl<T: PartialEq> Bulkhead<T> {
         self.out = self.out.saturating_sub(1);
     }
 
-    /// Gives a free permit to the call that has waited longest.
+    /// Gives a free permit to the call that has waited longest, and returns that call; `None` if no permit is free or no call is queued.
     pub fn enter_next(&mut self) -> Option<T> {
         if self.out >= self.settings.permits {
             return None;
@@ -108,7 +108,7 @@ impl<T: PartialEq> Bulkhead<T> {
         self.out
     }
 
-    /// Number of calls that wait.
+    /// Number of calls queued for a permit.
     pub fn waiting(&self) -> u32 {
         self.waiting.len() as u32
     }

@@ -18,7 +18,7 @@ pub struct ConnectionSettings {
     pub idle: Span,
     /// Maximum time that a call waits for a connection.
     pub wait: Span,
-    /// Pause after a connection was refused.
+    /// The backoff before reconnecting after a failed connection attempt.
     pub pause: Span,
 }
 
@@ -27,7 +27,7 @@ pub struct ConnectionSettings {
 pub enum Lease<C> {
     /// The call acquired this connection.
     Connection(C),
-    /// The call is queued, with this timeout.
+    /// No connection is available, so the call is queued. Remove it with [`ConnectionPool::give_up`] if it is still waiting after this timeout.
     Queued(Span),
 }
 
@@ -36,7 +36,7 @@ pub enum Lease<C> {
 /// ```text
 /// call -> [ idle | idle | ... ] -> busy -> idle -> ... -> idle for too long -> closed
 ///    |          ^ opened, or free again
-///    +-> [ queue, first come first served ] -- waited too long --> none
+///    +-> [ queue, first come first served ] -- waited too long --> timeout
 /// ```
 ///
 /// Idle connections are reused in LIFO order, so surplus ones reach their idle timeout. The pool opens a connection for each waiting call,
@@ -70,7 +70,7 @@ pub struct ConnectionPool<T, C> {
 }
 
 impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
-    /// A pool at its start, without connections.
+    /// Creates an empty pool. [`Self::open_more`] tells the caller how many connections to open.
     pub fn new(settings: ConnectionSettings) -> Self {
         Self {
             settings,
@@ -93,7 +93,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         self
     }
 
-    /// Changes the settings. Connections that are open stay so until they are idle for too long.
+    /// Replaces the settings. Surplus connections stay open until their idle timeout.
     pub fn configure(&mut self, settings: ConnectionSettings) {
         self.settings = settings;
     }
@@ -106,7 +106,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         self.is_starting = self.open() < self.least();
     }
 
-    /// The minimum pool size, capped at the maximum.
+    /// The minimum number of connections, capped at the pool's maximum.
     pub fn least(&self) -> u32 {
         self.settings.least.min(self.settings.size)
     }
@@ -123,7 +123,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         Lease::Queued(self.settings.wait)
     }
 
-    /// Leases a free connection that `accepts` approves, ahead of any waiting call.
+    /// Acquires a free connection for which `accepts` returns true, bypassing the wait queue.
     pub fn lease_if(&mut self, accepts: impl Fn(C) -> bool) -> Option<C> {
         let (streams, mut idle) = (self.streams, self.idle.iter());
         let place = if streams == 1 {
@@ -143,12 +143,13 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         Some(*connection)
     }
 
-    /// True unless the pool backs off after a refusal.
+    /// True if a connection attempt may start now. After a failed attempt, this requires that the backoff has ended and no
+    /// other attempt is in flight.
     pub fn may_connect(&self, now: Instant) -> bool {
         !self.was_refused || self.opening == 0 && now >= self.paused_until
     }
 
-    /// Counts one more connection as being opened, for a call outside the queue. Returns false if the pool is full.
+    /// Reserves capacity for a connection that the caller opens itself, bypassing the wait queue. Returns false if the pool is full.
     pub fn reserve(&mut self) -> bool {
         let has_room = self.open() + self.opening < self.settings.size;
         self.opening += u32::from(has_room);
@@ -203,12 +204,12 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         self.paused_until = now + self.settings.pause;
     }
 
-    /// Replaces the pause after a refusal, for callers with their own backoff.
+    /// Overrides the end of the reconnect backoff, for callers with their own backoff policy.
     pub fn pause_until(&mut self, end: Instant) {
         self.paused_until = end;
     }
 
-    /// A call on `connection` has ended. A multiplexed connection that is not `reusable` takes no further calls.
+    /// Releases `connection` at the end of a call. If `reusable` is false, the connection is removed from the pool.
     pub fn release(&mut self, connection: C, reusable: bool, now: Instant) {
         if self.streams == 1 {
             return self.give_back(reusable.then_some(connection), now);
@@ -233,7 +234,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
             .extend(connection.map(|connection| (connection, now)));
     }
 
-    /// Gives an idle connection to the call that has waited longest.
+    /// Assigns a free connection to the call that has waited longest, and returns both; `None` if no connection is free or no call is queued.
     pub fn lease_next(&mut self) -> Option<(T, C)> {
         self.waiting.front()?;
         let connection = self.lease_if(|_| true)?;
@@ -251,7 +252,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         place.and_then(|place| self.waiting.remove(place)).is_some()
     }
 
-    /// Removes a connection that the callee closed. One in exclusive use is noticed only when its call ends.
+    /// Removes a connection that the server closed. Has no effect on a busy, non-multiplexed connection; report that one when its call ends.
     pub fn lose(&mut self, connection: C) {
         // Search from the front: a callee that closes all connections starts with the oldest.
         let place = self.idle.iter().position(|(idle, _)| *idle == connection);
@@ -276,7 +277,8 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         (self.open() > self.kept()).then(|| *since + self.settings.idle)
     }
 
-    /// When the driver should next poll the pool, to close idle connections or to retry a failed connect.
+    /// The time at which the caller should next poll the pool, to close idle connections or retry a failed connect; `None` if neither is
+    /// pending.
     #[doc(alias = "poll_timeout")]
     pub fn next_look(&self) -> Option<Instant> {
         let retries = self.was_refused && self.opening == 0 && self.missing() > 0;
@@ -299,7 +301,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         self.opening
     }
 
-    /// Number of calls that wait.
+    /// Number of calls queued for a connection.
     pub fn waiting(&self) -> u32 {
         self.waiting.len() as u32
     }

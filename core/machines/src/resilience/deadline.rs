@@ -23,7 +23,7 @@ impl Deadline {
     /// No deadline.
     pub const NONE: Self = Self(Instant::NEVER);
 
-    /// Deadline of a request that arrives now with this time left; `None` means no deadline.
+    /// Creates the local deadline `now + left` from an incoming request's remaining time budget. `None` means no deadline.
     pub fn on_arrival(now: Instant, left: Option<Span>) -> Self {
         left.map_or(Self::NONE, |left| Self(now + left))
     }
@@ -38,7 +38,7 @@ impl Deadline {
         now >= self.0
     }
 
-    /// Time that is left; `None` means no deadline.
+    /// The time remaining until the deadline; `None` if there is no deadline.
     pub fn left(self, now: Instant) -> Option<Span> {
         (self != Self::NONE).then(|| self.0 - now)
     }
@@ -49,7 +49,7 @@ impl Deadline {
         self.min(Self(now + span))
     }
 
-    /// Time to send along with a call: the time left, minus a margin for the network.
+    /// The time budget to propagate with an outgoing call: the remaining time minus `margin`, or `None` if there is no deadline.
     ///
     /// # Errors
     ///
@@ -62,7 +62,8 @@ impl Deadline {
         }
     }
 
-    /// A call's effective timeout: the smaller of `timeout` and the remaining time.
+    /// A call's effective timeout: the smaller of `timeout` and the time until the deadline; `None` if there is neither a timeout nor a
+    /// deadline.
     pub fn limit(self, now: Instant, timeout: Option<Span>) -> Option<Span> {
         match (self.left(now), timeout) {
             (Some(left), Some(timeout)) => Some(left.min(timeout)),

@@ -29,20 +29,24 @@ impl Default for EjectionSettings {
     }
 }
 
-/// The rules in which proxies differ. With the defaults, only [`EjectionSettings`] decide.
+/// Outlier detection options that reproduce the behaviour of specific proxies, such as Envoy and nginx. They supplement [`EjectionSettings`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[non_exhaustive]
 pub struct EjectionRules {
     /// A success resets the failure count only if the last failure is at least this old. Default: zero.
     pub window: Span,
-    /// An ejected process returns only after a successful trial request, and each failure restarts its ejection. Default: false.
+    /// If true, an ejected backend rejoins load balancing only after a successful trial request, and each failure restarts its ejection.
+    /// Default: false.
     pub half_open: bool,
-    /// Ejections end at multiples of this interval, and each interval in service undoes one step of growth. Default: none.
+    /// The interval between ejection sweeps, as in Envoy. Default: `None`, for no sweeps.
+    ///
+    /// An ejection ends only at a sweep. Each interval that a backend spends in service lowers its ejection time multiplier by one.
     pub interval: Option<Span>,
-    /// One process may be ejected even if it exceeds [`EjectionSettings::most`]. Default: true.
+    /// Allows ejecting one process even if that exceeds the maximum ejected fraction, [`EjectionSettings::most`]. Default: true.
     pub always_one: bool,
-    /// Ejections are ignored while fewer than this many thousandths of the processes remain. Default: none, which means that the last
-    /// process is never ejected.
+    /// The panic threshold, in thousandths: if the fraction of non-ejected backends falls below it, load balancing ignores ejections.
+    ///
+    /// Default: `None`, which disables panic mode and never ejects the last remaining backend.
     pub panic: Option<u32>,
 }
 
@@ -105,7 +109,7 @@ pub struct Ejection {
 }
 
 impl Ejection {
-    /// Tracks the processes `first..first + processes`.
+    /// Creates an outlier detector for the backend processes with IDs `first..first + processes`.
     pub fn new(settings: EjectionSettings, first: u32, processes: u32) -> Self {
         Self {
             settings,
@@ -116,12 +120,12 @@ impl Ejection {
         }
     }
 
-    /// Changes the settings from now on.
+    /// Replaces the settings, keeping the accumulated state.
     pub fn configure(&mut self, settings: EjectionSettings) {
         self.settings = settings;
     }
 
-    /// Changes the rules from now on.
+    /// Replaces the proxy-specific ejection rules.
     pub fn set_rules(&mut self, rules: EjectionRules) {
         self.rules = rules;
     }
@@ -134,7 +138,8 @@ impl Ejection {
         &self.out
     }
 
-    /// The processes that load balancing skips: the ejected ones, or none below the panic threshold.
+    /// IDs of the backends that load balancing should skip, which are the ejected ones. Empty in panic mode, when too few backends remain (see
+    /// [`EjectionRules::panic`]).
     pub fn avoided(&mut self, now: Instant) -> &[u32] {
         let all = self.records.len() as u64;
         let threshold = u64::from(self.rules.panic.unwrap_or(0));
@@ -146,7 +151,8 @@ impl Ejection {
         }
     }
 
-    /// A request is sent to a process. If it is a trial request, the process gets no other for one base ejection time.
+    /// Records that a request was sent to `process`. If it is a half-open trial request, the process is ejected again
+    /// until the trial succeeds or the base ejection time elapses.
     pub fn sent(&mut self, now: Instant, process: u32) {
         let record = &mut self.records[(process - self.first) as usize];
         if self.rules.half_open && record.trial != Trial::NotNeeded && record.back_at <= now {

@@ -9,7 +9,7 @@ use super::budget::{BudgetSettings, RetryBudget};
 /// Settings for hedged requests.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct HedgingSettings {
-    /// The fixed hedging delay. It applies without `quantile`, and until 20 latencies have been recorded.
+    /// The fixed delay before a hedged request. It is used if `quantile` is `None`, or while fewer than 20 latencies have been recorded.
     pub after: Span,
     /// Uses this quantile of recent latencies as the delay, in thousandths: 950 is p95.
     pub quantile: Option<u32>,
@@ -35,7 +35,7 @@ const ENOUGH: usize = 20;
 /// With tied requests, the first attempt to start executing cancels the other, which is still queued.
 ///
 /// ```text
-/// attempt 1  x--> [ queue       ] gone
+/// attempt 1  x--> [ queue       ] cancelled
 /// attempt 2     x--> [ queue ] begins ---------> answer
 /// ```
 ///
@@ -75,13 +75,14 @@ impl Hedging {
         }
     }
 
-    /// Changes the settings from now on.
+    /// Replaces the settings, keeping the accumulated state.
     pub fn configure(&mut self, settings: HedgingSettings) {
         self.settings = settings;
         self.budget.configure(budget(settings));
     }
 
-    /// Records a primary attempt in the budget, and returns the delay before its hedge.
+    /// Call this when a first attempt is sent. It credits the hedging budget, and returns how long to wait before sending the hedged (second)
+    /// attempt.
     pub fn delay(&mut self, now: Instant) -> Span {
         self.budget.deposit(now);
         let count = self.sorted.len();
@@ -91,12 +92,16 @@ impl Hedging {
         })
     }
 
-    /// Charges a hedge to the budget. Returns false if the budget is exhausted, or if a tied primary attempt has already started.
+    /// Returns true if a hedged (second) attempt may be sent, and if so charges it to the budget.
+    ///
+    /// Returns false if the budget is exhausted, or if tied requests are enabled and the first attempt has started executing
+    /// (`first_has_begun`).
     pub fn try_second(&mut self, first_has_begun: bool, now: Instant) -> bool {
         !(self.settings.tied && first_has_begun) && self.budget.try_withdraw(now)
     }
 
-    /// Records the time until a primary attempt completed or was abandoned.
+    /// Records a latency sample for the quantile-based hedging delay. `after` is how long a first attempt ran before it completed or was
+    /// abandoned.
     pub fn answered(&mut self, after: Span) {
         if self.settings.quantile.is_none() {
             return;

@@ -13,14 +13,14 @@ pub struct ProbeSettings {
     pub period: Span,
     /// Failures in a row after which the process is restarted.
     pub failures: u32,
-    /// Wait before the second restart.
+    /// The initial restart backoff. The first restart is immediate, the second waits this long, and each later one doubles the delay.
     pub back_off: Span,
     /// Maximum restart backoff.
     pub longest: Span,
 }
 
 impl ProbeSettings {
-    /// The defaults of Kubernetes.
+    /// The default probe and restart backoff settings of Kubernetes.
     pub const KUBERNETES: Self = Self {
         delay: Span::ZERO,
         period: Span::from_millis(10_000),
@@ -30,7 +30,7 @@ impl ProbeSettings {
     };
 }
 
-/// Result of a probe.
+/// The action to take after a startup probe.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Probed {
     /// The process is ready for traffic.
@@ -49,7 +49,7 @@ pub enum Probed {
 ///    ^                |  ^
 ///    |        not yet |  | period
 ///    |                +--+
-///    |                | too often
+///    |                | failure threshold reached
 ///    +--- back-off ---+
 /// ```
 ///
@@ -75,7 +75,7 @@ pub struct StartupProbe {
 const FORGOTTEN: Span = Span::from_millis(600_000);
 
 impl StartupProbe {
-    /// The process has been started. Returns how long to wait before the first probe.
+    /// Records a process start, and returns the delay before the first probe.
     pub fn started(&mut self, now: Instant, settings: &ProbeSettings) -> Span {
         let served = self.serves_since.take().map(|since| now - since);
         if served.is_some_and(|served| served >= FORGOTTEN) {

@@ -17,7 +17,9 @@ pub struct ConnectBackoff {
 }
 
 impl ConnectBackoff {
-    /// Delays start at `base` and grow by `factor` up to `cap`. All but the first vary by up to the fraction `jitter` either way.
+    /// Creates a backoff whose delay starts at `base` and is multiplied by `factor` after each failure, up to `cap`.
+    ///
+    /// Every delay except the first is randomised by the fraction `jitter`: 0.2 means up to 20% shorter or longer.
     pub fn new(base: Span, cap: Span, factor: f64, jitter: f64) -> Self {
         let backoff = Backoff {
             growth: Growth::Exponential { base, cap, factor },
@@ -26,7 +28,8 @@ impl ConnectBackoff {
         Self { backoff, jitter }
     }
 
-    /// The delay after `failures` consecutive failures, counted from 1.
+    /// The reconnect delay after `failures` consecutive failed attempts; pass 1 after the first failure. `draw` supplies the jitter's
+    /// randomness.
     pub fn delay(&self, failures: u32, draw: Draw) -> Span {
         let delay = self.backoff.wait(failures, Span::ZERO, draw);
         if failures <= 1 {

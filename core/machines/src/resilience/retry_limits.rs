@@ -22,7 +22,7 @@ pub struct TokenSettings {
     /// The initial and maximum number of tokens. gRPC allows up to 1000.
     #[doc(alias = "maxTokens")]
     pub most: u32,
-    /// Thousandths of a token that a success gives back.
+    /// The refund for each successful attempt, in thousandths of a token (gRPC's `tokenRatio`).
     pub ratio: u32,
 }
 
@@ -44,7 +44,7 @@ impl Default for ActiveSettings {
     }
 }
 
-/// Aggregate limits on a caller's retries over one route, which prevent retry storms.
+/// Aggregate limits on the retries from one caller to one callee, which prevent retry storms.
 ///
 /// | limit | rule | used by |
 /// |---|---|---|
@@ -68,7 +68,7 @@ pub struct RetryLimits {
 }
 
 impl RetryLimits {
-    /// The limits of a caller that has not called yet.
+    /// Creates the retry limits with no call history.
     pub fn new(settings: RetryLimitSettings) -> Self {
         Self {
             settings,
@@ -79,7 +79,7 @@ impl RetryLimits {
         }
     }
 
-    /// Changes the settings from now on.
+    /// Replaces the settings, keeping the accumulated state.
     pub fn configure(&mut self, settings: RetryLimitSettings) {
         self.settings = settings;
         self.budget.configure(settings.budget.unwrap_or_default());
@@ -108,7 +108,7 @@ impl RetryLimits {
         }
     }
 
-    /// Pays for a retry, if all limits allow it.
+    /// Returns true if every enabled limit allows a retry, and if so counts the retry against them.
     pub fn try_retry(&mut self, now: Instant) -> bool {
         let tokens = self.settings.tokens;
         let enough = tokens.is_none_or(|own| self.missing * 2 < own.most * 1000);

@@ -5,7 +5,7 @@ use netsplit_base::time::Span;
 
 use super::backoff::Backoff;
 
-/// Failure of a call.
+/// Why a call failed: an HTTP error status, a timeout or a refused connection.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Failure {
     /// 400: the request is malformed.
@@ -28,14 +28,14 @@ pub enum Failure {
     Unavailable,
     /// 504: the callee got no answer from upstream in time.
     GatewayTimeout,
-    /// No answer in time.
+    /// The call timed out without a response, so it may or may not have taken effect.
     Timeout,
-    /// No connection: nothing was done.
+    /// The connection was refused, so the request had no effect.
     Refused,
 }
 
 impl Failure {
-    /// All failures.
+    /// Every variant, in declaration order.
     pub const ALL: [Self; 12] = [
         Self::BadRequest,
         Self::Unauthorized,
@@ -51,7 +51,7 @@ impl Failure {
         Self::Refused,
     ];
 
-    /// Status code, if there was an answer.
+    /// The HTTP status code; `None` for a timeout or a refused connection.
     pub fn status(self) -> Option<u16> {
         match self {
             Self::BadRequest => Some(400),
@@ -68,7 +68,7 @@ impl Failure {
         }
     }
 
-    /// True if the same request may succeed a little later.
+    /// True if a retry may succeed: for status 429, 502, 503 or 504, a timeout, or a refused connection.
     pub fn is_transient(self) -> bool {
         match self {
             Self::TooManyRequests
@@ -103,9 +103,9 @@ pub enum Method {
 /// Properties of a call that decide if it may be retried.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct CallKind {
-    /// Method.
+    /// The call's HTTP method.
     pub method: Method,
-    /// True if it carries an idempotency key.
+    /// True if the call carries an idempotency key.
     pub keyed: bool,
 }
 
@@ -172,9 +172,9 @@ impl RetryRules {
 pub struct Retry {
     /// Maximum number of attempts, the first included. Default: 3.
     pub attempts: u32,
-    /// Failures that are retried.
+    /// The rules that decide which failures are retried.
     pub rules: RetryRules,
-    /// Wait before a retry.
+    /// The backoff policy, which sets the delay before each retry.
     pub backoff: Backoff,
 }
 
@@ -189,8 +189,8 @@ impl Default for Retry {
 }
 
 impl Retry {
-    /// Wait before the next attempt after the n-th has failed; `None` means to give up. `previous` is the wait before the
-    /// n-th attempt, zero if it was the first.
+    /// The retry delay after attempt number `attempt` (starting at 1) has failed, or `None` to give up. `previous` is the
+    /// delay before that attempt, or zero for the first.
     pub fn next(
         &self,
         attempt: u32,
@@ -204,7 +204,7 @@ impl Retry {
     }
 }
 
-/// Mean number of attempts of a call, if each fails with probability `p`: `(1 - p^n) / (1 - p)`.
+/// The expected number of attempts per call, if each attempt fails independently with probability `failure` and at most `attempts` are made.
 pub fn expected_attempts(failure: f64, attempts: u32) -> f64 {
     let mut reached = 1.0;
     let mut expected = 0.0;

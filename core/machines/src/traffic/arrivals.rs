@@ -13,9 +13,8 @@ use netsplit_base::time::{Instant, Span};
 ///       +----------------------+ time   Exp(1)   for a Poisson process
 /// ```
 ///
-/// Inverting the area takes one draw per arrival, unlike thinning, so arrivals move smoothly when a slider changes the
-/// rate. Source: Lewis and Shedler 1979, "Simulation of nonhomogeneous Poisson processes by thinning", section 1 (the
-/// inversion method).
+/// Inverting the area takes one draw per arrival, unlike thinning, so arrivals move smoothly when the rate changes. Source: Lewis and Shedler
+/// 1979, "Simulation of nonhomogeneous Poisson processes by thinning", section 1 (the inversion method).
 #[derive(Clone, PartialEq, Debug)]
 pub struct RateCurve {
     pieces: Vec<Piece>,
@@ -35,7 +34,7 @@ struct Piece {
 }
 
 impl RateCurve {
-    /// A constant rate, per second.
+    /// Creates a curve with a constant `rate`, in arrivals per second.
     pub fn steady(rate: f64) -> Self {
         Self {
             pieces: vec![Piece {
@@ -47,7 +46,7 @@ impl RateCurve {
         }
     }
 
-    /// Adds a linear ramp that starts at `at`, reaches `rate` after `over`, and then stays there.
+    /// Adds a linear ramp that starts at time offset `at` and lasts for the duration `over`. The rate then stays at `rate` arrivals per second.
     #[must_use]
     pub fn ramped(self, rate: f64, at: Span, over: Span) -> Self {
         let (at, end) = (at.as_secs(), (at + over).as_secs());
@@ -69,7 +68,7 @@ impl RateCurve {
         }
     }
 
-    /// Adds a spike that holds `rate` from `at` for the duration `lasts`.
+    /// Adds a spike of `rate` arrivals per second, which starts at time offset `at` and has the duration `lasts`.
     #[must_use]
     pub fn spiked(self, rate: f64, at: Span, lasts: Span) -> Self {
         let (at, end) = (at.as_secs(), (at + lasts).as_secs());
@@ -107,7 +106,7 @@ impl RateCurve {
         piece.map_or(0.0, |piece| piece.rate_at(at))
     }
 
-    /// The moment by which `count` further arrivals are expected, counted from `now`.
+    /// The time at which the expected number of arrivals since `now` reaches `count`; [`Instant::NEVER`] if it never does.
     pub fn after(&self, now: Instant, count: f64) -> Instant {
         let mut left = count;
         let start = now.as_secs();
@@ -121,7 +120,7 @@ impl RateCurve {
         Instant::NEVER
     }
 
-    /// Expected number of arrivals between the start and `end`.
+    /// Expected number of arrivals between time zero and `end`.
     pub fn expected(&self, end: Instant) -> f64 {
         self.cut(0.0, end.as_secs())
             .map(|piece| piece.area(piece.from, piece.to))
@@ -172,7 +171,7 @@ pub struct Gaps {
 }
 
 impl Gaps {
-    /// The gaps of an entity, from the first on.
+    /// Creates the inter-arrival sequence of the traffic source `entity`. `luck` is the seeded source of randomness.
     pub fn new(luck: Luck, entity: Entity) -> Self {
         Self {
             luck,
@@ -182,7 +181,7 @@ impl Gaps {
         }
     }
 
-    /// The next gap.
+    /// Returns the next inter-arrival time, exponentially distributed with mean 1.
     #[inline]
     pub fn take(&mut self) -> f64 {
         self.ordinal += 1;
@@ -190,7 +189,7 @@ impl Gaps {
         std::mem::replace(&mut self.next, next)
     }
 
-    /// Reseeds the remaining gaps.
+    /// Switches to the random source `luck` for all remaining inter-arrival times.
     pub fn go_on_with(&mut self, luck: Luck) {
         self.luck = luck;
         self.next = gap(luck, self.entity, self.ordinal);

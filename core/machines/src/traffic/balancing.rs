@@ -12,16 +12,17 @@ use std::ops::Range;
 /// Load-balancing policy.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Policy {
-    /// A uniformly random process.
+    /// Picks a backend process uniformly at random.
     Random,
-    /// Each process in turn.
+    /// Cycles through the backend processes in order.
     RoundRobin,
     /// Power of two choices: of two random processes, the one with fewer outstanding requests.
     #[doc(alias = "P2C")]
     TwoChoices,
     /// The process with the fewest outstanding requests. Ties are broken round robin.
     LeastOutstanding,
-    /// Round robin among the nearest processes, or among all if no distances are set.
+    /// Locality-aware round robin among the backends with the smallest distance, as set by [`LoadBalancer::place`]. Without distances, it uses
+    /// all backends.
     Nearest,
 }
 
@@ -54,7 +55,7 @@ pub struct LoadBalancer {
 }
 
 impl LoadBalancer {
-    /// A load balancer over processes with these numbers, at least one.
+    /// Creates a load balancer over the backend processes with IDs in `numbers`, which must not be empty.
     pub fn new(numbers: Range<u32>) -> Self {
         Self {
             first: numbers.start,
@@ -69,8 +70,7 @@ impl LoadBalancer {
         }
     }
 
-    /// Starts round robin and tie-breaks at a random process, taken from the draw of the first choice. Callers that share a
-    /// callee need this: from a common start they all pick the same process at the same time.
+    /// Starts round robin and tie-breaking at a random backend, so that load balancers with the same backends do not pick them in lockstep.
     #[must_use]
     pub fn with_random_start(mut self) -> Self {
         self.draws_start = true;
@@ -97,14 +97,17 @@ impl LoadBalancer {
         self.groups = groups.into_values().collect();
     }
 
-    /// Picks the known leader, or else a process by `policy`, and counts a request to it. `avoid` lists processes to skip, in ascending
-    /// order; it is ignored if it lists all of them.
+    /// Picks a backend, records an outstanding request to it, and returns its ID. If the backends are replicas with a known leader, it picks
+    /// the leader; otherwise it follows `policy`.
+    ///
+    /// `avoid` lists the backends to skip, in ascending order; it is ignored if it lists all of them.
     pub fn choose(&mut self, policy: Policy, draw: Draw, avoid: &[u32]) -> u32 {
         self.choose_leader(avoid)
             .unwrap_or_else(|| self.spread(policy, draw, avoid))
     }
 
-    /// Picks the known leader and counts a request to it, unless it is to be avoided.
+    /// Picks the backend known to be the leader, and records an outstanding request to it. Returns `None` if no leader is
+    /// known or `avoid` excludes it.
     #[inline]
     pub fn choose_leader(&mut self, avoid: &[u32]) -> Option<u32> {
         let leader = self.preferred?;
@@ -125,7 +128,8 @@ impl LoadBalancer {
         }
     }
 
-    /// Like [`Self::choose`], but ignores the known leader.
+    /// Picks a backend by `policy`, records an outstanding request to it, and returns its ID. Unlike [`Self::choose`], it does not prefer a
+    /// known leader replica.
     pub fn spread(&mut self, policy: Policy, draw: Draw, avoid: &[u32]) -> u32 {
         if self.draws_start {
             self.draw_start(draw, avoid);
@@ -143,7 +147,7 @@ impl LoadBalancer {
         self.first + chosen
     }
 
-    /// Counts a request to the leader and sends all later ones to it, until it fails.
+    /// Records an outstanding request to `leader`, and makes [`Self::choose`] pick that backend until a request to it fails.
     pub fn prefer(&mut self, leader: u32) {
         let leader = leader - self.first;
         self.preferred = Some(leader);
@@ -151,8 +155,10 @@ impl LoadBalancer {
         self.count(leader, 1);
     }
 
-    /// Notes a response that only a leader gives. A caller normally learns the leader from a follower's redirect. If no follower
-    /// is reachable, it prefers a process that responds twice with only failures of other processes in between.
+    /// Records that `process` sent a response that only a leader can send.
+    ///
+    /// A client normally learns the leader from a follower's redirect. In case no follower is reachable, the balancer also
+    /// treats a backend as the leader after two such responses with failures of other backends in between.
     pub fn note_leader_response(&mut self, process: u32) {
         if self.preferred.is_some() {
             return;
@@ -171,12 +177,12 @@ impl LoadBalancer {
         self.candidate = candidate.map(|(own, _)| (own, true));
     }
 
-    /// Counts a request to a process that something else has chosen, such as the connection that it is sent on.
+    /// Records an outstanding request to a backend that was chosen outside the balancer, for example by reusing a connection.
     pub fn bind(&mut self, chosen: u32) {
         self.count(chosen - self.first, 1);
     }
 
-    /// Records the end of a request to `chosen`.
+    /// Records the end of an outstanding request to the backend with ID `chosen`.
     pub fn done(&mut self, chosen: u32, success: bool) {
         let chosen = chosen - self.first;
         if !success {

@@ -17,9 +17,11 @@ pub struct CacheSettings {
     /// Enables request coalescing: concurrent misses for a key wait for a single load.
     #[doc(alias = "singleflight")]
     pub coalesce: bool,
-    /// Maximum time to wait for another caller's load.
+    /// The timeout of a load (a fetch from the backing store). The caller must enforce it with [`Cache::give_up_load`], which releases the
+    /// waiting requests.
     pub lease: Span,
-    /// Eagerness of early refreshes: 0 is never, 1 the best for exponential arrivals.
+    /// How aggressively entries are refreshed before they expire (beta in the `XFetch` algorithm). 0 disables early
+    /// refresh, and 1 is the usual value.
     pub eagerness: f64,
 }
 
@@ -31,7 +33,7 @@ pub enum Lookup {
     /// A cache miss or an early refresh. Load the value, then call [`Cache::keep`].
     #[doc(alias = "Miss")]
     Load,
-    /// A cache miss that is queued behind another caller's load.
+    /// A cache miss while another request is already fetching the value. This request is queued for that result (request coalescing).
     Wait,
 }
 
@@ -95,7 +97,7 @@ impl<T> Cache<T> {
         }
     }
 
-    /// Looks a key up. `luck` is uniform between 0 and 1, and decides on an early refresh.
+    /// Looks up `key` for the request `who`. `luck` is a uniform random number from 0 to 1, which decides whether to refresh the entry early.
     pub fn look_up(&mut self, now: Instant, key: u32, luck: f64, who: T) -> Lookup {
         if let Some(entry) = self.entries.get(&key).copied()
             && now < entry.expires
@@ -141,8 +143,9 @@ impl<T> Cache<T> {
         eagerness > 0.0 && !self.is_loaded(now, key) && ahead() >= (entry.expires - now).as_secs()
     }
 
-    /// Stores a loaded value, and returns the requests that waited for it. With coalescing, the value is discarded as possibly stale if the
-    /// key was invalidated during the load. `luck` is uniform in 0 to 1, and sets the TTL jitter.
+    /// Stores a loaded value, and returns the requests that waited for it. `luck` is a uniform random number from 0 to 1, used for TTL jitter.
+    ///
+    /// With coalescing, the value is discarded as possibly stale if the key was invalidated during the load.
     #[doc(alias = "insert")]
     pub fn keep(&mut self, now: Instant, key: u32, value: u32, luck: f64) -> Vec<T> {
         let load = self.loads.remove(&key);
@@ -154,14 +157,16 @@ impl<T> Cache<T> {
         load.map_or_else(Vec::new, |load| load.waiting)
     }
 
-    /// Overwrites a key, and cancels any load in flight. Returns the requests that waited for that load.
+    /// Overwrites a key's value, cancels any fetch of it in flight, and returns the requests that waited for that fetch.
+    ///
+    /// `luck` is a uniform random number from 0 to 1, used for TTL jitter.
     pub fn replace(&mut self, now: Instant, key: u32, value: u32, luck: f64) -> Vec<T> {
         let waiting = self.drop(key);
         self.put(now, key, value, (Span::ZERO, luck));
         waiting
     }
 
-    /// Adds an entry to a warm cache. `age`, from 0 to 1, is the fraction of its time to live that has passed.
+    /// Inserts an entry to pre-warm the cache. `age`, from 0 to 1, is the fraction of the entry's TTL that has already elapsed.
     pub fn preload(&mut self, now: Instant, key: u32, value: u32, age: f64) {
         let jitter = std::mem::replace(&mut self.settings.jitter, 1.0);
         self.put(now, key, value, (Span::ZERO, age));
@@ -197,7 +202,7 @@ impl<T> Cache<T> {
         }
     }
 
-    /// Invalidates a key, and cancels any load in flight, which may be stale. Returns the requests that waited for that load.
+    /// Invalidates a key, and cancels any fetch of it in flight, whose result may be stale. Returns the requests that waited for that fetch.
     #[doc(alias = "invalidate")]
     pub fn drop(&mut self, key: u32) -> Vec<T> {
         if let Some(entry) = self.entries.remove(&key) {
@@ -206,18 +211,18 @@ impl<T> Cache<T> {
         self.give_up_load(key)
     }
 
-    /// The ID of the key's load in flight, if any.
+    /// The ID of the in-flight load (fetch from the backing store) of `key`, if any.
     pub fn load(&self, key: u32) -> Option<u32> {
         self.loads.get(&key).map(|load| load.number)
     }
 
-    /// Abandons a key's load, and returns the requests that waited for it.
+    /// Abandons the in-flight load (fetch from the backing store) of `key`, and returns the requests that waited for it.
     pub fn give_up_load(&mut self, key: u32) -> Vec<T> {
         let load = self.loads.remove(&key);
         load.map_or_else(Vec::new, |load| load.waiting)
     }
 
-    /// Drops all values.
+    /// Removes all cached entries. Fetches in flight and their waiting requests are unaffected.
     pub fn flush(&mut self) {
         self.entries.clear();
         self.order.clear();
@@ -233,7 +238,7 @@ impl<T> Cache<T> {
         &self.settings
     }
 
-    /// Number of values.
+    /// Number of cached entries, including expired ones that have not been evicted.
     pub fn len(&self) -> usize {
         self.entries.len()
     }

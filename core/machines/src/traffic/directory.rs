@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, VecDeque};
 #[doc(alias = "Migration")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Move {
-    /// The key.
+    /// The key being migrated.
     pub key: u32,
     /// The source shard.
     pub from: u16,
@@ -97,7 +97,7 @@ impl<T> Directory<T> {
         }
     }
 
-    /// Sets the target shard of every key, and queues the necessary migrations.
+    /// Sets the target shard of each key `k` to `places[k]`, and queues the necessary migrations.
     pub fn want(&mut self, places: Vec<u16>) {
         self.wanted = places;
         let all = 0..self.places.len() as u32;
@@ -119,7 +119,8 @@ impl<T> Directory<T> {
         Asked::At(*shard)
     }
 
-    /// Records the end of a routed request. Returns the key's migration if the key has now drained.
+    /// Records the end of a request for `key`. If a migration was waiting for the key's last request in flight, returns that migration, which
+    /// can now proceed.
     pub fn done(&mut self, key: u32) -> Option<Move> {
         let busy = self.busy.get_mut(&key)?;
         busy.under_way = busy.under_way.saturating_sub(1);
@@ -130,7 +131,10 @@ impl<T> Directory<T> {
         (is_free && moves).then(|| self.way(key))
     }
 
-    /// Starts the next migration, and returns it if the key has no requests in flight. Otherwise [`Directory::done`] returns it later.
+    /// Starts the next queued migration by blocking new requests for its key. Returns the migration if the key can be copied immediately.
+    ///
+    /// Returns `None` if no migration is queued, or if the key has requests in flight. In the latter case, [`Directory::done`] returns the
+    /// migration when the last request ends.
     pub fn choose(&mut self) -> Option<Move> {
         let key = self.misplaced.pop_front()?;
         let busy = self.busy.entry(key).or_default();
@@ -156,15 +160,15 @@ impl<T> Directory<T> {
         self.end_move(key)
     }
 
-    /// Makes new requests for a key wait, because another directory wants to move the key. Returns true if no request is in flight;
-    /// otherwise [`Directory::done`] returns a move when the last one ends.
+    /// Blocks new requests for a key that another router is migrating. Returns true if the key has no requests in flight;
+    /// otherwise [`Directory::done`] returns a [`Move`] when the last one ends.
     pub fn freeze(&mut self, key: u32) -> bool {
         let busy = self.busy.entry(key).or_default();
         self.moving += u32::from(!std::mem::replace(&mut busy.moves, true));
         busy.under_way == 0
     }
 
-    /// Ends a freeze: the key is at this shard, which may be its old one. Returns the requests that waited for it.
+    /// Unblocks a key after [`Self::freeze`], and records that it is now on `shard`, which may be its old shard. Returns the queued requests.
     pub fn thaw(&mut self, key: u32, shard: u16) -> Vec<T> {
         self.wanted[key as usize] = shard;
         self.arrive(self.way(key))

@@ -2,15 +2,15 @@
 
 use netsplit_base::time::Instant;
 
-/// The first 32 processes of a callee, with a bit for each. [`InstanceSet`] has no such limit.
+/// A set of service instances as a bit mask, limited to indices 0 to 31. [`InstanceSet`] has no such limit.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Listing(pub u32);
 
 impl Listing {
-    /// Maximum number of processes in a listing.
+    /// Maximum number of service instances that a [`Listing`] can hold.
     pub const MOST: u32 = u32::BITS;
 
-    /// True if the process with index `place` is listed.
+    /// True if the set contains the instance with index `place`.
     pub fn has(self, place: u32) -> bool {
         self.0.checked_shr(place).is_some_and(|bits| bits & 1 == 1)
     }
@@ -61,7 +61,7 @@ impl FromIterator<u32> for InstanceSet {
 ///
 /// ```text
 /// registry   a b c      b has crashed, and its time to live runs out      a c
-/// caller     a b c   asks: a b c             calls b, in vain                    asks: a c
+/// caller     a b c   asks: a b c             calls to b fail                     asks: a c
 /// ```
 ///
 /// Caching saves a lookup per call, and lets the caller work while the registry is down. The cost is calls to dead instances, until both
@@ -80,7 +80,8 @@ pub struct Endpoints {
 }
 
 impl Endpoints {
-    /// Creates a list that is due for a refresh. Until the registry responds, every instance counts as listed.
+    /// Creates an instance cache that is due for its first refresh. Until the service registry responds, every instance is assumed to be
+    /// registered.
     pub fn new(now: Instant) -> Self {
         Self {
             listed: None,
@@ -90,21 +91,22 @@ impl Endpoints {
         }
     }
 
-    /// The listed instances among the first 32.
+    /// The cached instance list as a bit mask, which covers only indices 0 to 31.
     pub fn listed(&self) -> Listing {
         (0..Listing::MOST)
             .filter(|place| self.contains(*place))
             .collect()
     }
 
-    /// True if the instance is listed.
+    /// True if the cached list contains `instance`, or if no list has been received yet.
     pub fn contains(&self, instance: u32) -> bool {
         self.listed
             .as_ref()
             .is_none_or(|listed| listed.contains(instance))
     }
 
-    /// Starts a refresh if the list has expired and none is in flight. Returns the lookup's sequence number.
+    /// Starts a refresh from the service registry, and returns its sequence number. Returns `None` if the cached list has not expired or a
+    /// refresh is already in flight.
     pub fn ask(&mut self, now: Instant) -> Option<u32> {
         if self.is_asking || now < self.asks_at {
             return None;
@@ -114,7 +116,7 @@ impl Endpoints {
         Some(self.asked)
     }
 
-    /// The list after a restart of the caller: unchanged, but due for a refresh.
+    /// Returns the state after a client restart: the cached list is kept, but is due for a refresh.
     #[must_use]
     pub fn restarted(self, now: Instant) -> Self {
         Self {
@@ -136,7 +138,7 @@ impl Endpoints {
         self.update(listed.map(instances), asks_at);
     }
 
-    /// As [`Self::learn`], for any number of instances.
+    /// Completes a registry refresh like [`Self::learn`], but without its limit of 32 instances.
     pub fn update(&mut self, listed: Option<InstanceSet>, asks_at: Instant) {
         self.is_asking = false;
         self.asks_at = asks_at;

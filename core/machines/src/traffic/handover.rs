@@ -4,34 +4,36 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::Move;
 
-/// A message between the coordinator and another router.
+/// A key migration (handover) message between the coordinating shard router and another router.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct HandoverMessage {
-    /// The number of the handover. Numbers increase, even across crashes.
+    /// The ID of the key migration. IDs increase monotonically, even across crashes.
     pub number: u32,
-    /// The key.
+    /// The key being migrated.
     pub key: u32,
-    /// The step of the handover.
+    /// The message type in the key migration protocol: freeze, drained or thaw.
     pub step: HandoverStep,
 }
 
 impl HandoverMessage {
-    /// A step of the handover with this number.
+    /// Creates a message for the migration of `key` that has the ID `number`.
     pub fn new(number: u32, key: u32, step: HandoverStep) -> Self {
         Self { number, key, step }
     }
 }
 
-/// A step of a handover.
+/// The message type in the key migration protocol: freeze, drained or thaw.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum HandoverStep {
     /// From the coordinator: hold new requests for the key.
     Freeze,
     /// To the coordinator: no request for the key is in flight.
     Drained,
-    /// From the coordinator: the key is at this shard.
+    /// From the coordinator: resume requests for the key, and send them to this shard.
     Thaw(u16),
 }
 
@@ -61,7 +63,7 @@ pub struct Handovers {
 }
 
 impl Handovers {
-    /// Starts a handover that these routers must drain. Returns its number.
+    /// Starts a key migration that waits for each of `routers` to drain its requests for the key. Returns the migration's ID.
     pub fn start(&mut self, next: Move, routers: impl IntoIterator<Item = u32>) -> u32 {
         self.last += 1;
         let routers = routers.into_iter().collect();
@@ -70,17 +72,19 @@ impl Handovers {
         self.last
     }
 
-    /// False while a router seems unreachable and a handover is open, so that only one key at a time is frozen in vain.
+    /// True if another key migration may start. After a router fails to confirm a migration in time, migrations run one at a time, so that an
+    /// unreachable router blocks few keys.
     pub fn may_start(&self) -> bool {
         !self.is_probing || self.open.is_empty()
     }
 
-    /// True if the handover has started and not ended.
+    /// True if the key migration with ID `number` is in progress.
     pub fn is_open(&self, number: u32) -> bool {
         self.open.contains_key(&number)
     }
 
-    /// A router has drained a key. Returns the move if that router was the last one.
+    /// Records that `router` has no more requests in flight for the key of the migration with ID `number`. Returns the move to execute if this
+    /// was the last router to report.
     pub fn drained(&mut self, number: u32, router: u32) -> Option<Move> {
         let (next, waiting) = self.open.get_mut(&number)?;
         let is_last = waiting.remove(&router) && waiting.is_empty();
@@ -88,21 +92,24 @@ impl Handovers {
         is_last.then_some(*next)
     }
 
-    /// The timeout of a handover has passed. Returns its key if it must be aborted.
+    /// Handles the drain timeout of the migration with ID `number`.
+    ///
+    /// Returns the migrating key if a router has not confirmed that its requests have drained. The caller must then abort the migration with
+    /// [`Self::end`].
     pub fn timed_out(&mut self, number: u32) -> Option<u32> {
         let (next, waiting) = self.open.get(&number)?;
         self.is_probing |= !waiting.is_empty();
         (!waiting.is_empty()).then_some(next.key)
     }
 
-    /// Ends the handover of a key. Returns its number, if the key had one.
+    /// Ends the migration of `key`, and returns its ID; `None` if the key was not migrating.
     pub fn end(&mut self, key: u32) -> Option<u32> {
         let number = self.numbers.remove(&key)?;
         self.open.remove(&number);
         Some(number)
     }
 
-    /// Simulates a crash: drops the open handovers, but keeps the counter.
+    /// Simulates a crash: drops the migrations in progress, but keeps the ID counter.
     pub fn crash(&mut self) {
         *self = Self {
             last: self.last,
@@ -111,7 +118,7 @@ impl Handovers {
     }
 }
 
-/// The keys that another router has frozen. This state must survive a crash.
+/// The keys for which a shard router blocks requests while the coordinating router migrates them. This state must survive a crash.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct FrozenKeys {
     /// The number of the latest handover of each key.
@@ -120,7 +127,8 @@ pub struct FrozenKeys {
 }
 
 impl FrozenKeys {
-    /// Freezes a key. Returns false if the message is outdated or repeated.
+    /// Marks `key` as blocked by the migration with ID `number`. Returns false, and changes nothing, if that ID or a later one was already seen
+    /// for the key.
     pub fn freeze(&mut self, number: u32, key: u32) -> bool {
         let latest = self.latest.entry(key).or_default();
         let is_new = number > *latest;
@@ -131,18 +139,18 @@ impl FrozenKeys {
         is_new
     }
 
-    /// Thaws a key. Returns false if the message is outdated or repeated.
+    /// Unblocks `key` when the migration with ID `number` ends. Returns false, and changes nothing, if that migration is not blocking the key.
     pub fn thaw(&mut self, number: u32, key: u32) -> bool {
         self.number_of(key) == Some(number) && self.frozen.remove(&key)
     }
 
-    /// The number of the handover that has frozen a key, if it is frozen.
+    /// The ID of the migration that currently blocks `key`, if any.
     pub fn number_of(&self, key: u32) -> Option<u32> {
         let latest = self.latest.get(&key).copied();
         latest.filter(|_| self.frozen.contains(&key))
     }
 
-    /// The frozen keys.
+    /// The keys currently blocked by a migration, in ascending order.
     pub fn keys(&self) -> Vec<u32> {
         self.frozen.iter().copied().collect()
     }

@@ -16,9 +16,9 @@ use netsplit_base::time::Span;
 #[doc(alias = "USL")]
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Pace {
-    /// The contention coefficient `a`: the relative slowdown per additional concurrent request.
+    /// The contention coefficient: each additional concurrent request adds this fraction of the base service time.
     pub linear: f64,
-    /// The coherency coefficient `b`, which multiplies the square of the number of additional requests.
+    /// The coherency coefficient: service time grows by this fraction times the square of the number of other concurrent requests.
     pub quadratic: f64,
     /// Time that a new process takes to warm up.
     pub warm_up: Span,

@@ -5,9 +5,9 @@ use netsplit_base::luck::mixed;
 /// A sharding strategy, which maps keys to shards.
 ///
 /// ```text
-/// modulo   key % n             one more shard: all but 1 in n + 1 keys move
-/// ring     ---a--b-a---c-b--   a key goes to the next point; one more shard takes 1 key in n + 1, and no other key moves
-/// ranges   |  a  |  b  |  c  | neighbours stay together; equal ranges move by half when there is one more
+/// modulo   key % n             adding a shard to n shards moves n / (n + 1) of the keys
+/// ring     ---a--b-a---c-b--   a key goes to the next virtual node; adding a shard moves 1 / (n + 1) of the keys
+/// ranges   |  a  |  b  |  c  | adjacent keys stay together; with equal ranges, adding a shard moves half of the keys
 /// ```
 ///
 /// Consistent hashing gives each shard V virtual nodes. The loads of n shards then vary by sqrt((n - 1) / (n V + 1)) of the mean; with V =

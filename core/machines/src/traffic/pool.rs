@@ -33,7 +33,7 @@ fn weight(importance: usize) -> u64 {
 /// How long the queue must stay non-empty before [`Order::Adaptive`] switches to LIFO.
 pub const STANDING: Span = Span::from_millis(100);
 
-/// Size of a pool, and the order of its queue.
+/// The worker count, queue limit and queue discipline of a worker [`Pool`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct PoolSettings {
     /// Number of workers (the concurrency limit); `None` for no limit.
@@ -79,23 +79,23 @@ pub struct Pool<T> {
     codel: CoDel,
 }
 
-/// Result of an arrival.
+/// A worker pool's admission decision for a new request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Admission<T> {
-    /// The request has a slot.
+    /// A worker was free, so the request starts immediately.
     Started,
     /// The request waits in the queue.
     Queued,
     /// The request is queued, and this other request was shed to make room.
     Displaced(T),
-    /// The queue is full.
+    /// The request is rejected, because the queue is full.
     Rejected,
 }
 
-/// A request that leaves the queue.
+/// A dequeued request, which either starts or is shed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Next<T> {
-    /// The request has a slot.
+    /// The request was assigned a worker and starts running.
     Starts(T),
     /// The request is dropped by load shedding.
     Shed(T),
@@ -182,13 +182,13 @@ impl<T> Pool<T> {
         Some(waiting.request)
     }
 
-    /// Frees a slot.
+    /// Frees a worker when its request finishes. Call [`Self::next`] to start a queued request.
     pub fn leave(&mut self) {
         debug_assert!(self.busy > 0, "freed a slot that nobody held");
         self.busy = self.busy.saturating_sub(1);
     }
 
-    /// Dequeues a request if a slot is free. The request either starts or is shed by `CoDel`.
+    /// Dequeues a request if a worker is free. The request either starts or is shed by `CoDel`.
     pub fn next(&mut self, now: Instant, settings: &PoolSettings) -> Option<Next<T>> {
         if self.queued == 0 || settings.slots.is_some_and(|slots| self.busy >= slots) {
             return None;

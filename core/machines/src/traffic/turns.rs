@@ -25,7 +25,7 @@ pub struct Turns {
 }
 
 impl Turns {
-    /// Activates a queue that has just become non-empty.
+    /// Tells the scheduler that the queue with index `queue` has become non-empty. The queue gets no credit for the time it was idle.
     pub fn join(&mut self, queue: usize) {
         if queue >= self.along.len() {
             self.along.resize(queue + 1, 0);
@@ -33,7 +33,9 @@ impl Turns {
         self.along[queue] = self.along[queue].max(self.now);
     }
 
-    /// Picks the next queue from `(index, weight)` pairs, with weights from 1 to 10. Ties go to the highest index.
+    /// Returns the index of the queue to serve next; `None` if `waiting` is empty.
+    ///
+    /// `waiting` has an `(index, weight)` pair for each non-empty queue, with weights from 1 to 10. Ties go to the highest index.
     pub fn take(&mut self, waiting: impl Iterator<Item = (usize, u64)>) -> Option<usize> {
         let least = waiting.min_by_key(|(queue, _)| (self.along[*queue], usize::MAX - queue));
         let (queue, weight) = least?;

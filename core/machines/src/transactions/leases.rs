@@ -21,9 +21,9 @@ use std::collections::{BTreeMap, VecDeque};
 /// A granted lock with its fencing token. `T` identifies an owner.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Grant<T> {
-    /// The new owner.
+    /// The client that now holds the lock.
     pub owner: T,
-    /// The lock.
+    /// The key that identifies the lock.
     pub key: u32,
     /// The fencing token, which exceeds that of every earlier grant.
     pub token: u32,
@@ -57,7 +57,7 @@ impl<T> Default for Leases<T> {
 }
 
 impl<T> Leases<T> {
-    /// The locks of a new leader: the last token that was granted, and the key and token of each lock that is still held.
+    /// Restores the lock table after a failover, from the last fencing token issued and the `(key, token)` pair of each held lock.
     pub fn restored(last_token: u32, held: impl IntoIterator<Item = (u32, u32)>) -> Self {
         let lock = |(key, token)| {
             let waiting = VecDeque::new();
@@ -136,14 +136,14 @@ impl<T> Default for Fence<T> {
 }
 
 impl<T: Copy> Fence<T> {
-    /// Records the fencing token of a request.
+    /// Records that `owner` presented fencing token `token` for lock `key`. Only the highest token per lock is kept.
     pub fn pass(&mut self, key: u32, token: u32, owner: T) {
         if self.0.get(&key).is_none_or(|(newest, _)| *newest < token) {
             self.0.insert(key, (token, owner));
         }
     }
 
-    /// The owner of the highest token seen, if that exceeds `token`. `Some` means that `token` is stale.
+    /// Checks whether fencing token `token` is stale for lock `key`. Returns the owner of the highest token seen if so, and `None` otherwise.
     pub fn newer(&self, key: u32, token: u32) -> Option<T> {
         let newest = self.0.get(&key).filter(|(newest, _)| *newest > token);
         newest.map(|(_, owner)| *owner)

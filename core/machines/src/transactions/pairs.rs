@@ -22,26 +22,28 @@ use super::locks::{Locks, Mode, Taken};
 
 /// A two-key (cross-shard) transaction. A retry with the same request number and keys writes only once.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Pair {
-    /// Number of the client's request.
+    /// The client's request ID, which stays the same across retries.
     pub request: u32,
-    /// Two different keys.
+    /// The two distinct keys that the transaction accesses.
     pub keys: [u32; 2],
 }
 
 /// The operation that a request needs locks for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Work {
-    /// A single-key operation, which the driver executes itself.
+    /// An operation on this single key, which the caller executes once the lock is granted.
     Single(u32),
-    /// Reading two keys.
+    /// An atomic read of two keys.
     Read(Pair),
-    /// Writing two keys.
+    /// An atomic write of two keys.
     Write(Pair),
 }
 
-/// Record of the log.
+/// A record in the cross-shard transaction coordinator's redo log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Record {
     /// The transaction committed. Carries the old values that its writes replace.
     Committed(Pair, [u32; 2]),
@@ -49,27 +51,29 @@ pub enum Record {
     Ended(Pair),
 }
 
-/// The half of a transaction that concerns one key.
+/// One key's part of a two-key (cross-shard) transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Part {
-    /// The ticket that identifies the transaction as a lock holder.
+    /// The transaction's ID at the coordinator, under which it holds its locks.
     pub ticket: u32,
-    /// The key.
+    /// The key to read or write.
     pub key: u32,
 }
 
-/// Output of the machine. `T` identifies a request.
+/// An action that the [`Pairs`] coordinator asks its caller to execute. `T` identifies a request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Output<T> {
-    /// A single-key request has its lock. Execute it, then pass the ticket to [`Pairs::leave`].
+    /// The single-key request `T` has acquired its lock. Execute the request, then release the lock by passing the `u32` (the lock holder ID)
+    /// to [`Pairs::leave`].
     Admit(T, u32),
     /// Read a key, then call [`Pairs::read`].
     Read(T, Part),
     /// Both keys were read, with these values.
     Found(Pair, [u32; 2]),
-    /// Persist a record for this ticket. Once a `Committed` record is durable, call [`Pairs::durable`].
+    /// Persist a record for the transaction with this ID (ticket). Once a `Committed` record is durable, call [`Pairs::durable`].
     Persist(Record, u32),
-    /// Compare-and-set a key against this expected value. Retry until the store responds, then call [`Pairs::written`].
+    /// Write one key of a committed transaction by compare-and-set; the `u32` is the expected old value. Retry until the store responds, then
+    /// call [`Pairs::written`].
     Swap(Pair, Part, u32),
     /// Reply to a request: the first key's value for a read, `Some(0)` for a write, or `None` on failure.
     Reply(T, Option<u32>),

@@ -1,4 +1,4 @@
-//! Prices of what runs.
+//! The cost of the running instances.
 
 use netsplit_base::summary::Better;
 use netsplit_base::unit::Unit;
@@ -6,7 +6,7 @@ use netsplit_engine::observer::{Facts, MetricDefinition, Observer, Shown, always
 
 use super::replica_counts::price;
 
-/// Prices of what runs.
+/// The cost of the running instances.
 pub(super) const COST: Observer = Observer {
     metrics: &METRICS,
     ..Observer::NONE

@@ -1,6 +1,6 @@
-//! Effects of faults beyond themselves: writes that are done twice, nodes that drown with another one, and systems that stay down.
+//! Secondary effects of faults: duplicate writes, cascading failures and failure to recover.
 //!
-//! That a system recovers and that faults stay where they are is no promise of any part, so it is judged only where an objective asks for it.
+//! No single component guarantees recovery or fault isolation, so these are checked only if an objective names them.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +17,7 @@ use netsplit_engine::vocabulary::Observed;
 
 use super::{duplicates, recovery, replica_counts};
 
-/// Effects of faults beyond themselves.
+/// The observer of the secondary effects of faults.
 pub(super) const EFFECTS: Observer = Observer {
     metrics: &[
         MetricDefinition {
@@ -63,7 +63,7 @@ pub(super) const EFFECTS: Observer = Observer {
     ..Observer::NONE
 };
 
-/// A caller leaves out a process.
+/// The log line for an ejection by outlier detection.
 fn ejected(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Ejected { callee, lasts } = observation.what else {
         return None;
@@ -78,7 +78,7 @@ fn may_repeat(plan: &Plan) -> bool {
         || profiles.any(|profile| profile.duplicate > 0.0)
 }
 
-/// Nodes whose processes faults hit, each with the first moment.
+/// The nodes that faults target, each with the start of its first fault.
 fn hit_nodes(plan: &Plan) -> Vec<(u16, Instant)> {
     let mut hit: Vec<(u16, Instant)> = Vec::new();
     let harmful = |fault: &&PlannedFault| fault.effect.is_some() && fault.does_something();
@@ -94,10 +94,10 @@ fn hit_nodes(plan: &Plan) -> Vec<(u16, Instant)> {
     hit
 }
 
-/// Share of its slots that a node has in use when it has none left, but for those that just change hands.
+/// The utilisation at which a thread pool counts as exhausted.
 const FULL: f64 = 0.99;
 
-/// The end of the first bin in which a node has no slot left.
+/// The end of the first bin in which a node's threads are exhausted.
 fn exhausted_at(facts: &Facts<'_>, node: u16) -> Option<Instant> {
     let (recording, node) = (facts.recording, usize::from(node));
     let shape = &facts.plan.shape.topology.nodes[node];

@@ -1,4 +1,4 @@
-//! Writes that were confirmed and are gone. Where that can happen, the pattern that may lose them says which.
+//! Lost acknowledged writes. Each pattern that can lose writes supplies its own detector.
 
 use netsplit_base::sort;
 use netsplit_base::summary::{Better, Evidence};
@@ -12,7 +12,7 @@ use netsplit_engine::vocabulary::{Observed, Outcome, TransactionChange, written_
 use crate::node_kinds::unconfirmed_flushes;
 use crate::stores::stranded_writes;
 
-/// Losses, whoever has them.
+/// The observer of lost writes, for all patterns.
 pub(super) const LOSSES: Observer = Observer {
     metrics: &[MetricDefinition {
         id: "writes_lost",
@@ -35,7 +35,7 @@ pub(super) const LOSSES: Observer = Observer {
     ..Observer::NONE
 };
 
-/// True if any part of a scenario confirms what it may lose.
+/// True if any part of the scenario can lose an acknowledged write.
 fn may_lose(plan: &Plan) -> bool {
     let mut losses = super::all().flat_map(|observer| observer.losses);
     losses.any(|one| (one.applies)(plan))

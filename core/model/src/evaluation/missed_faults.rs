@@ -7,7 +7,10 @@ use netsplit_engine::plan::{Notice, Plan, PlannedFault};
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 
-/// A notice for each fault that hit no instance in this run. Chaos counts as one fault.
+/// Returns a warning for each fault whose target instances did not exist while the fault was active. Returns no warnings for a
+/// truncated run.
+///
+/// A `chaos` entry gets one warning, and only if all of its random faults missed.
 pub fn missed_faults(plan: &Plan, recording: &Recording) -> Vec<Notice> {
     if plan.deployments.is_empty() || recording.truncated.is_some() {
         return Vec::new();

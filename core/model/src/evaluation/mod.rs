@@ -33,10 +33,11 @@ use netsplit_engine::observer::{
 };
 use netsplit_engine::recording::Recording;
 
+use crate::assumptions::Assumptions;
 use crate::node_kinds;
 use crate::policies;
 
-/// Observers of clients' requests, which may be a sample, and of sums.
+/// Observers that need only client requests and totals.
 const REQUESTS: &[Observer] = &[
     processes::PROCESSES,
     requests::REQUESTS,
@@ -49,7 +50,7 @@ const PRICES: &[Observer] = &[cost::COST, deployments::DEPLOYMENTS];
 /// Observers that need no more of a run than a sample of its requests.
 const OF_SAMPLES: [&[Observer]; 2] = [REQUESTS, PRICES];
 
-/// Every observer, in the order in which what they bring is shown.
+/// Every observer (a set of metric, check and chart definitions), in groups and in display order.
 #[doc(hidden)]
 pub const ALL: [&[Observer]; 8] = [
     REQUESTS,
@@ -67,12 +68,12 @@ pub const ALL: [&[Observer]; 8] = [
     ],
 ];
 
-/// Every observer, in the order in which what they bring is shown.
+/// Iterates over every observer (a set of metric, check and chart definitions), in display order.
 pub fn all() -> impl Iterator<Item = &'static Observer> + Clone {
     ALL.iter().copied().flatten()
 }
 
-/// The observers of a run: of what is kept of it they can tell.
+/// The observers that the recording's level of detail supports.
 fn of(recording: &Recording) -> impl Iterator<Item = &'static Observer> + Clone {
     let all = if recording.sampled == 0 {
         &ALL[..]
@@ -93,22 +94,23 @@ fn metrics_of(
     shown(Shown::First).chain(shown(Shown::Later))
 }
 
-/// Every metric that there is, in the order in which they are shown.
+/// Every metric definition, in display order.
 pub fn metrics() -> impl Iterator<Item = &'static MetricDefinition> {
     metrics_of(all())
 }
 
-/// Every verdict that there is, in the order in which they are shown.
+/// The definition of every verdict (built-in check, such as linearizability), in display order.
 pub fn verdicts() -> impl Iterator<Item = &'static VerdictDefinition> {
     all().flat_map(|observer| observer.verdicts)
 }
 
-/// The metrics of a run, then those of each type of requests; before all others those that an objective bounds.
+/// Computes the metrics of a run. Metrics that an SLO refers to come first, then the other overall metrics, then the metrics per
+/// request type.
 pub fn measure(facts: &Facts<'_>) -> Vec<Metric> {
     measure_only(facts, None)
 }
 
-/// As [`measure`]. If `ids` are given, it computes only those metrics.
+/// Like [`measure`], but if `ids` is `Some`, computes only the metrics with those ids.
 #[doc(hidden)]
 pub fn measure_only(facts: &Facts<'_>, ids: Option<&[&str]>) -> Vec<Metric> {
     let is_asked = |id: &str| ids.is_none_or(|ids| ids.contains(&id));
@@ -123,15 +125,16 @@ pub fn measure_only(facts: &Facts<'_>, ids: Option<&[&str]>) -> Vec<Metric> {
         .into_iter()
         .partition(|metric| facts.plan.wants(&metric.id));
     metrics.extend(others);
+    Assumptions::of(facts.plan).mark_costs(&mut metrics);
     metrics
 }
 
-/// The verdicts on a run.
+/// Evaluates the built-in checks that apply to a run, and returns their results.
 pub fn check(facts: &Facts<'_>) -> Vec<Verdict> {
     check_only(facts, &|_| true)
 }
 
-/// The verdicts whose ids are selected.
+/// Like [`check`], but evaluates only the checks whose id satisfies `is_asked`.
 #[doc(hidden)]
 pub fn check_only(facts: &Facts<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Verdict> {
     let verdicts = of(facts.recording).flat_map(|observer| observer.verdicts);
@@ -139,10 +142,16 @@ pub fn check_only(facts: &Facts<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Ver
     asked.filter_map(|verdict| verdict.of(facts)).collect()
 }
 
-/// The charts of a run.
+/// Computes the time series charts of a run.
 pub fn charts(facts: &Facts<'_>) -> Vec<Chart> {
+    charts_only(facts, &|_| true)
+}
+
+/// Like [`charts`], but computes only the charts whose id satisfies `is_asked`.
+#[doc(hidden)]
+pub fn charts_only(facts: &Facts<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Chart> {
     let charts = of(facts.recording).flat_map(|observer| observer.charts);
-    let there = charts.filter(|chart| (chart.applies)(facts.plan));
+    let there = charts.filter(|chart| is_asked(chart.id) && (chart.applies)(facts.plan));
     let course = Course::of(facts.recording);
     let chart = there.map(|chart| Chart {
         id: chart.id.to_owned(),
@@ -155,7 +164,7 @@ pub fn charts(facts: &Facts<'_>) -> Vec<Chart> {
     chart.collect()
 }
 
-/// The curves of a run.
+/// Computes the curves of a run: plots whose x axis is not simulated time, such as read freshness.
 pub fn curves(facts: &Facts<'_>) -> Vec<Curve> {
     let curves = of(facts.recording).flat_map(|observer| observer.curves);
     let mut curves: Vec<Curve> = curves.filter_map(|curve| curve.of(facts)).collect();
@@ -167,7 +176,7 @@ pub fn curves(facts: &Facts<'_>) -> Vec<Curve> {
     curves
 }
 
-/// The state timelines of a run.
+/// Computes a run's state timelines, which show how the states of components change over time.
 pub fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     let all = of(facts.recording).flat_map(|observer| observer.timelines);
     let all = all.filter(|timelines| (timelines.applies)(facts.plan));

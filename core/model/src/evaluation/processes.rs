@@ -1,4 +1,4 @@
-//! Processes: what faults make of them, and what their machines report.
+//! Displays the fault status of processes and the state that their drivers report.
 
 use netsplit_base::frame::Row;
 use netsplit_base::panel::{Mark, Tone};
@@ -12,7 +12,7 @@ pub(super) const PROCESSES: Observer = Observer {
     ..Observer::NONE
 };
 
-/// Processes that keep no data stand out.
+/// The badge of a process that stores no data.
 fn auxiliary(moment: &Moment<'_>, process: u32) -> Option<Mark> {
     let own = &moment.plan.shape.processes[process as usize];
     let node = &moment.plan.shape.topology.nodes[own.node as usize];

@@ -1,4 +1,4 @@
-//! Everything listed has a name of its own, shows over time where it says so, and is judged where there is something to judge.
+//! Definitions have unique ids and valid chart lines, and verdicts apply only where there is something to check.
 
 use std::collections::BTreeSet;
 

@@ -10,7 +10,7 @@ use netsplit_engine::recording::{NodeTotals, NodeWindow};
 use super::replica_counts;
 use super::requests::is_between_machines;
 
-/// Each node over the measured window.
+/// A summary of each node over the measured window.
 pub fn node_summaries(facts: &Facts<'_>) -> Vec<NodeSummary> {
     let (from, to) = facts.plan.window;
     let range = (from, to.min(facts.recording.end));
@@ -44,7 +44,7 @@ fn node_summary(
     }
 }
 
-/// Each route over the whole run.
+/// A summary of each route (caller-to-callee edge) over the whole run.
 pub fn route_summaries(facts: &Facts<'_>) -> Vec<RouteSummary> {
     let routes = facts.plan.shape.topology.routes.iter();
     let each = routes.zip(&facts.recording.routes).enumerate();
@@ -70,7 +70,7 @@ pub fn route_summaries(facts: &Facts<'_>) -> Vec<RouteSummary> {
     .collect()
 }
 
-/// Attempts for each attempt that was not caused by a retry, on the call where that is highest.
+/// Retry amplification: the highest ratio of all attempts to original attempts on any call.
 pub(super) fn amplification(facts: &Facts<'_>) -> Option<f64> {
     let is_call = |index: &usize| !is_between_machines(facts.plan, *index);
     let calls = (0..facts.recording.routes.len()).filter(is_call);
@@ -87,7 +87,7 @@ pub(super) fn messages(facts: &Facts<'_>) -> u64 {
     messages.map(|(_, series)| series.window.attempts).sum()
 }
 
-/// The most attempts on one call within a bin, a second.
+/// The peak attempt rate of any call in one bin, per second.
 pub(super) fn peak(facts: &Facts<'_>) -> Option<f64> {
     let is_call = |index: &usize| !is_between_machines(facts.plan, *index);
     let calls = (0..facts.recording.routes.len()).filter(is_call);
@@ -100,7 +100,7 @@ pub(super) fn peak(facts: &Facts<'_>) -> Option<f64> {
     Some(most / facts.recording.bin.as_secs())
 }
 
-/// Share of the work for which nobody waited any more when it was done.
+/// The fraction of work that finished after its caller had given up.
 pub(super) fn wasted(facts: &Facts<'_>) -> Option<f64> {
     let nodes = &facts.recording.nodes;
     let sum = |part: fn(&NodeTotals) -> u128| nodes.iter().map(part).sum::<u128>();

@@ -22,13 +22,13 @@ use serde::{Deserialize, Serialize};
 /// The id that selects the architecture diagram instead of a figure.
 pub const DIAGRAM: &str = "diagram";
 
-/// One mechanism at one instant.
+/// The data for drawing one mechanism, such as a Raft cluster or a request queue, at one instant of a run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Figure {
-    /// Its id and title.
+    /// The figure's id and title.
     pub name: FigureName,
-    /// The instant, in seconds.
+    /// The simulated time shown, in seconds.
     pub at: f64,
     /// The text alternative: what the figure shows at this instant, in one to three sentences.
     pub description: String,
@@ -36,17 +36,17 @@ pub struct Figure {
     pub body: Body,
 }
 
-/// A figure that a scenario offers.
+/// The id and title of a figure (a visualisation of one mechanism) that is available for a scenario.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct FigureName {
-    /// `family:subject`.
+    /// The id, made of the figure's family (type) and the node or call that it shows: `consensus:db`, `queue:users->app`.
     pub id: String,
     /// A short title: `Raft: Database`.
     pub title: String,
 }
 
-/// The state that a figure shows, by family.
+/// The state that a figure shows, with one variant per type of figure.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 #[allow(
@@ -54,19 +54,19 @@ pub struct FigureName {
     reason = "boxing a released variant would break its users"
 )]
 pub enum Body {
-    /// Roles, terms, votes and logs.
+    /// A consensus cluster: roles, terms, votes and logs.
     Consensus(consensus::Consensus),
-    /// Versions, quorums and lag.
+    /// A replicated store: versions, quorums and replication lag.
     Replicas(replicas::Replicas),
     /// Shards and their keys.
     Ring(ring::Ring),
-    /// Partitions, offsets and consumers.
+    /// An event log: partitions, offsets and consumers.
     Log(log::Log),
     /// Two-phase commits and sagas.
     Transaction(transaction::Transaction),
     /// Queues, threads, limiters, circuit breakers and caches.
     Queue(queue::Queue),
-    /// The waterfall of one request, or of two that race.
+    /// The trace waterfall of one request, or of two racing requests.
     Request(request::RequestTrace),
 }
 
@@ -156,7 +156,7 @@ impl Figures {
 }
 
 impl FigureName {
-    /// True for its id and for the name of its family.
+    /// True if `id` is this figure's full id, such as `consensus:db`, or its family prefix, such as `consensus`.
     pub fn matches(&self, id: &str) -> bool {
         self.id == id || self.id.split(':').next() == Some(id)
     }
@@ -168,7 +168,7 @@ fn process_id(moment: &Moment<'_>, process: u32) -> String {
     processes[process as usize].name.clone()
 }
 
-/// The figures that a plan offers, the most specific first.
+/// The figures (visualisations of mechanisms) that are available for `plan`, the most specific first.
 pub fn names(plan: &Plan) -> Vec<FigureName> {
     Figures::of(plan).names()
 }

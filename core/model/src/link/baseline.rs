@@ -1,4 +1,4 @@
-//! The run that a link compares with: what it has otherwise than the lab, written as in a link of its own.
+//! The baseline run that a link compares with, encoded as a nested link with its own overrides.
 
 use netsplit_base::params::Issues;
 use serde_json::Value;
@@ -7,7 +7,7 @@ use super::{DEFAULT_SEED, Link, pack};
 use crate::scenario::Document;
 
 impl Link {
-    /// Adds the run that the link compares with.
+    /// Adds a baseline run, given by its scenario and seed, for the playground to compare this link's run with.
     #[must_use]
     pub fn compared_with(mut self, document: &Document, seed: u32) -> Self {
         let other = Self {
@@ -27,12 +27,12 @@ impl Link {
         self
     }
 
-    /// Scenario and seed of the run that the link compares with, if it names one.
+    /// The scenario and seed of the baseline run for comparison, if the link has one.
     pub fn baseline(&self) -> Option<(Document, u32)> {
         self.other(self.shown("baseline")?).ok()
     }
 
-    /// Another run, by what it has otherwise.
+    /// Decodes the scenario and seed of a baseline run.
     pub(super) fn other(&self, settings: &str) -> Result<(Document, u32), Issues> {
         let other = if let Some(whole) = settings.strip_prefix("s1=") {
             let (whole, seed) = whole.split_once('&').unwrap_or((whole, ""));
@@ -48,7 +48,7 @@ impl Link {
         }
     }
 
-    /// The scenario that whoever opens the link starts from.
+    /// The base scenario that opening this link loads.
     fn start(&self) -> &Document {
         let names_lab = self.lab.is_some() && self.settings().is_some();
         if names_lab {

@@ -23,17 +23,17 @@ const CURRENT_ENGINE: u32 = match u32::from_str_radix(ENGINE, 10) {
 };
 
 impl Link {
-    /// The engine that made the link, if it is older than this one.
+    /// The engine version that created the link, if it is older than the current version.
     pub fn older_engine(&self) -> Option<u32> {
         self.original.origin.older_engine
     }
 
-    /// The engine of the lab revision that was opened in place of the current lab.
+    /// The engine version of the archived lab (example scenario) that this link opened; `None` if no archived version was used.
     pub fn revision(&self) -> Option<u32> {
         self.original.origin.revision
     }
 
-    /// Sentences to show beside the run of an older link. Unlike problems, they do not stop a run.
+    /// Warnings to display for a link created by an older engine version. Unlike `problems`, they do not prevent a run.
     pub fn notices(&self) -> Vec<String> {
         let engine = self.older_engine().map(|engine| {
             format!(
@@ -48,8 +48,8 @@ impl Link {
         engine.into_iter().chain(revision).collect()
     }
 
-    /// The lab revisions that opening a link may need. A program that fetches its labs fetches these too, and passes them to
-    /// [`Self::open_with_revisions`].
+    /// The archived lab revisions that may be needed to open a link. A caller that loads labs itself should also load these,
+    /// and pass them to [`Self::open_with_revisions`].
     pub fn revisions_of(query: &str, fragment: &str) -> Vec<Revision> {
         let lab = Self::lab_of(query, fragment);
         let all = presets::revisions().iter().copied();
@@ -57,7 +57,9 @@ impl Link {
         candidates(query, own, |revision| revision.engine)
     }
 
-    /// Like [`Self::open_with`], for a lab with earlier revisions: each is its last engine and its scenario, in any order.
+    /// Like [`Self::open_with`], but also takes archived versions of the lab (example scenario), for links created by older releases.
+    ///
+    /// Each revision is a pair of the last engine version that shipped it and its scenario. Revisions may be in any order.
     pub fn open_with_revisions(
         query: &str,
         fragment: &str,
@@ -87,7 +89,7 @@ impl Link {
     /// Like [`Self::follow_with`], with revisions as for [`Self::open_with_revisions`].
     ///
     /// # Errors
-    /// All problems of the link.
+    /// Returns an error for each invalid part of the link.
     pub fn follow_with_revisions(
         text: &str,
         find: impl FnOnce(&str) -> Result<Document, String>,

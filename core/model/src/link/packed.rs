@@ -9,12 +9,12 @@ use serde_json::Value;
 
 use crate::scenario::read_json;
 
-/// No scenario may unfold to more than this many bytes, however small its link.
+/// The maximum decompressed size of a scenario, in bytes.
 const LARGEST: usize = 1_000_000;
 
 const BROKEN: &str = "this part of the link is damaged or truncated; copy the whole link again";
 
-/// JSON, deflated, in base64url.
+/// Encodes a JSON value for use in a URL: compressed with DEFLATE, then encoded as base64url.
 pub fn pack(value: &Value) -> String {
     BASE64.encode(miniz_oxide::deflate::compress_to_vec(
         value.to_string().as_bytes(),
@@ -22,10 +22,10 @@ pub fn pack(value: &Value) -> String {
     ))
 }
 
-/// The JSON that [`pack`] packed.
+/// Decodes the output of [`pack`].
 ///
 /// # Errors
-/// A sentence, if it was cut short, changed or added to on the way, or unfolds to too much.
+/// If the text is truncated or corrupt, or decompresses beyond the size limit.
 pub fn unpack(packed: &str) -> Result<Value, Issues> {
     let bytes = BASE64
         .decode(packed.trim_end_matches('='))
@@ -33,7 +33,7 @@ pub fn unpack(packed: &str) -> Result<Value, Issues> {
     read_json(&unfold(&bytes).map_err(Issue::whole)?)
 }
 
-/// The bytes that were deflated: all of them, and nothing behind them.
+/// Decompresses the data, rejecting truncated input and trailing bytes.
 fn unfold(bytes: &[u8]) -> Result<Vec<u8>, String> {
     let flags = inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
     let mut unfolding = Box::<DecompressorOxide>::default();

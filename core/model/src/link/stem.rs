@@ -1,4 +1,4 @@
-//! The part of a link that takes reading a scenario to write. Seed, moment and view are added to it without that.
+//! The scenario part of a link. The seed, playback position and view can be added without parsing the scenario again.
 
 use netsplit_base::time::Span;
 use netsplit_engine::ENGINE;
@@ -6,20 +6,21 @@ use serde::{Deserialize, Serialize};
 
 use super::{DEFAULT_SEED, Link, pack};
 
-/// A link without its seed and its moment.
+/// A link prefix: the encoded scenario, without the seed and playback position.
+#[doc(alias = "LinkPrefix")]
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Stem {
     /// The lab and the differences from it.
     settings: Vec<(String, String)>,
     view: Vec<(String, String)>,
-    /// The whole scenario with its `#`, where differences do not say it.
+    /// The `#` fragment with the whole scenario, if overrides cannot express it.
     fragment: String,
     /// Engine of the lab revision that the differences refer to; `None` for the current lab.
     revision: Option<u32>,
 }
 
 impl Link {
-    /// The link without its seed and its moment.
+    /// The link without its seed and playback position.
     pub fn stem(&self) -> Stem {
         let named = self
             .lab
@@ -43,7 +44,7 @@ impl Link {
 }
 
 impl Stem {
-    /// The link as `?...` or `?...#s1=...`, with a seed, a moment in seconds, and further settings of the view.
+    /// Formats the link as `?...` or `?...#s1=...`, with a seed, a playback position in seconds and extra view settings.
     pub fn address(&self, seed: u32, at: Option<f64>, view: &[(String, String)]) -> String {
         let mut query = form_urlencoded::Serializer::new(String::new());
         query.extend_pairs(&self.settings);

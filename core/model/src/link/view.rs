@@ -1,4 +1,4 @@
-//! The part of a link that says how to show a lab. Values without a meaning are reported and dropped.
+//! The view settings of a link. Invalid values are reported and dropped.
 
 use netsplit_base::params::{Issue, shorten};
 use netsplit_base::time::Span;
@@ -8,10 +8,12 @@ use crate::planner::deployments::hosting;
 use crate::planner::story::unknown_figure;
 use crate::scenario::{Tab, apply, control_names};
 
-/// Length in characters of the name of a run that is compared, at most.
+/// The maximum length, in characters, of the names (`name-a`, `name-b`) that a link gives to the two runs of a comparison.
 pub const LONGEST_NAME: usize = 40;
 
-/// Names that say how to show a lab rather than what it is. No lab has a control of such a name.
+/// The names of URL parameters that control presentation, such as `theme`. The `figure` parameter is not listed.
+///
+/// The first nine names are reserved: a scenario's controls (sliders and switches) cannot use them.
 pub const VIEW_NAMES: [&str; 17] = [
     "embed", "view", "controls", "theme", "autoplay", "from", "to", "tab", "select", "stretch",
     "proof", "chart", "baseline", "name-a", "name-b", "tiles", "step",
@@ -57,18 +59,19 @@ impl Link {
         self.check_window();
     }
 
-    /// Value of a setting of the view, as written.
+    /// The unparsed value of the presentation parameter `name`, such as `theme`, if the link sets it.
     pub fn shown(&self, name: &str) -> Option<&str> {
         let found = self.view.iter().find(|(key, _)| key == name);
         found.map(|(_, value)| value.as_str())
     }
 
-    /// The stretch of the run that a view shows, in seconds, if the link names one.
+    /// The time range that the view shows, in seconds, if the link sets one.
+    #[doc(alias = "time_range")]
     pub fn stretch(&self) -> Option<(f64, f64)> {
         self.shown("stretch").and_then(stretch)
     }
 
-    /// The part of the run that is played, in seconds, if the link names an end of it.
+    /// The playback range in seconds, if the link sets `from` or `to`.
     pub fn window(&self) -> Option<(f64, f64)> {
         let [from, to] = ["from", "to"].map(|end| self.moment(end).map(Span::as_secs));
         from.or(to)?;

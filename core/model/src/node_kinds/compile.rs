@@ -109,7 +109,7 @@ impl Builder {
         }
     }
 
-    /// Adds steps that are tried: a failure leads to the alternative, and success passes it by.
+    /// Compiles a `try` step: a failure jumps to the fallback steps, and success skips them.
     fn add_try(&mut self, compiler: &Compiler<'_>, guarded: &TryElse, on_failure: Option<u16>) {
         let first = self.ops.len();
         self.add_all(compiler, &guarded.r#try.0, None);
@@ -123,7 +123,7 @@ impl Builder {
         self.ops[jump] = Op::Jump(self.ops.len() as u16);
     }
 
-    /// A read asks the cache first, and loads where that has nothing or does not answer. After a write the cache learns of it.
+    /// Compiles a cache-aside step: a read looks up the cache and loads on a miss; a write then updates or invalidates it.
     fn add_cached(&mut self, compiler: &Compiler<'_>, cached: &Cached, on_failure: Option<u16>) {
         let Some(route) = compiler.route(&cached.cached) else {
             return;
@@ -148,7 +148,7 @@ impl Builder {
         }
     }
 
-    /// The lock is given back on both ways out; on the second the failure goes on.
+    /// Compiles a `locked` step. Both exits release the lock, and the failure path then raises the failure again.
     fn add_locked(&mut self, compiler: &Compiler<'_>, locked: &Locked, on_failure: Option<u16>) {
         let Some(route) = compiler.route(&locked.locked) else {
             return;
@@ -203,7 +203,7 @@ impl Compiler<'_> {
         self.resolver.shape.route(self.resolver.node, callee)
     }
 
-    /// A transaction by its place, since messages have no room for names.
+    /// Compiles a transaction step, with the name resolved to an index.
     fn transaction(&self, step: &Transaction) -> Option<Op> {
         let Resolver { site, shape, .. } = self.resolver;
         let database = site.kind_of(site.database_behind(&step.at))?;
@@ -218,7 +218,7 @@ impl Compiler<'_> {
         })
     }
 
-    /// The value for the cache after the steps that load or write, and whether anybody waits until it is put there.
+    /// The cache update after the load or write steps, and whether the handler waits for it.
     fn put(&self, on_write: OnWrite) -> Option<(Put, bool)> {
         match on_write {
             _ if !self.writes => Some((Put::Found, true)),

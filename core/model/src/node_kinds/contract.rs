@@ -1,4 +1,4 @@
-//! Contract between a plan and the kinds of nodes, which it never names.
+//! The interface between the planner and node kinds, so that the planner names no kind.
 
 use std::collections::BTreeMap;
 use std::slice;
@@ -15,10 +15,11 @@ use serde_json::Value;
 pub use super::shared::SharedFields;
 use crate::scenario::{Accepts, Call, FaultKind, Node, Order, Queueing, Scenario, Step};
 
-/// A node in its scenario.
+/// The context of a node during validation: its name and its scenario.
+#[doc(alias = "NodeContext")]
 #[derive(Clone, Copy)]
 pub struct Site<'a> {
-    /// The scenario.
+    /// The scenario that contains the node.
     pub scenario: &'a Scenario,
     /// The name of the node.
     pub name: &'a str,
@@ -39,17 +40,17 @@ fn publishes(value: &Value, topic: &str) -> bool {
 }
 
 impl<'a> Site<'a> {
-    /// The node of that name; `of` returns the kind of a node.
+    /// Creates the validation context of the node `name`. The function `of` maps any node to its [`NodeKind`] implementation.
     pub fn new(scenario: &'a Scenario, name: &'a str, of: fn(&Node) -> &dyn NodeKind) -> Self {
         Self { scenario, name, of }
     }
 
-    /// The kind of the node of that name, if there is one.
+    /// The kind of the node `name`, if it exists.
     pub fn kind_of(&self, name: &str) -> Option<&'a dyn NodeKind> {
         self.scenario.nodes.get(name).map(self.of)
     }
 
-    /// Names of the nodes that call the node of that name.
+    /// The names of the nodes that call `callee`.
     pub fn callers_of(self, callee: &str) -> impl Iterator<Item = &'a str> {
         self.scenario.nodes.iter().filter_map(move |(name, node)| {
             let callees = (self.of)(node).callees(Self { name, ..self });
@@ -57,19 +58,19 @@ impl<'a> Site<'a> {
         })
     }
 
-    /// Topics of events that a node has, if there is one of that name.
+    /// The topics that the node `name` hosts; empty if there is no such node.
     pub fn topics_of(&self, name: &str) -> Vec<&'a str> {
         let node = self.scenario.nodes.get(name);
         node.map_or_else(Vec::new, |node| (self.of)(node).topics())
     }
 
-    /// True if the node of that name registers at a registry of that name.
+    /// True if the node `name` registers its instances with the service registry node `registry`.
     pub fn registers(&self, name: &str, registry: &str) -> bool {
         let node = self.scenario.nodes.get(name);
         node.is_some_and(|node| (self.of)(node).registers_at() == Some(registry))
     }
 
-    /// True if some node publishes events of a topic, or would with an option of a control.
+    /// True if some node publishes to `topic`, either in the current scenario or under any option of a lab control.
     pub fn is_published(&self, topic: &str) -> bool {
         let nodes = self.scenario.nodes.values();
         let mut topics = nodes.flat_map(|node| (self.of)(node).publishes());
@@ -82,20 +83,20 @@ impl<'a> Site<'a> {
         values.any(|value| publishes(value, topic))
     }
 
-    /// True if events of a topic come to the node.
+    /// True if this node subscribes to the topic.
     pub fn hears_of(&self, topic: &str) -> bool {
         let nodes = self.scenario.nodes.values();
         let mut subscribers = nodes.flat_map(|node| (self.of)(node).subscribers(topic));
         subscribers.any(|name| name == self.name)
     }
 
-    /// Topics of events that all nodes have.
+    /// The topics of all nodes.
     pub fn topics(&self) -> Vec<&'a str> {
         let nodes = self.scenario.nodes.values();
         nodes.flat_map(|node| (self.of)(node).topics()).collect()
     }
 
-    /// Reports an event that goes to a node without its topic.
+    /// Reports an error if `broker` does not host `topic`.
     pub fn check_event(&self, topic: &str, broker: &str, path: &Path, issues: &mut Issues) {
         let topics = self.topics_of(broker);
         if topics.is_empty() {
@@ -109,13 +110,13 @@ impl<'a> Site<'a> {
         }
     }
 
-    /// Traits of the node of that name, if there is one.
+    /// The capabilities of the node `name`, if it exists.
     pub fn traits_of(&self, name: &str) -> Option<Traits> {
         let node = self.scenario.nodes.get(name)?;
         Some((self.of)(node).traits())
     }
 
-    /// The transactions that the node of that name carries out, if there is one.
+    /// The transactions that the node `name` declares; `None` if there is no such node.
     pub fn transactions_of(&self, name: &str) -> Option<Vec<&'a str>> {
         let node = self.scenario.nodes.get(name)?;
         Some((self.of)(node).transactions())
@@ -146,7 +147,8 @@ impl<'a> Site<'a> {
         issues.add(&path.child(field), problem);
     }
 
-    /// The node that declares the transactions of a step: the node that the step names, or that router's first shard.
+    /// The name of the database node that defines the transactions sent to node `name`. For a shard router this is the first shard;
+    /// for any other node it is `name`.
     pub fn database_behind<'n>(&self, name: &'n str) -> &'n str
     where
         'a: 'n,
@@ -155,7 +157,7 @@ impl<'a> Site<'a> {
         shard.map_or(name, String::as_str)
     }
 
-    /// The number of `transaction` steps in all handlers that name this node, and the number of other steps that call it.
+    /// Counts the request handler steps in the scenario that call this node, as `(transaction steps, other steps)`.
     pub fn steps_calling(&self) -> (usize, usize) {
         fn transactions(step: &Step, name: &str) -> usize {
             let own = matches!(step, Step::Transaction(own) if own.at == name);
@@ -171,13 +173,13 @@ impl<'a> Site<'a> {
         (transactions, all.saturating_sub(transactions))
     }
 
-    /// Zones of the node of that name; none if there is no such node.
+    /// The zones of the node `name`; empty if there is no such node.
     pub fn zones_of(&self, name: &str) -> &'a [String] {
         let node = self.scenario.nodes.get(name);
         node.map_or(&[], |node| (self.of)(node).hosting().zones)
     }
 
-    /// Reports calls of the node to what is not there, or may not be called.
+    /// Reports each callee that does not exist or cannot be called.
     pub fn check_calls(&self, callees: &[&str], path: &Path, issues: &mut Issues) {
         for callee in callees {
             if let Some(problem) = self.problem(callee) {
@@ -186,7 +188,10 @@ impl<'a> Site<'a> {
         }
     }
 
-    /// Reports policies of the node's calls to a callee that are no calls, so that these would be said and never followed.
+    /// Adds an error to `issues` if calls from this node to `callee` have policies such as retries, or a fault sets one. Message sizes
+    /// are allowed.
+    ///
+    /// Use this for edges that carry protocol messages, which ignore call policies. `why` is appended to the error message.
     pub fn check_no_policies(&self, callee: &str, why: &str, issues: &mut Issues) {
         let route = format!("{}->{callee}", self.name);
         let says = |found: &str| {
@@ -237,13 +242,13 @@ impl<'a> Site<'a> {
     }
 }
 
-/// Context in which a node is resolved.
+/// The context for converting a node's scenario parameters to the settings that the engine runs with.
 pub struct Resolver<'a> {
-    /// The node in its scenario.
+    /// The node's validation context.
     pub site: Site<'a>,
-    /// The scenario.
+    /// The scenario that contains the node.
     pub scenario: &'a Scenario,
-    /// The fixed part of the plan.
+    /// The system's structure (nodes, processes and edges), which does not change during a run.
     pub shape: &'a Shape,
     /// Tables of keys, shared by all nodes.
     pub(crate) tables: &'a mut Tables,
@@ -262,14 +267,14 @@ impl Resolver<'_> {
         kind.map_or(0, |kind| kind.hosting().processes())
     }
 
-    /// The type of requests of that name.
+    /// Looks up a request type by name. Returns `RequestKind(0)`, which means "no type", for an unknown name.
     pub fn kind_of(&self, name: &str) -> RequestKind {
         let mut names = self.scenario.requests.keys();
         let place = names.position(|known| known == name);
         RequestKind(place.map_or(0, |place| place as u8 + 1))
     }
 
-    /// The table of so many keys with that skew.
+    /// The Zipf distribution over `keys` keys with this skew.
     ///
     /// # Errors
     /// If there are too many keys.
@@ -278,32 +283,34 @@ impl Resolver<'_> {
     }
 }
 
-/// A promise to the callers of a node that keeps something.
+/// A guarantee that a stateful node may give its callers.
+#[doc(alias = "Guarantee")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Promise {
-    /// A read sees every write that was confirmed before it.
+    /// A read sees every write that was acknowledged before it.
     Fresh,
-    /// All reads and writes are as if one process had carried them out one by one.
+    /// Linearizability: reads and writes behave as if one process executed them one at a time.
     InOrder,
-    /// Every confirmed write is kept, whatever process crashes.
+    /// Durability: every acknowledged write survives the crash of any process.
     Kept,
-    /// Its replicas bear as many failures as so many can.
+    /// No replica is wasted: the node tolerates more failures than it would with one replica fewer. This is false for a majority
+    /// quorum with an even replica count.
     Spare,
 }
 
-/// A promise that a node does not keep, and the parameters that mend it.
+/// A guarantee that a node's configuration does not provide, and the settings that fix it.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Weakness {
-    /// The promise.
+    /// The missing guarantee.
     pub promise: Promise,
-    /// Why it is not kept, as a sentence without its end.
+    /// Why the guarantee is missing, as a sentence without a full stop.
     pub why: String,
-    /// Values that mend it, each by its path below the node.
+    /// The `(path, value)` settings that would provide the guarantee. Paths are relative to the node.
     pub fix: Vec<(String, Value)>,
 }
 
 impl Weakness {
-    /// A promise that is not kept, and values that mend it.
+    /// Creates a weakness from the missing guarantee, the reason and the fix.
     pub fn new(promise: Promise, why: impl Into<String>, fix: &[(&str, Value)]) -> Self {
         let owned = |(path, value): &(&str, Value)| ((*path).to_owned(), value.clone());
         Self {
@@ -314,21 +321,21 @@ impl Weakness {
     }
 }
 
-/// The processes that a node expands into.
+/// The deployment of a node: its process counts, zones and price.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Hosting<'a> {
-    /// Processes that do the work, or keep the data.
+    /// Number of processes that serve requests or store data.
     pub replicas: u32,
-    /// Processes beside them that keep no data.
+    /// Additional processes that store no data, such as coordinators.
     pub auxiliaries: Auxiliaries,
-    /// Zones of the processes, in turn.
+    /// The zones, assigned to the processes round robin.
     pub zones: &'a [String],
-    /// Price of one process a month.
+    /// The monthly price of one process.
     pub price: Money,
 }
 
 impl<'a> Hosting<'a> {
-    /// So many processes in zones, and none beside them.
+    /// A deployment of `replicas` processes across `zones`, without auxiliary processes.
     pub fn of(replicas: u32, zones: &'a [String], price: Money) -> Self {
         Self {
             replicas,
@@ -343,147 +350,148 @@ impl<'a> Hosting<'a> {
         Self::of(1, slice::from_ref(zone), price)
     }
 
-    /// All processes.
+    /// The total number of processes, including auxiliary ones.
     pub fn processes(&self) -> u32 {
         self.replicas + self.auxiliaries.count
     }
 }
 
-/// A kind of node.
+/// The behaviour of one kind of node, such as a cache: validates the node's parameters and converts them to simulation settings.
 pub trait NodeKind: SharedFields {
-    /// Its traits, for others.
+    /// The node's capability flags, such as whether it is a data store.
     fn traits(&self) -> Traits;
 
-    /// Its traits in a run, which may be fewer if the scenario does not use them.
+    /// Like [`Self::traits`], but may clear the flags of capabilities that the given scenario does not use.
     fn traits_in(&self, _: Site<'_>) -> Traits {
         self.traits()
     }
 
-    /// The processes that it expands into.
+    /// The node's process counts, zones and price.
     fn hosting(&self) -> Hosting<'_>;
 
-    /// The price of its initial instances, in dollars a month. A failover monitor is free.
+    /// The cost of the node's initial instances, in dollars per month. A failover monitor is not charged.
     fn monthly_cost(&self) -> f64 {
         let hosting = self.hosting();
         hosting.price.0 * f64::from(hosting.processes() - u32::from(self.has_failover_monitor()))
     }
 
-    /// True if its last process is a monitor or controller that decides on failover.
+    /// True if the node's highest-numbered process is a monitor or controller that triggers failover.
     fn has_failover_monitor(&self) -> bool {
         false
     }
 
-    /// True if each of its processes owns some keys, so that callers pick the process by consistent hashing.
+    /// True if keys are partitioned among the node's processes, so that callers pick a process by consistent hashing.
     fn shards_by_key(&self) -> bool {
         false
     }
 
-    /// Requests that one process works on at once, where that is limited.
+    /// The concurrency limit of each process, if any.
     fn concurrency(&self) -> Option<u32> {
         None
     }
 
-    /// Connections that one process accepts, where that is limited.
+    /// The connection limit of each process, if any.
     fn accepts(&self) -> Option<&Accepts> {
         self.connection_limit()
     }
 
-    /// A few words under the label. `processes` says how many there are, if that needs saying: `3 replicas, `.
+    /// The node's subtitle in the diagram. `processes` is the text to start it with, such as `3 replicas, `, and may be empty.
     fn detail(&self, processes: &str) -> String;
 
-    /// The nodes that it calls.
+    /// The nodes that this node calls.
     fn callees(&self, _: Site<'_>) -> Vec<String> {
         Vec::new()
     }
 
-    /// The callees and endpoints that it names outside of handlers.
+    /// The `(callee, endpoint)` pairs that the node's settings refer to, excluding those in handler steps.
     fn endpoint_calls(&self) -> Vec<(&String, &String)> {
         Vec::new()
     }
 
-    /// The transactions that it carries out, by name. Callers name them by their place in this list.
+    /// The names of the node's transactions. Callers refer to them by index in this list.
     fn transactions(&self) -> Vec<&str> {
         Vec::new()
     }
 
-    /// True if one of its transactions writes nothing.
+    /// True if the named transaction writes nothing.
     fn is_read_only(&self, _transaction: &str) -> bool {
         false
     }
 
-    /// The nodes among which it partitions keys.
+    /// The shards among which this node partitions keys.
     fn shards(&self) -> &[String] {
         &[]
     }
 
-    /// The registry that its processes register at, if they do.
+    /// The name of the service registry that the node's processes register with, if any.
     fn registers_at(&self) -> Option<&str> {
         None
     }
 
-    /// Topics of events that it has.
+    /// The topics that the node hosts.
     fn topics(&self) -> Vec<&str> {
         Vec::new()
     }
 
-    /// Nodes that get the events of one of its topics.
+    /// The nodes that subscribe to one of this node's topics.
     fn subscribers(&self, _topic: &str) -> &[String] {
         &[]
     }
 
-    /// Topics of the events that it publishes.
+    /// The topics that this node publishes to.
     fn publishes(&self) -> Vec<&str> {
         let steps = self.handlers().into_iter().flat_map(BTreeMap::values);
         let events = steps.flatten().flat_map(Step::events);
         events.map(|event| event.publish.as_str()).collect()
     }
 
-    /// Kinds of the messages on a route that leads to it from another node.
+    /// The kinds of message that other nodes exchange with this node.
     fn messages(&self) -> &'static [MessageKind] {
         CALL
     }
 
-    /// Kinds of the messages between its own processes, if they talk to each other.
+    /// The message kinds that the node's own processes exchange.
     fn peer_messages(&self) -> &'static [MessageKind] {
         &[]
     }
 
-    /// True if its processes exchange datagrams by default, as gossip protocols do.
+    /// True if the node's processes exchange datagrams by default, as gossip protocols do.
     fn gossips(&self) -> bool {
         false
     }
 
-    /// Reports what is wrong with it, beyond single values out of range.
+    /// Reports validation errors that the range checks of single values cannot find.
     fn check(&self, _: Site<'_>, _: &Path, _: &mut Issues) {}
 
-    /// Parts of it that can be run and mean nothing, or not what was meant.
+    /// Warnings about valid settings that have no effect, or probably not the intended one.
     fn notices(&self, _: Site<'_>, _: &Path) -> Vec<Notice> {
         Vec::new()
     }
 
-    /// Promises that its parameters do not keep, for advice: nothing of this is wrong by itself.
+    /// The guarantees, such as durability, that this configuration does not provide. They are used for design advice and are not
+    /// validation errors.
     fn weaknesses(&self) -> Vec<Weakness> {
         Vec::new()
     }
 
-    /// The steps of its handlers, by what they are for.
+    /// The steps of each handler, by handler name.
     fn handlers(&self) -> Option<&BTreeMap<String, Vec<Step>>> {
         None
     }
 
-    /// True if some of its calls to that node may write.
+    /// True if any call from this node to the named callee may write.
     fn writes_to(&self, _: Site<'_>, _: &str) -> bool {
         true
     }
 
-    /// Its live values.
+    /// Resolves the node's parameters to its simulation settings.
     ///
     /// # Errors
-    /// If a value is refused by what it is for, such as a number of keys.
+    /// If a value cannot be resolved, such as too large a number of keys.
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues>;
 }
 
-/// A number of slots in words, for the detail of a node: `1 thread`, `8 threads`.
+/// Formats a thread count for a node's subtitle: `1 thread`, `8 threads`.
 pub fn slots(count: u32) -> String {
     format!("{count} thread{}", if count == 1 { "" } else { "s" })
 }
@@ -497,7 +505,7 @@ const CALL: &[MessageKind] = &[
     MessageKind::Failure,
 ];
 
-/// So many slots, and the queue before them; `None` is a queue without limit.
+/// The settings of a pool with `slots` threads. A `queue` of `None` is unbounded.
 pub fn pool(slots: u32, queue: Option<u32>, queueing: &Queueing) -> PoolSettings {
     PoolSettings {
         slots: Some(slots),
@@ -516,7 +524,7 @@ pub fn pool(slots: u32, queue: Option<u32>, queueing: &Queueing) -> PoolSettings
     }
 }
 
-/// The tables of keys of a plan: large, so clients and settings with the same keys share one.
+/// A cache of key distributions. Their tables are large, so workloads with the same keys share one.
 #[derive(Default)]
 pub struct Tables {
     /// By number of keys and skew.
@@ -525,11 +533,11 @@ pub struct Tables {
     pub(crate) warm_keys: BTreeMap<u16, Arc<[Vec<u32>]>>,
 }
 
-/// The most keys that the tables of a plan have together, at 12 bytes each.
+/// The maximum number of keys that the tables of a plan have together, at 12 bytes each.
 const KEYS: u32 = 4_000_000;
 
 impl Tables {
-    /// The table of so many keys with that skew.
+    /// The Zipf distribution over `keys` keys with this skew.
     ///
     /// # Errors
     /// If there are too many keys.

@@ -27,7 +27,7 @@ pub mod store;
 pub mod table;
 pub(crate) mod two_phase;
 
-pub(crate) use broker::limits_poll_interval;
+pub(crate) use broker::{feeds_group, limits_poll_interval};
 pub(crate) use cache::unconfirmed_flushes;
 pub(crate) use database::{Access, RaceKind, accesses, races};
 pub(crate) use table::torn_writes;
@@ -37,14 +37,14 @@ use netsplit_engine::observer::Observer;
 pub(crate) use self::service::lifecycle::{
     EndpointRemoval, LagTarget, StartupProbeSwitch, only_consumes,
 };
-pub(crate) use self::service::params::RolloutPercentages;
+pub(crate) use self::service::params::{ReplacementPolicy, RolloutPercentages};
 use crate::node_kinds::contract::NodeKind;
 use crate::scenario::{Kind, Node};
 
 /// The handler names that stand for operations, not for request types, topics or endpoints.
 pub(crate) const OPERATIONS: [&str; 3] = ["read", "write", "any"];
 
-/// Observers of all kinds.
+/// The observers (metric, check and chart definitions) of all node kinds.
 pub const OBSERVERS: &[Observer] = &[
     saga::observer::SAGAS,
     cache::CACHES,
@@ -67,7 +67,7 @@ pub const OBSERVERS: &[Observer] = &[
     registry::REGISTRIES,
 ];
 
-/// The kind of a node.
+/// Returns the [`NodeKind`] implementation for `node`.
 pub fn of(node: &Node) -> &dyn NodeKind {
     match &node.kind {
         Kind::Client(node) => node,

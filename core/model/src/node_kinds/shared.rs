@@ -2,7 +2,7 @@
 
 use crate::scenario::Accepts;
 
-/// The shared fields of a node, as far as its kind has them. `node!` implements it.
+/// Access to the fields that several node kinds have in common. The `node!` macro implements this trait.
 pub trait SharedFields {
     /// The connection limit of one process, if it has one.
     fn connection_limit(&self) -> Option<&Accepts> {

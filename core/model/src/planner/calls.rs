@@ -24,7 +24,7 @@ pub(super) fn all(scenario: &Scenario) -> Vec<(String, String)> {
     pairs
 }
 
-/// Calls that a control can make nodes make, by giving them other steps: their policies may stand there all the time.
+/// The calls that exist only under some option of a control. Their policies are always allowed in the scenario.
 pub(super) fn by_controls(scenario: &Scenario) -> Vec<(String, String)> {
     let options = scenario
         .controls
@@ -44,7 +44,7 @@ pub(super) fn by_controls(scenario: &Scenario) -> Vec<(String, String)> {
     pairs
 }
 
-/// Questions of callers to registries, as `(caller, registry)`, apart from calls that they make there anyway.
+/// The service discovery lookups, as `(caller, registry)`, that do not already have a route.
 pub(super) fn lookups(scenario: &Scenario) -> Vec<(String, String)> {
     let calls = scenario.calls.iter();
     let asked = calls.filter_map(|(name, call)| {

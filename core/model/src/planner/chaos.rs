@@ -1,11 +1,11 @@
-//! Chaos: a fault that stands for many, drawn by a seed of its own.
+//! Expands a `chaos` fault into many random faults, using its own seed.
 //!
 //! ```text
 //! app/1   ----x====------------x==-------       after Exp(every) something goes wrong, and lasts Exp(each)
 //! app/2   ---------------x=======--------       which of the kinds, is drawn too
 //! ```
 //!
-//! They are drawn before the run, so that they are faults like all others: each has its name, its mark on the timeline, and its line in the log.
+//! The faults are drawn before the run, so each is an ordinary fault with a name, a timeline mark and a log line.
 
 use std::collections::BTreeSet;
 
@@ -19,11 +19,10 @@ use crate::scenario::{
     Scope, Slow,
 };
 
-/// The most faults that chaos may bring about in one process.
+/// The maximum number of faults that chaos may bring about in one process.
 const MOST: u64 = 1000;
 
-/// Every fault with its place in the scenario; behind each chaos stand those that it brings about. So a fault that is added at the end
-/// changes the number of no other.
+/// Every fault with its index in the scenario. Generated faults follow their `chaos` fault, so appending a fault renumbers no other.
 pub(super) fn all(scenario: &Scenario, shape: &Shape) -> Vec<(usize, Fault)> {
     let mut all = Vec::new();
     for (index, fault) in scenario.faults.iter().enumerate() {
@@ -56,7 +55,7 @@ fn drawn(chaos: &Chaos, (from, to): (Span, Span), shape: &Shape) -> Vec<Fault> {
     each.collect()
 }
 
-/// Faults of a process, one after the other.
+/// Draws the sequence of chaos faults for one process.
 fn of_process(chaos: &Chaos, (from, to): (Span, Span), shape: &Shape, process: u32) -> Vec<Fault> {
     let luck = Luck::new(Seed(u64::from(chaos.seed)));
     let entity = shape.processes[process as usize].entity;

@@ -1,4 +1,4 @@
-//! Checks across several values: names that lead nowhere, calls in a circle, windows that are empty.
+//! Cross-field validation: unknown names, call cycles and empty time windows.
 
 use std::cell::LazyCell;
 use std::ops::Deref;
@@ -11,13 +11,13 @@ use crate::link::is_reserved;
 use crate::node_kinds;
 use crate::scenario::{Control, Scenario, kind_of, may_set, unmet_condition};
 
-/// The most nodes that a scenario may have.
+/// The maximum number of nodes that a scenario may have.
 const NODES: usize = 200;
-/// The most processes.
+/// The maximum number of processes.
 const PROCESSES: u32 = 2000;
-/// The most request types. Their numbers fit in a byte, beside those of topics.
+/// The maximum number of request types. Their numbers fit in a byte, beside those of topics.
 const REQUEST_TYPES: usize = 200;
-/// The most faults.
+/// The maximum number of faults.
 const FAULTS: usize = 1000;
 
 /// Reports everything that is wrong with a scenario whose values are each in range.
@@ -135,9 +135,9 @@ fn check_workload(scenario: &Scenario, issues: &mut Issues) {
     }
 }
 
-/// Reports policies of calls that nobody makes, and that no control makes anybody make.
+/// Reports policies for calls that no node makes, under any option of a control.
 ///
-/// Apart from the rest, because interventions add no calls, and are checked without the controls.
+/// This check is separate because interventions add no calls, and are checked without the controls.
 pub(super) fn check_calls(scenario: &Scenario, issues: &mut Issues) {
     let others = names(&calls::by_controls(scenario));
     let named = scenario.calls.keys().filter(|name| !others.contains(name));
@@ -217,7 +217,7 @@ fn check_controls(scenario: &Scenario, issues: &mut Issues) {
     }
 }
 
-/// The ends and the step of a slider are values of its kind, the smaller end first.
+/// Checks that a slider's bounds and step have the right unit, and that the bounds are in order.
 fn check_range(scenario: &Scenario, control: &Control, path: &Path, issues: &mut Issues) {
     let Some(kind) = kind_of(control, scenario) else {
         return;

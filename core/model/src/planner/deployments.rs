@@ -13,7 +13,7 @@ use crate::scenario::{FaultKind, Kind, Node, Rollout, Scenario, Set};
 /// The range of a service's `replicas`.
 const REPLICAS: std::ops::RangeInclusive<u32> = 1..=1000;
 
-/// The most instance names that a service reserves for terminating replicas. Each costs links to all callers and callees.
+/// The maximum number of instance names that a service reserves for terminating replicas. Each costs links to all callers and callees.
 const MAX_TERMINATING: u32 = 100;
 
 fn service<'a>(scenario: &'a Scenario, name: &str) -> Option<&'a Service> {
@@ -89,7 +89,9 @@ fn spare_instances(scenario: &Scenario, name: &str, service: &Service, max: u32)
         return 0;
     };
     let (surge, shutdown) = (settings.surge(max), service.shutdown.as_ref());
-    let Some(shutdown) = shutdown.filter(|_| settings.strategy != Strategy::Recreate) else {
+    let Some(shutdown) =
+        shutdown.filter(|_| settings.strategy != Strategy::Recreate && !settings.waits_for_exit)
+    else {
         return surge;
     };
     let faults = scenario.faults.iter().filter(|fault| fault.is_enabled());

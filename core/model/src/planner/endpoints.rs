@@ -10,10 +10,10 @@ use crate::node_kinds::OPERATIONS;
 use crate::node_kinds::contract::{NodeKind, Site};
 use crate::scenario::{EndpointCall, Scenario, Step};
 
-/// The most distinct endpoint names in a scenario.
+/// The maximum number of distinct endpoint names in a scenario.
 const ENDPOINTS: usize = 10_000;
 
-/// The most nested calls in one chain.
+/// The maximum number of nested calls in one chain.
 const CHAIN: usize = 256;
 
 /// The endpoint of every step that names one, in handlers and in sagas.

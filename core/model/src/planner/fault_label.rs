@@ -54,7 +54,7 @@ pub(super) fn label(fault: &Fault, scenario: &Scenario, shape: &Shape) -> String
     }
 }
 
-/// A target in words: what people call a node or a process, and a zone or a region without the colon of scenarios.
+/// The display name of a fault target.
 fn spoken(target: &str, shape: &Shape) -> String {
     if let Some((kind @ ("zone" | "region"), name)) = target.split_once(':') {
         return format!("{kind} {name}");

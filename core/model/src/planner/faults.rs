@@ -1,4 +1,4 @@
-//! Faults with their moments and targets, and the settings that `set` interventions bring.
+//! Resolves the times and targets of faults, and the settings after each `set`.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -21,7 +21,7 @@ use crate::scenario::{self, Document, Fault, FaultKind, Scenario, Scope, Set};
 /// Maximum number of processes and links that all faults together hit: each is looked at when its fault begins and ends.
 const HITS: usize = 500_000;
 
-/// The most that all `set` interventions together read anew, in bytes: each brings the settings of a whole scenario.
+/// The maximum bytes that all `set` faults may parse in total. Each one resolves the whole scenario again.
 const READ_ANEW: usize = 20_000_000;
 
 /// Weight of a combination of route and distance among these bytes.
@@ -36,6 +36,13 @@ pub(super) struct Resolved {
 }
 
 impl Resolved {
+    /// Orders the changes by time. At the same time, ends precede starts, each in scenario order.
+    fn sort_changes(&mut self) {
+        sort::by_key(&mut self.changes, |(at, change)| {
+            (*at, matches!(change, Change::Begin(_)))
+        });
+    }
+
     /// Adds the start of a fault, and its end if it has one.
     fn schedule(&mut self, place: u32, from: Instant, to: Instant) {
         self.changes.push((from, Change::Begin(place)));
@@ -71,9 +78,11 @@ pub(super) fn resolve(
             path: &path,
             issues: &mut issues,
             notices: &mut resolved.notices,
+            missing: None,
             leaders: Vec::new(),
         };
         let (hit, label) = (finder.resolve(&fault.kind), label(fault, scenario, shape));
+        super::missing_target::record(finder.missing, fault, &mut settings[0]);
         if !fault.is_enabled() {
             resolved.notices.truncate(known_notices);
             check_disabled(scenario, fault, &path, &mut issues);
@@ -113,10 +122,7 @@ pub(super) fn resolve(
         &mut resolved.changes,
         &mut issues,
     );
-    // A fault that begins when another ends: the end first, in the order of the scenario.
-    sort::by_key(&mut resolved.changes, |(at, change)| {
-        (*at, matches!(change, Change::Begin(_)))
-    });
+    resolved.sort_changes();
     issues.or(resolved)
 }
 
@@ -158,7 +164,7 @@ fn disabled(index: usize, path: Path, label: String) -> PlannedFault {
     }
 }
 
-/// Each name is one, and stands once.
+/// Checks that fault names are valid and unique.
 fn check_names(scenario: &Scenario, issues: &mut Issues) {
     let mut names = BTreeSet::new();
     for (index, fault) in scenario.faults.iter().enumerate() {
@@ -248,7 +254,7 @@ fn add_settings(
 struct Base(Document);
 
 impl Base {
-    /// That part as it is at first. No `set` reaches the rest, and so none reads it again.
+    /// Copies the parts of a scenario that a `set` can change.
     fn new(scenario: &Scenario) -> Self {
         Self(Document::of(Scenario {
             faults: Vec::new(),
@@ -260,7 +266,7 @@ impl Base {
         }))
     }
 
-    /// Refuses more interventions than may read it anew.
+    /// Rejects a number of `set` faults that would exceed the parsing limit.
     fn allows(&self, sets: usize, shape: &Shape) -> Result<(), String> {
         let each = self.0.text().len() + shape.distances.len() * DISTANCE;
         if sets * each <= READ_ANEW {
@@ -340,7 +346,7 @@ fn refused(path: &str, problem: &str) -> Issue {
     }
 }
 
-/// Finds what faults hit, and reports what is not there.
+/// Resolves fault targets and reports unknown ones.
 struct Finder<'a> {
     /// End of the fault.
     until: Instant,
@@ -350,6 +356,8 @@ struct Finder<'a> {
     path: &'a Path,
     issues: &'a mut Issues,
     notices: &'a mut Vec<Notice>,
+    /// The notice of the first target that has no instance.
+    missing: Option<Notice>,
     /// Leaders among the targets so far.
     leaders: Vec<LeaderTarget>,
 }
@@ -364,7 +372,7 @@ struct Hit {
 }
 
 impl Hit {
-    /// The most processes and links that are hit, whoever leads.
+    /// An upper bound on the affected processes and links, for any leader.
     fn most(&self, shape: &Shape) -> usize {
         if self.dynamic_target.is_some() {
             shape.processes.len() + shape.topology.links.len()
@@ -450,7 +458,7 @@ impl Finder<'_> {
         self.hit_processes(effect, servers)
     }
 
-    /// Hits processes in turn. One of them must be allowed to be missing.
+    /// Resolves the target of a rolling update, which must be able to take at least one process down.
     fn replace(&mut self, rollout: &scenario::Rollout) -> Hit {
         let hit = self.hit_servers(Effect::Crash, &rollout.target);
         let replicas = self.settings.without_monitors(self.shape, &hit.processes);
@@ -463,7 +471,7 @@ impl Finder<'_> {
         hit
     }
 
-    /// Hits caches; others keep nothing that they could do without.
+    /// Resolves the target of a flush, which must be a cache.
     fn hit_caches(&mut self, target: &str) -> Hit {
         let hit = self.hit_servers(Effect::Flush, target);
         let shape = self.shape;
@@ -532,9 +540,9 @@ impl Finder<'_> {
                 beside,
                 second,
             }),
-            Found::Vanished => self.notices.push(Notice::vanished(self.path, target)),
+            Found::Vanished => self.miss(Notice::vanished(self.path, target)),
             Found::Unknown if target::is_declared_area(self.scenario, target) => {
-                self.notices.push(Notice::empty_area(self.path, target));
+                self.miss(Notice::empty_area(self.path, target));
             }
             Found::Unknown => {
                 let problem = target::unknown(self.shape, target);
@@ -542,6 +550,11 @@ impl Finder<'_> {
             }
         }
         Vec::new()
+    }
+
+    fn miss(&mut self, notice: Notice) {
+        self.missing.get_or_insert_with(|| notice.clone());
+        self.notices.push(notice);
     }
 
     /// For each process whether it is one of the targets.
@@ -559,7 +572,7 @@ impl Finder<'_> {
     }
 }
 
-/// How a fault hits processes in turn, if it does. Random outages know the place of the fault among those of its kind.
+/// The schedule of a rollout or of random outages; `None` for other faults.
 fn turns(fault: &FaultKind, before: &[PlannedFault]) -> Option<Turns> {
     match fault {
         FaultKind::Outages(scenario::Outages { mttf, mttr, .. }) => {

@@ -5,10 +5,10 @@ use netsplit_engine::plan::{Catalogue, Goal, Notice, check_type};
 
 use crate::scenario::{Claim, Scenario};
 
-/// Reads the objectives of a scenario, and takes note of those that are settled before the run.
+/// Parses the objectives of a scenario, and adds notices for trivial ones.
 ///
 /// # Errors
-/// For each that cannot be read: what was found and what is allowed.
+/// One error for each invalid objective.
 pub(crate) fn resolve(
     scenario: &Scenario,
     catalogue: &Catalogue,
@@ -76,7 +76,7 @@ fn check_form(claim: &Claim, catalogue: &Catalogue, path: &Path, issues: &mut Is
     }
 }
 
-/// Reads an objective, whose type of requests must be there if it names one.
+/// Parses an objective and checks that its request type exists.
 pub(crate) fn of_scenario(
     want: &str,
     scenario: &Scenario,

@@ -13,7 +13,7 @@ use crate::node_kinds;
 use crate::node_kinds::contract::{Hosting, Site};
 use crate::scenario::{Node, Scenario};
 
-/// The most links between processes.
+/// The maximum number of links between processes.
 const LINKS: usize = 100_000;
 
 /// Resolves names and lays out processes and links.
@@ -265,7 +265,7 @@ fn node_shape(name: &str, node: &Node, own: Range<u32>) -> NodeShape {
     }
 }
 
-/// Words for the number of processes, if that needs saying.
+/// The subtitle prefix with the number of processes; empty for a single process.
 fn processes(hosting: &Hosting<'_>) -> String {
     let role = &hosting.auxiliaries.role;
     match (hosting.replicas, hosting.auxiliaries.count) {

@@ -1,4 +1,4 @@
-//! Messages between two nodes, and the time that each kind takes beyond the latency of its link.
+//! Extra delays by message kind, on top of link latency.
 
 use netsplit_base::params::{Issues, Path, unknown};
 use netsplit_engine::plan::MessageTimes;
@@ -7,7 +7,7 @@ use netsplit_engine::vocabulary::MessageKind;
 use crate::node_kinds;
 use crate::scenario::Scenario;
 
-/// The times that the link of that name says.
+/// Resolves the extra message delays of a route.
 pub(super) fn resolve(scenario: &Scenario, route: &str) -> MessageTimes {
     let Some(link) = scenario.network.links.get(route) else {
         return MessageTimes::default();

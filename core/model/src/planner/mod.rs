@@ -19,15 +19,18 @@ pub(crate) mod hosts;
 mod layout;
 mod links;
 mod message_times;
+mod missing_target;
 mod nodes;
 mod policies;
 mod set_ranges;
 mod settings;
+pub(crate) mod split_pools;
 pub(crate) mod story;
 mod target;
 mod unused_policies;
 mod zone_outages;
 
+pub use missing_target::missing_target;
 pub use story::check_story;
 
 use std::sync::Arc;
@@ -40,16 +43,16 @@ use crate::node_kinds;
 use crate::node_kinds::contract::Tables;
 use crate::scenario::{RunLimits, Scenario, extension};
 
-/// A run that is expected to have at most so many events is traced in full.
+/// A run with at most this many expected events is traced in full.
 const FULL_TRACE_EVENTS: f64 = 400_000.0;
 
-/// A run has at most so many bins.
+/// The maximum number of time bins in a run.
 const BINS: u64 = 150;
 
-/// Checks and resolves a scenario, whose objectives may name what the catalogue has.
+/// Validates a scenario and compiles it to an executable plan. `catalogue` lists the metrics and built-in checks that SLOs may refer to.
 ///
 /// # Errors
-/// Everything that is wrong with it: where, what was found, what is allowed.
+/// All validation errors, each with its path and the expected and found values.
 pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> {
     let mut issues = Issues::default();
     extension::check(scenario, &mut issues);

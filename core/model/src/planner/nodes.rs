@@ -1,4 +1,4 @@
-//! The live values of nodes, kind by kind.
+//! Resolves the settings of each node through its kind.
 
 use netsplit_base::params::{Issues, Path};
 use netsplit_engine::plan::{NodeSettings, Notice, Op, Program, Shape};
@@ -12,7 +12,7 @@ use crate::scenario::{Accepts, Node, Scenario};
 /// Resolves the values of every node.
 ///
 /// # Errors
-/// If a value is refused by what it is for.
+/// If a value cannot be resolved.
 pub(super) fn resolve(
     scenario: &Scenario,
     shape: &Shape,
@@ -66,7 +66,7 @@ fn forged_types(scenario: &Scenario) -> Vec<RequestKind> {
     forged.map(|(_, kind)| kind).collect()
 }
 
-/// Its processes accept so many connections, and work for each.
+/// Applies a node's connection limit and its cost per connection.
 fn accept(accepts: &Accepts, settings: &mut NodeSettings) {
     settings.accepts = Some(accepts.most);
     let work = Program::of(vec![Op::Work(accepts.work.sampler())]);

@@ -1,4 +1,4 @@
-//! The policies of calls, resolved to what the machines take.
+//! Call policies, resolved to the settings of their state machines.
 
 use netsplit_base::params::{Issues, Path, Share, shorten};
 use netsplit_engine::plan::{DiscoverySettings, RouteSettings, Shape, Traits};
@@ -25,7 +25,9 @@ pub(super) fn resolve(scenario: &Scenario, shape: &Shape, name: &str) -> RouteSe
     let caller = caller.and_then(|caller| scenario.nodes.get(caller));
     let shares_out = caller.is_some_and(|caller| node_kinds::of(caller).traits().has_groups);
     let has_leader = (traits.is_store || traits.is_led) && instances > 1;
-    policies::connections::imply(&mut call, has_leader || shares_out);
+    let is_addressed =
+        has_leader || shares_out || policies::InstanceLimits::are_set(scenario, name);
+    policies::connections::imply(&mut call, is_addressed);
     RouteSettings {
         timeout: call.timeout,
         deadline: call.deadline,
@@ -67,7 +69,7 @@ pub(super) fn resolve(scenario: &Scenario, shape: &Shape, name: &str) -> RouteSe
     }
 }
 
-/// Reports policies that contradict each other, or what they are for.
+/// Reports call policies that conflict with each other or with their callee.
 pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
     for (name, call) in &scenario.calls {
         let path = Path::root().child("calls").child(name);
@@ -90,7 +92,7 @@ pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
     }
 }
 
-/// Reports connections on a link that has none.
+/// Reports connection settings on a datagram link.
 fn check_transport(scenario: &Scenario, name: &str, call: &Call, path: &Path, issues: &mut Issues) {
     let link = scenario.network.links.get(name);
     let is_datagram = link.is_some_and(|link| link.transport == Transport::Datagram);
@@ -127,7 +129,7 @@ fn discovery(
     })
 }
 
-/// Reports a list that no registry has.
+/// Reports service discovery for a callee that the registry does not list.
 fn check_discovery(scenario: &Scenario, name: &str, path: &Path, issues: &mut Issues) {
     let (Some((caller, callee)), Some(call)) = (name.split_once("->"), scenario.calls.get(name))
     else {

@@ -11,7 +11,7 @@ use crate::scenario::{Scenario, extension};
 /// Resolves the values of a scenario for a shape that was made from it.
 ///
 /// # Errors
-/// If a value is refused by what it is for, such as a number of keys.
+/// If a value cannot be resolved, such as too large a number of keys.
 pub(super) fn resolve(
     scenario: &Scenario,
     shape: &Shape,
@@ -27,7 +27,7 @@ pub(super) fn resolve(
         routes: names()
             .map(|name| {
                 let route = policies::resolve(scenario, shape, name);
-                share_behind_dns(scenario.calls.get(name), route)
+                share_behind_dns(scenario, name, route)
             })
             .collect(),
         profiles: links::profiles(scenario, shape),

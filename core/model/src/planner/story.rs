@@ -22,7 +22,7 @@ pub(crate) fn unknown_figure(id: &str, plan: &Plan) -> Option<String> {
     (!is_known).then(|| format!("a figure of this scenario ({})", listed(ids)))
 }
 
-/// Reports each name in the story or in a control that refers to nothing. Reports nothing for a scenario that cannot run.
+/// Reports dangling references in a lab's `story` (its explanatory content) and controls. Reports nothing for a scenario that cannot run.
 pub fn check_story(document: &Document, issues: &mut Issues) {
     let (Ok(scenario), Ok(plan)) = (document.scenario(), runner::plan(document)) else {
         return;

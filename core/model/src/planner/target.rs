@@ -19,7 +19,7 @@ pub(super) enum Found {
         /// Replicas beside the leader.
         beside: u32,
     },
-    /// The node is there but has fewer processes: worth a notice, not a refusal.
+    /// The node exists but the instance does not, which is a notice rather than an error.
     Vanished,
     /// There is no such thing.
     Unknown,

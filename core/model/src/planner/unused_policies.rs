@@ -24,28 +24,11 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
         }
         let path = Path::root().child("calls").child(route).child("eject");
         notices.extend(call.eject.as_ref().and_then(|own| ejection(own, &path)));
-        notices.extend(split_pool(route, call, node).filter(|_| !scenario.faults.is_empty()));
         if call.limit.is_some() {
             notices.extend(user_limit(scenario, &format!("calls.{route}.limit")));
         }
     }
     notices
-}
-
-/// A notice if a pool survives a failover only because it is kept per instance, although `per_instance` is off.
-fn split_pool(route: &str, call: &Call, callee: &Node) -> Option<Notice> {
-    let kind = node_kinds::of(callee);
-    let fails_over =
-        kind.traits().is_store && kind.has_failover_monitor() && kind.hosting().replicas > 1;
-    let follows_dns = call.dns.is_some() && call.reconnect.is_none();
-    (fails_over && !follows_dns && !call.connections.as_ref()?.per_instance).then(|| {
-        let path = Path::root().child("calls").child(route);
-        Notice::new(
-            &path.child("connections").child("per_instance"),
-            "is false, but the caller keeps a pool for each replica, so connections to a failed primary do not block it".to_owned(),
-            "use `dns` without `reconnect` for one pool behind the primary's name, or set `per_instance` to true",
-        )
-    })
 }
 
 /// A notice if a rate limit applies to each user, and no user sends a second request.

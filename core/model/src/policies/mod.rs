@@ -17,16 +17,17 @@ use netsplit_engine::plan::RouteSettings;
 
 use crate::scenario::Call;
 pub(crate) use bulkhead::InstanceLimits;
-pub(crate) use connections::{options::PoolOptions, share_behind_dns};
+pub(crate) use connections::{options::PoolOptions, picks_instances, share_behind_dns};
 pub(crate) use limiter::UserLimit;
 
-/// Observers of gates.
+/// The observers (metric, check and chart definitions) for admission control policies, such as circuit breakers.
 pub const OBSERVERS: &[Observer] = &[
     breaker::observer::BREAKERS,
     connections::observer::CONNECTIONS,
 ];
 
-/// The gates of a call, each in its place. The pool is last, so that the breaker counts a failure to get a connection.
+/// A call's admission controls, in order: limiter, bulkhead, circuit breaker, connection pool. The pool is last, so that the
+/// breaker counts a failure to get a connection.
 pub fn gates(call: &Call) -> Gates {
     [
         limiter::gate(call),
@@ -36,7 +37,7 @@ pub fn gates(call: &Call) -> Gates {
     ]
 }
 
-/// Reports what is wrong with the gates of a call.
+/// Validates a call's admission control policies, and adds any errors to `issues`.
 pub fn check(call: &Call, path: &Path, issues: &mut Issues) {
     limiter::check(call, path, issues);
     connections::check(call, path, issues);
@@ -48,4 +49,11 @@ pub(crate) fn connects_per_attempt(route: &RouteSettings) -> bool {
     route
         .gate_as::<connections::Settings>()
         .is_some_and(|pool| !pool.reuse)
+}
+
+/// True if a call has one pool for the DNS name of its callee's primary.
+pub(crate) fn follows_dns(route: &RouteSettings) -> bool {
+    route
+        .gate_as::<connections::Settings>()
+        .is_some_and(|pool| pool.follows_dns)
 }

@@ -12,7 +12,7 @@ macro_rules! challenges {
     };
 }
 
-/// Every built-in challenge, in the order of the learning paths.
+/// Every built-in challenge (graded design exercise), in the recommended order of study.
 pub fn challenges() -> &'static [Preset] {
     challenges![
         "challenge-slow-dependency",
@@ -30,7 +30,7 @@ pub fn challenges() -> &'static [Preset] {
     ]
 }
 
-/// The built-in challenge with this id.
+/// The built-in challenge (graded design exercise) with this id, if there is one.
 pub fn challenge(id: &str) -> Option<Preset> {
     challenges().iter().copied().find(|preset| preset.id == id)
 }

@@ -1,10 +1,10 @@
 //! Learning paths: short sequences of labs in which each lab builds on the one before.
 
-/// A sequence of labs on one topic.
+/// A recommended sequence of labs (built-in example scenarios) on one topic.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct LearningPath {
-    /// The topic.
+    /// The display title, which names the path's topic.
     pub title: &'static str,
     /// Lab ids in reading order. A lab is on at most one path.
     pub labs: &'static [&'static str],
@@ -12,7 +12,7 @@ pub struct LearningPath {
     pub challenges: &'static [(&'static str, &'static str)],
 }
 
-/// Every learning path.
+/// Every learning path (a recommended sequence of labs on one topic).
 pub const LEARNING_PATHS: [LearningPath; 4] = [
     LearningPath {
         title: "Resilience",

@@ -3,15 +3,15 @@
 //! A link stores only its differences from a lab. When a lab loses a released path or control value, its released JSON is
 //! kept as `core/model/revisions/<id>.e<engine>.json` and listed here. The compatibility tests say when that is needed.
 
-/// A lab as it was released with an earlier engine.
+/// An archived version of a lab, as released with an earlier engine version. Older links open it instead of the current lab.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Revision {
-    /// Id of the lab.
+    /// The id of the lab (built-in example scenario) of which this is an archived version.
     pub lab: &'static str,
-    /// The last engine that was released with this revision.
+    /// The last engine version that shipped this revision.
     pub engine: u32,
-    /// The scenario as JSON. `None` without the feature `presets`: the page fetches it.
+    /// The scenario as JSON. `None` without the Cargo feature `presets`; the web playground then downloads the file.
     pub text: Option<&'static str>,
 }
 
@@ -34,13 +34,13 @@ const REVISIONS: &[Revision] = revisions![
     "rolling-deployment" @ 1,
 ];
 
-/// Every earlier revision of every lab.
+/// All archived versions of the labs (built-in example scenarios). They are kept so that older links still open.
 pub fn revisions() -> &'static [Revision] {
     REVISIONS
 }
 
 impl Revision {
-    /// Name of its file, in `core/model/revisions/` and in the site's `labs/`.
+    /// The revision's file name, both in `core/model/revisions/` and in the site's `labs/`.
     pub fn file_name(&self) -> String {
         format!("{}.e{}.json", self.lab, self.engine)
     }

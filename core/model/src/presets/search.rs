@@ -1,4 +1,4 @@
-//! Search of labs: by the words of their texts and by others that mean the same, the best first.
+//! Lab search by words and synonyms, ranked by relevance.
 
 use std::cmp::Reverse;
 
@@ -6,7 +6,7 @@ use netsplit_base::sort;
 
 use super::Listed;
 
-/// Questions that people come with, each with the lab that answers it.
+/// Common user questions, each paired with the id of the lab (built-in example scenario) that answers it.
 pub const QUESTIONS: [(&str, &str); 12] = [
     (
         "Should I retry three times or use a retry budget?",
@@ -28,11 +28,11 @@ pub const QUESTIONS: [(&str, &str); 12] = [
     ("Do I need more than one machine yet?", "start-simple"),
 ];
 
-/// Words that say nothing about what is sought.
+/// Stop words.
 const FILLING: &str = " a an and are at by can do does for from get has have how i if in is it me my not of on one or the three to two \
                        vs was what when where which who why with ";
 
-/// Words that people use for the same thing.
+/// Groups of synonyms.
 const ALIKE: [&str; 16] = [
     "slow straggler tail p99 latency",
     "replica copy server node machine instance leaf",
@@ -52,18 +52,19 @@ const ALIKE: [&str; 16] = [
     "timeout deadline wait",
 ];
 
-/// Worth of a match.
+/// The score of an exact match.
 const EXACT: u32 = 10;
 const BEGINNING: u32 = 7;
 const ALIKE_WORD: u32 = 4;
 const SLIP: u32 = 3;
 
-/// Labs that have most of the words that are wanted, the best first; and whether they have them only spelled otherwise.
+/// Searches `all` for the labs that match the most words of the query `wanted`, best first. The flag is true if the matches
+/// are only approximate, as after a typo.
 pub fn search<'a>(all: &'a [Listed], wanted: &str) -> (Vec<&'a Listed>, bool) {
     search_with_keywords(all, &[], wanted)
 }
 
-/// The same as [`search`], with the `story.keywords` of each lab in the order of `all`.
+/// Like [`search`], but also matches each lab's `story.keywords`. Pass the keywords in the same order as the labs in `all`.
 pub fn search_with_keywords<'a>(
     all: &'a [Listed],
     keywords: &[Vec<String>],
@@ -80,7 +81,7 @@ pub fn search_with_keywords<'a>(
     (found, is_near)
 }
 
-/// The words of a text that say something; all of them if none does.
+/// The words of a text without stop words, unless it has only stop words.
 fn words(text: &str) -> Vec<&str> {
     let all: Vec<&str> = pieces(text).filter(|word| !word.is_empty()).collect();
     let mut telling = all.clone();
@@ -92,7 +93,7 @@ fn pieces(text: &str) -> impl Iterator<Item = &str> {
     text.split(|letter: char| !letter.is_alphanumeric())
 }
 
-/// Labs in which the greatest number of words is found, by how well they are.
+/// The labs that match the most query words, ordered by score.
 fn best<'a>(
     all: &'a [Listed],
     keywords: &[Vec<String>],
@@ -124,7 +125,7 @@ fn phrase(text: &str) -> String {
     stems.fold(" ".to_owned(), |phrase, stem| phrase + stem + " ")
 }
 
-/// Worth of the whole query as a phrase. It outweighs the same words scattered over a lab's text.
+/// The score of the whole query as a phrase. It outweighs the same words scattered over a lab's text.
 fn of_phrase(lab: &Listed, keywords: &[String], wanted: &str) -> u32 {
     let keywords: Vec<_> = keywords.iter().map(|keyword| phrase(keyword)).collect();
     let title = phrase(&lab.title);
@@ -142,7 +143,7 @@ fn of_phrase(lab: &Listed, keywords: &[String], wanted: &str) -> u32 {
         .sum()
 }
 
-/// Worth of a word in a lab: its title says more about it than what it measures.
+/// The score of a word in a lab. A match in the title counts more than one in a metric name.
 fn in_lab(lab: &Listed, keywords: &[String], wanted: &str, worth: fn(&str, &str) -> u32) -> u32 {
     let [keywords, controls, metrics] =
         [keywords, &lab.controls[..], &lab.metrics[..]].map(|words| words.join(" "));
@@ -163,7 +164,7 @@ fn in_lab(lab: &Listed, keywords: &[String], wanted: &str, worth: fn(&str, &str)
     worths.max().unwrap_or(0)
 }
 
-/// Worth of a word of a text for one that is wanted: the same, one that begins alike, or one that means the same.
+/// Scores a word against a query word: an exact match, a shared stem or a synonym.
 fn meant(wanted: &str, word: &str) -> u32 {
     let stem = stem(wanted);
     if word == wanted {
@@ -180,7 +181,7 @@ fn meant(wanted: &str, word: &str) -> u32 {
     }
 }
 
-/// True if a word of a group begins so.
+/// True if a word in the synonym group starts with `stem`.
 fn has(group: &str, stem: &str) -> bool {
     stem.len() > 2 && group.split(' ').any(|word| word.starts_with(stem))
 }
@@ -197,7 +198,7 @@ fn stem(word: &str) -> &str {
     cut.filter(|stem| stem.len() > 2).unwrap_or(word)
 }
 
-/// Worth of a word that differs from the one that is wanted by a slip of the finger.
+/// Scores a word that differs from the query word by a typo.
 fn nearly(wanted: &str, word: &str) -> u32 {
     let slips = if wanted.len() < 4 {
         0

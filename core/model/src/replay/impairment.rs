@@ -49,7 +49,7 @@ impl RouteLinks {
         self.loss = self.loss.max(link.loss);
     }
 
-    /// Share of the links that are cut.
+    /// The fraction of links that are partitioned.
     pub(super) fn cut(&self) -> f64 {
         f64::from(self.cut) / f64::from(self.all.max(1))
     }

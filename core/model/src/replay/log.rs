@@ -1,4 +1,4 @@
-//! The trace as sentences.
+//! Formats the trace as log lines.
 
 use std::iter;
 
@@ -49,12 +49,12 @@ fn request_of(entry: &Entry) -> Option<u32> {
 }
 
 impl Replay {
-    /// The log around a moment, as sentences: up to `lines` lines before it and as many after.
+    /// The run's human-readable event log around `at`: up to `lines` lines before that time, and as many after.
     pub fn log(&self, at: Instant, lines: usize) -> Vec<LogLine> {
         self.log_of(at, lines, &Sought::default())
     }
 
-    /// The same of the lines that are sought.
+    /// Like [`Self::log`], but only the lines that match the filter.
     pub fn log_of(&self, at: Instant, lines: usize, sought: &Sought) -> Vec<LogLine> {
         let Recording {
             entries,
@@ -93,7 +93,8 @@ impl Replay {
         log
     }
 
-    /// A moment in a sentence: the first of the lines about it, and the number of the others.
+    /// A one-line summary of the events logged at exactly `at`: the first event, and a count of the others. `None` if nothing was
+    /// logged at that time.
     pub fn told(&self, at: Instant) -> Option<String> {
         const FEW: usize = 20;
         let mut lines = self.log(at, FEW);
@@ -106,8 +107,8 @@ impl Replay {
         Some(format!("{}: {}{more}", first.place, first.says))
     }
 
-    /// Events from one moment to another, as sentences: faults, states of processes, lost messages, requests that failed, and what
-    /// machines did. Messages that arrive are left out.
+    /// The log lines in a time range: faults, status changes, lost messages, failed requests and protocol events. Delivered messages are
+    /// omitted.
     pub fn events(&self, from: Instant, to: Instant) -> Vec<LogLine> {
         let is_within = |at: Instant| (from..=to).contains(&at);
         let facts = Facts::new(&self.plan, &self.recording);
@@ -125,7 +126,7 @@ impl Replay {
         .collect()
     }
 
-    /// An observation as a sentence, if a pattern has one for it; what is told by messages is left to them.
+    /// The log line of an observation, if an observer formats it.
     fn tell_observed(&self, facts: &Facts<'_>, observation: &Observation) -> Option<LogLine> {
         let mut tells = evaluation::all().flat_map(|observer| observer.tells);
         let (says, bad) = tells.find_map(|tell| tell(facts, observation))?;
@@ -138,7 +139,7 @@ impl Replay {
         })
     }
 
-    /// True if a node has a part in an entry; a fault has its targets.
+    /// True if an entry involves the node. A fault involves its targets.
     fn is_about(&self, node: Option<u32>, entry: &Entry) -> bool {
         let Some(node) = node else { return true };
         let shape = &self.plan.shape;
@@ -252,7 +253,7 @@ impl Replay {
     }
 }
 
-/// Two sequences of lines as one; `first` says of two moments whether the line of the first sequence comes first.
+/// Merges two sorted sequences of lines. `first` compares their times.
 fn merged(
     one: impl Iterator<Item = LogLine>,
     other: impl Iterator<Item = LogLine>,

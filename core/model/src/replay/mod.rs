@@ -27,7 +27,7 @@ use retries::{Repeat, Window};
 /// Entries between two keyframes.
 const KEYFRAME: usize = 2048;
 
-/// A recording that can be looked at, at any moment.
+/// A seekable view of a recording, which reconstructs the state at any instant.
 #[derive(Debug)]
 pub struct Replay {
     plan: Arc<Plan>,
@@ -61,7 +61,7 @@ fn tables(plan: &Plan, recording: &Recording) -> Vec<(u32, Box<dyn NodeTable>)> 
 }
 
 impl Replay {
-    /// Prepares a recording of that plan to be looked at.
+    /// Indexes a recording for seeking.
     pub fn new(plan: Arc<Plan>, recording: Arc<Recording>) -> Self {
         let mut state = State::start(&plan);
         let mut keyframes = vec![state.clone()];
@@ -80,12 +80,12 @@ impl Replay {
         }
     }
 
-    /// The frame at one moment, for callers that need no other: the recording is read only up to that moment.
+    /// The system's state at `at`, without building a seekable replay. It reads the recording only up to `at`, so use it when one frame is enough.
     pub fn first_frame(plan: &Arc<Plan>, recording: &Arc<Recording>, at: Instant) -> Frame {
         Self::without_keyframes(plan, recording).frame(at)
     }
 
-    /// The same with a figure, from one pass over the recording.
+    /// Like [`Self::first_frame`], plus a figure from the same pass over the recording.
     #[doc(hidden)]
     pub fn first_frame_and_figure(
         plan: &Arc<Plan>,
@@ -109,7 +109,8 @@ impl Replay {
         }
     }
 
-    /// State tables of a node at a moment, what happened at that moment included.
+    /// Tables of the internal state, such as replica logs, of the node with index `node` at time `at`. Events at exactly `at` are
+    /// already applied.
     pub fn state_tables(&self, at: Instant, node: u32) -> Vec<StateTable> {
         let all = self
             .tables
@@ -120,22 +121,23 @@ impl Replay {
         })
     }
 
-    /// The figures that this run offers, the most specific first.
+    /// The figures (visualisations of mechanisms) that are available for this run, the most specific first.
     pub fn figures(&self) -> Vec<FigureName> {
         self.figures.names()
     }
 
-    /// A figure at an instant. `id` is the id of a figure, or the name of a family for its first figure.
+    /// The data of a figure at `at`. `id` is a full id such as `consensus:db`, or a family such as `consensus`, which
+    /// selects that family's first figure.
     pub fn figure(&self, id: &str, at: Instant) -> Option<Figure> {
         self.look(at, |moment| self.figures.at(id, moment))
     }
 
-    /// The recording.
+    /// The recording that is being replayed.
     pub fn recording(&self) -> &Recording {
         &self.recording
     }
 
-    /// The frame of a moment, what happened at that moment included.
+    /// The state of the whole system at `at`, including the effects of events at exactly that time.
     pub fn frame(&self, at: Instant) -> Frame {
         self.look(at, |moment| self.frame_of(moment))
     }
@@ -186,7 +188,7 @@ impl Replay {
         }
     }
 
-    /// The links between processes of one node that are cut.
+    /// The partitioned links between processes of the same node.
     fn cut_within(&self, conditions: &Conditions) -> Vec<u32> {
         let shape = &self.plan.shape;
         let links = shape
@@ -258,7 +260,8 @@ impl Replay {
         }
     }
 
-    /// The next moment after `at` at which something happens, or the last one before it.
+    /// The time of the next trace entry after `at`, or of the previous entry if `forward` is false. If there is none, returns the end
+    /// or the start of the run, respectively.
     pub fn step(&self, at: Instant, forward: bool) -> Instant {
         let entries = &self.recording.entries;
         if forward {
@@ -291,7 +294,7 @@ fn process_frame(moment: &Moment<'_>, process: u32) -> ProcessFrame {
     }
 }
 
-/// Share of a process's slots that were in use, over the window before a moment.
+/// The thread utilisation of a process over the trailing window.
 fn utilisation(moment: &Moment<'_>, process: u32) -> f64 {
     let node = moment.plan.shape.processes[process as usize].node as usize;
     let Some(capacity) = Capacity::of(moment.plan, node) else {
@@ -305,7 +308,7 @@ fn utilisation(moment: &Moment<'_>, process: u32) -> f64 {
     share.unwrap_or(0.0)
 }
 
-/// Two marks of one process as one, as bad as the worse.
+/// Combines two badges of a process, keeping the worse tone.
 fn together(one: Mark, other: &Mark) -> Mark {
     let rank = |tone: Tone| match tone {
         Tone::Plain => 0,
@@ -324,7 +327,7 @@ fn together(one: Mark, other: &Mark) -> Mark {
     }
 }
 
-/// A message under way at a moment.
+/// A message in flight at a moment.
 fn flown(flight: &FlightState, at: Instant) -> Flight {
     let gone = (at - flight.sent).0 as f64;
     let all = (flight.arrives - flight.sent).0 as f64;

@@ -1,4 +1,4 @@
-//! Judges recordings: metrics, charts, verdicts, objectives.
+//! Evaluates recordings: metrics, charts, verdicts and objectives.
 
 use std::collections::BTreeMap;
 
@@ -10,9 +10,11 @@ use netsplit_engine::plan::{Goal, Plan};
 use netsplit_engine::recording::{Budget, ClientRequest, Recording};
 use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 
+use crate::assumptions::Assumptions;
 use crate::evaluation::{self, requests::Latencies};
 
-/// Summary of a run.
+/// Evaluates a recording: computes its metrics, charts, verdicts (built-in checks) and SLO results.
+#[doc(alias = "evaluate")]
 pub fn judge(plan: &Plan, recording: &Recording) -> Summary {
     let facts = Facts::new(plan, recording);
     let metrics = evaluation::measure(&facts);
@@ -76,7 +78,9 @@ fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
             recording.sampled
         )
     });
-    let all = sampled.into_iter().chain(planned).chain(later);
+    let assumptions = Assumptions::of(plan);
+    let assumed = assumptions.fit.iter().chain(&assumptions.capacity).cloned();
+    let all = assumed.chain(sampled).chain(planned).chain(later);
     all.chain(super::model_limits::notices(plan, recording))
         .collect()
 }
@@ -141,7 +145,7 @@ fn fault_spans(plan: &Plan, recording: &Recording) -> Vec<FaultSpan> {
     plan.faults.iter().enumerate().map(span).collect()
 }
 
-/// Result of an objective in a run. A metric decides nothing if the run was truncated, nor by counting zero where no request succeeded.
+/// Evaluates one SLO on a run. A pass that depends on guessed capacity is reported as inconclusive; see [`Assumptions`].
 pub fn objective_of(
     facts: &Facts<'_>,
     want: &str,
@@ -149,7 +153,23 @@ pub fn objective_of(
     metrics: &[Metric],
     verdicts: &[Verdict],
 ) -> ObjectiveResult {
-    let result = objective(want, goal, metrics, verdicts);
+    let mut result = require_evidence(
+        facts,
+        goal,
+        metrics,
+        objective(want, goal, metrics, verdicts),
+    );
+    Assumptions::of(facts.plan).qualify(goal, &mut result);
+    result
+}
+
+/// A metric decides nothing if the run was truncated, nor by counting zero where no request succeeded.
+fn require_evidence(
+    facts: &Facts<'_>,
+    goal: &Goal,
+    metrics: &[Metric],
+    result: ObjectiveResult,
+) -> ObjectiveResult {
     let Goal::Metric { id, .. } = goal else {
         return result;
     };
@@ -174,7 +194,8 @@ pub fn objective_of(
     }
 }
 
-/// Compares an objective with metrics and verdicts. [`judge`] also takes into account whether the run was truncated.
+/// Evaluates the SLO `goal`, whose text is `want`, against computed metrics and check results. Unlike [`judge`], it ignores
+/// whether the run was truncated.
 pub fn objective(
     want: &str,
     goal: &Goal,

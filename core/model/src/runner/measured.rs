@@ -1,4 +1,4 @@
-//! Answers that tests expect of a run: a missing one fails the test by name.
+//! Test accessors for the results of a run. They panic with the name of a missing result.
 
 use netsplit_base::summary::{Holds, Verdict};
 use netsplit_engine::vocabulary::Outcome;
@@ -41,7 +41,7 @@ pub(crate) fn check(run: &Run, case: &str) {
 }
 
 impl Run {
-    /// Clients' requests that ended so.
+    /// Number of client requests with this outcome.
     pub(crate) fn ended(&self, outcome: Outcome) -> usize {
         let requests = self.recording.operations.iter();
         requests
@@ -49,7 +49,7 @@ impl Run {
             .count()
     }
 
-    /// Attempts on a route that ended so.
+    /// Number of attempts on a route with this outcome.
     pub(crate) fn attempts(&self, route: &str, outcome: Outcome) -> u64 {
         let mut routes = self.summary.routes.iter();
         let route = routes.find(|one| one.route == route).expect(route);

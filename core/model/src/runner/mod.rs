@@ -23,18 +23,18 @@ use netsplit_engine::simulation::Simulation;
 use crate::evaluation;
 use crate::scenario::Document;
 
-/// A run that has ended.
+/// A finished simulation run, with its recording and results.
 #[derive(Clone, Debug)]
 pub struct Run {
-    /// Plan of the run.
+    /// The compiled scenario that was simulated.
     pub plan: Arc<Plan>,
-    /// Observations.
+    /// The recording of the run.
     pub recording: Arc<Recording>,
-    /// Metrics, charts and verdicts.
+    /// The run's results: metrics, charts and the outcomes of checks.
     pub summary: Summary,
 }
 
-/// Names that an objective may use.
+/// The ids of all metrics and verdicts (built-in checks) that an SLO may refer to.
 pub fn catalogue() -> Catalogue {
     Catalogue {
         metrics: evaluation::metrics()
@@ -48,29 +48,32 @@ pub fn catalogue() -> Catalogue {
     }
 }
 
-/// Reads, checks and resolves a document.
+/// Validates a document and compiles it to a plan.
 ///
 /// # Errors
-/// All problems: where, what was found, what is allowed.
+/// All validation errors, each with its path and the expected and found values.
 pub fn plan(document: &Document) -> Result<Plan, Issues> {
-    Ok(Plan {
-        limits: document.limits(),
-        ..crate::planner::plan(&*document.scenario()?, &catalogue())?
-    })
+    let scenario = document.scenario()?;
+    let mut plan = crate::planner::plan(&scenario, &catalogue())?;
+    plan.limits = document.limits();
+    let split_pools = crate::planner::split_pools::notices(document, &scenario, &plan);
+    plan.notices.extend(split_pools);
+    crate::assumptions::attach(document, &scenario, &mut plan);
+    Ok(plan)
 }
 
 /// Runs a scenario to its end.
 ///
 /// # Errors
-/// All problems of the scenario.
+/// Returns all validation errors if the scenario is invalid.
 pub fn run(document: &Document, seed: u32) -> Result<Run, Issues> {
     run_sampled(document, seed, None)
 }
 
-/// The same, keeping only one request in `sample` if that is given.
+/// Like [`run`], but with `sample` set to `Some(n)` it records only one in `n` requests.
 ///
 /// # Errors
-/// All problems of the scenario.
+/// Returns all validation errors if the scenario is invalid.
 pub fn run_sampled(document: &Document, seed: u32, sample: Option<u32>) -> Result<Run, Issues> {
     let plan = Arc::new(plan(document)?);
     let recording = simulation(&plan, seed, sample).run();
@@ -82,7 +85,7 @@ pub fn run_sampled(document: &Document, seed: u32, sample: Option<u32>) -> Resul
     })
 }
 
-/// The simulation of a plan. One that keeps only one request in `sample` is meant to be large, so it has no budget of events.
+/// Creates a simulation of `plan`. With `sample` set to `Some(n)`, it records one in `n` requests and has no event limit.
 pub fn simulation(plan: &Arc<Plan>, seed: u32, sample: Option<u32>) -> Simulation {
     let (plan, seed) = (Arc::clone(plan), Seed(u64::from(seed)));
     match sample {
@@ -91,20 +94,20 @@ pub fn simulation(plan: &Arc<Plan>, seed: u32, sample: Option<u32>) -> Simulatio
     }
 }
 
-/// Runs a scenario for its summary alone: no trace is kept, and in the end nothing but the summary.
+/// Runs a scenario without a trace and returns only its summary.
 ///
 /// # Errors
-/// Everything that is wrong with the scenario.
+/// Returns all validation errors if the scenario is invalid.
 pub fn summarise(document: &Document, seed: u32) -> Result<Summary, Issues> {
     Ok(summarise_plan(&Arc::new(plan(document)?), seed))
 }
 
-/// Runs a plan for its summary alone. After planning, nothing can fail.
+/// Runs an already validated plan, and returns only its summary.
 pub fn summarise_plan(plan: &Arc<Plan>, seed: u32) -> Summary {
     judge(plan, &record(plan, seed, Level::Totals))
 }
 
-/// Runs a plan and keeps what `level` says.
+/// Runs a plan and records it at the given level of detail.
 #[doc(hidden)]
 pub fn record(plan: &Arc<Plan>, seed: u32, level: Level) -> Recording {
     Simulation::at_level(Arc::clone(plan), Seed(u64::from(seed)), level).run()

@@ -3,15 +3,23 @@
 //! Each limit is reported once, with the first node or call at which the run meets it.
 
 use netsplit_engine::kernel::{Effect, LinkProfile};
-use netsplit_engine::plan::{Plan, RouteSettings};
+use netsplit_engine::plan::data_access::HoldsConnection;
+use netsplit_engine::plan::{NodeSettings, Plan, PlannedFault, Release, RouteSettings};
 use netsplit_engine::recording::Recording;
-use netsplit_engine::vocabulary::{DeploymentChange, HealthChange, Observed};
+use netsplit_engine::vocabulary::{DeploymentChange, HealthChange, Observed, Outcome};
+use netsplit_machines::traffic::Strategy;
 
-use crate::node_kinds::{database, limits_poll_interval};
+use crate::node_kinds::{database, feeds_group, limits_poll_interval};
 use crate::policies::connects_per_attempt;
 
 /// The payload of one TCP segment on Ethernet, in bytes.
 const SEGMENT: u64 = 1460;
+
+/// TCP's initial congestion window, in bytes.
+const INITIAL_WINDOW: u64 = 10 * SEGMENT;
+
+/// The default limit of a listen backlog on Linux (`somaxconn`).
+const LISTEN_BACKLOG: u64 = 4096;
 
 /// A queue of this many requests needs significant memory.
 const LONG_QUEUE: u32 = 10_000;
@@ -22,15 +30,13 @@ type CallLimit = (fn(&Call<'_>) -> bool, &'static str);
 /// Whether a run meets a limit at the node with this index, and the consequence.
 type NodeLimit = (fn(&Plan, &Recording, usize) -> bool, &'static str);
 
-const CALL_LIMITS: [CallLimit; 6] = [
+const CALL_LIMITS: [CallLimit; 13] = [
     (
         |call| call.is_lossy && call.is_multiplexed(),
         "congestion control is not modelled, so the tail latency of a busy multiplexed connection under packet loss can be many times too low",
     ),
     (
-        |call| {
-            call.is_lossy && call.settings.request_size.max(call.settings.response_size) > SEGMENT
-        },
+        |call| call.is_lossy && call.largest_message() > SEGMENT,
         "each message is one packet, so packet loss delays large messages less often than on a real network",
     ),
     (
@@ -53,9 +59,44 @@ const CALL_LIMITS: [CallLimit; 6] = [
         },
         "keepalive pings are not modelled, so a call without a timeout never detects a dead connection",
     ),
+    (
+        |call| connects_per_attempt(call.settings) && call.largest_message() > INITIAL_WINDOW,
+        "TCP slow start is not modelled, so large messages on new connections take too few round trips",
+    ),
+    (
+        |call| {
+            call.settings.connect_round_trips > 1
+                && connects_per_attempt(call.settings)
+                && call.callee().accepts.is_none()
+        },
+        "encryption takes no CPU time, so a TLS handshake for every request is too cheap; set the callee's `connections.work`",
+    ),
+    (
+        |call| !call.settings.has_pool && call.cannot_reconnect_in_time(),
+        "connections are free, whereas a real client may reconnect after a timeout, and a TLS handshake would make it time out again; set the call's `connections`",
+    ),
+    (
+        |call| call.is_lossy && call.settings.dns_ttl.is_some(),
+        "DNS lookups are instant and never fail, whereas a lost query stalls a real resolver for seconds",
+    ),
+    (
+        |call| {
+            call.callee_faults(|effect| effect == Effect::Pause)
+                .any(|fault| call.overflows_backlog(fault))
+        },
+        "kernel buffers are unlimited, so a paused process keeps requests that a real listen backlog would drop",
+    ),
+    (
+        |call| call.holds_connection() && database::locks_rows(call.callee()),
+        "a held connection releases its row locks after each call, so a real open transaction blocks other writers for longer",
+    ),
+    (
+        |call| feeds_group(call.caller(), call.route) && call.has_crashed_callee(),
+        "offsets are committed for each event, whereas Kafka consumers commit whole batches, so a real consumer crash repeats or loses more events",
+    ),
 ];
 
-const NODE_LIMITS: [NodeLimit; 7] = [
+const NODE_LIMITS: [NodeLimit; 8] = [
     (
         |plan, _, node| limits_poll_interval(&plan.settings[0].nodes[node]),
         "`max_poll_interval` applies to each event, whereas Kafka applies it to up to `max.poll.records` events, so a real consumer exceeds it sooner",
@@ -79,6 +120,10 @@ const NODE_LIMITS: [NodeLimit; 7] = [
                 && has_observed(plan, recording, node, is_kill)
         },
         "a failed liveness probe kills the replica at once, whereas Kubernetes waits up to the grace period, so a real restart can take longer",
+    ),
+    (
+        replaces_all_at_once,
+        "a ready replica gets traffic at once, whereas a real load balancer takes time to add an endpoint, so the downtime of this rollout is too short",
     ),
     (
         exceeds_cpu_request,
@@ -132,16 +177,21 @@ pub(super) fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
 
 /// A call that the run has used, with the conditions on its stream links.
 struct Call<'a> {
+    plan: &'a Plan,
+    recording: &'a Recording,
+    route: usize,
     name: &'a str,
     settings: &'a RouteSettings,
     is_lossy: bool,
     has_long_round_trip: bool,
+    /// The initial mean round-trip time of its fastest link, in seconds; 0 for datagrams.
+    round_trip: f64,
     /// True if a network partition or a lost host ends connections without a reset.
     is_silenced: bool,
 }
 
 impl<'a> Call<'a> {
-    fn new(plan: &'a Plan, recording: &Recording, index: usize) -> Option<Self> {
+    fn new(plan: &'a Plan, recording: &'a Recording, index: usize) -> Option<Self> {
         recording.routes.get(index).filter(|own| own.was_used())?;
         let (shape, route) = (&plan.shape, &plan.shape.routes[index]);
         let end = shape
@@ -151,16 +201,14 @@ impl<'a> Call<'a> {
         let links = route.first_link..end;
         let mut profiles = Vec::new();
         for profile in &shape.link_profiles[links.start as usize..end as usize] {
-            if !profiles.contains(profile) {
-                profiles.push(*profile);
+            if !profiles.contains(&(*profile as usize)) {
+                profiles.push(*profile as usize);
             }
         }
         let any_link = |test: fn(&LinkProfile) -> bool| {
-            plan.settings.iter().any(|settings| {
-                profiles
-                    .iter()
-                    .any(|own| test(&settings.profiles[*own as usize]))
-            })
+            plan.settings
+                .iter()
+                .any(|settings| profiles.iter().any(|own| test(&settings.profiles[*own])))
         };
         let (mut is_lossy, mut is_silenced) = (any_link(|link| link.loss > 0.0), false);
         for fault in plan
@@ -186,12 +234,79 @@ impl<'a> Call<'a> {
             }
         }
         Some(Self {
+            plan,
+            recording,
+            route: index,
+            round_trip: shortest_round_trip(plan, &profiles),
             name: &shape.topology.routes[index].name,
             settings: &plan.settings[0].routes[index],
             is_lossy: is_lossy && any_link(|link| link.stream),
             has_long_round_trip: is_lossy && any_link(has_long_round_trip),
             is_silenced,
         })
+    }
+
+    fn caller(&self) -> &NodeSettings {
+        &self.plan.settings[0].nodes[self.plan.shape.routes[self.route].from as usize]
+    }
+
+    fn callee(&self) -> &NodeSettings {
+        &self.plan.settings[0].nodes[self.plan.shape.routes[self.route].to as usize]
+    }
+
+    /// The faults with a selected effect that hit a process of the callee during the run.
+    fn callee_faults(
+        &self,
+        is_selected: fn(Effect) -> bool,
+    ) -> impl Iterator<Item = &PlannedFault> {
+        let shape = &self.plan.shape;
+        let callee = shape.topology.nodes[shape.routes[self.route].to as usize].processes();
+        self.plan.faults.iter().filter(move |fault| {
+            fault.effect.is_some_and(is_selected)
+                && fault.from < self.recording.end
+                && fault.processes.iter().any(|own| callee.contains(own))
+        })
+    }
+
+    fn largest_message(&self) -> u64 {
+        self.settings.request_size.max(self.settings.response_size)
+    }
+
+    fn holds_connection(&self) -> bool {
+        self.plan.settings[0]
+            .route_extensions(self.route)
+            .get::<HoldsConnection>()
+            .is_some()
+    }
+
+    /// True if attempts timed out, and the timeout allows one round trip but not the three of a new TLS 1.3 connection.
+    fn cannot_reconnect_in_time(&self) -> bool {
+        let too_short = self.round_trip..3.0 * self.round_trip;
+        self.settings
+            .timeout
+            .is_some_and(|own| too_short.contains(&own.as_secs()))
+            && self.recording.routes[self.route].outcomes[Outcome::Timeout as usize] > 0
+    }
+
+    /// True if more attempts per instance were sent during a pause than a listen backlog holds.
+    fn overflows_backlog(&self, pause: &PlannedFault) -> bool {
+        if self.settings.has_pool || pause.turns.is_some() {
+            return false;
+        }
+        let (series, bin) = (&self.recording.routes[self.route], self.plan.bin.0);
+        let paused = pause.from.0.div_ceil(bin)..pause.to.0 / bin;
+        let bins = (0..).zip(series.attempts.iter().zip(&series.refused));
+        let sent = bins
+            .filter(|(index, _)| paused.contains(index))
+            .map(|(_, (all, refused))| u64::from(all.saturating_sub(*refused)));
+        let (first, end) = self.plan.shape.routes[self.route].endpoints;
+        sent.sum::<u64>() > LISTEN_BACKLOG * u64::from(end - first)
+    }
+
+    /// A crash at time zero only delays the start.
+    fn has_crashed_callee(&self) -> bool {
+        self.callee_faults(|effect| matches!(effect, Effect::Crash | Effect::HostDown))
+            .any(|fault| fault.from.0 > 0 || fault.turns.is_some())
     }
 
     fn is_multiplexed(&self) -> bool {
@@ -201,6 +316,34 @@ impl<'a> Call<'a> {
             .flatten()
             .any(|gate| gate.multiplexes())
     }
+}
+
+fn shortest_round_trip(plan: &Plan, profiles: &[usize]) -> f64 {
+    let links = profiles.iter().map(|own| &plan.settings[0].profiles[*own]);
+    let one_way = links
+        .filter(|link| link.stream)
+        .filter_map(|link| link.latency.mean());
+    2.0 * one_way.reduce(f64::min).unwrap_or(0.0)
+}
+
+/// True if a rollout leaves a service behind a load balancer without a ready replica.
+fn replaces_all_at_once(plan: &Plan, recording: &Recording, node: usize) -> bool {
+    let mut deployments = plan
+        .deployments
+        .iter()
+        .filter(|own| usize::from(own.node) == node);
+    deployments.any(|own| {
+        let has_downtime = |Release {
+                                settings, fault, ..
+                            }: &Release| {
+            let stops_all = settings.strategy == Strategy::Recreate
+                || settings.strategy == Strategy::Rolling
+                    && settings.spare(own.replicas, own.replicas) == own.replicas;
+            stops_all && plan.faults[*fault as usize].from < recording.end
+        };
+        plan.settings[0].lifecycle(own.node).endpoint_delay.0 > 0
+            && own.releases.iter().any(has_downtime)
+    })
 }
 
 /// Linux adds the round-trip time to its minimum timeout, which matters from about half of that minimum.

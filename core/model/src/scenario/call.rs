@@ -326,7 +326,7 @@ impl Default for Call {
 }
 
 impl Retry {
-    /// Nothing is retried.
+    /// A policy that never retries.
     pub fn none() -> Self {
         super::defaults()
     }
@@ -340,8 +340,7 @@ impl Failed {
         all
     }
 
-    /// Every failure of an attempt that may go another way: what the breaker refused would be refused again,
-    /// and a value that has changed does not change back.
+    /// The transient failures. An open breaker and a conflict are excluded, because a retry would fail in the same way.
     fn usual() -> Vec<Self> {
         vec![
             Self::Error,

@@ -1,4 +1,4 @@
-//! Several settings at once.
+//! Applies several settings at once.
 
 use std::collections::BTreeMap;
 
@@ -7,10 +7,10 @@ use serde_json::Value;
 
 use super::{Document, apply};
 
-/// The document with the settings of a claim or of a try.
+/// Returns a copy of `document` with the values in `set` applied. Each key is a control's name or a parameter's dotted path.
 ///
 /// # Errors
-/// Everything that is wrong with the scenario, or each setting that is refused.
+/// Returns the scenario's validation errors if it is invalid, and otherwise an error for each rejected setting.
 pub fn changed(document: &Document, set: &BTreeMap<String, Value>) -> Result<Document, Issues> {
     let settings: Vec<_> = set
         .iter()
@@ -28,11 +28,11 @@ pub(super) fn typed(value: &Value) -> String {
         .map_or_else(|| value.to_string(), str::to_owned)
 }
 
-/// Applies settings, each a name and a value as typed, in this order. One that only another makes possible may
-/// stand before it: the bound of a control may be another control.
+/// Applies `(name, value)` settings in order, as `--set` does. A rejected setting is retried after the others, because its
+/// valid range may depend on them.
 ///
 /// # Errors
-/// Everything that is wrong with the scenario, or each setting that is refused.
+/// Returns the scenario's validation errors if it is invalid, and otherwise an error for each rejected setting.
 pub fn change(document: &mut Document, settings: &[(String, String)]) -> Result<(), Issues> {
     document.scenario()?;
     let mut pending: Vec<_> = settings.iter().collect();

@@ -14,64 +14,66 @@ use super::parameter::{self, find, read, write};
 use super::typed::{parse, print, within};
 use super::{Control, Document, Scenario, StandardSlider, labels};
 
-/// A control, or any parameter, as it stands now.
+/// The current state of a form field: a control (a slider or switch that a lab declares) or a scenario parameter.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct ControlState {
-    /// Name in links; for a plain parameter its path.
+    /// The URL parameter name: a control's name, or a scenario parameter's dotted path.
     pub name: String,
-    /// Title above the slider.
+    /// The display label of the input widget.
     pub label: String,
-    /// One sentence about its effect.
+    /// One sentence about the control's effect.
     pub help: String,
-    /// Editor.
+    /// The input widget.
     pub editor: Editor,
-    /// The present value, as people write it; `none` where it is left out.
+    /// The current value as text; `none` if it is unset.
     pub text: String,
-    /// The value of the original, as people write it.
+    /// The value in the original scenario, as text.
     pub original: String,
-    /// The value may be `none`.
+    /// True if the value can be unset, which is written `none`.
     pub optional: bool,
-    /// The value may change in the middle of a run.
+    /// True if the value can be changed during a run.
     pub live: bool,
-    /// The standard slider whose place it takes.
+    /// The global slider (latency, packet loss, error rate or load) that this control acts as; `None` for any other control.
     pub standard: Option<StandardSlider>,
-    /// Values that are shown under another label, `none` among them: (value, label).
+    /// Display labels for special values such as `none`, as (value, label).
     pub labels: Vec<(String, String)>,
 }
 
-/// Editor of a value.
+/// The input widget for a value.
+#[doc(alias = "Widget")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Editor {
     /// A slider beside a number.
     Slider {
-        /// Kind of the number.
+        /// The kind of quantity, such as a duration or a rate.
         kind: Kind,
-        /// Smallest magnitude.
+        /// The minimum value.
         min: f64,
-        /// Largest magnitude.
+        /// The maximum value.
         max: f64,
-        /// The present magnitude; `None` where the value is left out.
+        /// The current value; `None` if it is unset.
         magnitude: Option<f64>,
-        /// The slider moves in equal ratios rather than equal steps.
+        /// True if the slider has a logarithmic scale.
         logarithmic: bool,
-        /// Distance between two positions, if the author gives one; round numbers otherwise.
+        /// The step size, if the lab sets one; otherwise the slider snaps to round numbers.
         step: Option<f64>,
     },
-    /// One of a few words.
+    /// A single choice from a list.
     Choice {
-        /// The words.
+        /// The available options.
         options: Vec<String>,
     },
-    /// Several of a few words.
+    /// A multiple choice from a list.
     Several {
-        /// The words.
+        /// The available options.
         options: Vec<String>,
     },
-    /// Yes or no.
+    /// A boolean switch.
     Flag,
-    /// Text, such as a distribution.
+    /// A free-text field, used for values such as latency distributions.
     Text,
-    /// A group of further parameters, which stand behind it; `none` if it is left out.
+    /// A heading for a group of parameters, such as a retry policy. The group's fields follow it in the form. The heading's value is
+    /// `none` if the group is unset.
     Part,
 }
 
@@ -82,15 +84,15 @@ impl ControlState {
         found.map_or(value, |(_, label)| label)
     }
 
-    /// True if the value differs from the original's.
+    /// True if the current value differs from the value in the original scenario.
     pub fn is_changed(&self) -> bool {
         self.text != self.original
     }
 }
 
-/// The controls of a document, beside the values that the original has.
+/// The controls (sliders and switches) that `document` declares, with their current values and their values in `original`.
 ///
-/// Both must be valid scenarios; a document that is not has no controls.
+/// The list is empty unless both documents are valid scenarios.
 pub fn controls(document: &Document, original: &Document) -> Vec<ControlState> {
     let (Ok(now), Ok(then)) = (document.scenario(), original.scenario()) else {
         return Vec::new();
@@ -119,18 +121,35 @@ pub(crate) fn unmet_condition(control: &Control, full: &Value) -> Option<String>
     })
 }
 
-/// Applies a typed value to a control, or to any parameter by its path. What is left out on the way there is added.
+/// Parses `text` and assigns it to `name`, which is a control's name or a parameter's dotted path. Missing parent objects are created.
+///
+/// In an imported scenario, the value's provenance becomes "declared" instead of "assumed" or "measured".
 ///
 /// # Errors
-/// If there is no such control or path, or the value is not allowed: what was found, what is allowed.
+/// If there is no such control or path, or the value is invalid. The error gives the expected and found values.
 pub fn apply(document: &mut Document, name: &str, text: &str) -> Result<(), Issue> {
     let scenario = read(document)?;
     let named = |control: &&Control| control.name == name;
-    match scenario.controls.iter().find(named) {
-        Some(control) => apply_control(document, &scenario, control, text),
-        None if name == super::POSITIONS => super::positions::merge(document, text),
-        None => parameter::apply(document, name, text),
+    let control = scenario.controls.iter().find(named);
+    let imported = document.has_provenance().then(|| document.clone());
+    match control {
+        Some(control) => apply_control(document, &scenario, control, text)?,
+        None if name == super::POSITIONS => super::positions::merge(document, text)?,
+        None => parameter::apply(document, name, text)?,
     }
+    let Some(before) = imported else {
+        return Ok(());
+    };
+    let Some(control) = control else {
+        return document.declare(&before.by_names(name), &before);
+    };
+    for (path, value) in control.options.iter().flat_map(|option| &option.set) {
+        if document.get(path) == Some(value) {
+            document.declare(path, &before)?;
+        }
+    }
+    let mut paths = control.path.iter().chain(&control.also);
+    paths.try_for_each(|path| document.declare(path, &before))
 }
 
 fn apply_control(
@@ -321,7 +340,7 @@ fn extract(template: &str, kind: Kind, text: &str) -> Option<f64> {
     (expand(template, kind, magnitude) == text).then_some(magnitude)
 }
 
-/// The present value of a control as text; `custom` where the document was edited past it.
+/// The current value of a control as text; `custom` if the control cannot represent it.
 fn current(control: &Control, scenario: &Scenario, full: &Value) -> String {
     const CUSTOM: &str = "custom";
     if !control.options.is_empty() {
@@ -359,7 +378,7 @@ fn count_values(value: &Value) -> usize {
     }
 }
 
-/// True if a value says all that another one does; what that leaves out is a default.
+/// True if `full` contains every value in `said`.
 fn has(full: &Value, said: &Value) -> bool {
     match (full, said) {
         (Value::Object(full), Value::Object(said)) => said

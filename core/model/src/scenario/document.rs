@@ -7,13 +7,13 @@ use serde_json::{Map, Value};
 
 use super::{RunLimits, Scenario, VERSION, aliases, canonical_path};
 
-/// A JSON document that should be a scenario. Aliases are replaced by their canonical spelling; all else is kept as given.
+/// A scenario's JSON, before validation. Aliases are replaced by their canonical spelling; all else is kept as given.
 #[derive(Clone, Debug)]
 pub struct Document {
     /// Set on the original of a link; text and equality ignore it.
     pub(crate) origin: Origin,
     value: Value,
-    /// The document as typed values, once somebody has wanted them: a move of a slider wants them five times.
+    /// The cached typed scenario. One slider move reads it five times.
     read: OnceLock<Arc<Scenario>>,
     /// Limits of its runs; clones and edits keep them, text and links do not.
     limits: RunLimits,
@@ -32,7 +32,7 @@ pub(crate) struct Origin {
     pub(crate) revision: Option<u32>,
 }
 
-/// The longest document that is read, in bytes.
+/// The maximum size of a document, in bytes.
 pub const LONGEST: usize = 2_000_000;
 
 impl Document {
@@ -55,7 +55,7 @@ impl Document {
         Self::from_value(value?)
     }
 
-    /// Takes a JSON value, migrating older versions.
+    /// Creates a document from a JSON value, migrating older versions of the scenario format.
     ///
     /// # Errors
     /// If it is not an object, or of a version that this engine does not know.
@@ -89,7 +89,7 @@ impl Document {
         }
     }
 
-    /// The document that says this scenario, with every default.
+    /// Serialises a scenario, including all defaults.
     pub(crate) fn of(scenario: Scenario) -> Self {
         Self {
             origin: Origin::default(),
@@ -108,27 +108,27 @@ impl Document {
         }
     }
 
-    /// The same scenario with other limits for its runs.
+    /// Sets the resource limits that apply when this scenario is simulated.
     #[must_use]
     pub fn with_limits(self, limits: RunLimits) -> Self {
         Self { limits, ..self }
     }
 
-    /// The limits of its runs.
+    /// The resource limits that apply when this scenario is simulated.
     pub fn limits(&self) -> RunLimits {
         self.limits
     }
 
-    /// The value, to be changed: what was read of it holds no longer.
+    /// Mutable access to the JSON, which invalidates the cached scenario.
     fn change(&mut self) -> &mut Value {
         self.read = OnceLock::new();
         &mut self.value
     }
 
-    /// The document as typed values.
+    /// Parses the document into a typed scenario. The result is cached.
     ///
     /// # Errors
-    /// Everything that is wrong with it.
+    /// All validation errors.
     pub fn scenario(&self) -> Result<Arc<Scenario>, Issues> {
         if let Some(read) = self.read.get() {
             return Ok(Arc::clone(read));
@@ -137,12 +137,12 @@ impl Document {
         Ok(Arc::clone(self.read.get_or_init(|| scenario)))
     }
 
-    /// The value at a dotted path, if the document says one.
+    /// The value at a dotted path, if the document sets one.
     pub fn get(&self, path: &str) -> Option<&Value> {
         get(&self.value, path).or_else(|| get(&self.value, &canonical_path(&self.value, path)))
     }
 
-    /// Sets the value at a dotted path, making objects on the way; `null` removes it.
+    /// Sets the value at a dotted path, creating missing parent objects; `null` removes it.
     ///
     /// # Errors
     /// If the path leads through something that is neither an object nor a list with that index.
@@ -215,7 +215,7 @@ impl Document {
         named.join(".")
     }
 
-    /// Adds a fault at the end of `faults`: an intervention.
+    /// Appends `fault` to the scenario's `faults` list.
     pub fn intervene(&mut self, mut fault: Value) {
         aliases::normalize(&self.value, "faults.*", &mut fault);
         aliases::normalize_targets(&self.value, &mut fault);
@@ -239,7 +239,7 @@ impl Document {
         self.value.to_string()
     }
 
-    /// The document as JSON that people read.
+    /// The document as indented JSON.
     pub fn pretty(&self) -> String {
         format!("{:#}", self.value)
     }
@@ -250,7 +250,7 @@ pub(crate) fn get<'a>(value: &'a Value, path: &str) -> Option<&'a Value> {
     path.split('.').try_fold(value, step)
 }
 
-/// One part of a path further. Items of lists are found by their number or by their name.
+/// Descends one path segment. List items are found by index or by name.
 pub(super) fn step<'a>(here: &'a Value, part: &str) -> Option<&'a Value> {
     match here {
         Value::Array(items) => items.get(place(items, part)?),

@@ -1,11 +1,4 @@
 //! Faults and their times. An intervention of the page is a fault that was added by hand.
-//!
-//! Faults are a list, because their order decides between those that begin at one moment, and because interventions
-//! are added at its end. A fault may have a name; paths then say `faults.outage.lasts` instead of `faults.1.lasts`.
-//!
-//! A target names processes: `app` all of a node, `app/2` its second process, `zone:eu/a` or
-//! `region:eu` all that is there, `leader:db` the leader of that store when the fault begins, and
-//! `leader:db+1` also the replica after it.
 
 use netsplit_base::params::{
     Field, Issues, Kind, Object, Param, Path, Share, choices, declare, is_item_name, tagged,
@@ -16,12 +9,23 @@ use serde_json::Value;
 /// Duration of a fault that is over at once: long enough to be seen.
 const MOMENT: Span = Span::from_millis(1);
 
-/// Something that goes wrong, with its moment.
+/// An injected fault and its start time.
+///
+/// Faults that start at the same time are applied in list order, and faults injected interactively are appended to the list. A named
+/// fault is addressed by name in paths: `faults.outage.lasts` instead of `faults.1.lasts`.
+///
+/// A fault's target selects processes:
+///
+/// - `app`: every process of the node `app`.
+/// - `app/2`: the node's second process.
+/// - `zone:eu/a` or `region:eu`: every process in that zone or region.
+/// - `leader:db`: the leader of the store `db` when the fault starts.
+/// - `leader:db+1`: that leader and the next replica.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Fault {
-    /// Name and moment.
+    /// The fields that all faults share, such as name and start time.
     pub occasion: Occasion,
-    /// Its kind, with its parameters.
+    /// The type of fault, with its parameters.
     pub kind: FaultKind,
 }
 
@@ -307,12 +311,12 @@ declare! {
 }
 
 impl Fault {
-    /// Start time.
+    /// The fault's start time, relative to the start of the run.
     pub fn at(&self) -> Span {
         self.occasion.at
     }
 
-    /// False if it is switched off or lasts for no time. Such a fault has no effect.
+    /// False if the fault is disabled or has zero duration. Such a fault has no effect.
     pub fn is_enabled(&self) -> bool {
         let lasts = match &self.kind {
             FaultKind::Chaos(chaos) => chaos.lasts,
@@ -321,7 +325,7 @@ impl Fault {
         self.occasion.enabled && lasts != Some(Span::ZERO)
     }
 
-    /// Duration; `None` for the rest of the run.
+    /// The fault's duration; `None` if it lasts until the end of the run.
     pub fn lasts(&self) -> Option<Span> {
         match &self.kind {
             FaultKind::Crash(fault) => fault.lasts,
@@ -341,7 +345,7 @@ impl Fault {
         }
     }
 
-    /// Its path: by its name if it has one, else by its place in the list.
+    /// The fault's path in the scenario: by name if it has one, otherwise by index.
     pub fn path(&self, index: usize) -> Path {
         let number = index.to_string();
         let name = self.name().filter(|name| is_item_name(name));
@@ -349,7 +353,7 @@ impl Fault {
     }
 }
 
-/// Name, moment and kind stand side by side in one object.
+/// The common fields and those of the kind are flattened into one object.
 impl Field for Fault {
     const KIND: Kind = Kind::Group;
     const NAMED: bool = true;

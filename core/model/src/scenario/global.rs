@@ -34,7 +34,7 @@ choices! {
 }
 
 impl StandardSlider {
-    /// The path of its setting, which is also its name in links: `global.latency`.
+    /// The dotted path of the slider's setting, such as `global.latency`. It is also the slider's URL parameter name.
     pub fn path(self) -> String {
         format!("global.{}", self.word())
     }

@@ -1,7 +1,7 @@
-//! JSON in which no key stands twice.
+//! A JSON parser that rejects duplicate keys.
 //!
-//! A reader that keeps the later of two equal keys runs another scenario than the one that its author sees. The text is read
-//! once, into plain values; a place is made into a path only where a key stands twice.
+//! Silently keeping the last duplicate would run a different scenario from the one that the author sees. The text is parsed once, and a
+//! path is built only to report a duplicate.
 
 use std::fmt;
 
@@ -9,10 +9,10 @@ use netsplit_base::params::{Issues, Path};
 use serde::de::{DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_json::{Map, Number, Value};
 
-/// Reads JSON text.
+/// Parses JSON text.
 ///
 /// # Errors
-/// If it is not JSON, or keys stand twice: each with its path.
+/// A syntax error, or each duplicate key with its path.
 pub fn read(text: &[u8]) -> Result<Value, Issues> {
     let mut issues = Issues::default();
     let mut deserializer = serde_json::Deserializer::from_slice(text);
@@ -34,7 +34,7 @@ pub fn read(text: &[u8]) -> Result<Value, Issues> {
     }
 }
 
-/// Place of a value: a list from the innermost part outwards.
+/// The path of a value, as a linked list from the innermost segment outwards.
 enum Place<'a> {
     Root,
     Key(&'a Place<'a>, &'a str),

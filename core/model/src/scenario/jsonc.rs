@@ -1,6 +1,6 @@
 //! JSON with comments and trailing commas (JSONC).
 
-/// True if a scenario text is YAML, which `input::scenario_json` of `netsplit-interop` converts, rather than JSON.
+/// True if a scenario's text is YAML rather than JSON. To convert YAML, use `input::scenario_json` in `netsplit-interop`.
 #[doc(hidden)]
 pub fn is_yaml(text: &str) -> bool {
     let text = text.trim_start_matches('\u{feff}').trim_ascii_start();

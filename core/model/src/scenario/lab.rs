@@ -126,7 +126,8 @@ declare! {
 }
 
 impl Scenario {
-    /// The instant that is shown first, in seconds: the story's choice, or half a second after the first cue.
+    /// The initial playback position, in seconds: `story.opens_at` if set, else half a second after the first event in
+    /// `story.cues`, else 40 % of the run.
     pub fn first_moment(&self) -> f64 {
         let duration = self.duration.as_secs();
         if let Some(at) = self.story.opens_at {
@@ -203,16 +204,16 @@ declare! {
     }
 }
 
-/// Something of the page that a try opens or points at.
+/// The page element that a suggested experiment ([`Try`]) opens or highlights.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Shown {
-    /// The tile of a metric.
+    /// The tile that displays the metric with this id.
     Metric(String),
-    /// The badge of a verdict, with its evidence.
+    /// The pass/fail badge of the built-in check with this id, and the details of any violation.
     Verdict(String),
     /// A tab below the diagram.
     Tab(Tab),
-    /// A node, a process or a call, in the inspector.
+    /// The inspector panel for the named node, process or call.
     Select(String),
 }
 
@@ -246,7 +247,7 @@ choices! {
 }
 
 impl Tab {
-    /// Every tab, in its place.
+    /// Every tab, in display order.
     pub const ALL: [Self; 5] = [
         Self::Charts,
         Self::Latencies,
@@ -255,7 +256,7 @@ impl Tab {
         Self::Log,
     ];
 
-    /// The tab of that word.
+    /// Looks up a tab by name.
     pub fn named(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|tab| tab.word() == word)
     }
@@ -274,7 +275,8 @@ impl<'de> Deserialize<'de> for Tab {
     }
 }
 
-/// Things to try, in their order. A plain text is one that only says.
+/// The suggested experiments of a lab (example scenario), in order. In JSON, an experiment that changes no settings may be written as
+/// a plain string.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Tries(pub Vec<Try>);
 

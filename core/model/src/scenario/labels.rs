@@ -101,7 +101,8 @@ const NONE_LABELS: &[(&str, &str, &str)] = &[
     ("id", "id", "not set"),
 ];
 
-/// What `none` means for the optional parameter at a path: `unbounded` for `nodes.app.queue`.
+/// The label to display when the optional parameter at `path` is unset, such as `unbounded` for `nodes.app.queue`; `None` if it has no
+/// special label.
 pub fn none_label(path: &str) -> Option<&'static str> {
     // Other nodes have a time limit of the same name.
     if path.ends_with(".cpu.limit") {

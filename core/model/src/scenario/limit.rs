@@ -1,4 +1,4 @@
-//! Limits of calls, for callers and for limiters.
+//! Rate and concurrency limits, for callers and rate limit services.
 
 use netsplit_base::params::{Rate, declare, tagged};
 use netsplit_base::time::Span;

@@ -1,17 +1,16 @@
-//! Lines of a text where the parts of a document stand.
+//! Maps document paths to positions in the source text.
 
 use netsplit_base::params::{Issues, item_name};
 use serde::de::IgnoredAny;
 use serde_json::{Deserializer, Value};
 
-/// The line of JSON text where the part at a path stands, counted from 1. Where the path leads further than the text, it is the line of the
-/// last part that is there.
+/// The line of the value at `path` in a JSON text, from 1. If the path does not exist, the line of its deepest existing ancestor.
 pub fn line_of(text: &str, path: &str) -> usize {
     position_of(text, path).0
 }
 
-/// The issues of a JSON text, each with its line and column, and with its path as the text spells it. Syntax errors have no path
-/// and name their position already.
+/// Adds to each error its line and column in the JSON `text`, and rewrites its path with the key aliases that `text` uses.
+/// Syntax errors already have a position.
 pub fn located(text: &str, mut issues: Issues) -> Issues {
     let source = source(text);
     for issue in issues.0.iter_mut().filter(|issue| !issue.path.is_empty()) {
@@ -22,7 +21,7 @@ pub fn located(text: &str, mut issues: Issues) -> Issues {
     issues
 }
 
-/// The line of [`line_of`], and the column in characters, both counted from 1.
+/// The 1-based `(line, column)` of `path` in a JSON text, located as in [`line_of`]. Columns count characters.
 ///
 /// A comment `/*@12:5*/` directly before a key or an item overrides its position. JSON converted from YAML has these comments.
 pub fn position_of(text: &str, path: &str) -> (usize, usize) {

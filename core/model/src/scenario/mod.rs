@@ -30,6 +30,7 @@ mod pattern;
 mod positions;
 mod provenance;
 mod queueing;
+pub(crate) mod recorded;
 mod standard;
 mod step;
 mod store;
@@ -146,15 +147,16 @@ declare! {
     }
 }
 
-/// The JSON Schema of scenarios. It accepts aliases.
+/// The JSON Schema of the scenario format. It also accepts aliases (alternative spellings of keys and options).
 pub fn schema() -> Value {
     let mut schema = annotated_schema();
     aliases::expand(&mut schema);
     schema
 }
 
-/// The schema in canonical spelling, for the reference and for completion. A key or option that has aliases lists its
-/// `spellings`, with the preferred one first.
+/// The scenario format's JSON Schema with canonical names only, for reference documentation and editor completion.
+///
+/// A key or option that has aliases lists them under `spellings`, with the preferred spelling first.
 #[doc(hidden)]
 pub fn annotated_schema() -> Value {
     let mut schema = Scenario::schema();
@@ -173,10 +175,10 @@ pub(crate) fn defaults<T: Field>() -> T {
 }
 
 impl Scenario {
-    /// Reads a JSON value.
+    /// Parses a scenario from a JSON value.
     ///
     /// # Errors
-    /// Everything that is wrong with it, each with its path, what was found and what is allowed.
+    /// All validation errors, each with its path and the expected and found values.
     pub fn read_value(value: &Value) -> Result<Self, Issues> {
         params::read(&aliases::normalized(value.clone())?)
     }

@@ -1,6 +1,6 @@
-//! Nodes: what stands in a diagram.
+//! The nodes of a scenario.
 //!
-//! A kind of node declares its own parameters in its folder of `node_kinds`; what all nodes have is declared here, once.
+//! Each node kind declares its parameters in its folder of `node_kinds`. The common fields are declared here.
 
 use netsplit_base::params::{self, Field, Issues, Object, Param, Path, declare, tagged};
 use serde_json::Value;
@@ -84,12 +84,12 @@ declare! {
     }
 }
 
-/// A node of the diagram.
+/// A component of the simulated system, such as a client, service or database.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Node {
-    /// Its label and place.
+    /// The fields that all nodes share, such as the label.
     pub common: Common,
-    /// Its kind, with the parameters of that kind.
+    /// The node's kind, with the parameters of that kind.
     pub kind: Kind,
 }
 

@@ -14,8 +14,9 @@ use super::typed::{DEFAULT, NONE, json, parse, print};
 use super::{ControlState, Document, Scenario, labels};
 use crate::{planner, runner};
 
-/// The parameters at and below a path, such as `nodes.app` or `calls.lb->app`; groups stand before what they hold, and those
-/// that may be added are listed too.
+/// The form fields for all parameters at or below the dotted path `prefix`, such as `nodes.app` or `calls.lb->app`.
+///
+/// Each parameter group precedes its members. Optional groups are included even if they are unset.
 pub fn parameters(document: &Document, original: &Document, prefix: &str) -> Vec<ControlState> {
     let below = format!("{}.", document.by_names(prefix));
     let whole = |document: &Document| {
@@ -54,7 +55,7 @@ pub fn parameters(document: &Document, original: &Document, prefix: &str) -> Vec
     .collect()
 }
 
-/// Seconds of a day, the largest of all moments.
+/// One day in seconds, the maximum time in a scenario.
 const DAY: f64 = 86_400.0;
 
 fn state(path: &str, param: &Param, full: &Value, then: &Value) -> ControlState {
@@ -148,7 +149,8 @@ fn write_sparsely(document: &mut Document, path: &str, value: Value) -> Result<(
     Ok(())
 }
 
-/// The settings that make one scenario of another, each a path and a text; none if parameters alone do not, or too many would.
+/// The `(path, value text)` assignments that turn `from` into `to`; `None` if assignments cannot express the change, or if more than
+/// 24 are needed.
 pub fn differences(from: &Document, to: &Document) -> Option<Vec<(String, String)>> {
     const MOST: usize = 24;
     // Mostly they are the same, and the comparison below takes long.
@@ -200,7 +202,7 @@ pub(super) fn find(scenario: &Scenario, path: &str) -> Option<Param> {
     scenario.find(&path.split('.').collect::<Vec<_>>())
 }
 
-/// Adds what is left out on the way to a path, as far as it may be there.
+/// Creates the missing optional parents of a path.
 fn grow(document: &mut Document, path: &str) -> Result<Arc<Scenario>, Issue> {
     let mut scenario = read(document)?;
     if find(&scenario, path).is_some() {
@@ -236,7 +238,7 @@ fn missing(scenario: &Scenario, part: &str) -> Option<Value> {
     (is_node(from) && is_node(to)).then(|| Value::Object(Map::new()))
 }
 
-/// Says which parameters there are, as far as a path leads.
+/// The error for an unknown path, with the parameters below its longest valid prefix.
 pub(crate) fn unknown_path(scenario: &Scenario, path: &str) -> String {
     let mut all = Vec::new();
     scenario.list("", &mut all);
@@ -312,8 +314,7 @@ fn drop_strangers(document: &mut Document, tag: &str) {
     }
 }
 
-/// Sets a value. What the document leaves to defaults on the way there is written out first, because a part of
-/// a group may mean nothing without the rest of it.
+/// Sets a value. Omitted parents are first written out with their defaults, because a partial group may be invalid.
 pub(super) fn write(
     document: &mut Document,
     full: &Value,

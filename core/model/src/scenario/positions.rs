@@ -12,7 +12,7 @@ use serde_json::{Map, Value, json};
 
 use super::{Document, parameter, read_json};
 
-/// The top-level key of node positions, and their name in links and settings.
+/// The scenario's top-level key for the positions of nodes in the diagram. URL parameters and `--set` use the same name.
 pub const POSITIONS: &str = "positions";
 
 /// The largest magnitude of a coordinate, in pixels.
@@ -111,7 +111,8 @@ pub(super) fn merge(document: &mut Document, text: &str) -> Result<(), Issue> {
 }
 
 impl Document {
-    /// The centres of the positioned nodes in diagram pixels, sorted by name. [`Self::scenario`] reports invalid entries.
+    /// The `(name, [x, y])` centre of each manually positioned node, in diagram pixels, sorted by name. [`Self::scenario`] reports
+    /// invalid entries.
     pub fn positions(&self) -> Vec<(String, [f64; 2])> {
         let entries = self.position_entries().into_iter();
         entries

@@ -1,6 +1,9 @@
 //! Where the values of an imported scenario come from.
 
-use netsplit_base::params::choices;
+use netsplit_base::params::{self, Field, Issue, choices};
+use serde_json::{Map, Value};
+
+use super::Document;
 
 choices! {
     /// The source of a value.
@@ -11,5 +14,98 @@ choices! {
         Declared = "declared",
         /// The value was assumed, because no imported file specifies it.
         Assumed = "assumed",
+    }
+}
+
+const KEY: &str = "provenance";
+
+/// The sections in which a setting replaces an imported value.
+const IMPORTED: [&str; 6] = [
+    "nodes",
+    "calls",
+    "network",
+    "requests",
+    "workload",
+    "objectives",
+];
+
+impl Document {
+    fn marks(&self) -> Option<&Map<String, Value>> {
+        let marks = self.value().get(KEY)?.as_object();
+        marks.filter(|marks| !marks.is_empty())
+    }
+
+    /// True if the scenario records where its values come from.
+    pub fn has_provenance(&self) -> bool {
+        self.marks().is_some()
+    }
+
+    /// Whether the value at `path` was measured, declared or assumed; `None` if the scenario records no provenance.
+    ///
+    /// The first rule that applies gives the result:
+    ///
+    /// 1. An omitted value is assumed, unless a provenance entry has exactly this path.
+    /// 2. A value that replaced one of the importer's guesses (listed in `recorded`) is declared.
+    /// 3. The provenance entry with the longest matching path prefix is used.
+    /// 4. Any other value is declared.
+    pub fn provenance(&self, path: &str) -> Option<Provenance> {
+        let marks = self.marks()?;
+        if !marks.contains_key(path) && self.get(path).is_none() {
+            return Some(Provenance::Assumed);
+        }
+        if self.replaces_guess(path) {
+            return Some(Provenance::Declared);
+        }
+        let prefixes = path.rmatch_indices('.').map(|(end, _)| &path[..end]);
+        let mut paths = std::iter::once(path).chain(prefixes);
+        match paths.find_map(|path| marks.get(path)) {
+            Some(mark) => params::read(mark).ok(),
+            None => Some(Provenance::Declared),
+        }
+    }
+
+    /// True if the value at `path` is a guess: the scenario was imported, and neither the imported files nor the user supplied the value.
+    pub fn is_assumed(&self, path: &str) -> bool {
+        self.provenance(path) == Some(Provenance::Assumed)
+    }
+
+    /// The `(path, value)` of each scalar at or below `path` that is written in the scenario but marked as the importer's guess.
+    #[doc(hidden)]
+    pub fn assumed_values(&self, path: &str) -> Vec<(String, &Value)> {
+        let keys: Vec<_> = match self.get(path) {
+            Some(Value::Object(map)) if !map.is_empty() => map.keys().cloned().collect(),
+            Some(Value::Array(items)) => (0..items.len()).map(|index| index.to_string()).collect(),
+            Some(value) if self.is_assumed(path) => return vec![(path.to_owned(), value)],
+            _ => return Vec::new(),
+        };
+        let mut found = Vec::new();
+        for key in keys {
+            found.append(&mut self.assumed_values(&format!("{path}.{key}")));
+        }
+        found
+    }
+
+    /// Records that the user has set a path, even if to the value that it had `before`.
+    pub(super) fn declare(&mut self, path: &str, before: &Self) -> Result<(), Issue> {
+        let section = path.split('.').next().unwrap_or_default();
+        let Some(mut marks) = self
+            .marks()
+            .filter(|_| IMPORTED.contains(&section))
+            .cloned()
+        else {
+            return Ok(());
+        };
+        let below = format!("{path}.");
+        marks.retain(|marked, _| !marked.starts_with(&below));
+        let mut groups = path.match_indices('.').map(|(end, _)| &path[..end]);
+        let added = groups.find(|group| before.get(group).is_none());
+        for own in added.into_iter().chain([path]) {
+            marks.insert(own.to_owned(), Provenance::Declared.write());
+        }
+        // Without `recorded.rate`, the workload is the only record of the imported load.
+        if section == "workload" && self.get("recorded.rate").is_none() {
+            self.set("recorded", before.recorded().write())?;
+        }
+        self.set(KEY, marks.into())
     }
 }

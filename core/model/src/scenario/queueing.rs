@@ -1,4 +1,4 @@
-//! Queues before the slots of a process.
+//! The queue in front of a thread pool.
 
 use netsplit_base::params::{choices, declare};
 use netsplit_base::time::Span;

@@ -37,7 +37,7 @@ pub(crate) fn control_names(controls: &[Control]) -> Vec<String> {
         .collect()
 }
 
-/// The sliders of the four `global` settings, whether or not a control of the lab replaces them.
+/// The sliders for the four `global` settings (latency, packet loss, error rate and load), including any that a lab replaces with its own control.
 pub fn global_controls(document: &Document, original: &Document) -> Vec<ControlState> {
     let (Ok(now), Ok(then)) = (document.scenario(), original.scenario()) else {
         return Vec::new();
@@ -73,10 +73,11 @@ pub fn global_controls(document: &Document, original: &Document) -> Vec<ControlS
     states.collect()
 }
 
-/// The standard sliders, from the results of [`controls`] and [`global_controls`].
+/// The sliders to show for latency, packet loss, error rate and load. `own` is the result of [`controls`], and `global` that of
+/// [`global_controls`].
 ///
-/// A control of the lab takes the place of the slider that it replaces. That slider follows it unless it is neutral
-/// or the control has its name.
+/// A control in `own` can replace a global slider. The replaced slider is hidden, unless it has a different name and its value differs
+/// from the default or from the original scenario. In that case it is listed after the control.
 pub fn standard_among(own: &[ControlState], global: &[ControlState]) -> Vec<ControlState> {
     let neutral = defaults::<Global>().write();
     let mut all = Vec::new();
@@ -99,7 +100,7 @@ pub fn standard_among(own: &[ControlState], global: &[ControlState]) -> Vec<Cont
     all
 }
 
-/// The standard sliders of a document: see [`standard_among`].
+/// The sliders to show for a scenario's latency, packet loss, error rate and load. See [`standard_among`].
 pub fn standard_controls(document: &Document, original: &Document) -> Vec<ControlState> {
     standard_among(
         &controls(document, original),

@@ -14,43 +14,43 @@ pub use flow::{
 };
 use flow::{has_correlation, has_lists};
 
-/// One step of a handler.
+/// One step of a service's request handler, such as processing or a downstream call.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Step {
-    /// Work that keeps the slot busy for a time.
+    /// Processing that keeps the thread busy for a duration drawn from this distribution.
     Work(Distribution),
     /// A call to another node; the handler fails if the call does.
     Call(String),
     /// Calls to several nodes at once; all must succeed.
     Parallel(Vec<String>),
-    /// Calls to several nodes at once that nobody waits for, whatever becomes of them.
+    /// Fire-and-forget calls to several nodes; their results are ignored.
     Async(Vec<String>),
-    /// A read of the request's key at a store, whatever the request does.
+    /// Reads the request's key from a store, even if the request is a write.
     Read(String),
-    /// A write of that key to the store that was read just before, if it still has the value that was read; else the
-    /// handler ends with a conflict.
+    /// A compare-and-set on the named store: writes the request's key only if its value is unchanged since the preceding read.
+    /// Otherwise the handler fails with a conflict.
     CompareAndSet(String),
-    /// Steps, and what is done instead of the rest of them where one fails.
+    /// Steps with a fallback that runs if one of them fails.
     Try(TryElse),
-    /// Steps that are spared where a cache has what a read asks for.
+    /// A cache lookup with nested steps. A read request skips the nested steps on a cache hit.
     Cached(Cached),
-    /// Many calls to one node at once, not all of which must succeed.
+    /// Scatter-gather: many concurrent calls to one node, where a subset of successful responses can be enough.
     FanOut(FanOut),
-    /// A transaction that a database carries out.
+    /// Runs a named transaction on a database.
     Transaction(Transaction),
-    /// Steps that are done while a lock is held.
+    /// Steps that run while holding a distributed lock.
     Locked(Locked),
-    /// Failures by chance, by their HTTP status: each ends the handler.
+    /// Fails the handler at random, with a probability for each HTTP status.
     Fail(BTreeMap<String, Share>),
-    /// An event for the subscribers to its topic.
+    /// Publishes an event to a topic.
     Publish(Publish),
     /// A call to a named endpoint of a service.
     Endpoint(EndpointCall),
     /// A wait that holds the thread and uses no CPU.
     Wait(Distribution),
-    /// Work with a correlated duration.
+    /// Processing whose duration is correlated with other steps of the same client request.
     CorrelatedWork(CorrelatedWork),
-    /// A wait with a correlated duration.
+    /// A wait whose duration is correlated with other steps of the same client request.
     CorrelatedWait(CorrelatedWait),
     /// One of several step lists, chosen at random by weight.
     Branch(Vec<Arm>),
@@ -60,7 +60,7 @@ pub enum Step {
     ParallelSteps(ParallelSteps),
     /// Step lists that run in the background.
     AsyncSteps(AsyncSteps),
-    /// A crash of the replica, for this percentage of client requests.
+    /// Poison requests: this percentage of client requests crashes the replica that handles them.
     Poison(Share),
 }
 
@@ -169,7 +169,7 @@ declare! {
     }
 }
 
-/// Steps within a step.
+/// A list of nested steps.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Steps(pub Vec<Step>);
 
@@ -199,7 +199,7 @@ impl Field for Steps {
 }
 
 impl Step {
-    /// The nodes that this step calls, and the steps within it.
+    /// The nodes that this step and its nested steps call.
     pub fn callees(&self) -> Vec<&str> {
         let nested = self.within().flat_map(Self::callees);
         let own = self.own_callees().iter().map(String::as_str);
@@ -235,7 +235,7 @@ impl Step {
         }
     }
 
-    /// The step lists within it, each with its dotted path below this step.
+    /// The step lists nested directly in this step, each with its dotted path relative to this step.
     pub fn bodies(&self) -> Vec<(String, &[Self])> {
         fn numbered<'a>(field: &str, lists: &'a StepLists) -> Vec<(String, &'a [Step])> {
             let lists = lists.0.iter().enumerate();
@@ -277,7 +277,7 @@ impl Step {
         }
     }
 
-    /// The steps within it.
+    /// The steps nested directly in this one.
     pub fn within(&self) -> impl Iterator<Item = &Self> {
         self.bodies().into_iter().flat_map(|(_, steps)| steps)
     }
@@ -289,7 +289,7 @@ impl Step {
         all
     }
 
-    /// The events that this step publishes, and the steps within it.
+    /// The events that this step and its nested steps publish.
     pub fn events(&self) -> Vec<&Publish> {
         match self {
             Self::Publish(own) => vec![own],
@@ -297,7 +297,7 @@ impl Step {
         }
     }
 
-    /// How deep steps are nested in it: 1 if it holds none.
+    /// The nesting depth: 1 for a step without nested steps.
     pub fn depth(&self) -> usize {
         1 + self.within().map(Self::depth).max().unwrap_or_default()
     }

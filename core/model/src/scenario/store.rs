@@ -1,4 +1,4 @@
-//! Modes of stores: each declares its parameters in its folder of `stores`.
+//! The replication modes of stores. Each declares its parameters in its folder of `stores`.
 
 use netsplit_base::params::tagged;
 

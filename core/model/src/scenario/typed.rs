@@ -1,13 +1,13 @@
-//! Values as people type them, and as they are shown.
+//! Parses and formats the values that users enter.
 
 use netsplit_base::luck::Distribution;
 use netsplit_base::params::{Kind, Param, shorten, unknown};
 use serde_json::Value;
 
-/// Word that leaves a value out, or takes a part away.
+/// The keyword that unsets a value or removes a group.
 pub(super) const NONE: &str = "none";
 
-/// Word that adds a part, or brings one back to its defaults.
+/// The keyword that adds a group, or resets it to its defaults.
 pub(super) const DEFAULT: &str = "default";
 
 /// The JSON value of a text that was typed for a parameter.
@@ -109,7 +109,7 @@ pub(super) fn within(
     ))
 }
 
-/// A JSON value as people write it.
+/// Formats a JSON value for display.
 pub(super) fn print(kind: Kind, value: &Value) -> String {
     match (kind, value) {
         (_, Value::Null) => NONE.to_owned(),

@@ -153,7 +153,7 @@ impl Workload {
         }
     }
 
-    /// True if any request writes, given the types that there are.
+    /// True if the workload sends any writes, given the scenario's request types.
     pub fn writes(&self, types: &BTreeMap<String, RequestType>) -> bool {
         let sent = &self.mix().requests;
         match self {
@@ -168,7 +168,7 @@ impl Workload {
         }
     }
 
-    /// Operations and keys.
+    /// The workload's mix of operations and keys.
     pub fn mix(&self) -> &Mix {
         match self {
             Self::Open(open) => &open.mix,

@@ -29,7 +29,7 @@ use serde_json::json;
 use crate::node_kinds::contract::{Promise, Weakness};
 use crate::scenario::Replication;
 
-/// Observers of all modes.
+/// The observers (metric, check and chart definitions) of all replication modes.
 pub const OBSERVERS: &[Observer] = &[
     leadership::LEADERSHIP,
     raft::observer::RAFT,
@@ -39,7 +39,7 @@ pub const OBSERVERS: &[Observer] = &[
     multi_leader::observer::MULTI_LEADER,
 ];
 
-/// The mode of a store.
+/// Returns the [`StoreMode`] implementation for a store's replication settings.
 pub fn of(replication: &Replication) -> &dyn StoreMode {
     match replication {
         Replication::Single(mode) => mode,
@@ -58,12 +58,12 @@ pub(crate) fn counted(count: u32, singular: &str, plural: &str) -> String {
     format!("{} {noun}", Unit::Count.print(f64::from(count)))
 }
 
-/// More than half of so many replicas.
+/// The size of a majority quorum.
 fn majority(replicas: u32) -> u32 {
     replicas / 2 + 1
 }
 
-/// The weakness of an even number of replicas where a majority decides, if it is one; another replica mends it.
+/// The weakness of a majority quorum with an even replica count. The fix adds a replica.
 fn even_replicas(replicas: u32) -> Option<Weakness> {
     let fix = [("replication.replicas", json!(replicas + 1))];
     even_majority(replicas).map(|why| Weakness::new(Promise::Spare, why, &fix))

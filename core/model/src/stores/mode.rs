@@ -1,4 +1,4 @@
-//! Contract between a store and its mode.
+//! The interface between a store and its replication mode.
 
 use std::sync::Arc;
 
@@ -10,11 +10,11 @@ use netsplit_engine::vocabulary::MessageKind;
 
 use crate::node_kinds::contract::Weakness;
 
-/// The work that replicas do for a request that another process received.
+/// The processing load that one client request puts on a store's replicas, beyond the process that received the request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum ReplicaWork {
-    /// No work that takes time.
+    /// The other replicas spend no processing time on the request.
     None,
     /// Every other replica applies each write.
     Apply,
@@ -22,42 +22,42 @@ pub enum ReplicaWork {
     Serve,
 }
 
-/// How a store keeps its data.
+/// The replication mode of a store.
 pub trait StoreMode {
-    /// Processes that keep the data.
+    /// Number of processes that store the data.
     fn replicas(&self) -> u32;
 
-    /// Processes beside them that keep no data.
+    /// Additional processes that store no data, such as coordinators.
     fn auxiliaries(&self) -> Auxiliaries {
         Auxiliaries::default()
     }
 
-    /// True if its last process is a monitor that decides on failover.
+    /// True if the store's highest-numbered process is a monitor that triggers failover.
     fn has_failover_monitor(&self) -> bool {
         false
     }
 
-    /// Kinds of the messages between its processes, if they talk to each other.
+    /// The message kinds that the node's own processes exchange.
     fn messages(&self) -> &'static [MessageKind] {
         &[]
     }
 
-    /// True if the attempts of one write are carried out once.
+    /// True if the retries of a write are deduplicated.
     fn remembers_requests(&self) -> bool {
         false
     }
 
-    /// Time that a write waits before other processes get it, if it may.
+    /// The configured replication delay, if the mode has one.
     fn lag(&self) -> Option<Span> {
         None
     }
 
-    /// True if any process answers reads, whoever leads.
+    /// True if any replica can serve reads, not only the leader.
     fn spreads_reads(&self) -> bool {
         false
     }
 
-    /// The work that its replicas do for each other.
+    /// The processing load that one client request puts on the replicas, beyond the process that received the request.
     fn replica_work(&self) -> ReplicaWork {
         if self.spreads_reads() {
             ReplicaWork::Apply
@@ -66,26 +66,26 @@ pub trait StoreMode {
         }
     }
 
-    /// Why it cannot carry out a compare-and-set, if it cannot.
+    /// The reason why compare-and-set is unsupported; `None` if it is supported.
     fn cannot_compare(&self) -> Option<&'static str> {
         None
     }
 
-    /// Reports what is wrong with its parameters, beyond single values out of range.
+    /// Reports validation errors that the range checks of single values cannot find.
     fn check(&self, _: &Path, _: &mut Issues) {}
 
-    /// Promises that its parameters do not keep. Paths are those of the store's node.
+    /// The guarantees that this configuration does not provide. Paths are relative to the store's node.
     fn weaknesses(&self) -> Vec<Weakness> {
         Vec::new()
     }
 
-    /// Reports what does not fit the zones of its processes, which are in these in turn.
+    /// Reports parameters that conflict with the store's zones, which are assigned round robin.
     fn check_zones(&self, _: &[String], _: &Path, _: &mut Issues) {}
 
-    /// Machine of its processes.
+    /// The settings from which the engine creates the protocol state machine of each of the store's processes.
     fn machine(&self) -> Arc<dyn MachineSettings>;
 
-    /// The same, where it matters in which zones they are.
+    /// Like [`Self::machine`], for modes that depend on the zones of their processes.
     fn machine_in(&self, _: &[String]) -> Arc<dyn MachineSettings> {
         self.machine()
     }

@@ -123,6 +123,11 @@ fn prerequisites(suggestions: &Suggestions, dispatch: &Dispatch) -> Html {
 /// The fields of one parameter. Choosing a known parameter fills in its suggested values.
 fn row(form: &Form, index: usize, suggestions: &Rc<Suggestions>) -> Html {
     let Over { name, values } = form.request.over[index].clone();
+    let known = suggestions.all.iter().find(|(over, _)| over.name == name);
+    let caption = known.map_or_else(
+        || "Parameter".to_owned(),
+        |(_, label)| format!("Parameter: {label}"),
+    );
     let suggestions = Rc::clone(suggestions);
     let set_name = form.edit(move |request, event: InputEvent| {
         let name = typed(&event);
@@ -136,7 +141,7 @@ fn row(form: &Form, index: usize, suggestions: &Rc<Suggestions>) -> Html {
     let remove = form.edit(move |request, _: MouseEvent| drop(request.over.remove(index)));
     html! {
         <div class="over" role="group" aria-label={format!("Varied parameter {}", index + 1)}>
-            <label>{ "Parameter" }
+            <label>{ caption }
                 <input type="text" list="variables" required=true spellcheck="false" autocapitalize="off" placeholder="Choose or type a parameter"
                     value={name} oninput={set_name} />
             </label>

@@ -59,10 +59,10 @@ pub(crate) fn Results(props: &ResultsProps) -> Html {
             }
             if let Some(optimum) = optimum {
                 { conclusion(optimum, &card.dispatch) }
-                { caveats(&optimum.outcome) }
+                { caveats(optimum) }
                 if !optimum.outcome.frontier.is_empty() {
                     <Frontier outcome={optimum.outcome.clone()} />
-                    { table(&optimum.outcome, &card.dispatch) }
+                    { table(optimum, &card.dispatch) }
                 }
             }
             if let Some(link) = links.last() {
@@ -84,16 +84,17 @@ fn command(link: &str, request: &Request) -> String {
 }
 
 /// The winner and its evidence, or else the closest design.
-fn conclusion(Optimum { outcome, slos }: &Optimum, dispatch: &Dispatch) -> Html {
+fn conclusion(optimum: &Optimum, dispatch: &Dispatch) -> Html {
+    let Optimum { outcome, slos, .. } = optimum;
     let headline = match (&outcome.winner, outcome.holds) {
-        (Some(winner), _) => format!("Cheapest confirmed design: {}", winner.label()),
+        (Some(winner), _) => format!("Cheapest confirmed design: {}", optimum.label(winner)),
         (None, Holds::No) => "No design meets the SLOs.".to_owned(),
         (None, _) => "Inconclusive: no design is known to meet the SLOs.".to_owned(),
     };
     let best = outcome.winner.as_ref().or(outcome.closest.as_ref());
     let mut lines = vec![format!("SLOs: {}.", slos.join(", "))];
     if let Some(design) = &outcome.closest {
-        lines.push(format!("Closest design: {}", record(design)));
+        lines.push(format!("Closest design: {}", record(optimum, design)));
     }
     if let Some(design) = best {
         let [cost, latency] = measurements(outcome, design);
@@ -104,6 +105,7 @@ fn conclusion(Optimum { outcome, slos }: &Optimum, dispatch: &Dispatch) -> Html 
     }
     lines.push(match &outcome.confirmation {
         Some(confirmation) => confirmation.says(),
+        None if outcome.holds == Holds::Undecided => "See the reasons below.".to_owned(),
         None => "Widen the ranges, vary another parameter, or relax an SLO.".to_owned(),
     });
     html! {
@@ -118,7 +120,8 @@ fn conclusion(Optimum { outcome, slos }: &Optimum, dispatch: &Dispatch) -> Html 
 }
 
 /// Reasons to doubt the conclusion, and the designs that it does not cover.
-fn caveats(outcome: &Outcome) -> Html {
+fn caveats(optimum: &Optimum) -> Html {
+    let outcome = &optimum.outcome;
     let verdicts = outcome.confirmation.as_ref();
     let verdicts = verdicts.map_or(&[][..], |confirmation| &confirmation.failed_verdicts);
     let inconclusive = outcome.inconclusive.iter().collect();
@@ -128,26 +131,31 @@ fn caveats(outcome: &Outcome) -> Html {
         .collect();
     html! {
         <>
+            { notes("Assumptions", &outcome.assumptions) }
             if outcome.has_equal_costs() {
                 <p class="caution">{ "All designs cost the same, so the first design that meets the SLOs wins. To rank the designs, also vary a replica count, or minimize a metric other than cost." }</p>
             }
             { notes("Checks that failed in some runs of this design (the optimizer enforces a check only if you add it as an SLO)", verdicts) }
-            { listed("Designs that might be the cheapest, but whose results were inconclusive", inconclusive) }
-            { listed("Invalid combinations that were skipped", invalid) }
+            { listed(optimum, "Designs that might be the cheapest, but whose results were inconclusive", inconclusive) }
+            { listed(optimum, "Invalid combinations that were skipped", invalid) }
         </>
     }
 }
 
-fn listed(heading: &str, designs: Vec<&DesignResult>) -> Html {
+fn listed(optimum: &Optimum, heading: &str, designs: Vec<&DesignResult>) -> Html {
     let heading = format!("{heading} ({})", designs.len());
-    let lines: Vec<_> = designs.into_iter().take(MAX_LISTED).map(record).collect();
+    let lines: Vec<_> = designs
+        .into_iter()
+        .take(MAX_LISTED)
+        .map(|design| record(optimum, design))
+        .collect();
     notes(&heading, &lines)
 }
 
 /// A rejected design with the reason.
-fn record(design: &DesignResult) -> String {
+fn record(optimum: &Optimum, design: &DesignResult) -> String {
     let reason = design.reason.as_deref().unwrap_or_default();
-    format!("{}: {reason}.", design.label())
+    format!("{}: {reason}.", optimum.label(design))
 }
 
 /// The cost and the latency of a design.
@@ -188,7 +196,8 @@ fn Frontier(props: &FrontierProps) -> Html {
 }
 
 /// The points of the chart as text.
-fn table(outcome: &Outcome, dispatch: &Dispatch) -> Html {
+fn table(optimum: &Optimum, dispatch: &Dispatch) -> Html {
+    let outcome = &optimum.outcome;
     let row = |design: &DesignResult| {
         let [cost, latency] = measurements(outcome, design);
         let values: Vec<_> = design
@@ -204,17 +213,11 @@ fn table(outcome: &Outcome, dispatch: &Dispatch) -> Html {
                 <td class={classes!(design.status.is_rejected().then_some("broken"))} title={design.reason.clone()}>
                     { design.status.word() }{ " " }<small>{ format!("{} of {} passed", design.passed, design.runs) }</small>
                 </td>
-                <td><button type="button" class="do" aria-label={format!("Apply {}", design.label())} onclick={apply(design, dispatch)}>{ "Apply" }</button></td>
+                <td><button type="button" class="do" aria-label={format!("Apply {}", optimum.label(design))} onclick={apply(design, dispatch)}>{ "Apply" }</button></td>
             </tr>
         }
     };
-    let settings = outcome
-        .frontier
-        .iter()
-        .take(1)
-        .flat_map(|design| &design.settings);
-    let names: Vec<_> = settings.map(|(name, _)| name.as_str()).collect();
-    let names = names.join(", ");
+    let names = optimum.labels.join(", ");
     let headings = [
         names.as_str(),
         outcome.cost_metric.0.as_str(),

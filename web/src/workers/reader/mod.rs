@@ -3,6 +3,7 @@
 //! evaluates the pending queries itself.
 
 pub(crate) mod hook;
+mod policy_controls;
 mod primary;
 pub mod queries;
 #[cfg(test)]

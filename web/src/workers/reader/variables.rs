@@ -1,12 +1,14 @@
 //! The parameters that "Find the cheapest" offers to vary, with suggested values.
 
 use netsplit_core::experiment::seeds::Design;
+use netsplit_core::experiment::space::Space;
 use netsplit_core::params::{Issues, Kind};
 use netsplit_core::scenario::{ControlState, Document, Editor, controls, parameters};
 use netsplit_core::session::Documents;
 use netsplit_core::sort;
 use serde::{Deserialize, Serialize};
 
+use super::policy_controls;
 use super::queries::Query;
 use crate::workers::optimization::Over;
 
@@ -18,6 +20,9 @@ const MAX_RANGED_COUNT: f64 = 20.0;
 
 /// Further replica counts are varied by default while the space has at most this many designs.
 const MAX_DEFAULT_DESIGNS: u32 = 100;
+
+/// Policy controls are varied by default while the space has at most this many designs.
+const MAX_POLICY_DESIGNS: u32 = 300;
 
 /// Number of nodes that are considered for the default. Each costs a few plans.
 const MAX_DEFAULT_NODES: usize = 5;
@@ -34,7 +39,7 @@ pub struct Variables {
 pub struct Suggestions {
     /// Controls and the parameters of nodes and calls, each with its label.
     pub all: Vec<(Over, String)>,
-    /// Replica counts of priced nodes.
+    /// Replica counts of priced nodes, and the design's policy controls.
     pub defaults: Vec<Over>,
     /// True if the scenario has no SLO.
     pub lacks_slos: bool,
@@ -52,9 +57,10 @@ impl Query for Variables {
         let calls = parameters(&document, &document, "calls");
         let controls = controls(&document, &document);
         let all = controls.iter().chain(&nodes).chain(&calls);
+        let policies = policy_controls::axes(&document, &document.scenario()?.controls, &controls);
         Ok(Suggestions {
             all: all.filter_map(suggestion).collect(),
-            defaults: defaults(&document, &nodes),
+            defaults: defaults(&document, replica_counts(&document, &nodes), policies),
             lacks_slos: design.plan().goals.is_empty(),
             lacks_prices: design.plan().price <= 0.0,
         })
@@ -111,8 +117,24 @@ fn counts(state: &ControlState) -> Option<(u32, u32, u32)> {
     (min < high).then_some((min as u32, now as u32, high as u32))
 }
 
+/// The first replica count, then the policies and further counts that keep the space small.
+fn defaults(document: &Document, counts: Vec<Over>, policies: Vec<Over>) -> Vec<Over> {
+    let mut counts = counts.into_iter();
+    let mut chosen = Vec::from_iter(counts.next());
+    let policies = policies.into_iter().map(|over| (over, MAX_POLICY_DESIGNS));
+    for (over, max) in policies.chain(counts.map(|over| (over, MAX_DEFAULT_DESIGNS))) {
+        chosen.push(over);
+        let axes: Result<_, _> = chosen.iter().map(Over::axis).collect();
+        let space = axes.ok().and_then(|axes| Space::for_optimizer(axes).ok());
+        if !space.is_some_and(|own| own.size() <= max && own.check_distinct(document).is_ok()) {
+            chosen.pop();
+        }
+    }
+    chosen
+}
+
 /// The replica counts of priced nodes: replicated nodes first, then by cost.
-fn defaults(document: &Document, nodes: &[ControlState]) -> Vec<Over> {
+fn replica_counts(document: &Document, nodes: &[ControlState]) -> Vec<Over> {
     let priced = |state: &ControlState| {
         let node = state.name.strip_suffix(".replicas")?.split('.').nth(1)?;
         let path = format!("nodes.{node}.price");
@@ -129,7 +151,7 @@ fn defaults(document: &Document, nodes: &[ControlState]) -> Vec<Over> {
     sort::by(&mut candidates, |(a, ..), (b, ..)| {
         b.0.cmp(&a.0).then(b.1.total_cmp(&a.1))
     });
-    let (mut defaults, mut designs) = (Vec::new(), 1);
+    let mut all = Vec::new();
     for (_, name, mut range) in candidates.into_iter().take(MAX_DEFAULT_NODES) {
         // Other parameters may rule out the counts at either end.
         let is_valid =
@@ -137,16 +159,10 @@ fn defaults(document: &Document, nodes: &[ControlState]) -> Vec<Over> {
         let (Some(low), Some(high)) = (range.find(is_valid), range.rfind(is_valid)) else {
             continue;
         };
-        let size = designs * (high - low + 1);
-        if defaults.is_empty() || size <= MAX_DEFAULT_DESIGNS {
-            designs = size;
-            defaults.push(Over {
-                name,
-                values: format!("{low}..{high}"),
-            });
-        }
+        let values = format!("{low}..{high}");
+        all.push(Over { name, values });
     }
-    defaults
+    all
 }
 
 #[cfg(test)]
@@ -163,6 +179,20 @@ mod tests {
         Variables { scenario }
             .answer(&Documents::default())
             .unwrap()
+    }
+
+    #[test]
+    fn policy_controls_are_varied_but_the_load_is_not() {
+        let scenario = netsplit_core::presets::first().document().text();
+        let found = Variables { scenario }
+            .answer(&Documents::default())
+            .unwrap();
+        let defaults: Vec<_> = found.defaults.iter().map(Over::argument).collect();
+        assert!(
+            defaults.contains(&"attempts=1,2,3".to_owned()),
+            "{defaults:?}"
+        );
+        assert!(found.defaults.iter().all(|over| over.name != "rate"));
     }
 
     #[test]

@@ -47,17 +47,18 @@ const COST: &str = "cost";
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Options {
-    /// The first seed. The shared seeds count up from it, and the fresh seeds follow them.
+    /// The first of the consecutive seeds that the search uses: the screening seeds come first, then the confirmation seeds.
     pub first_seed: u32,
-    /// Number of shared seeds on which designs are screened.
+    /// Number of screening seeds. All candidate designs are compared on these same seeds.
     pub seeds: u32,
-    /// Number of fresh seeds on which the winner is confirmed.
+    /// Number of further seeds, not used in screening, on which the best design is confirmed.
     pub confirmation_seeds: u32,
-    /// Ratio of runs that must pass, among the shared seeds and again among the fresh seeds.
+    /// Minimum fraction of a design's runs that must meet the SLOs. It applies separately to the seeds used to select the design and to those
+    /// used to confirm it.
     pub pass_rate: f64,
     /// The metric to minimize.
     pub minimize: String,
-    /// The second metric of the frontier. Defaults to the first time metric that an SLO limits, or else `p99`.
+    /// The latency metric of the cost-latency Pareto frontier. Defaults to the first time metric that an SLO limits, or else `p99`.
     pub latency: Option<String>,
 }
 
@@ -79,15 +80,15 @@ impl Default for Options {
     }
 }
 
-/// The kind of runs in a round.
+/// A phase of the optimizer's search.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Phase {
-    /// Every design runs on the first seed.
+    /// Every candidate design runs once, on the first seed, to estimate its cost and latency.
     Survey,
-    /// The cheapest remaining designs run on the shared seeds.
+    /// The cheapest remaining designs run on a common set of seeds, and those that fail too often are dropped.
     Screening,
-    /// The cheapest survivor runs on fresh seeds.
+    /// The cheapest design that passed screening runs again on previously unused seeds.
     Confirmation,
 }
 
@@ -150,7 +151,7 @@ impl Optimizer {
         Ok(optimizer)
     }
 
-    /// The next run. `None` if the rest of the round is in flight, or if the search is over.
+    /// The next run to evaluate. `None` if the search is over, or must wait for the results of runs in flight.
     pub fn next_trial(&mut self) -> Option<(TrialNumber, DesignTrial)> {
         let (round, place) = (self.round, self.started);
         let slot = self.slots.get(place as usize)?;
@@ -184,7 +185,7 @@ impl Optimizer {
         self.slots.is_empty()
     }
 
-    /// The kind of runs in the current round.
+    /// The current phase of the search.
     pub fn phase(&self) -> Phase {
         self.phase
     }

@@ -5,25 +5,27 @@ use std::collections::BTreeSet;
 use netsplit_base::sort;
 use netsplit_base::summary::Holds;
 use netsplit_base::unit::Unit;
+use netsplit_model::assumptions::{Assumptions, is_cost};
 use serde::{Deserialize, Serialize};
 
 use super::Optimizer;
 use super::candidate::{Candidate, cheaper, mean};
+use crate::experiment::seeds::Design;
 use crate::experiment::{Chance, catalogue, space};
 
 /// Confidence level of [`Confirmation::min_pass_rate`].
 const CONFIDENCE: f64 = 0.95;
 
-/// The state of a design after its runs.
+/// The optimizer's conclusion about one candidate design.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Status {
-    /// It passed on the shared seeds and on the fresh seeds.
+    /// The design passed both screening and confirmation on previously unused seeds.
     Confirmed,
-    /// It has not failed, but costs at least as much as the winner and did not run on every seed.
+    /// The design has not failed, but did not run on every seed because it costs at least as much as the winner.
     Unconfirmed,
-    /// Too many runs failed.
+    /// The design missed its SLOs in too many runs to reach the required pass rate.
     Failed,
     /// Too many runs were truncated or left an SLO undecided.
     Inconclusive,
@@ -31,57 +33,58 @@ pub enum Status {
     Invalid,
 }
 
-/// A design and its measurements.
+/// A candidate design (one combination of parameter values) and its measurements.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct DesignResult {
     /// The name and value of each varied parameter, as `--set` takes them.
     pub settings: Vec<(String, String)>,
-    /// Its state.
+    /// The optimizer's conclusion about this design, such as confirmed or failed.
     pub status: Status,
-    /// Mean of the minimized metric over its runs on the shared seeds.
+    /// Mean of the minimized metric over the design's screening runs.
     pub cost: Option<f64>,
-    /// Mean of the latency metric over the same runs.
+    /// Mean of the latency metric over the design's screening runs.
     pub latency: Option<f64>,
-    /// Number of runs, on shared and fresh seeds.
+    /// Number of runs of this design, in screening and confirmation together.
     pub runs: u32,
     /// Number of runs that passed.
     pub passed: u32,
-    /// Why it is invalid, or the seed and reasons of its first run that did not pass.
+    /// Why the design is invalid, or else the seed and failure reasons of its first run that did not pass.
     pub reason: Option<String>,
 }
 
-/// The winner's runs on fresh seeds.
+/// The results of rerunning the winning design on seeds that were not used to select it.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Confirmation {
-    /// The first fresh seed; the others follow it.
+    /// The first of the consecutive confirmation seeds.
     pub first_seed: u32,
-    /// Number of runs.
+    /// Number of confirmation runs.
     pub runs: u32,
     /// Number of runs that passed.
     pub passed: u32,
     /// Number of designs that reached confirmation, including the winner.
     pub attempts: u32,
-    /// Lower confidence bound on the probability that a run of the winner passes, corrected for repeated attempts.
+    /// Lower confidence bound on the probability that a run of the winning design meets the SLOs, corrected for multiple comparisons (see
+    /// [`Self::attempts`]).
     pub min_pass_rate: f64,
-    /// Confidence level of that bound: 0.95.
+    /// The confidence level of [`Self::min_pass_rate`]: 0.95.
     pub confidence: f64,
-    /// Verdicts that failed in some run of the winner. Only those that are SLOs affect the search.
+    /// Verdicts (built-in checks) that failed in some run of the winning design. A verdict affects the search only if it is listed as an SLO.
     pub failed_verdicts: Vec<String>,
 }
 
-/// Numbers of runs.
+/// The number of simulation runs that an optimization used, by phase.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct RunCounts {
-    /// Runs on the shared seeds.
+    /// Number of runs on the screening seeds, which all designs share.
     pub screening: u32,
-    /// Runs on fresh seeds.
+    /// Number of runs on the confirmation seeds.
     pub confirmation: u32,
-    /// Both together.
+    /// The sum of `screening` and `confirmation`.
     pub total: u32,
-    /// Runs of an exhaustive search: every valid design on every shared seed, without confirmation.
+    /// For comparison, the number of runs that an exhaustive search would need: every valid design on every screening seed.
     pub exhaustive: u32,
 }
 
@@ -89,12 +92,13 @@ pub struct RunCounts {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Outcome {
-    /// Passed if there is a winner, failed if every design failed. Inconclusive if the search is unfinished, or if an
-    /// inconclusive design might be cheaper than the winner or the only one that passes.
+    /// The overall result: passed if a design was confirmed to meet the SLOs, and failed if every design failed.
+    ///
+    /// The result is inconclusive instead if the search is unfinished, or if a design with inconclusive runs might have won.
     pub holds: Holds,
-    /// The cheapest confirmed design. Among designs of equal cost, the first in the space wins.
+    /// The cheapest confirmed design. Ties go to the design that comes first in the parameter space.
     pub winner: Option<DesignResult>,
-    /// The evidence for the winner.
+    /// The winning design's results on the confirmation seeds; `None` if there is no winner.
     pub confirmation: Option<Confirmation>,
     /// If there is no winner, the design that came closest to its SLOs.
     pub closest: Option<DesignResult>,
@@ -103,18 +107,21 @@ pub struct Outcome {
     /// The Pareto frontier of cost and latency, cheapest first. Rejected designs appear only below the cost of the
     /// cheapest surviving design, because failing fast can look like low latency.
     pub frontier: Vec<DesignResult>,
-    /// Every design that has a result, in the order of the space.
+    /// Every design that has a result, in the enumeration order of the parameter space.
     pub designs: Vec<DesignResult>,
     /// Id and unit of the minimized metric.
     pub cost_metric: (String, Unit),
     /// Id and unit of the latency metric.
     pub latency_metric: (String, Unit),
-    /// Numbers of runs.
+    /// The number of simulation runs used, by phase.
     pub runs: RunCounts,
+    /// The guesses that the result depends on, such as placeholder prices or assumed capacity, in sentences.
+    #[serde(default)]
+    pub assumptions: Vec<String>,
 }
 
 impl Status {
-    /// The status as a word.
+    /// The lower-case name of the status, such as `confirmed`.
     pub fn word(self) -> &'static str {
         match self {
             Self::Confirmed => "confirmed",
@@ -125,7 +132,7 @@ impl Status {
         }
     }
 
-    /// True if the design cannot win.
+    /// True if the design is ruled out: its status is `Failed`, `Inconclusive` or `Invalid`.
     pub fn is_rejected(self) -> bool {
         !matches!(self, Self::Confirmed | Self::Unconfirmed)
     }
@@ -137,14 +144,15 @@ impl DesignResult {
         space::label(&self.settings)
     }
 
-    /// Its cost and latency, if both were measured.
+    /// The design's `(cost, latency)`, if both were measured.
     pub fn point(&self) -> Option<(f64, f64)> {
         self.cost.zip(self.latency)
     }
 }
 
 impl Outcome {
-    /// The designs to plot, cheapest first: the frontier, and the winner or the closest design even if another one dominates it.
+    /// The designs to plot, cheapest first: the Pareto frontier plus the winner, even if the winner is not on the frontier. Without a winner,
+    /// [`Self::closest`] is added instead.
     pub fn frontier_with_winner(&self) -> Vec<&DesignResult> {
         let mut designs: Vec<_> = self.frontier.iter().collect();
         let best = self.winner.as_ref().or(self.closest.as_ref());
@@ -155,7 +163,8 @@ impl Outcome {
         designs
     }
 
-    /// True if there are several designs and all cost the same, so that only their order decides.
+    /// True if at least two designs have a measured cost and all those costs are equal. The winner is then the first passing design in
+    /// enumeration order.
     pub fn has_equal_costs(&self) -> bool {
         let costs: Vec<_> = self.designs.iter().filter_map(|one| one.cost).collect();
         costs.len() > 1 && costs.iter().all(|cost| cost.total_cmp(&costs[0]).is_eq())
@@ -163,7 +172,7 @@ impl Outcome {
 }
 
 impl Confirmation {
-    /// The evidence in two sentences.
+    /// Two sentences for display: how many confirmation runs passed, and the lower confidence bound on the pass rate.
     pub fn says(&self) -> String {
         format!(
             "The design passed on {} of {} fresh seeds. With {:.0} % confidence, the design's true pass rate is at least {} %.",
@@ -176,7 +185,7 @@ impl Confirmation {
 }
 
 impl Optimizer {
-    /// The result. Before the search is over it covers the finished rounds, and has no winner.
+    /// The result of the optimization. While the search is still running, it covers only completed batches of runs and has no winner.
     pub fn outcome(&self) -> Outcome {
         let winner = self.leader().filter(|_| self.is_over());
         let result = |candidate: &Candidate| self.result(candidate, winner);
@@ -193,6 +202,7 @@ impl Optimizer {
         let catalogue = catalogue();
         let metric = |id: &str| (id.to_owned(), catalogue.unit_of(id).unwrap_or(Unit::Count));
         Outcome {
+            assumptions: self.assumptions(inconclusive.first().copied().or(winner)),
             holds: match (self.is_over() && inconclusive.is_empty(), winner) {
                 (false, _) => Holds::Undecided,
                 (true, Some(_)) => Holds::Yes,
@@ -208,6 +218,24 @@ impl Optimizer {
             latency_metric: metric(&self.latency),
             runs: self.run_counts(),
         }
+    }
+
+    /// The assumptions of the cheapest design that has not failed, or else of the closest.
+    fn assumptions(&self, cheapest: Option<&Candidate>) -> Vec<String> {
+        let plan =
+            |own: &Candidate| Design::with(&self.document, &self.space.settings(own.design)).ok();
+        let Some(design) = cheapest.or_else(|| self.closest()).and_then(plan) else {
+            return Vec::new();
+        };
+        let assumptions = Assumptions::of(design.plan());
+        let mut all = assumptions.caveats();
+        if is_cost(&self.options.minimize)
+            || is_cost(&self.latency)
+            || design.plan().wants(super::COST)
+        {
+            all.extend(assumptions.prices.clone());
+        }
+        all
     }
 
     fn result(&self, candidate: &Candidate, winner: Option<&Candidate>) -> DesignResult {

@@ -3,11 +3,13 @@
 use netsplit_base::summary::Holds;
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Comparison, Goal};
+use netsplit_model::assumptions::Assumptions;
 use netsplit_model::scenario::Document;
 use serde::{Deserialize, Serialize};
 
 use super::COST;
 use super::validate::facing_its_faults;
+use crate::experiment::backlog::Backlog;
 use crate::experiment::seeds::{Answers, Design};
 
 /// A run that the optimizer needs. It is self-contained, so any thread or worker can evaluate it.
@@ -29,7 +31,7 @@ pub struct Measurement(pub(super) Result<Sample, String>);
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub(super) struct Sample {
     pub(super) seed: u32,
-    /// The outcome of all SLOs together, as `netsplit run` reports it.
+    /// The outcome of all SLOs together, as `netsplit run` reports it; failed also if a backlog keeps growing.
     pub(super) holds: Holds,
     pub(super) cost: Option<f64>,
     /// True if the cost is the same on every seed.
@@ -44,7 +46,7 @@ pub(super) struct Sample {
 }
 
 impl DesignTrial {
-    /// Plans and runs the design.
+    /// Validates and simulates the design, and returns its measurements.
     pub fn evaluate(&self) -> Measurement {
         let design = Design::with(&self.document, &self.settings).and_then(facing_its_faults);
         let sample = design.map(|design| self.sample(&design));
@@ -52,9 +54,9 @@ impl DesignTrial {
     }
 
     fn sample(&self, design: &Design) -> Sample {
-        let (plan, answers) = (
+        let (plan, (answers, backlog)) = (
             design.plan(),
-            design.run_for(self.seed, &[&self.cost, &self.latency]),
+            design.run_for_capacity(self.seed, &[&self.cost, &self.latency]),
         );
         let is_cost_fixed = self.cost == COST && plan.deployments.is_empty();
         let cost = if is_cost_fixed {
@@ -68,6 +70,12 @@ impl DesignTrial {
             .filter(|(_, holds)| *holds != Holds::Yes)
             .map(|((want, goal), holds)| Miss::of(want, goal, holds, &answers))
             .collect();
+        if misses.iter().all(|miss| miss.holds != Holds::No) {
+            if !misses.is_empty() && Assumptions::of(plan).capacity.is_some() {
+                misses = vec![Miss::assumed_capacity()];
+            }
+            misses.extend(backlog.as_ref().map(Miss::growing));
+        }
         if answers.is_truncated() {
             misses.retain(|miss| miss.holds == Holds::No);
             misses.push(Miss::inconclusive("the run hit a limit".to_owned()));
@@ -108,6 +116,22 @@ impl Miss {
             holds: Holds::Undecided,
             reason,
             distance: 1.0,
+        }
+    }
+
+    /// No SLO failed, so such a design is closer than any that failed.
+    fn assumed_capacity() -> Self {
+        Self {
+            distance: 0.0,
+            ..Self::inconclusive("the result depends on assumed capacity".to_owned())
+        }
+    }
+
+    fn growing(backlog: &Backlog) -> Self {
+        Self {
+            holds: Holds::No,
+            reason: backlog.to_string(),
+            distance: backlog.growth / (backlog.growth + 1.0),
         }
     }
 

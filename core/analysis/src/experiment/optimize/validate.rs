@@ -89,8 +89,7 @@ pub(super) fn space(
 
 /// Refuses a design that lacks the target of a fault, because it would pass without facing that fault.
 pub(crate) fn facing_its_faults(design: Design) -> Result<Design, Issues> {
-    let mut notices = design.plan().notices.iter();
-    match notices.find(|notice| notice.is_vanished()) {
+    match netsplit_model::planner::missing_target(design.plan()) {
         Some(notice) => {
             let (path, problem) = (notice.path.clone(), notice.problem.clone());
             Err(Issue { path, problem }.into())

@@ -8,41 +8,41 @@ use super::timeouts::Timeout;
 /// The most names that a sentence lists.
 const LISTED: usize = 6;
 
-/// The fault space that a search samples.
+/// A description of the faults that a search can inject: their number, kinds, targets and durations.
 #[derive(Clone, PartialEq, Debug, Default, Serialize)]
 #[non_exhaustive]
 pub struct Coverage {
-    /// The fewest and the most faults that are added to a run.
+    /// The minimum and maximum number of faults injected into one run.
     pub faults: (u32, u32),
     /// Length of a run, in seconds.
     pub duration: f64,
-    /// Kinds of faults.
+    /// The kinds of fault that the search injects.
     pub kinds: Vec<String>,
-    /// Nodes of which one process at a time is hit.
+    /// Names of the nodes that faults can target, one process per fault.
     pub nodes: Vec<String>,
-    /// Calls whose links are hit.
+    /// Names of the calls (caller-to-callee edges) whose network links faults can target.
     pub calls: Vec<String>,
     /// Length of the shortest and of the longest temporary fault, in seconds.
     pub lengths: (f64, f64),
-    /// Time parameters of the design that some temporary faults outlast, the longest first.
+    /// The scenario's timeouts and other durations that are shorter than some injected temporary fault, longest first.
     pub timeouts: Vec<TimeParameter>,
-    /// Time parameters that no temporary fault outlasts, because the run is too short.
+    /// The scenario's timeouts and other durations that no temporary fault exceeds, because the run is too short.
     pub timeouts_not_reached: Vec<TimeParameter>,
-    /// Zones and regions that are lost as a whole.
+    /// Zones and regions that the search can take down entirely.
     pub zones: Vec<String>,
-    /// Processes, zones and regions that are lost until the end of the run, at most one per run.
+    /// Processes, zones and regions that the search can take down for the rest of a run, at most one per run.
     pub permanent: Vec<String>,
-    /// Objectives and verdicts that are checked only in runs with time to recover.
+    /// SLOs and verdicts (built-in checks) that are evaluated only in runs whose faults leave the system time to recover.
     pub after_recovery: Vec<String>,
 }
 
-/// A time parameter of a design.
+/// A duration setting of a scenario, such as a timeout.
 #[derive(Clone, PartialEq, Debug, Serialize)]
 #[non_exhaustive]
 pub struct TimeParameter {
-    /// Its path in the scenario.
+    /// The setting's dotted path in the scenario.
     pub path: String,
-    /// Its value.
+    /// The setting's value, in seconds.
     pub seconds: f64,
 }
 
@@ -56,7 +56,7 @@ impl TimeParameter {
 }
 
 impl Coverage {
-    /// The space in sentences.
+    /// Describes the sampled fault space as sentences for display.
     pub fn lines(&self) -> Vec<String> {
         let time = |seconds| Unit::Seconds.print(seconds);
         let duration = time(self.duration);

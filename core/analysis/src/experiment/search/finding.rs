@@ -1,4 +1,4 @@
-//! Findings of a search, in words.
+//! The failure that a search found, and its report.
 
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::sort;
@@ -11,47 +11,49 @@ use serde::Serialize;
 use super::super::{catalogue, objective, summarise};
 use super::faults;
 
-/// A scenario that breaks, as small as the search could make it.
+/// A counterexample: a failing scenario, shrunk as far as the search could.
+#[doc(alias = "Counterexample")]
 #[derive(Clone, PartialEq, Debug)]
 pub struct Finding {
-    /// The objective or the verdict that is violated.
+    /// The SLO or verdict (built-in check) that failed.
     pub want: String,
-    /// The scenario, with its seed.
+    /// The failing scenario and its seed, as a shareable link.
     pub link: Link,
-    /// So many of its faults, from the first, were there before and were no subject of the search.
+    /// The number of faults at the start of the fault list that come from the original lab and are exempt from shrinking.
     pub spared: usize,
-    /// Number of the other faults when it broke first.
+    /// The number of faults before shrinking, excluding those counted in `spared`.
     pub faults_at_first: usize,
-    /// Runs that made it smaller.
+    /// The number of runs spent on shrinking.
     pub runs: u32,
 }
 
-/// A finding in words.
+/// A human-readable report of a counterexample ([`Finding`]).
+#[doc(alias = "Report")]
 #[derive(Clone, PartialEq, Debug, Serialize)]
 pub struct Told {
-    /// The objective or the verdict that is violated.
+    /// The SLO or verdict (built-in check) that failed.
     pub violated: String,
-    /// One sentence on what was measured or checked.
+    /// The result of the failed check, as a sentence.
     pub says: String,
-    /// The evidence in one sentence, if a verdict has some that it does not say itself.
+    /// A description of the specific violation that the check found; `None` if there is none or `says` already includes it.
     pub evidence: Option<String>,
-    /// The same measured or checked on the same seed without these faults.
+    /// The check's result in a control run with the same seed but without `faults`; `None` if `faults` is empty.
     pub without: Option<String>,
-    /// The moment to look at, in seconds.
+    /// The simulated time of the violation, or else the midpoint of the first fault, in seconds.
     pub at: f64,
-    /// The faults that it takes, one sentence each.
+    /// The faults needed to reproduce the failure, one sentence each.
     pub faults: Vec<String>,
     /// Seed of the run.
     pub seed: u32,
-    /// Link that opens the run at its evidence.
+    /// Playground link that opens the failing run at the time of the violation.
     pub link: String,
 }
 
 impl Finding {
-    /// Runs it once more, and says what there is to see.
+    /// Runs the failing scenario again, and builds its report.
     ///
     /// # Errors
-    /// Problems of the scenario; what was found has none.
+    /// If the scenario is invalid, which never happens for the result of a search.
     pub fn tell(&self) -> Result<Told, Issues> {
         let scenario = self.link.document.scenario()?;
         let summary = summarise(&self.link.document, self.link.seed)?;
@@ -90,7 +92,7 @@ impl Finding {
         Ok(objective(&self.want, &goal, &summary.metrics, &summary.verdicts).says)
     }
 
-    /// The same about the scenario without the faults that it takes: it may have been close.
+    /// The check's result without the reproducing faults, which shows whether it was already close to failing.
     fn without(&self) -> Result<Option<String>, Issues> {
         let mut faults = faults(&self.link.document);
         if faults.len() <= self.spared {
@@ -104,7 +106,7 @@ impl Finding {
         self.says(&summary).map(Some)
     }
 
-    /// The middle of the first fault that it takes: an objective has no moment of its own.
+    /// The middle of the first reproducing fault. It serves as the time of a failed SLO, which has no evidence.
     fn disturbed(&self, summary: &Summary, scenario: &Scenario) -> f64 {
         let spans = summary.faults.iter();
         let taken = spans.filter(|span| span.origin as usize >= self.spared);
@@ -115,7 +117,8 @@ impl Finding {
         )
     }
 
-    /// The middle of the first fault that it takes, in seconds.
+    /// The simulated time, in seconds, halfway through the earliest fault needed to reproduce the failure; `None` if there is no such fault.
+    /// For a fault without a duration, its start time.
     pub fn moment(&self) -> Option<f64> {
         let scenario = self.link.document.scenario().ok()?;
         let faults = scenario.faults.iter().skip(self.spared);
@@ -124,7 +127,7 @@ impl Finding {
         Some(first.at().as_secs() + lasts.as_secs() / 2.0)
     }
 
-    /// The faults that it takes, one sentence each, in the order in which they begin.
+    /// The faults needed to reproduce the failure, one sentence each, in order of start time.
     pub fn faults(&self) -> Vec<String> {
         // What was run can be read.
         let scenario = self.link.document.scenario();

@@ -37,7 +37,7 @@ pub(super) enum Needs {
     Nothing,
     /// Runs with time to recover from the added faults.
     Recovery,
-    /// The same, with at least one fault.
+    /// Runs with at least one fault, and time to recover.
     FaultAndRecovery,
 }
 

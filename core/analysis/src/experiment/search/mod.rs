@@ -1,12 +1,4 @@
-//! Searches seeds and random faults for a run that fails a check which passed before, then shrinks it to a minimal failing scenario.
-//!
-//! ```text
-//! run              1   2   3   4  ...      each has its own seed and faults
-//!                  ok  ok  ok  failed
-//!                              |
-//! faults                       3 -> 1          drop the faults that do not matter
-//! remaining fault              5 s -> 200 ms   make it milder, shorter, later
-//! ```
+//! Searches seeds and faults for a failure, then shrinks it. See [`Search`].
 
 mod coverage;
 mod finding;
@@ -38,30 +30,41 @@ use smaller::{Case, Limits, WAYS};
 use space::Space;
 use tally::Tally;
 
-/// The most runs that make a finding smaller.
+/// The maximum number of runs for shrinking.
 const SHRINKING: u32 = 300;
 
-/// Extent of a search.
+/// The options of a [`Search`].
+#[doc(alias = "SearchOptions")]
 #[derive(Clone, PartialEq, Debug)]
 pub struct Bounds {
-    /// The most runs until something is found, at least one.
+    /// The maximum number of runs before shrinking, at least one.
     pub runs: u32,
-    /// The fewest and the most faults that are added to a run.
+    /// The minimum and maximum number of faults to add to a run.
     pub faults: (u32, u32),
-    /// The objective or the verdict that must break; without one, any that the scenario keeps as it is.
+    /// The SLO or verdict (built-in check) to find a violation of. Defaults to any check that the unchanged scenario does not fail.
     pub want: Option<String>,
 }
 
-/// A search in progress.
+/// Searches seeds and random faults for a run that fails a check, then shrinks it to a minimal failing scenario.
+///
+/// ```text
+/// run              1   2   3   4  ...      each has its own seed and faults
+///                  ok  ok  ok  failed
+///                              |
+/// faults                       3 -> 1          drop the faults that do not matter
+/// remaining fault              5 s -> 200 ms   make it milder, shorter, later
+/// ```
+///
+/// Drive it through [`Experiment`], then read [`Self::outcome`] and [`Self::finding`].
 #[derive(Debug)]
 pub struct Search {
     link: Link,
     bounds: Bounds,
     space: Space,
-    /// The faults of the scenario itself, and how many of them are no subject of the search.
+    /// The scenario's own faults, and the number of leading faults that shrinking must keep.
     own: (Vec<Value>, usize),
     wants: Vec<String>,
-    /// Those that the user asked for: the objective of the bounds, or else those of the scenario.
+    /// The checks that a run must decide: [`Bounds::want`], or else the scenario's SLOs.
     required: Vec<String>,
     /// True if the scenario violates one of its objectives without any change.
     fails_unchanged: bool,
@@ -80,7 +83,7 @@ enum Stage {
     Ended(Option<Finding>),
 }
 
-/// A case that breaks, on its way to the smallest.
+/// The state of shrinking a failing case.
 #[derive(Debug)]
 struct Shrinking {
     faults_at_first: usize,
@@ -88,19 +91,21 @@ struct Shrinking {
     want: String,
     /// Cases to try next.
     next: Vec<Case>,
-    /// Cases that do not break.
+    /// The cases that did not reproduce the failure.
     refuted: Vec<Case>,
     way: usize,
-    /// True if a case got smaller since the first way was gone the last time.
+    /// True if the current pass over the shrinking strategies has made progress.
     got_smaller: bool,
     runs: u32,
 }
 
 impl Search {
-    /// Begins with what a link opens. The faults of a lab itself stay as they are; those of another scenario may turn out not to matter.
+    /// Starts a search from the scenario and seed in `link`.
+    ///
+    /// If the link refers to a lab (built-in example scenario), shrinking keeps the lab's original faults. Otherwise it may remove any fault.
     ///
     /// # Errors
-    /// Everything that is wrong with the scenario, and a wanted objective or verdict that does not exist.
+    /// If the scenario is invalid, the requested check does not apply, or faults are required but have no target.
     pub fn new(link: Link, bounds: Bounds) -> Result<Self, Issues> {
         let plan = plan(&link.document)?;
         let wants = judged_by(&plan, bounds.want.as_deref())?;
@@ -133,12 +138,12 @@ impl Search {
         })
     }
 
-    /// True if something was found, and is made smaller.
+    /// True while the search is shrinking a failure.
     pub fn shrinks(&self) -> bool {
         matches!(self.stage, Stage::Shrinks(_))
     }
 
-    /// The finding, once it is over.
+    /// The shrunk failure, if the search is over and found one.
     pub fn finding(&self) -> Option<&Finding> {
         match &self.stage {
             Stage::Ended(finding) => finding.as_ref(),
@@ -146,23 +151,25 @@ impl Search {
         }
     }
 
-    /// Runs until something was found, or all.
+    /// The number of runs so far, excluding shrinking.
     pub fn tried(&self) -> u32 {
         self.tried
     }
 
-    /// Objectives and verdicts of which one must break.
+    /// The SLOs and verdicts (built-in checks) that the search tries to violate.
     pub fn wants(&self) -> &[String] {
         &self.wants
     }
 
-    /// Those that the scenario violates as it is, and which the search leaves out.
+    /// The checks that the unchanged scenario already fails, which the search ignores.
     pub fn violated_before(&self) -> &[String] {
         &self.violated_before
     }
 
-    /// The outcome: failed if there is a finding or the unchanged scenario violates one of its objectives, passed if the search is over with
-    /// runs that passed and none that was inconclusive, and undecided otherwise.
+    /// The overall outcome of the search.
+    ///
+    /// It is failed if a counterexample was found or the unchanged scenario violates an SLO. It is passed if the search is
+    /// over, some runs passed and none was inconclusive. Otherwise it is inconclusive.
     pub fn outcome(&self) -> Holds {
         if self.finding().is_some() || self.fails_unchanged {
             Holds::No
@@ -173,30 +180,30 @@ impl Search {
         }
     }
 
-    /// Runs in which every objective that was asked for, and is still searched, passed.
+    /// The number of runs that passed every required check, ignoring [`Self::violated_before`].
     pub fn passed(&self) -> u32 {
         self.tally.passed
     }
 
-    /// Runs in which one objective or verdict passed.
+    /// The number of runs in which the SLO or verdict (built-in check) named `want` passed.
     pub fn passed_for(&self, want: &str) -> u32 {
         self.tally.checked.get(want).copied().unwrap_or_default()
     }
 
-    /// Runs that were truncated, could not be planned, or did not decide an objective that was asked for.
+    /// The runs that were truncated, had an invalid scenario, or left a requested check undecided.
     pub fn inconclusive(&self) -> &InconclusiveRuns {
         &self.tally.inconclusive
     }
 
-    /// The bound on the chance of a violation in a run of [`Self::coverage`], from the runs that passed. `None` if no run passed, or if a
-    /// violation was found.
+    /// The estimated probability of a violation, given that none was observed. Use [`Chance::interval`] for its upper confidence bound. `None`
+    /// if no run passed or a violation was found.
     pub fn bound(&self) -> Option<Chance> {
         let runs = self.tally.passed;
         (runs > 0 && !self.shrinks() && self.finding().is_none())
             .then_some(Chance { times: 0, runs })
     }
 
-    /// The fault space that is sampled.
+    /// Describes the faults that this search can inject.
     pub fn coverage(&self) -> Coverage {
         let wants = self
             .wants
@@ -216,7 +223,7 @@ impl Search {
         self.wants.iter().filter(applies).cloned().collect()
     }
 
-    /// The first run is the scenario as it is; the others have other luck, and more and more faults.
+    /// The case for a run index. Run 0 is the unchanged scenario; later runs use successive seeds and cycle through the fault counts.
     fn case(&self, place: u32) -> Case {
         let (fewest, most) = self.bounds.faults;
         let more = match place.checked_sub(1) {
@@ -281,7 +288,7 @@ impl Search {
         self.go_on();
     }
 
-    /// Takes the answer about a smaller case.
+    /// Records whether a smaller case reproduced the failure.
     fn shrunk(&mut self, place: u32, breaks: bool) {
         let Stage::Shrinks(shrinking) = &mut self.stage else {
             return;
@@ -302,7 +309,7 @@ impl Search {
         }
     }
 
-    /// Finds the next cases to try: by the same way as long as it leads to any, then by the others, until none does.
+    /// Chooses the next smaller cases. It exhausts each strategy in turn, and ends after a pass without progress.
     fn go_on(&mut self) {
         let Stage::Shrinks(shrinking) = &mut self.stage else {
             return;

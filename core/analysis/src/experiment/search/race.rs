@@ -1,10 +1,10 @@
-//! Runs in a fixed order, whose answers come in any.
+//! Puts the results of parallel trials back in order.
 
 use std::collections::BTreeMap;
 
 use crate::experiment::{TrialNumber, TrialResult};
 
-/// Hands out places, and takes their answers in the order of the places.
+/// A reorder buffer: it numbers trials, and releases their results in that order.
 #[derive(Default, Debug)]
 pub(super) struct Race {
     round: u32,
@@ -14,7 +14,7 @@ pub(super) struct Race {
 }
 
 impl Race {
-    /// Begins anew: answers to what was handed out before no longer count.
+    /// Starts a new round. Results of earlier rounds are ignored.
     pub(super) fn restart(&mut self) {
         *self = Self {
             round: self.round + 1,
@@ -22,7 +22,7 @@ impl Race {
         };
     }
 
-    /// The next place, if there is one below the end.
+    /// Issues the next trial number, if its index is below `end`.
     pub(super) fn give(&mut self, end: u32) -> Option<TrialNumber> {
         let place = self.given;
         (place < end).then(|| {
@@ -34,14 +34,14 @@ impl Race {
         })
     }
 
-    /// Keeps an answer until its turn comes.
+    /// Buffers a result of the current round.
     pub(super) fn keep(&mut self, number: TrialNumber, answer: TrialResult) {
         if number.round == self.round && number.place < self.given {
             self.early.insert(number.place, answer);
         }
     }
 
-    /// The next answer in the order of the places, if it is there.
+    /// The next result in order, if it has arrived.
     pub(super) fn take(&mut self) -> Option<(u32, TrialResult)> {
         let place = self.taken;
         let answer = self.early.remove(&place)?;

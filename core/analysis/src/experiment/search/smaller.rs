@@ -1,13 +1,13 @@
-//! Smaller scenarios, of which one may still break: fewer faults, milder, shorter, later, at rounder moments, and on the first seed.
+//! Shrinking strategies: fewer, milder, shorter and later faults, rounder start times, and the original seed.
 //!
-//! Source of the removal in shrinking parts: Zeller and Hildebrandt 2002, "Simplifying and Isolating Failure-Inducing Input".
+//! Faults are removed by delta debugging: Zeller and Hildebrandt 2002, "Simplifying and Isolating Failure-Inducing Input".
 
 use netsplit_base::time::Span;
 use serde_json::{Value, json};
 
 use super::space::{Space, milder, span, with};
 
-/// A scenario that is tried: its faults, and the seed.
+/// A test case: a seed and a list of faults.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) struct Case {
     pub(super) seed: u32,
@@ -15,20 +15,20 @@ pub(super) struct Case {
     pub(super) faults: Vec<Value>,
 }
 
-/// Limits of what may get smaller, and its aim.
+/// The constraints on shrinking.
 #[derive(Debug)]
 pub(super) struct Limits<'a> {
-    /// The seed that is the simplest.
+    /// The preferred seed, from which the search started.
     pub(super) seed: u32,
-    /// So many of the faults, from the first, stay as they are.
+    /// The number of leading faults that must not change.
     pub(super) spared: usize,
     pub(super) space: &'a Space,
 }
 
-/// A way to make a case smaller: the cases to try, the smallest first.
+/// A shrinking strategy, which returns candidate cases, smallest first.
 type Way = fn(&Case, &Limits<'_>) -> Vec<Case>;
 
-/// Every way, in the order in which they are gone.
+/// The shrinking strategies, in the order of their use.
 pub(super) const WAYS: [Way; 6] = [fewer, first_seed, milder_ones, shorter_ones, later, rounder];
 
 fn first_seed(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
@@ -40,7 +40,7 @@ fn first_seed(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
     other.into_iter().collect()
 }
 
-/// Without all faults, without each half of them, each quarter, and so on.
+/// Removes all faults, then each half, each quarter and so on.
 fn fewer(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
     let count = case.faults.len().saturating_sub(limits.spared);
     let mut all = Vec::new();
@@ -65,7 +65,7 @@ fn shorter_ones(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
     each(case, limits, |fault| limits.space.shorter(fault))
 }
 
-/// Later by the whole time that is left, by half of it, or by a quarter: more of the run is undisturbed.
+/// Delays a fault by all, half or a quarter of the available time, which leaves more of the run undisturbed.
 fn later(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
     each(case, limits, |fault| {
         let (Some(at), latest) = (span(fault, "at"), limits.space.latest(fault)) else {
@@ -80,7 +80,7 @@ fn later(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
     })
 }
 
-/// At the next whole second, the next tenth, or the next hundredth.
+/// Rounds a fault's start up to a multiple of 1 s, 100 ms or 10 ms.
 fn rounder(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
     each(case, limits, |fault| {
         let Some(at) = span(fault, "at") else {
@@ -94,7 +94,7 @@ fn rounder(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
     })
 }
 
-/// A time as text, rounded up to a multiple of so many milliseconds.
+/// Formats a time, rounded up to a multiple of `millis` milliseconds.
 fn whole(time: Span, millis: u64) -> String {
     let step = Span::from_millis(millis);
     (step * time.0.div_ceil(step.0)).to_string()

@@ -1,4 +1,4 @@
-//! Faults that a search tries: what can go wrong with the processes, calls and zones of a scenario, when, for how long and how badly.
+//! The fault space of a search: fault types, targets, start times, durations and severities.
 
 use netsplit_base::luck::{Draw, DrawKey, Entity, Luck, Purpose, Seed};
 use netsplit_base::sort;
@@ -17,7 +17,8 @@ const DURATIONS: [u64; 12] = [
     10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 50_000,
 ];
 
-/// The most faults that a run gets.
+/// The maximum number of faults that a search adds to a run.
+#[doc(alias = "MAX_FAULTS")]
 pub const MOST_FAULTS: u32 = 20;
 
 /// Faults end by this fraction of the run, unless they are permanent or take more than half of it.
@@ -55,7 +56,7 @@ const CLASSES: [Class; 9] = [
     Class::Permanent,
 ];
 
-/// Kinds of faults, each with the field that says how bad it is, and its values, the mildest or simplest first. A kind may have several such fields.
+/// Each fault type with a severity field and its values, mildest first. A type may have several such fields.
 fn degrees() -> [(&'static str, &'static str, Value); 10] {
     [
         ("crash", "scope", json!(["process", "host"])),
@@ -71,7 +72,7 @@ fn degrees() -> [(&'static str, &'static str, Value); 10] {
     ]
 }
 
-/// A node or a call, and what can go wrong with it.
+/// A node or call, with the faults that can target it.
 #[derive(Debug)]
 struct Part {
     name: String,
@@ -97,7 +98,7 @@ pub(super) struct Space {
 }
 
 impl Space {
-    /// The faults of everything that serves, and of the calls between.
+    /// The fault space of all server nodes and their calls. Clients are not targets.
     pub(super) fn new(document: &Document, scenario: &Scenario, plan: &Plan) -> Self {
         let topology = &plan.shape.topology;
         let is_server = |node: u32| !plan.shape.is_client(node as u16);
@@ -158,7 +159,7 @@ impl Space {
         space
     }
 
-    /// True if there is nothing that could go wrong.
+    /// True if no fault has a target.
     pub(super) fn is_empty(&self) -> bool {
         self.parts.is_empty()
     }
@@ -194,7 +195,7 @@ impl Space {
         }
     }
 
-    /// So many faults, always the same for the same number of the run.
+    /// Draws the random faults of a run. The same run number always gives the same faults.
     pub(super) fn draw(&self, run: u32, faults: u32) -> Vec<Value> {
         let luck = Luck::new(Seed(0));
         let draw = |fault: u32, choice: u32| {
@@ -306,7 +307,7 @@ impl Space {
         (self.duration.scaled(LAST) - lasts).max((self.duration - lasts).scaled(0.5))
     }
 
-    /// The same fault, but shorter: by half of the lengths that are left, or by one of them.
+    /// Shorter versions of a fault: with the median of the shorter durations, and with the next shorter duration.
     pub(super) fn shorter(&self, fault: &Value) -> Vec<Value> {
         let rest = self.duration - span(fault, "at").unwrap_or_default();
         let allowed = shortest(fault)..span(fault, "lasts").unwrap_or(rest);
@@ -399,21 +400,21 @@ fn pick<T>(all: &[T], draw: Draw) -> Option<&T> {
     all.get(draw.below(all.len() as u32) as usize)
 }
 
-/// The shortest length that a search gives to a fault.
+/// The minimum duration of a generated fault.
 ///
-/// The network decides when a message leaves how often it is lost and how late it comes. A fault that is over before the message would be
-/// sent again would so seem worse than it is: such faults last for a second at least.
+/// The network decides a message's losses and delay when it is sent. A loss or latency fault that ends before the retransmission would
+/// therefore look worse than it is, so these faults last at least a second.
 fn shortest(fault: &Value) -> Span {
     let is_of_messages = fault["fault"] == "loss" || fault["fault"] == "latency";
     Span::from_millis(if is_of_messages { 1000 } else { 0 })
 }
 
-/// A time of a fault, if it has one.
+/// Reads a fault's time field, such as `at` or `lasts`.
 pub(super) fn span(fault: &Value, field: &str) -> Option<Span> {
     fault.get(field)?.as_str()?.parse().ok()
 }
 
-/// The same fault, but less bad, the mildest first.
+/// Less severe versions of a fault, mildest first.
 pub(super) fn milder(fault: &Value) -> Vec<Value> {
     let mut all = Vec::new();
     for (_, field, values) in degrees()

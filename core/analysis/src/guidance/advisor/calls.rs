@@ -1,4 +1,4 @@
-//! Mistakes in the policies of calls.
+//! Rules for call policies.
 
 use netsplit_base::time::Span;
 use netsplit_engine::driver::Reach;
@@ -8,9 +8,9 @@ use netsplit_machines::resilience::{Growth, Jitter};
 use serde_json::{Value, json};
 
 use super::system::{Call, System, path, readable, silence, trouble};
-use super::{Change, Finding};
+use super::{Change, Finding, words};
 
-/// A finding on a call; the fix has paths below it.
+/// A finding on a call. The paths of `fix` are relative to the call.
 fn finding(
     call: &Call<'_>,
     problem: impl Into<String>,
@@ -68,7 +68,7 @@ pub(super) fn no_timeout(system: &System<'_>) -> Vec<Finding> {
     })
 }
 
-/// The callee works on when its caller has given up.
+/// Finds callees that keep working after their caller has timed out.
 pub(super) fn timeout_outlived(system: &System<'_>) -> Vec<Finding> {
     each(system, |call| {
         let own = call
@@ -157,6 +157,18 @@ pub(super) fn retry_twice(system: &System<'_>) -> Vec<Finding> {
             found
         })
     })
+}
+
+/// False if a static response could report a write that never happened, or make up a payment or a stock level.
+pub(super) fn allows_fallback(system: &System<'_>, call: &Call<'_>) -> bool {
+    let callee = system.node(call.to);
+    let changes_data = |own: Call<'_>| system.writes(&own) || system.traits(own.to).calls_later;
+    !system.may_write(call)
+        && !system.downstream(call).any(changes_data)
+        && !system.traits(call.to).grants_locks
+        && [&callee.name, &callee.label]
+            .iter()
+            .all(|name| words::precious(name).is_none())
 }
 
 /// The change that makes a node recognise a repeated write, if it can.

@@ -1,4 +1,4 @@
-//! Chains of calls: those that could be events, those that could be made at once, and those that are too long.
+//! Rules for synchronous calls that could be events, could run in parallel, or form too long a chain.
 
 use netsplit_base::params::Field;
 use netsplit_base::topology::NodeShape;
@@ -6,25 +6,26 @@ use netsplit_model::node_kinds;
 use netsplit_model::scenario::Step;
 use serde_json::{Value, json};
 
-use super::Finding;
+use super::calls::{allows_fallback, brief_breaker};
 use super::steps::{self, Block};
 use super::system::{DEPTH, System, path, trouble};
 use super::words;
+use super::{Change, Finding};
 
-/// Services that are called one after the other, from which on somebody should ask if their answers are needed.
+/// The number of sequential service calls in a write handler at which an event is suggested.
 const MANY: usize = 3;
 
-/// Calls in a row, from which on it is worth making them at once.
+/// The number of sequential calls at which parallel calls are suggested.
 const ROW: usize = 5;
 
-/// Services in a chain, from which on it is too long.
+/// The number of services at which a call chain is too long.
 const LONG: usize = 5;
 
 /// A handler of a node, or a step list nested in one.
 struct Handler<'a> {
     node: &'a NodeShape,
     block: Block<'a>,
-    /// Requests a second that come to it and write, and others.
+    /// The handler's writes and other requests per second.
     rates: (f64, f64),
 }
 
@@ -33,7 +34,7 @@ impl Handler<'_> {
         self.block.path.clone()
     }
 
-    /// The change that puts a step in place of some of the others.
+    /// The handler's steps, with all that match `instead` replaced by a single `step`.
     fn with(&self, step: Value, instead: impl Fn(&Step) -> bool) -> Value {
         let mut steps = Vec::new();
         let mut step = Some(step);
@@ -77,7 +78,7 @@ fn handlers<'a>(system: &'a System<'_>) -> Vec<Handler<'a>> {
     all
 }
 
-/// A service that is called, and nothing else.
+/// The callee, if the step is a plain `call` to a service.
 fn service<'a>(system: &System<'a>, step: &'a Step) -> Option<&'a str> {
     let Step::Call(callee) = step else {
         return None;
@@ -86,7 +87,7 @@ fn service<'a>(system: &System<'a>, step: &'a Step) -> Option<&'a str> {
     node_kinds::of(node).handlers().map(|_| callee.as_str())
 }
 
-/// Services that only hear of what has happened, and whose callers wait for them.
+/// Finds synchronous calls that appear to be notifications, and could be events.
 pub(super) fn calls_for_events(system: &System<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for handler in handlers(system)
@@ -124,7 +125,7 @@ pub(super) fn calls_for_events(system: &System<'_>) -> Vec<Finding> {
     findings
 }
 
-/// The changes that put an event in place of calls, with a broker that delivers it unless there is one.
+/// The changes that replace calls with an event. They add a broker unless a suitable topic exists.
 fn publish(system: &System<'_>, handler: &Handler<'_>, told: &[&str]) -> Vec<(String, Value)> {
     let document = system.document;
     let caller = &handler.node.name;
@@ -182,7 +183,7 @@ fn publish(system: &System<'_>, handler: &Handler<'_>, told: &[&str]) -> Vec<(St
     fix
 }
 
-/// Calls that wait for each other though none needs what another has found.
+/// Finds long sequences of calls that could run in parallel.
 pub(super) fn calls_in_a_row(system: &System<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for handler in handlers(system) {
@@ -279,7 +280,7 @@ fn sequential_repeats(handler: &Handler<'_>) -> Vec<Finding> {
         .collect()
 }
 
-/// Services that wait for each other, one behind the other.
+/// Finds long synchronous call chains.
 pub(super) fn long_chain(system: &System<'_>) -> Vec<Finding> {
     let clients = system.calls().filter(|call| system.traits(call.from).sends);
     let chains = clients.filter_map(|call| {
@@ -297,13 +298,20 @@ pub(super) fn long_chain(system: &System<'_>) -> Vec<Finding> {
         if findings.iter().any(|known| known.path == call) {
             continue;
         }
+        let Change { remedy, fix } = match system.calls().find(|own| own.path("") == call) {
+            Some(own) if allows_fallback(system, &own) => Change::new(
+                format!("Use a fallback response in {before} when {after} fails"),
+                vec![(own.path("fallback"), json!("static"))],
+            ),
+            Some(own) if !own.settings.has_gates() => brief_breaker(&own),
+            _ => continue,
+        };
         findings.push(Finding {
             problem: format!(
                 "{} form a synchronous call chain: their latencies add up, and a failure in any service cascades to its callers",
                 names.join(", ")
             ),
-            remedy: format!("Use a fallback response in {before} when {after} fails"),
-            fix: vec![(format!("{call}.fallback"), json!("static"))],
+remedy, fix,
             milder: Vec::new(),
             trouble: trouble("crash", names[names.len() - 1]),
             path: call,
@@ -312,7 +320,7 @@ pub(super) fn long_chain(system: &System<'_>) -> Vec<Finding> {
     findings
 }
 
-/// The longest chain of services that begins with a node, in which each needs the next.
+/// The longest chain of hard service dependencies that starts at a node.
 fn chain(system: &System<'_>, first: u16) -> Vec<u16> {
     let mut longest: Vec<Vec<u16>> = vec![Vec::new(); system.plan.shape.traits.len()];
     for _ in 0..DEPTH {

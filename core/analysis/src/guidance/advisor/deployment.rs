@@ -27,7 +27,7 @@ fn each_service(
         .collect()
 }
 
-/// A finding on a node; the fix has paths below it.
+/// A finding on a node. The paths of `fix` are relative to the node.
 fn finding(name: &str, problem: String, remedy: &str, fix: &[(&str, Value)]) -> Finding {
     let absolute = |(field, value): &(&str, Value)| (path("nodes", name, field), value.clone());
     Finding {
@@ -40,7 +40,7 @@ fn finding(name: &str, problem: String, remedy: &str, fix: &[(&str, Value)]) -> 
     }
 }
 
-/// True if the scenario still runs after changes below a node.
+/// True if the scenario is still valid after these changes to a node.
 fn is_valid(system: &System<'_>, name: &str, fix: &[(&str, Value)]) -> bool {
     let mut document = system.document.clone();
     let is_applied = fix.iter().all(|(field, value)| {
@@ -126,10 +126,7 @@ pub(super) fn fragile_liveness(system: &System<'_>) -> Vec<Finding> {
         let probe = parameters
             .get("liveness")
             .filter(|probe| probe["check"] == "http")?;
-        let handler = probe["endpoint"]
-            .as_str()
-            .and_then(|endpoint| system.handlers(index)?.get(endpoint));
-        let dependency = handler.and_then(|handler| Some(steps::awaited_calls(handler).first()?.0));
+        let dependency = probed_dependency(system, index, probe);
         let timeout: Span = typed(&probe["timeout"])?;
         let tolerated = typed::<Span>(&probe["period"])? * probe["failures"].as_u64()?;
         let problem = if let Some(dependency) = dependency {
@@ -144,25 +141,55 @@ pub(super) fn fragile_liveness(system: &System<'_>) -> Vec<Finding> {
         } else {
             return None;
         };
-        let mut fix: Vec<(&str, Value)> = vec![("liveness.check", json!("tcp"))];
-        let handler_field = probe["endpoint"]
-            .as_str()
-            .map(|endpoint| format!("handlers.{endpoint}"));
-        if let Some(field) = &handler_field {
-            fix.push(("liveness.endpoint", Value::Null));
-            // The planner refuses a handler that nothing calls.
-            if !is_valid(system, name, &fix) {
-                fix.push((field.as_str(), Value::Null));
-            }
-        }
+        let remedy = "Use a TCP liveness probe, which passes while the process listens";
+        let mut fix = vec![(path("nodes", name, "liveness.check"), json!("tcp"))];
+        fix.extend(without_endpoint(system, index, "liveness"));
         Some(Finding {
             trouble: dependency
                 .map_or_else(|| trouble("slow", name), |other| trouble("crash", other)),
+            fix,
+            ..finding(name, problem, remedy, &[])
+        })
+    })
+}
+
+/// The first node whose failure fails a probe.
+fn probed_dependency<'a>(system: &'a System<'_>, node: u16, probe: &Value) -> Option<&'a str> {
+    let handler = system.handlers(node)?.get(probe["endpoint"].as_str()?)?;
+    Some(steps::awaited_calls(handler).first()?.0)
+}
+
+/// The changes that keep a probe from running its handler.
+fn without_endpoint(system: &System<'_>, node: u16, probe: &str) -> Vec<(String, Value)> {
+    let name = &system.node(node).name;
+    let Some(endpoint) = system.parameters(node)[probe]["endpoint"].as_str() else {
+        return Vec::new();
+    };
+    let mut fields = vec![format!("{probe}.endpoint")];
+    // The planner refuses a handler that nothing calls.
+    if !is_valid(system, name, &[(&fields[0], Value::Null)]) {
+        fields.push(format!("handlers.{endpoint}"));
+    }
+    fields
+        .iter()
+        .map(|field| (path("nodes", name, field), Value::Null))
+        .collect()
+}
+
+pub(super) fn deep_readiness(system: &System<'_>) -> Vec<Finding> {
+    each_service(system, |index, name, parameters| {
+        let dependency = probed_dependency(system, index, &parameters["readiness"])?;
+        let problem = format!(
+            "the readiness probe of {name} calls {dependency}: if that dependency fails, every replica is taken out of service, even for requests that do not need it"
+        );
+        Some(Finding {
+            trouble: trouble("crash", dependency),
+            fix: without_endpoint(system, index, "readiness"),
             ..finding(
                 name,
                 problem,
-                "Use a TCP liveness probe, which passes while the process listens",
-                &fix,
+                "Use a readiness probe that calls no dependency",
+                &[],
             )
         })
     })
@@ -273,6 +300,28 @@ pub(super) fn no_readiness(system: &System<'_>) -> Vec<Finding> {
     })
 }
 
+/// The extra replicas that a rollout of a service starts, at its maximum size.
+fn surge(system: &System<'_>, node: u16) -> u64 {
+    let (rollout, replicas) = (
+        &system.parameters(node)["rollout"],
+        system.max_replicas(node),
+    );
+    match rollout["strategy"].as_str() {
+        None | Some("recreate") => 0,
+        Some("blue-green") => replicas,
+        Some(_) => {
+            let stated =
+                system
+                    .document
+                    .get(&path("nodes", &system.node(node).name, "rollout.max_surge"));
+            stated.and_then(Value::as_u64).unwrap_or_else(|| {
+                let ratio = stated.and_then(typed::<Share>).map_or(0.25, |own| own.0);
+                (ratio * replicas as f64 - 1e-9).ceil() as u64
+            })
+        }
+    }
+}
+
 pub(super) fn connection_limit(system: &System<'_>) -> Vec<Finding> {
     let find = |index: u16, name: &str| {
         let limit = system.parameters(index)["connections"]["most"].as_u64()?;
@@ -281,11 +330,22 @@ pub(super) fn connection_limit(system: &System<'_>) -> Vec<Finding> {
             .filter(|call| call.to == index)
             .filter_map(|call| {
                 let size = system.policies(&call)["connections"]["size"].as_u64()?;
-                Some((system.max_replicas(call.from), size, call))
+                Some((
+                    system.max_replicas(call.from) + surge(system, call.from),
+                    size,
+                    call,
+                ))
             });
         let pools: Vec<_> = pools.collect();
         let is_autoscaled = |call: &Call<'_>| system.parameters(call.from)["autoscale"].is_object();
-        let (replicas, size, scaled) = pools.iter().find(|(.., call)| is_autoscaled(call))?;
+        let (replicas, size, scaled) = pools
+            .iter()
+            .find(|(.., call)| is_autoscaled(call) || surge(system, call.from) > 0)?;
+        let when = if surge(system, scaled.from) > 0 {
+            "during a rollout"
+        } else {
+            "when the load is highest"
+        };
         // A shared pool spreads its connections over the callee's instances, and each instance has its own limit.
         let is_spread = system.handlers(index).is_some()
             && system.policies(scaled)["connections"]["per_instance"] != true;
@@ -307,7 +367,7 @@ pub(super) fn connection_limit(system: &System<'_>) -> Vec<Finding> {
                 .max(1);
         (total > limit).then(|| {
             let problem = format!(
-                "{} can scale to {replicas} replicas with a pool of {size} connections each, so {name} can get {total} connections but accepts {limit}: new replicas cannot connect when the load is highest",
+                "{} can run {replicas} replicas with a pool of {size} connections each, so {name} can get {total} connections but accepts {limit}: new replicas cannot connect {when}",
                 system.node(scaled.from).name
             );
             let remedy = format!("Raise the connection limit of {name} to {total}");

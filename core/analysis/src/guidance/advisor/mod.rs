@@ -10,7 +10,9 @@ mod chains;
 mod cycles;
 mod deployment;
 pub(super) mod diagnosis;
+mod evidence;
 mod nodes;
+pub(super) mod resources;
 mod sagas;
 mod steps;
 mod system;
@@ -23,32 +25,33 @@ use netsplit_model::scenario::Document;
 use serde::Serialize;
 use serde_json::Value;
 
+pub use evidence::assumptions;
 use system::System;
 
-/// A mistake, and what to do about it.
+/// A design mistake and its suggested fix.
 #[derive(Clone, PartialEq, Debug, Serialize)]
 pub struct Advice {
-    /// Name of the rule: `no-timeout`.
+    /// Name of the lint rule that found the mistake, such as `no-timeout`.
     pub rule: &'static str,
-    /// Place in the scenario, as a dotted path.
+    /// The location of the mistake in the scenario, as a dotted path.
     pub path: String,
-    /// The problem, and why it hurts.
+    /// A description of the mistake and its consequences.
     pub problem: String,
-    /// The remedy, as a command.
+    /// The fix, as an imperative sentence.
     pub remedy: String,
-    /// The change: values by their paths; `null` takes one away.
+    /// The fix as scenario edits: `(dotted path, new value)` pairs. A `null` value removes the setting.
     pub fix: Vec<(String, Value)>,
-    /// The lab that shows it.
+    /// The id of the lab (built-in example scenario) that demonstrates the problem.
     pub lab: &'static str,
-    /// Source of the rule.
+    /// A citation for the lint rule, such as a book chapter.
     pub source: &'static str,
     /// Less restrictive changes, to try in order if the first one does harm.
     #[serde(skip)]
     milder: Vec<Change>,
-    /// A fault that shows the problem where nothing goes wrong by itself, without its time.
+    /// A fault that exposes the problem in an otherwise healthy run. It has no start time or duration.
     #[serde(skip)]
     pub(super) trouble: Value,
-    /// The metrics that tell of it first.
+    /// The metrics to report first.
     #[serde(skip)]
     pub(super) tells: &'static [&'static str],
 }
@@ -56,9 +59,9 @@ pub struct Advice {
 /// A change to a scenario.
 #[derive(Clone, PartialEq, Debug)]
 struct Change {
-    /// The change as a command.
+    /// The change, as an imperative sentence.
     remedy: String,
-    /// Values by their paths.
+    /// Paths and their new values.
     fix: Vec<(String, Value)>,
 }
 
@@ -68,7 +71,7 @@ impl Change {
     }
 }
 
-/// A mistake that the advisor knows.
+/// A lint rule, which detects one design mistake.
 struct Rule {
     name: &'static str,
     lab: &'static str,
@@ -87,8 +90,8 @@ struct Finding {
     trouble: Value,
 }
 
-/// Every mistake that the advisor knows, the worst first.
-const RULES: [Rule; 26] = [
+/// All rules, most severe first.
+const RULES: [Rule; 27] = [
     Rule {
         name: "money-eventual",
         lab: "flash-sale",
@@ -209,6 +212,13 @@ const RULES: [Rule; 26] = [
         find: deployment::fragile_liveness,
     },
     Rule {
+        name: "deep-readiness",
+        lab: "liveness-cascade",
+        source: "Kubernetes documentation, \"Configure Liveness, Readiness and Startup Probes\"",
+        tells: &["availability"],
+        find: deployment::deep_readiness,
+    },
+    Rule {
         name: "eject-all",
         lab: "load-balancing",
         source: "Envoy documentation, \"Panic threshold\"",
@@ -273,12 +283,55 @@ const RULES: [Rule; 26] = [
     },
 ];
 
-/// Lists the problems of a scenario, the worst first.
+/// Lists a scenario's design mistakes, most severe first, without simulating it. Omits findings that depend on settings guessed during import
+/// (see [`assumptions`]).
 ///
 /// # Errors
-/// Everything that is wrong with the scenario: then it cannot be judged.
+/// Every validation error in the scenario.
 pub fn advise(document: &Document) -> Result<Vec<Advice>, Issues> {
-    Ok(apply_rules(&System::new(document)?))
+    Ok(supported(&System::new(document)?))
+}
+
+fn supported(system: &System<'_>) -> Vec<Advice> {
+    let mut advice = apply_rules(system);
+    advice.retain(|one| evidence::supports(system, one));
+    advice
+}
+
+/// Findings of one rule from which they form a group.
+const MIN_GROUP: usize = 3;
+
+/// Groups the findings of [`advise`] by lint rule, as `(representative, other findings)` pairs.
+///
+/// If a rule has fewer than three findings, each forms its own group. The representative is a finding on a node that a fault targets, or else
+/// on the busiest node.
+///
+/// # Errors
+/// Every validation error in the scenario.
+pub fn grouped(document: &Document) -> Result<Vec<(Advice, Vec<Advice>)>, Issues> {
+    let system = System::new(document)?;
+    let exposure = |advice: &Advice| {
+        let target = advice.trouble["target"].as_str()?.split('/').next()?;
+        let node = system.plan.shape.node(target)?;
+        let rate: f64 = system.arrivals(node).map(|(_, rate)| rate).sum();
+        Some((
+            system.hit_by_faults().any(|hit| hit == node),
+            rate.round() as u64,
+        ))
+    };
+    let mut groups = Vec::new();
+    for alike in supported(&system).chunk_by(|one, other| one.rule == other.rule) {
+        let mut alike = alike.to_vec();
+        if alike.len() < MIN_GROUP {
+            groups.extend(alike.into_iter().map(|one| (one, Vec::new())));
+        } else {
+            let first = (0..alike.len())
+                .rev()
+                .max_by_key(|index| exposure(&alike[*index]));
+            groups.push((alike.remove(first.unwrap_or(0)), alike));
+        }
+    }
+    Ok(groups)
 }
 
 fn apply_rules(system: &System<'_>) -> Vec<Advice> {
@@ -302,10 +355,12 @@ fn apply_rules(system: &System<'_>) -> Vec<Advice> {
 }
 
 impl Advice {
-    /// The scenario with the change, without controls, things to try and claims that speak of what is no more.
+    /// Returns a copy of the scenario with the fix applied. Removes any UI controls, suggested experiments and claims (expected results) that
+    /// the fix invalidates.
     ///
     /// # Errors
-    /// If the scenario has changed meanwhile, and a path leads nowhere.
+    /// If the scenario has changed since the advice was given, so that a path no longer exists.
+    #[doc(alias = "apply_fix")]
     pub fn mend(&self, document: &Document) -> Result<Document, Issues> {
         let mut mended = document.clone();
         for (path, value) in &self.fix {
@@ -325,14 +380,16 @@ impl Advice {
     }
 }
 
-/// The most changes that are made one after the other: each may bring out what it hid.
+/// The maximum number of fixes to apply in sequence. Each fix may expose another mistake.
 const CHANGES: usize = 200;
 
-/// The scenario with every change that is proposed, one after the other until nothing is left to propose. Nothing is measured, so the
-/// result may be worse than the original: [`super::fix`] applies only changes that do no harm.
+/// Applies the advisor's fixes one at a time, up to 200.
+///
+/// Their effect is not simulated, so the result may perform worse. [`super::fix`] applies only fixes with no measured regression.
 ///
 /// # Errors
-/// Everything that is wrong with the scenario.
+/// Every validation error in the scenario.
+#[doc(alias = "apply_all_fixes")]
 pub fn mend(document: &Document) -> Result<Document, Issues> {
     let mut mended = document.clone();
     for _ in 0..CHANGES {

@@ -1,4 +1,4 @@
-//! Mistakes in nodes: promises that stores do not keep, queues without end, a database for all.
+//! Rules for nodes: missing guarantees, unbounded queues and shared databases.
 
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::plan::{Comparison, Goal, Load};
@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::system::{System, path, trouble};
 use super::{Change, Finding, words};
 
-/// Weaknesses of nodes, as findings, where `expects` says why somebody expects more.
+/// Reports each guarantee that a node lacks, if `expects` returns a reason why the design needs it.
 fn weak(
     system: &System<'_>,
     trouble_at: fn(&NodeShape) -> Value,
@@ -67,7 +67,7 @@ fn merged(weaknesses: Vec<Weakness>) -> Vec<Weakness> {
     all.into_iter().map(describe).collect()
 }
 
-/// Values by their paths, for values by their paths below a node.
+/// Turns the node-relative paths of a fix into full paths.
 pub(super) fn below(node: &NodeShape, fix: &[(String, Value)]) -> Vec<(String, Value)> {
     let absolute =
         |(field, value): &(String, Value)| (path("nodes", &node.name, field), value.clone());
@@ -117,7 +117,7 @@ fn first(node: &NodeShape) -> String {
     format!("{}{number}", node.name)
 }
 
-/// An objective that asks for a promise without exceptions.
+/// Describes an SLO that strictly requires this guarantee, if there is one.
 fn asked_for(system: &System<'_>, promise: Promise) -> Option<String> {
     let names: &[&str] = match promise {
         Promise::Fresh => &[
@@ -219,7 +219,7 @@ pub(super) fn money_eventual(system: &System<'_>) -> Vec<Finding> {
     findings
 }
 
-/// Queues without an end that anybody may fill: those who wait in one cannot be more than those who may call.
+/// Finds unbounded queues that can grow without limit, because the concurrency of their callers is unlimited too.
 pub(super) fn endless_queue(system: &System<'_>) -> Vec<Finding> {
     let crowds = crowds(system);
     let nodes = system.nodes().filter_map(|(index, node, _)| {
@@ -249,8 +249,7 @@ pub(super) fn endless_queue(system: &System<'_>) -> Vec<Finding> {
     nodes.collect()
 }
 
-/// For each node whether any number of requests may come at once: they do from clients that wait for nothing, until a node with slots
-/// stands between.
+/// For each node, whether open-loop traffic reaches it without passing a concurrency limit.
 fn crowds(system: &System<'_>) -> Vec<bool> {
     let settings = &system.plan.settings[0].nodes;
     let is_open = |node: u16| {
@@ -268,7 +267,7 @@ fn crowds(system: &System<'_>) -> Vec<bool> {
     crowds
 }
 
-/// Several services of their own that all need one database.
+/// Finds a database that several independent services share.
 pub(super) fn shared_database(system: &System<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for (index, node, kind) in system.nodes() {
@@ -323,7 +322,7 @@ pub(super) fn shared_database(system: &System<'_>) -> Vec<Finding> {
     findings
 }
 
-/// The changes that give a caller a copy of a node for itself, with the changes that the node's faults make.
+/// The changes that give a caller its own copy of a node, including the `set` faults on that node.
 fn split(system: &System<'_>, caller: &str, node: &str) -> Vec<(String, Value)> {
     let document = system.document;
     let value = |path: &str| document.get(path).cloned().unwrap_or_default();
@@ -357,7 +356,7 @@ fn split(system: &System<'_>, caller: &str, node: &str) -> Vec<(String, Value)> 
     fix
 }
 
-/// Faults with those that change a parameter of one node also for another; `None` if there are none of these.
+/// The fault list, with each `set` fault on `node` copied for `own`; `None` if there is no such fault.
 fn faults(faults: &Value, node: &str, own: &str) -> Option<Value> {
     let prefix = format!("nodes.{node}.");
     let copy = |fault: &Value| {
@@ -372,7 +371,7 @@ fn faults(faults: &Value, node: &str, own: &str) -> Option<Value> {
     (!copies.is_empty()).then(|| faults.iter().cloned().chain(copies).collect())
 }
 
-/// A value in which every text that names a node names another.
+/// A copy of `value` with every string that equals `node` replaced by `other`.
 fn renamed(value: &Value, node: &str, other: &str) -> Value {
     match value {
         Value::String(text) if text == node => json!(other),

@@ -1,4 +1,4 @@
-//! The system that the rules judge: a scenario with its plan, and its traffic while nothing fails.
+//! The input of the rules: a scenario with its plan, and its estimated traffic without failures.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,10 +11,11 @@ use netsplit_engine::plan::{Load, MixSettings, Op, Plan, Program, RouteSettings,
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 use netsplit_model::node_kinds;
 use netsplit_model::node_kinds::contract::{NodeKind, Site};
-use netsplit_model::scenario::{Deed, Document, Scenario, Step};
+use netsplit_model::scenario::{Deed, Document, Provenance, Scenario, Step};
 use serde_json::{Value, json};
 
 use super::steps::{self, Operation};
+use super::words::only_reads;
 use crate::experiment;
 
 /// A scenario with its plan.
@@ -26,11 +27,11 @@ pub(super) struct System<'a> {
     pub(super) expanded: Value,
     /// The routes that follow call policies.
     routes: Vec<u16>,
-    /// Requests a second that each node gets while nothing fails, by their type and what they do.
+    /// The requests per second of each flow, without failures.
     flows: BTreeMap<Flow, f64>,
-    /// For each node the most attempts that one request at it may become at the end of any chain of calls, and the node there.
+    /// For each node, the worst-case retry amplification downstream, and the node that receives it.
     attempts: Vec<(u32, u16)>,
-    /// For each node, if whatever it is asked for ends with the deadline that came with it.
+    /// For each node, whether every incoming call propagates a deadline.
     bounded: Vec<bool>,
     /// Routes that lead back to a service earlier in the call chain. Walks over services leave them out.
     back_edges: BTreeSet<u16>,
@@ -48,7 +49,7 @@ pub(super) struct Call<'a> {
     pub(super) settings: &'a RouteSettings,
 }
 
-/// Chains of calls that are looked at.
+/// The maximum call depth to analyse.
 pub(super) const DEPTH: usize = 16;
 
 impl<'a> System<'a> {
@@ -193,7 +194,7 @@ impl<'a> System<'a> {
         nodes.map(|(index, ..)| index)
     }
 
-    /// Slots of all processes of a node; `None` if they are without limit.
+    /// The total number of threads of a node's processes; `None` if it is unlimited.
     pub(super) fn slots(&self, node: u16) -> Option<f64> {
         let slots = self.plan.settings[0].nodes[node as usize].pool.slots?;
         Some(f64::from(slots) * f64::from(self.initial_replicas(node)))
@@ -242,6 +243,33 @@ impl<'a> System<'a> {
         })
     }
 
+    /// As [`Self::writes`], but also true if that is unknown: traces do not show whether an operation changes data.
+    pub(super) fn may_write(&self, call: &Call<'_>) -> bool {
+        let is_unknown = |own: Call<'_>| {
+            ["handlers", "transactions"].iter().any(|key| {
+                let path = format!("nodes.{}.{key}", self.node(own.to).name);
+                let operations = self.document.get(&path).and_then(Value::as_object);
+                self.document.provenance(&path) == Some(Provenance::Measured)
+                    && operations.is_some_and(|all| !all.keys().all(|name| only_reads(name)))
+            })
+        };
+        self.writes(call) || self.downstream(call).any(is_unknown)
+    }
+
+    /// The calls that a call causes while its caller waits, itself included.
+    pub(super) fn downstream(&self, call: &Call<'_>) -> impl Iterator<Item = Call<'_>> {
+        let (mut routes, mut next) = (vec![call.route], 0);
+        while let Some(route) = routes.get(next).copied() {
+            for below in self.below(&self.call(route)) {
+                if !routes.contains(&below.route) {
+                    routes.push(below.route);
+                }
+            }
+            next += 1;
+        }
+        routes.into_iter().map(|route| self.call(route))
+    }
+
     /// True if a handler may get writes. Some traffic is not estimated, such as that of an `else` branch or an outbox.
     fn handles_writes(&self, node: u16, handler: &str) -> bool {
         let mut flows = self.arrivals(node).map(|(flow, _)| flow).peekable();
@@ -254,7 +282,7 @@ impl<'a> System<'a> {
         is_topic || flows.any(|flow| flow.3.mutates() && is_handled(flow))
     }
 
-    /// The most attempts that one request at a node may become at the end of any chain of calls, and the node there.
+    /// The worst-case retry amplification downstream of a node, and the node that receives it.
     pub(super) fn attempts_below(&self, node: u16) -> (u32, u16) {
         if self.traits(node).calls_later {
             (1, node)
@@ -283,12 +311,12 @@ impl<'a> System<'a> {
         most
     }
 
-    /// True if a caller ends a call in any case, because its own deadline does.
+    /// True if a call has a time limit of its own, or inherits a propagated deadline.
     pub(super) fn ends(&self, call: &Call<'_>) -> bool {
         call.longest_attempt().is_some() || self.bounded[call.from as usize]
     }
 
-    /// Deadlines travel from the clients on, as far as each caller hands them on.
+    /// Propagates deadlines from the clients, and returns for each node whether all its incoming calls carry one.
     fn bound(&self) -> Vec<bool> {
         let mut bounded = vec![false; self.plan.shape.topology.nodes.len()];
         for _ in 0..DEPTH {
@@ -305,7 +333,7 @@ impl<'a> System<'a> {
         bounded
     }
 
-    /// Requests a second at the caller of a route that wait for a call on it, and the others.
+    /// Splits the caller's request rate into the requests that wait for this route, and the rest.
     pub(super) fn split_by(&self, route: u16) -> (f64, f64) {
         let mut split = (0.0, 0.0);
         for (flow, rate) in self.arrivals(self.call(route).from) {
@@ -318,7 +346,7 @@ impl<'a> System<'a> {
         split
     }
 
-    /// True if anybody waits for calls on a route.
+    /// True if a client or handler waits for calls on this route.
     pub(super) fn is_waited_for(&self, route: u16) -> bool {
         let from = self.call(route).from;
         let settings = &self.plan.settings[0].nodes[from as usize];
@@ -327,19 +355,19 @@ impl<'a> System<'a> {
             || ops.any(|(op, usage)| waits(op, usage) && op.routes().contains(&route))
     }
 
-    /// Requests a second that a node gets, by their sort.
+    /// The flows into a node, with their requests per second.
     pub(super) fn arrivals(&self, node: u16) -> impl Iterator<Item = (Flow, f64)> {
         let own = self.flows.iter().filter(move |((to, ..), _)| *to == node);
         own.map(|(flow, rate)| (*flow, *rate))
     }
 
-    /// The program that a node runs for such a request.
+    /// The program that handles a flow.
     pub(super) fn program(&self, (node, kind, endpoint, verb): Flow) -> &Program {
         let settings = &self.plan.settings[0].nodes[node as usize];
         settings.handlers.at(endpoint, verb, kind)
     }
 
-    /// The instructions of a program that are carried out while nothing fails, and caches have nothing. It includes every arm of a branch.
+    /// The instructions that a program executes if nothing fails and every cache lookup misses. All arms of a branch are included.
     pub(super) fn course<'p>(&self, program: &'p Program) -> Vec<(&'p Op, Usage)> {
         let mut course = Vec::new();
         let mut place = 0;
@@ -376,7 +404,7 @@ impl<'a> System<'a> {
         all
     }
 
-    /// The requests that follow from one, each with how many of them there are.
+    /// The downstream flows of one request, each with its mean number of requests.
     fn onwards(&self, flow: Flow) -> Vec<(Flow, f64)> {
         let (node, kind, endpoint, verb) = flow;
         let forwarded = if self.traits(node).takes_events {
@@ -472,7 +500,7 @@ impl<'a> System<'a> {
     }
 }
 
-/// True if the handler goes on only when its calls have ended.
+/// True if the instruction blocks the handler until its calls have ended.
 fn waits(op: &Op, usage: Usage) -> bool {
     !usage.is_async
         && !matches!(
@@ -484,7 +512,7 @@ fn waits(op: &Op, usage: Usage) -> bool {
         )
 }
 
-/// The sorts of requests of a client, with their shares.
+/// A client's request types and operations, each with its fraction of the traffic.
 fn sorts(mix: &MixSettings) -> Vec<(RequestKind, Verb, f64)> {
     let sorts = match mix {
         MixSettings::Plain { reads, .. } => vec![
@@ -530,7 +558,7 @@ impl Call<'_> {
     }
 }
 
-/// The path of a field of a named part; of the part itself if it is empty.
+/// The path `place.name.field`, or `place.name` if `field` is empty.
 pub(super) fn path(place: &str, name: &str, field: &str) -> String {
     let part = Path::root().child(place).child(name);
     match field {
@@ -549,12 +577,12 @@ pub(super) fn readable(span: Span) -> String {
     Unit::Seconds.print(span.as_secs())
 }
 
-/// The host of a node falls silent: nobody hears that it is gone.
+/// A host crash without a start time. Callers get no response, not even a refused connection.
 pub(super) fn silence(target: &str) -> Value {
     json!({ "fault": "crash", "scope": "host", "target": target })
 }
 
-/// A fault that hits a node, without its time.
+/// A fault of this type on a node, without a start time.
 pub(super) fn trouble(kind: &str, target: &str) -> Value {
     json!({ "fault": kind, "target": target })
 }

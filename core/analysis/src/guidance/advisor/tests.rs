@@ -1,6 +1,6 @@
-//! Each mistake is found, what resembles it is not, and its change makes better what the rule says.
+//! Each rule finds its mistake, ignores similar correct designs, and has a fix that improves the stated metrics.
 //!
-//! `mistakes.json` has a sound design, and for each rule the changes that make the mistake in it, and others after which it is none.
+//! `mistakes.json` has a sound design and, for each rule, changes that introduce the mistake and changes that must not trigger the rule.
 
 use netsplit_model::presets;
 use serde_json::{Map, Value, json};

@@ -1,6 +1,6 @@
-//! Hints in names: an architecture does not declare the value of its data, but people call a bank a bank.
+//! Guesses a node's role from its name, because a scenario does not declare how critical its data is.
 
-/// Money and stock: what is sold twice or paid twice costs.
+/// Words that suggest money or stock, where a stale read or a duplicate is costly.
 const PRECIOUS: [&str; 24] = [
     "money",
     "payment",
@@ -28,7 +28,7 @@ const PRECIOUS: [&str; 24] = [
     "till",
 ];
 
-/// Names of listeners, which may hear of something later: no answer depends on them.
+/// Words that suggest a service whose response the caller does not need.
 const LISTENERS: [&str; 12] = [
     "mail",
     "email",
@@ -44,7 +44,7 @@ const LISTENERS: [&str; 12] = [
     "reporting",
 ];
 
-/// Names of databases, whatever kind of node stands for them.
+/// Words that suggest a database, regardless of the node kind.
 const DATABASES: [&str; 7] = [
     "db", "database", "sql", "postgres", "mysql", "oracle", "mongo",
 ];
@@ -54,9 +54,26 @@ pub(super) fn precious(text: &str) -> Option<String> {
     words(text).find(|word| PRECIOUS.contains(&word.as_str()))
 }
 
-/// True if a text names somebody who may hear of things later.
+/// True if a name suggests a service that could be notified asynchronously.
 pub(super) fn listens(text: &str) -> bool {
     words(text).any(|word| LISTENERS.contains(&word.as_str()))
+}
+
+/// True if the name of a traced operation says that it only reads, as `get-items` or `select` do.
+pub(super) fn only_reads(name: &str) -> bool {
+    const READS: [&str; 6] = ["get", "head", "list", "select", "find", "search"];
+    const WRITES: [&str; 7] = ["post", "put", "patch", "add", "set", "save", "new"];
+    // These also count inside a word, as in `findandmodify` or `getorcreatecart`.
+    const STEMS: [&str; 7] = [
+        "create", "insert", "update", "modify", "replace", "remove", "delete",
+    ];
+    let words: Vec<_> = words(name).filter(|word| !word.is_empty()).collect();
+    // An HTTP method precedes its route, and an RPC method follows its service.
+    let has_method = words.iter().take(2).any(|word| word == "get");
+    let is_read = |word: &String| READS.iter().any(|verb| word.starts_with(verb));
+    (has_method || words.last().is_some_and(is_read))
+        && !words.iter().any(|word| WRITES.contains(&word.as_str()))
+        && !STEMS.iter().any(|stem| name.contains(stem))
 }
 
 /// True if a text names a database.
@@ -67,4 +84,15 @@ pub(super) fn is_database(text: &str) -> bool {
 fn words(text: &str) -> impl Iterator<Item = String> {
     let words = text.split(|letter: char| !letter.is_alphabetic());
     words.map(str::to_lowercase)
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_write_verb_outweighs_a_read_verb() {
+        for name in ["findandmodify", "create-listing", "save-search"] {
+            assert!(!super::only_reads(name), "{name}");
+        }
+        assert!(super::only_reads("get-settings"));
+    }
 }

@@ -1,11 +1,11 @@
-//! Nodes behind the application: its data, and the participants in orders.
+//! The application's backends: data stores and the participants in an order.
 
 use serde_json::{Value, json};
 
 use super::{CRASHES, Cell, Design, eject, label};
 
 impl Design<'_> {
-    /// The database, or several behind a router.
+    /// Adds the database, or several shards behind a router.
     pub(super) fn add_data(&mut self, cell: &Cell) {
         let caller = if self.has_inline_cache() {
             "cache"
@@ -69,7 +69,7 @@ impl Design<'_> {
         self.add_call(&caller, &db, policies);
     }
 
-    /// The first database loses its leader, or a replica if none leads.
+    /// Adds a crash of the first database's leader, or of a replica if it is leaderless.
     fn add_failure(&mut self, db: &str) {
         if self.faults.is_empty() {
             let target = if self.has_leader() {

@@ -1,4 +1,4 @@
-//! Each design runs, has nothing that the advisor would change, and keeps its objectives.
+//! Every generated design runs, gets no advice, and meets its SLOs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use crate::experiment;
 use crate::guidance::advisor;
 use crate::guidance::guide::{self, tests::all_answers};
 
-/// Seeds on which each place to begin keeps its objectives.
+/// The number of seeds on which each template must meet its SLOs.
 const SEEDS: u32 = 20;
 
 /// Objectives that a design misses on a seed.

@@ -1,28 +1,38 @@
 //! The baseline of a stress test, and the faults that it injects.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use netsplit_base::params::{Field, Issues};
+use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
+use netsplit_engine::plan::{Load, Plan};
 use netsplit_model::scenario::{Document, FaultKind};
 use serde_json::{Value, json};
 
-use super::Weakness;
+use super::{Comparison, Weakness};
 use crate::experiment::drop_leftovers;
+use crate::guidance::measurements::thirds;
 use crate::guidance::simulator::Sample;
 
 /// The factor by which a dependency is slowed down.
 const SLOWDOWN: u32 = 10;
 
+/// The shortest measurement window under higher load: in seconds, and as a multiple of the baseline's p99 latency.
+const MIN_WINDOW: f64 = 10.0;
+const MIN_LATENCIES: f64 = 30.0;
+
 /// A change to the baseline.
 pub(super) struct Experiment {
-    /// What it shows if it breaks an SLO.
+    /// What it shows if it does harm.
     pub(super) weakness: Weakness,
     /// The node or zone.
     pub(super) target: String,
     /// What happens, as a sentence without its full stop.
     pub(super) title: String,
     pub(super) document: Document,
+    /// The nodes that the fault hits.
+    pub(super) nodes: Vec<u16>,
+    pub(super) comparison: Comparison,
 }
 
 /// The scenario without its incidents, and their number. Background error rates stay.
@@ -49,11 +59,15 @@ pub(super) fn calm(document: &Document) -> Result<(Document, usize), Issues> {
 /// Kills and slows down each node, and kills each zone, for the middle third of the measurement window.
 pub(super) fn faults(baseline: &Sample) -> Vec<Experiment> {
     let topology = &baseline.plan.shape.topology;
-    let (from, to) = baseline.runs[0].window;
-    let time = |seconds: f64| format!("{}ms", (seconds * 1000.0).ceil());
-    let (at, lasts) = (time(from + (to - from) / 3.0), time((to - from) / 3.0));
+    let [_, middle, _] = thirds(&baseline.plan);
+    let [at, lasts] = [Span(middle.start.0), middle.end - middle.start].map(|own| own.to_string());
     let mut experiments = Vec::new();
-    let mut inject = |weakness, target: &str, title: String, mut fault: Value| {
+    let mut inject = |weakness, target: &str, nodes, title: String, mut fault: Value| {
+        let comparison = if fault == crash(target) {
+            Comparison::Outage
+        } else {
+            Comparison::Fault
+        };
         (fault["at"], fault["lasts"]) = (json!(at), json!(lasts));
         let mut faults = baseline.document.value()["faults"]
             .as_array()
@@ -68,27 +82,43 @@ pub(super) fn faults(baseline: &Sample) -> Vec<Experiment> {
                 target,
                 title,
                 document,
+                nodes,
+                comparison,
             });
         }
     };
-    let mut zones = BTreeSet::new();
     let nodes = topology.nodes.iter().zip(0..);
     for (node, index) in nodes.filter(|(node, _)| node.kind != "client") {
         let processes = baseline.plan.initial_processes(index);
         for (weakness, title, fault) in of_node(node, processes.len()) {
-            inject(weakness, &node.name, title, fault);
+            inject(weakness, &node.name, vec![index], title, fault);
         }
-        zones.extend(processes.map(|process| &topology.processes[process as usize].zone));
     }
-    for zone in zones {
+    for (zone, nodes) in zones(&baseline.plan) {
+        // The hosts of a lost zone are silent: they do not refuse connections.
+        let fault = json!({ "fault": "crash", "scope": "host", "target": format!("zone:{zone}") });
         inject(
             Weakness::Zone,
             zone,
+            nodes,
             format!("Zone {zone} fails"),
-            crash(&format!("zone:{zone}")),
+            fault,
         );
     }
     experiments
+}
+
+/// The zones in which servers start, each with the node of every such server.
+pub(super) fn zones(plan: &Plan) -> BTreeMap<&str, Vec<u16>> {
+    let (topology, mut zones) = (&plan.shape.topology, BTreeMap::<_, Vec<_>>::new());
+    let nodes = topology.nodes.iter().zip(0..);
+    for (_, node) in nodes.filter(|(node, _)| node.kind != "client") {
+        for process in plan.initial_processes(node) {
+            let zone = topology.processes[process as usize].zone.as_str();
+            zones.entry(zone).or_default().push(node);
+        }
+    }
+    zones
 }
 
 fn crash(target: &str) -> Value {
@@ -126,7 +156,25 @@ fn of_node(node: &NodeShape, instances: usize) -> Vec<(Weakness, String, Value)>
     faults
 }
 
-/// Multiplies the load.
+/// True if neither the load nor the number of replicas changes during a run.
+fn is_steady(plan: &Plan) -> bool {
+    let mut workloads = plan.settings[0]
+        .nodes
+        .iter()
+        .filter_map(|own| own.workload.as_ref());
+    let is_constant = workloads.all(|workload| match &workload.load {
+        Load::Open { curve, .. } => {
+            let mean = |part: u64| curve.expected(Instant(plan.duration.0 / part)) * part as f64;
+            [2, 3, 7]
+                .into_iter()
+                .all(|part| (mean(part) - mean(1)).abs() <= 0.001 * mean(1))
+        }
+        Load::Closed { .. } => false,
+    });
+    is_constant && plan.deployments.iter().all(|own| own.autoscale.is_none())
+}
+
+/// Multiplies the load. A steady run is shortened, but has at least as many requests as the baseline.
 pub(super) fn load(baseline: &Sample, factor: f64) -> Option<Experiment> {
     let mut document = baseline.document.clone();
     let present = document
@@ -134,7 +182,21 @@ pub(super) fn load(baseline: &Sample, factor: f64) -> Option<Experiment> {
         .and_then(Value::as_f64)
         .unwrap_or(1.0);
     document.set("global.load", json!(present * factor)).ok()?;
+    let (plan, run) = (&baseline.plan, &baseline.runs[0]);
+    let window = run.window.1 - run.window.0;
+    let needed = (window / factor)
+        .max(MIN_WINDOW)
+        .max(MIN_LATENCIES * run.value("p99"));
+    if window - needed >= 1.0 && is_steady(plan) {
+        let duration = (run.duration - window + needed).ceil();
+        document
+            .set("duration", json!(format!("{duration}s")))
+            .ok()?;
+        drop_leftovers(&mut document);
+    }
     Some(Experiment {
+        nodes: Vec::new(),
+        comparison: Comparison::Load,
         weakness: Weakness::Bottleneck,
         target: String::new(),
         title: format!("The load is {factor} times higher"),

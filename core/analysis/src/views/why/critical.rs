@@ -1,12 +1,12 @@
-//! The critical path of a request: from its end back to its beginning, each moment belongs to what the request waited for then.
+//! The critical path of a request. Walking back from its end, each instant is attributed to the activity that the request waited for.
 //!
 //! ```text
 //! app    |-work-|-----------------------|-work-|
 //! db            ~~|--queue--|--work--|~~
-//! mail          ~~|-work-|~~                       nobody waited for it: db took longer
+//! mail          ~~|-work-|~~                       not on the path: db took longer
 //! ```
 //!
-//! So its pieces fill the whole latency, without a gap, and count nothing twice.
+//! The segments neither overlap nor leave gaps, so they add up to the latency.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +18,7 @@ use netsplit_engine::vocabulary::{Outcome, Status};
 use super::journey::{Attempt, Call, Journey, Outage, Task, journeys, outages};
 use super::{Place, Spent};
 
-/// A stretch of a request's time.
+/// A segment of a critical path.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Piece {
     pub(super) spent: Spent,
@@ -26,7 +26,7 @@ pub(super) struct Piece {
     pub(super) time: Span,
 }
 
-/// Requests of a run that were followed.
+/// The traced requests of a run.
 pub(super) struct Followed<'a> {
     pub(super) plan: &'a Plan,
     pub(super) recording: &'a Recording,
@@ -35,7 +35,7 @@ pub(super) struct Followed<'a> {
 }
 
 impl<'a> Followed<'a> {
-    /// Those whose steps these are; the recording is that of the whole run.
+    /// Builds the request traces from a rerun's `steps`. `recording` is the original run.
     pub(super) fn new(plan: &'a Plan, recording: &'a Recording, steps: &[Step]) -> Self {
         Self {
             plan,
@@ -45,18 +45,18 @@ impl<'a> Followed<'a> {
         }
     }
 
-    /// A request, if it was followed.
+    /// The trace of a request, if it was traced.
     pub(super) fn journey(&self, request: u32) -> Option<&Journey> {
         self.journeys.get(&request)
     }
 
-    /// When a request was meant to be sent, and when it ended, or the run.
+    /// A request's intended send time and its completion time, capped at the end of the run.
     pub(super) fn span(&self, request: u32) -> (Instant, Instant) {
         let request = &self.recording.operations[request as usize];
         (request.arrived, request.completed.min(self.recording.end))
     }
 
-    /// The critical path of a request, piece by piece, in no order.
+    /// The segments of a request's critical path, unordered.
     pub(super) fn pieces(&self, request: u32) -> Vec<Piece> {
         let Some(journey) = self.journey(request) else {
             return Vec::new();
@@ -71,7 +71,7 @@ impl<'a> Followed<'a> {
         path.pieces
     }
 
-    /// The critical path of one attempt of a call, from when it was sent until a moment.
+    /// The critical path of one attempt, from its send time until `to`.
     pub(super) fn attempt_pieces(
         &self,
         journey: &Journey,
@@ -86,7 +86,7 @@ impl<'a> Followed<'a> {
         path.pieces
     }
 
-    /// The time between two moments for which a process did not run.
+    /// The time that a process was down or paused between `from` and `to`.
     pub(super) fn downtime(&self, process: u32, from: Instant, to: Instant) -> Span {
         let outages = self.outages[process as usize].iter();
         Span(
@@ -119,7 +119,7 @@ impl Path<'_> {
         }
     }
 
-    /// Time that a process lets pass. While it does not run that is why.
+    /// Adds a wait at a process. Time during which the process was down or paused counts as downtime instead.
     fn wait_at(&mut self, spent: Spent, process: u32, from: Instant, to: Instant) {
         let (place, mut since) = (Place::Process(process), from);
         for outage in &self.outages[process as usize] {
@@ -133,7 +133,7 @@ impl Path<'_> {
         self.add(spent, place, since, to);
     }
 
-    /// A message travels. A process that stands still takes what has come when it goes on.
+    /// Adds a message's network time. Time spent waiting for a paused receiver counts as the receiver's downtime.
     fn travel(&mut self, route: u16, receiver: u32, from: Instant, to: Instant) {
         let mut outages = self.outages[receiver as usize].iter();
         let kept = outages.find(|outage| outage.to == to && outage.status == Status::Paused);
@@ -142,7 +142,7 @@ impl Path<'_> {
         self.add(Spent::Standstill, Place::Process(receiver), arrives, to);
     }
 
-    /// A call that was waited for until then: its last attempt, and all that came before.
+    /// Adds a call up to `to`: the awaited attempt, and the attempts and waits before it.
     fn call(&mut self, call: &Call, caller: u32, from: Instant, to: Instant) {
         let last = call.awaited(to);
         let sent = last.map_or(to, |attempt| attempt.sent.max(from));
@@ -152,7 +152,7 @@ impl Path<'_> {
         self.in_vain(call, from, sent);
     }
 
-    /// Waits and attempts that did not bring the answer.
+    /// Adds the waits and the attempts that did not produce the response.
     fn in_vain(&mut self, call: &Call, from: Instant, to: Instant) {
         let (by_call, mut until) = (Place::Call(call.route), to);
         while from < until {
@@ -211,7 +211,7 @@ impl Path<'_> {
         crash.map(|outage| outage.from)
     }
 
-    /// A task: from its answer back, always what ended last.
+    /// Adds a task by walking back from its response, always through the work or call that ended last.
     fn task(&mut self, task: &Task, to: Instant) {
         let (process, begun) = (task.process, task.begun.min(to));
         let mut until = to;

@@ -17,7 +17,7 @@ pub(super) struct Delivery {
     pub(super) route: u16,
     /// When the broker had stored the event.
     pub(super) published: Instant,
-    /// When the broker sent it first, and last before it was handled.
+    /// The times of the first delivery attempt, and of the last attempt before the event was handled.
     pub(super) sent: Option<(Instant, Instant)>,
     /// When a handler first completed it.
     pub(super) handled: Option<Instant>,

@@ -1,4 +1,4 @@
-//! Slow requests beside usual ones: the mean of each part, and the largest difference.
+//! Compares the latency breakdowns of slow and typical requests.
 
 use std::collections::BTreeMap;
 
@@ -11,19 +11,19 @@ use super::critical::Followed;
 use super::{Explanation, Group, Groups, Part, Place, REST, Spent, Why};
 use crate::views::Viewer;
 
-/// Parts that are told apart; the others are one.
+/// The maximum number of latency components to list. The rest are summed.
 const PARTS: usize = 8;
 
-/// Share of a part's difference from which on one process of several is named.
+/// A process is named if it accounts for more than this fraction of a component's difference.
 const GUILTY: f64 = 0.6;
 
-/// Share of the difference that is nearly all of it.
+/// A component above this fraction of the difference is described as "nearly all" of it.
 const NEARLY_ALL: f64 = 0.95;
 
-/// Share of the usual latency up to which a difference is hardly one.
+/// A difference up to this fraction of the typical latency is negligible.
 const HARDLY: f64 = 0.05;
 
-/// Mean seconds that slow and usual requests spent on something.
+/// The mean time of slow and of typical requests in one latency component, in seconds.
 #[derive(Clone, Copy, Debug, Default)]
 struct Means {
     slow: f64,
@@ -31,27 +31,27 @@ struct Means {
 }
 
 impl Means {
-    /// Seconds that slow requests spent more.
+    /// The extra time of slow requests, in seconds.
     fn more(self) -> f64 {
         self.slow - self.usual
     }
 
-    /// The larger of both.
+    /// The larger of the two means.
     fn largest(self) -> f64 {
         self.slow.max(self.usual)
     }
 }
 
-/// Time that requests spent, by its way and its place.
+/// Latency components, keyed by activity and location.
 type Parts = BTreeMap<(Spent, Place), Means>;
 
 impl Viewer {
-    /// Where the time of slow requests went; `steps` are those of all requests in both groups.
+    /// Compares the latency breakdowns of slow and typical requests. `steps` must cover the requests of both groups.
     pub fn why(&self, groups: &Groups, steps: &[Step]) -> Why {
         self.latency(&Followed::new(&self.plan, &self.recording, steps), groups)
     }
 
-    /// The same, with the causes of failed requests and the delays of events.
+    /// Like [`Self::why`], and also explains failed requests and event delays.
     pub fn explain(&self, groups: &Groups, steps: &[Step]) -> Explanation {
         let followed = Followed::new(&self.plan, &self.recording, steps);
         Explanation {
@@ -84,7 +84,7 @@ impl Viewer {
         }
     }
 
-    /// The largest parts in words, and all others as one.
+    /// Describes the largest components, and sums the rest into one entry.
     fn told(&self, parts: &Parts) -> Vec<Part> {
         let mut parts: Vec<_> = parts.iter().collect();
         sort::by(&mut parts, |one, other| {
@@ -112,7 +112,7 @@ impl Viewer {
         told
     }
 
-    /// The largest difference in a sentence, with the process that is to blame if one is.
+    /// Describes the largest difference, and names the process if one process causes most of it.
     fn difference(&self, by_place: &Parts, by_node: &Parts, longer: f64) -> String {
         let Some((&(spent, node), means)) = largest(by_node.iter()) else {
             return String::new();
@@ -170,7 +170,7 @@ fn parts(followed: &Followed<'_>, groups: &Groups) -> Parts {
     parts
 }
 
-/// The same by node.
+/// Sums the components of each node's processes.
 fn of_nodes(by_place: &Parts, shape: &Shape) -> Parts {
     let mut by_node = Parts::new();
     for ((spent, place), own) in by_place {

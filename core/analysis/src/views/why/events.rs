@@ -21,43 +21,43 @@ use super::groups::stratified;
 use super::journey::{Attempt, Call, Journey};
 use super::{Place, Spent};
 
-/// The most deliveries that are ranked; of more, a sample.
+/// The maximum number of deliveries to rank. Beyond it, they are sampled.
 const MAX_RANKED: usize = 40_000;
 
-/// The most typical deliveries that are followed.
+/// The maximum number of typical deliveries to trace.
 const MAX_TYPICAL: usize = 400;
 
-/// Where the events of the measured window were delayed.
+/// A breakdown of event delay in the measurement window, from the publish call to the end of the subscriber's handler.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct EventDelays {
-    /// Events that were handled.
+    /// Number of events that a subscriber finished handling.
     pub handled: u32,
-    /// Events that still wait at the end of the run. Each counts with its delay so far.
+    /// Number of events still unhandled at the end of the run. Their delay up to that time is included in the statistics.
     pub pending: u32,
-    /// Events that were lost, expired or dead-lettered. They have no delay.
+    /// Number of events that were lost, expired or dead-lettered. They are excluded from the delay statistics.
     pub dropped: u32,
-    /// Mean delay of the slowest 1 %, in seconds.
+    /// Mean delay of the slowest 1 % of events, in seconds.
     pub slow: f64,
-    /// Mean delay of those around the median, in seconds.
+    /// Mean delay of typical events (those around the median), in seconds.
     pub usual: f64,
-    /// The parts of both means, in the order of their stages.
+    /// The breakdown of the `slow` and `usual` delays, in order of delivery stage.
     pub parts: Vec<EventPart>,
-    /// The counts, the delays and the largest part, in words.
+    /// A text summary of the counts, the delays and the largest delay component.
     pub says: String,
 }
 
-/// A part of the delay of events.
+/// A component of event delay.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct EventPart {
-    /// The stage that it belongs to.
+    /// The delivery stage in which this delay occurs.
     pub stage: EventStage,
-    /// Description in a few words: `backlog of mail`.
+    /// A short label, such as `backlog of mail` for the subscriber `mail`.
     pub says: String,
-    /// Mean time of the slow events, in seconds.
+    /// Mean time that the slowest 1 % of events spent in this component, in seconds.
     pub slow: f64,
-    /// Mean time of the typical events, in seconds.
+    /// Mean time that events around the median spent in this component, in seconds.
     pub usual: f64,
 }
 
@@ -66,17 +66,17 @@ pub struct EventPart {
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum EventStage {
-    /// From the publish call until the broker has stored the event, and later downtime of a broker without replicas.
+    /// Time from the publish call until the broker has stored the event, plus any later downtime of an unreplicated broker.
     Broker,
-    /// Until the first delivery (consumer lag).
+    /// Time that the stored event waits for its first delivery (consumer lag).
     Backlog,
-    /// Deliveries that failed, and the pauses after them.
+    /// Time spent on failed deliveries and on waiting to redeliver.
     Redelivery,
-    /// The delivery that succeeded: network, queue, work and calls of the handler.
+    /// Time spent on the successful delivery: network transit, queueing, and the handler's processing and calls.
     Handler,
 }
 
-/// A part before it is put in words. Nodes are named by their first process.
+/// The key of a delay component. A node is identified by its first process.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum Delay {
     Publish(Place),
@@ -113,13 +113,13 @@ impl Delay {
     }
 }
 
-/// The deliveries whose requests are followed.
+/// The deliveries whose requests are traced.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(super) struct EventSample {
     handled: u32,
     pending: u32,
     dropped: u32,
-    /// Candidates for the slowest 1 %. The time to publish is known only once their requests have been followed.
+    /// Candidates for the slowest 1 %. The time to publish is known only after their requests have been traced.
     candidates: Vec<Delivery>,
     /// Size of the slowest 1 %.
     slow: usize,
@@ -160,7 +160,7 @@ impl EventSample {
         }
     }
 
-    /// The requests that caused them.
+    /// The client requests that caused the sampled events.
     pub(super) fn requests(&self) -> Vec<u32> {
         self.candidates
             .iter()
@@ -169,7 +169,7 @@ impl EventSample {
             .collect()
     }
 
-    /// Splits their delays into parts; `None` if there are no events.
+    /// Breaks down the delays of the sampled events; `None` if there are no events.
     pub(super) fn explain(&self, followed: &Followed<'_>) -> Option<EventDelays> {
         if self.handled + self.pending + self.dropped == 0 {
             return None;

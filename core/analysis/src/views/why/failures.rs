@@ -19,18 +19,18 @@ use super::groups::stratified;
 use super::journey::{Attempt, Call, Journey};
 use super::{Place, Spent};
 
-/// The most failed requests that are followed.
+/// The maximum number of failed requests to trace.
 const MAX_FOLLOWED: usize = 1000;
 
-/// The failed requests of the measured window, including those that never ended.
+/// A root-cause breakdown of the requests that failed or never completed in the measurement window.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Failures {
-    /// Requests in the measured window.
+    /// Total number of requests in the measurement window.
     pub requests: u32,
-    /// Those that failed.
+    /// The number of failed requests.
     pub failed: u32,
-    /// Those that were followed to their cause. If they are fewer, shares are estimates.
+    /// The number of failed requests that were traced to a cause. If it is below `failed`, each cause's `share` is an estimate.
     pub followed: u32,
     /// The causes, the most frequent first.
     pub causes: Vec<FailureCause>,
@@ -44,17 +44,17 @@ pub struct Failures {
 pub struct FailureCause {
     /// Name of the node where the failure began, or of the call (`app->db`) that timed out or was stopped by a policy.
     pub at: String,
-    /// The outcome there, such as `timeout` or `rejected`; `unfinished` if the run ended first.
+    /// The outcome at the failing node or call, such as `timeout` or `rejected`; `unfinished` if the run ended first.
     pub outcome: String,
-    /// Share of the failed requests, from 0 to 1.
+    /// The fraction of failed requests that have this cause, from 0 to 1.
     pub share: f64,
     /// Description in a few words: `rejected at db`.
     pub says: String,
-    /// Number of one such request.
+    /// The id of one request that failed with this cause.
     pub example: u32,
 }
 
-/// The failed requests that are followed.
+/// The failed requests that are traced.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(super) struct FailureSample {
     requests: u32,
@@ -68,7 +68,7 @@ struct Root {
     place: Place,
     /// `None` if the run ended first.
     outcome: Option<Outcome>,
-    /// For a response that did not come in time, the largest part of that time.
+    /// For a timeout, the largest component of the attempt's latency.
     mostly: Option<(Spent, Place)>,
 }
 

@@ -1,4 +1,4 @@
-//! The requests that are compared, slow ones and usual ones, and those that are shown one by one.
+//! Selects the requests to trace.
 
 use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
 use netsplit_base::time::{Instant, Span};
@@ -10,22 +10,24 @@ use super::WantedRequests;
 use super::events::EventSample;
 use super::failures::FailureSample;
 
-/// Most requests of a group that are followed; of more, one at regular intervals.
+/// The maximum number of traced requests per group. A larger group is sampled at regular intervals.
 const MOST: usize = 400;
 
-/// Most requests that are shown one by one.
+/// The maximum number of waterfalls.
 const SHOWN: usize = 8;
 
-/// Requests of a run that are followed, by number.
+/// The client requests to trace in order to explain a run: samples of slow, typical and failed requests, and the requests that published a
+/// sample of events.
+#[doc(alias = "RequestSample")]
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Groups {
-    /// Those at or above p99, the slowest first.
+    /// The requests at or above p99, slowest first.
     pub(super) slow: Vec<u32>,
-    /// The tenth around the median.
+    /// The 10 % of requests around the median.
     pub(super) usual: Vec<u32>,
-    /// The requests that were asked for.
+    /// The query that selected `shown`.
     pub(super) wanted: WantedRequests,
-    /// Those that are shown one by one.
+    /// The requests to show as waterfalls.
     pub(super) shown: Vec<u32>,
     /// Requests that failed.
     pub(super) failed: FailureSample,
@@ -34,7 +36,7 @@ pub struct Groups {
 }
 
 impl Groups {
-    /// The groups of a run, from the requests of its measured window, and what is wanted besides.
+    /// Samples the requests of the measurement window, and adds those that `wanted` selects.
     pub fn of(plan: &Plan, recording: &Recording, wanted: WantedRequests) -> Self {
         let (from, to) = Facts::new(plan, recording).window();
         let operations = &recording.operations;
@@ -72,7 +74,7 @@ impl Groups {
         }
     }
 
-    /// All of them.
+    /// The ids of all requests to trace, possibly with duplicates.
     pub fn requests(&self) -> Vec<u32> {
         let events = self.events.requests();
         [
@@ -86,7 +88,7 @@ impl Groups {
     }
 }
 
-/// The slowest requests that were on their way at a moment, the slowest first.
+/// The slowest requests in flight at an instant, slowest first.
 fn slowest_at(recording: &Recording, at: Instant) -> Vec<u32> {
     let operations = recording.operations.iter().zip(0..);
     let mut here: Vec<(Span, u32)> = operations
@@ -114,7 +116,7 @@ pub(super) fn stratified<T: Copy>(all: &[T], max: usize) -> Vec<T> {
     (0..count).map(pick).collect()
 }
 
-/// At most so many of a list, at regular intervals.
+/// At most `most` items, at regular intervals.
 fn thinned<'a>(all: impl ExactSizeIterator<Item = &'a u32>, most: usize) -> Vec<u32> {
     let step = all.len().div_ceil(most).max(1);
     all.step_by(step).copied().collect()

@@ -31,53 +31,55 @@ use netsplit_model::figures::request::spent::{Place, REST};
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Explanation {
-    /// Where the time of slow requests went.
+    /// The latency breakdown of slow requests, compared with typical requests.
     pub latency: Why,
-    /// Where requests failed.
+    /// The failed requests, grouped by root cause.
     pub failures: Failures,
-    /// Where events were delayed; `None` if none was published in the measured window.
+    /// The breakdown of event delivery delay; `None` if no event was published in the measurement window.
     pub events: Option<EventDelays>,
 }
 
-/// Where the time of slow requests went, beside that of usual ones.
+/// A latency breakdown that compares slow requests with typical requests.
+#[doc(alias = "LatencyBreakdown")]
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Why {
-    /// The slowest hundredth of the requests.
+    /// The slowest 1 % of requests.
     pub slow: Group,
-    /// Those around the median.
+    /// The typical requests: the 10 % around the median.
     pub usual: Group,
-    /// Parts of their time, most of the slow ones' first. Each group's times add up to its mean latency.
+    /// The latency components, ordered by their time in slow requests. Each group's times add up to its mean latency.
     pub parts: Vec<Part>,
-    /// The largest difference, in a sentence.
+    /// A sentence that names the largest difference between slow and typical requests.
     pub says: String,
-    /// The requests that are shown one by one, in a few words: `The slowest requests`.
+    /// A heading for `shown`, such as `The slowest requests`.
     pub shows: String,
-    /// Those requests, the slowest first.
+    /// The waterfalls of the selected requests, slowest first.
     pub shown: Vec<Waterfall>,
 }
 
-/// Requests that are shown one by one.
+/// A query for the requests to show as waterfalls.
+#[doc(alias = "RequestQuery")]
 #[derive(Clone, Copy, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum WantedRequests {
-    /// The slowest of the measured window.
+    /// The slowest requests of the measurement window.
     #[default]
     Slowest,
-    /// Some of the measured window that took at least one time and less than another, in seconds.
+    /// A sample of the measured requests whose latency is in a range.
     Took {
-        /// The shortest time.
+        /// The inclusive lower bound, in seconds.
         from: f64,
-        /// The time that all of them are below.
+        /// The exclusive upper bound, in seconds.
         to: f64,
     },
-    /// The slowest that were on their way at a moment, in seconds.
+    /// The slowest requests in flight at this time, in seconds.
     At(f64),
-    /// A single one, by its number.
+    /// The client request with this id.
     One(u32),
 }
 
 impl WantedRequests {
-    /// The words for them.
+    /// A heading for the selected requests.
     fn says(self) -> String {
         match self {
             Self::Slowest => "The slowest requests".to_owned(),
@@ -95,74 +97,77 @@ impl WantedRequests {
 /// Requests of similar latency.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Group {
-    /// Number of them.
+    /// The number of traced requests in the group.
     pub requests: u32,
-    /// The shortest latency among them, in seconds; of the slow ones p99.
+    /// The group's minimum latency, in seconds. For the slow group, this is about p99.
     pub from: f64,
-    /// Their mean latency, in seconds.
+    /// The group's mean latency, in seconds.
     pub mean: f64,
 }
 
-/// A part of the time that requests took.
+/// A latency component, such as queueing at one node.
+#[doc(alias = "LatencyComponent")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Part {
-    /// The way in which they spent it.
+    /// The activity that took the time.
     pub spent: Spent,
-    /// Description in a few words: `waiting for a slot at db`.
+    /// A short label, such as `queueing for a thread at db`.
     pub says: String,
-    /// Mean time of the slow ones, in seconds.
+    /// Mean time that the slowest 1 % of requests spent in this component, in seconds.
     pub slow: f64,
-    /// Mean time of the usual ones, in seconds.
+    /// Mean time that requests around the median spent in this component, in seconds.
     pub usual: f64,
 }
 
-/// One request, with all that was done for it.
+/// The trace of one request: its attempts, waits and work as nested rows.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Waterfall {
-    /// Its number.
+    /// The id of the client request.
     pub request: u32,
-    /// Start, in seconds.
+    /// The request's start time, in seconds.
     pub from: f64,
-    /// End, in seconds; of one that did not end, that of the run.
+    /// The completion time in seconds, or the end of the run for an unfinished request.
     pub to: f64,
-    /// True unless it has succeeded.
+    /// True if the request failed or did not finish.
     pub failed: bool,
-    /// Description in a sentence.
+    /// A one-sentence summary of the request.
     pub says: String,
-    /// The rows, each below what it was done for.
+    /// The rows (trace spans). Each row comes after the row that it is nested in.
     pub rows: Vec<Row>,
-    /// Number of rows that are left out.
+    /// Number of rows omitted because the trace exceeds the limit of 80 rows.
     pub more: u32,
 }
 
-/// An attempt, or a stretch of its time.
+/// One span of a request's trace: a call attempt, or a period of waiting or processing within an attempt.
+#[doc(alias = "Span")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Row {
-    /// Number of rows that it is nested in.
+    /// The nesting depth.
     pub depth: u32,
     /// Start, in seconds.
     pub from: f64,
-    /// End, in seconds; none if it did not end.
+    /// The end time, in seconds; `None` if the activity did not end.
     pub to: Option<f64>,
-    /// Description in a few words: `db/2, attempt 3`, `waits for a slot`.
+    /// A short label, such as `queued for a thread`.
     pub says: String,
-    /// The way in which time was spent; none for a whole attempt.
+    /// The activity that took the time; `None` for the row of a whole attempt.
     pub spent: Option<Spent>,
-    /// End in a word: `success`, `timeout`.
+    /// The outcome, such as `success` or `timeout`.
     pub outcome: String,
-    /// Good if an attempt was answered with what was asked for, bad if it failed, plain for all else.
+    /// `Good` for a successful attempt, `Bad` for a failed attempt, otherwise `Plain`.
     pub tone: Tone,
 }
 
 impl Waterfall {
-    /// Seconds from its start to a moment.
+    /// The seconds elapsed from the request's start to `moment`, a simulated time in seconds.
     pub fn since(&self, moment: f64) -> f64 {
         between(self.from, moment)
     }
 }
 
 impl Row {
-    /// Seconds that it lasted, if it ended.
+    /// The duration in seconds; `None` if the row did not end.
+    #[doc(alias = "duration")]
     pub fn lasts(&self) -> Option<f64> {
         self.to.map(|to| between(self.from, to))
     }

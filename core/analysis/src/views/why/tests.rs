@@ -1,4 +1,4 @@
-//! Where time goes, against the latencies of whole runs, a closed form, and designs with one thing wrong.
+//! Checks latency breakdowns against recorded latencies, a closed form, and designs with a single known problem.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -19,14 +19,14 @@ fn run(scenario: Value) -> Run {
     experiment::run(&Document::from_value(scenario).unwrap(), 1).unwrap()
 }
 
-/// The same run, with every request followed.
+/// Repeats a run with every request traced.
 fn followed(run: &Run) -> Recording {
     let all: Vec<u32> = (0..run.recording.operations.len() as u32).collect();
     let again = Simulation::at_level(Arc::clone(&run.plan), Seed(1), Level::Totals);
     again.following(&all).run()
 }
 
-/// All time that the requests of a run spent, by the way in which they did.
+/// The total time of all requests, by activity.
 fn spent(run: &Run) -> BTreeMap<Spent, f64> {
     let steps = followed(run).steps;
     let followed = Followed::new(&run.plan, &run.recording, &steps);
@@ -62,7 +62,7 @@ fn the_pieces_of_every_request_of_every_lab_are_its_latency() {
     }
 }
 
-/// One server, with exponential gaps and work.
+/// An M/M/1 queue at this utilisation.
 fn queue(load: f64) -> Value {
     json!({
         "v": 1, "duration": "2000s", "warm_up": "0s", "cool_down": "0s",
@@ -86,7 +86,7 @@ fn the_share_of_waiting_at_one_server_is_its_load() {
     }
 }
 
-/// An application before three replicas of a database, with changes.
+/// The latency breakdown of an application that calls three database replicas, after `change`.
 fn replicas(change: impl Fn(&mut Value)) -> Why {
     let mut scenario = json!({
         "v": 1, "duration": "20s", "warm_up": "1s", "cool_down": "1s",

@@ -1,4 +1,4 @@
-//! One request as a waterfall: every attempt, and below it what it waited for, in the order of time.
+//! Builds the waterfall of a request: each attempt, with its waits and work nested below it in time order.
 
 use netsplit_base::panel::Tone;
 use netsplit_base::sort;
@@ -11,11 +11,11 @@ use super::journey::{Attempt, Call, Journey, Task};
 use super::{Place, Row, Spent, Waterfall};
 use crate::views::Viewer;
 
-/// Most rows: a request may call thousands.
+/// The maximum number of rows. A request can make thousands of calls.
 const ROWS: usize = 80;
 
 impl Viewer {
-    /// One request whose steps these are; none if it was not followed.
+    /// Builds a request's waterfall from traced `steps`; `None` if the request was not traced.
     pub fn request(&self, request: u32, steps: &[Step]) -> Option<Waterfall> {
         let followed = Followed::new(&self.plan, &self.recording, steps);
         self.waterfall(&followed, request)
@@ -53,7 +53,7 @@ struct Listing<'a> {
     rows: Vec<Row>,
 }
 
-/// Something that happened within a call or a task.
+/// A child of a call or task in the waterfall.
 enum Part<'a> {
     Time(Spent, Instant),
     Attempt(&'a Attempt),

@@ -49,7 +49,7 @@ pub enum Distribution {
         /// The maximum.
         high: Span,
     },
-    /// Exponential, as the time between independent arrivals is.
+    /// Exponential, like the inter-arrival times of a Poisson process.
     Exponential {
         /// The mean, which is also the standard deviation.
         mean: Span,
@@ -61,7 +61,7 @@ pub enum Distribution {
         /// The standard deviation before clamping.
         sd: Span,
     },
-    /// Lognormal, given by two percentiles: its sigma is seldom known.
+    /// Lognormal, specified by its median and 99th percentile.
     Lognormal {
         /// The median.
         p50: Span,
@@ -72,16 +72,16 @@ pub enum Distribution {
     Pareto {
         /// The minimum (scale).
         minimum: Span,
-        /// The exponent of the tail, from 0.1 to 100; the mean is infinite up to 1.
+        /// The tail exponent (shape), from 0.1 to 100. The mean is infinite if `alpha <= 1`.
         alpha: f64,
     },
     /// A weighted mixture of distributions. The weights sum to 1.
     Mixture(Vec<(f64, Distribution)>),
     /// A constant plus a sample of another distribution.
     Shifted {
-        /// The constant.
+        /// The constant duration added to every sample.
         offset: Span,
-        /// The other distribution, neither constant nor shifted itself.
+        /// The distribution that `offset` is added to. It must not be `Constant` or `Shifted`.
         rest: Box<Distribution>,
     },
     /// An empirical distribution: `(probability, duration)` points, interpolated linearly.
@@ -89,7 +89,7 @@ pub enum Distribution {
 }
 
 impl Distribution {
-    /// Checks the parameters; those read from text always pass.
+    /// Validates the distribution's parameters. A distribution parsed from text is always valid.
     ///
     /// # Errors
     ///
@@ -105,7 +105,7 @@ impl Distribution {
         Ok(())
     }
 
-    /// Compiles for sampling. A distribution that [`check`](Self::check) refuses gives meaningless samples, but no panic.
+    /// Builds a [`Sampler`]. If [`check`](Self::check) rejects the distribution, sampling returns meaningless values but does not panic.
     pub fn sampler(&self) -> Sampler {
         Sampler::compile(self)
     }
@@ -124,7 +124,7 @@ impl Distribution {
 
     /// The `p`-quantile. 0 and 1 give the smallest and largest possible samples.
     ///
-    /// Unless the distribution is a mixture, this is exactly the sample of a draw with uniform `p`.
+    /// Except for mixtures, this equals the result of [`Sampler::sample`] for a random draw whose uniform value is `p`.
     pub fn quantile(&self, p: f64) -> Span {
         self.sampler()
             .quantile(p.clamp(PROBABILITIES.0, PROBABILITIES.1))

@@ -26,10 +26,10 @@ pub struct Sampler {
 }
 
 impl Sampler {
-    /// Sample for a draw, rounded to the nanosecond and at most one hour.
+    /// Converts a random draw to a duration, rounded to the nanosecond and capped at one hour.
     ///
-    /// It inverts [`Draw::uniform`], so a larger uniform never gives a shorter sample. Mixtures choose the part by
-    /// [`Draw::second`].
+    /// Uses inverse transform sampling on [`Draw::uniform`], so a larger uniform never gives a shorter duration. A mixture selects its component
+    /// with [`Draw::second`].
     #[inline]
     pub fn sample(&self, draw: Draw) -> Span {
         if let Some(span) = self.constant {
@@ -43,8 +43,10 @@ impl Sampler {
         }
     }
 
-    /// Sample from a one-factor Gaussian copula. Samples with the same `common` draw have normal scores with that `correlation`,
-    /// from 0 to 1, and each still follows its own distribution.
+    /// Samples a duration that is correlated with other samples that use the same `common` draw (a one-factor Gaussian copula).
+    ///
+    /// `own` supplies this sample's independent randomness. `correlation`, from 0 to 1, is the correlation between the underlying normal
+    /// variables. The marginal distribution is unchanged.
     pub fn sample_correlated(&self, own: Draw, common: Draw, correlation: f64) -> Span {
         if let Some(span) = self.constant {
             return span;

@@ -1,6 +1,7 @@
 //! Tests of the readers: the formats, and what is wrong with hostile files.
 
 mod completions;
+mod diagnosis;
 mod keys;
 mod order;
 mod records;

@@ -86,7 +86,7 @@ struct Search<'a> {
 
 /// The nodes of the graph, then one for the initial value of each key. Only the reads before `end` must return their values.
 fn nodes(graph: &Graph<'_>, end: usize) -> Vec<Node> {
-    let initial = |operation: u32| graph.after.len() + graph.deed(operation).key as usize;
+    let initial = |operation: u32| graph.after.len() + graph.access(operation).key as usize;
     let node = |(node, [first, second]): (u32, &[Option<u32>; 2])| Node {
         after: [*first, second.filter(|_| graph.is_join(node))]
             .map(|other| other.map(|other| other as usize)),
@@ -94,7 +94,7 @@ fn nodes(graph: &Graph<'_>, end: usize) -> Vec<Node> {
         reads: Vec::new(),
     };
     let mut nodes: Vec<_> = (0..).zip(&graph.after).map(node).collect();
-    nodes.resize(nodes.len() + graph.deeds.initial.len(), Node::default());
+    nodes.resize(nodes.len() + graph.accesses.initial.len(), Node::default());
     for &read in &graph.completed {
         if (read as usize) < end && !graph.is_write(read) {
             let value = graph
@@ -110,7 +110,7 @@ fn nodes(graph: &Graph<'_>, end: usize) -> Vec<Node> {
 /// Places the completed operations, each with all that it waits for. The values of the reads from `end` on are ignored.
 pub(super) fn order(graph: &Graph<'_>, end: usize, steps: &mut u64) -> Result<(), Failure> {
     let nodes = &nodes(graph, end);
-    let by_completion = |goal: &u32| (graph.deed(*goal).successor, *goal);
+    let by_completion = |goal: &u32| (graph.access(*goal).successor, *goal);
     let mut goals: Vec<_> = graph.completed.iter().map(by_completion).collect();
     goals.sort_unstable();
     let mut search = Search {

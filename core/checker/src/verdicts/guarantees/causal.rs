@@ -73,16 +73,16 @@ fn implied_edges(
                 graph.spend(1)?;
                 stack.extend(graph.predecessors(node, known));
                 if graph.is_write(node) {
-                    keys.entry(graph.deed(node).key).or_default().0.push(node);
+                    keys.entry(graph.access(node).key).or_default().0.push(node);
                 }
                 let (reader, count) = ordered[node as usize];
                 if reader == session {
-                    let (writes, settled) = keys.entry(graph.deed(node).key).or_default();
+                    let (writes, settled) = keys.entry(graph.access(node).key).or_default();
                     *settled = count.max(*settled);
                     writes.extend(graph.source(node));
                 }
             }
-            let Some((writes, settled)) = keys.get(&graph.deed(read).key) else {
+            let Some((writes, settled)) = keys.get(&graph.access(read).key) else {
                 continue;
             };
             let Some(source) = graph.source(read) else {

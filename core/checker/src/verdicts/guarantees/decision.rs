@@ -3,8 +3,8 @@
 use std::cell::{Cell, OnceCell};
 use std::collections::BTreeSet;
 
+use super::accesses::{Accesses, Source};
 use super::backjumping::{self, Failure};
-use super::deeds::{Deeds, Source};
 use super::graph::{Exhausted, Graph};
 use super::order::{self, Found};
 use super::{Guarantee, causal, sessions};
@@ -17,14 +17,14 @@ pub(super) const STEPS_PER_OPERATION: u64 = 200;
 #[non_exhaustive]
 #[doc(hidden)]
 pub enum Decision {
-    /// No read violates it.
+    /// No read violates the guarantee.
     Satisfied {
-        /// The number of reads that it constrains.
+        /// Number of reads that the guarantee applied to.
         cases: usize,
     },
-    /// The indices of the main operations of a violation. The violating read is last.
+    /// The guarantee is violated. Holds the indices of the main operations involved, with the violating read last.
     Violated(Vec<u32>),
-    /// The check reached its step limit.
+    /// Inconclusive: the search reached its step limit.
     Exhausted,
 }
 
@@ -40,7 +40,7 @@ impl Decision {
 
 /// The operations that count, and the results that several guarantees share.
 pub(super) struct Decider<'d> {
-    deeds: &'d Deeds,
+    accesses: &'d Accesses,
     counts: &'d [bool],
     has_unique_values: bool,
     graph: Option<Graph<'d>>,
@@ -52,16 +52,16 @@ pub(super) struct Decider<'d> {
 
 impl<'d> Decider<'d> {
     pub(super) fn new(
-        deeds: &'d Deeds,
+        accesses: &'d Accesses,
         sources: Option<&[Option<Source>]>,
         counts: &'d [bool],
         steps: u64,
     ) -> Self {
         Self {
-            deeds,
+            accesses,
             counts,
             has_unique_values: sources.is_some(),
-            graph: sources.and_then(|sources| Graph::new(deeds, sources, counts)),
+            graph: sources.and_then(|sources| Graph::new(accesses, sources, counts)),
             backjumped: OnceCell::new(),
             is_causal: Cell::new(false),
             steps: Cell::new(steps),
@@ -104,7 +104,11 @@ impl<'d> Decider<'d> {
                 .filter(|read| graph.previous(**read).is_some())
                 .count()
         });
-        let has_writes = self.deeds.list.iter().any(|deed| deed.left.is_some());
+        let has_writes = self
+            .accesses
+            .list
+            .iter()
+            .any(|access| access.left.is_some());
         Decision::Satisfied {
             cases: if has_writes { cases } else { 0 },
         }
@@ -137,18 +141,18 @@ impl<'d> Decider<'d> {
     /// The fast search for a total order, which cannot handle compare-and-set.
     fn backjump(&self, graph: &Graph<'_>) -> &Decision {
         self.backjumped.get_or_init(|| {
-            let deeds = &self.deeds.list;
-            if deeds
+            let accesses = &self.accesses.list;
+            if accesses
                 .iter()
-                .any(|deed| deed.found.is_some() == deed.left.is_some())
+                .any(|access| access.found.is_some() == access.left.is_some())
             {
                 return Decision::Exhausted;
             }
             let limit = self
                 .steps
                 .get()
-                .min(STEPS_PER_OPERATION * deeds.len() as u64);
-            let (mut steps, mut end) = (limit, deeds.len());
+                .min(STEPS_PER_OPERATION * accesses.len() as u64);
+            let (mut steps, mut end) = (limit, accesses.len());
             let mut violation = None;
             // Each round leaves out the violating read and all later reads, to find the first violation.
             let decision = loop {
@@ -158,9 +162,9 @@ impl<'d> Decider<'d> {
                     Err(Failure::Cycle(nodes)) => {
                         let mut earlier = nodes.range(..end).copied();
                         end = earlier
-                            .rfind(|node| deeds[*node].found.is_some())
+                            .rfind(|node| accesses[*node].found.is_some())
                             .unwrap_or(0);
-                        let cycle = nodes.range(..deeds.len()).map(|node| *node as u32);
+                        let cycle = nodes.range(..accesses.len()).map(|node| *node as u32);
                         violation = Some(Decision::violated(cycle, end as u32));
                     }
                 }
@@ -173,7 +177,7 @@ impl<'d> Decider<'d> {
     /// The general search for a total order.
     fn search(&self) -> Decision {
         let mut steps = self.steps.get();
-        let found = order::search(self.deeds, self.counts, &mut steps);
+        let found = order::search(self.accesses, self.counts, &mut steps);
         self.steps.set(steps);
         match found {
             Found::Order => self.satisfied(),

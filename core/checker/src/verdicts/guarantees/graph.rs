@@ -13,7 +13,7 @@ use std::cell::Cell;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use super::deeds::{Deed, Deeds, Source};
+use super::accesses::{Access, Accesses, Source};
 
 /// Steps that one check may spend on traversals: a fixed number, and a number for each node.
 const MAX_STEPS: (u64, u64) = (400_000_000, 200);
@@ -26,7 +26,7 @@ pub(super) type Edge = (u32, u32);
 
 /// The causal order. The first nodes are the operations, and the others are joins.
 pub(super) struct Graph<'d> {
-    pub(super) deeds: &'d Deeds,
+    pub(super) accesses: &'d Accesses,
     /// The predecessors of each node: in its session, then the write that it read. Both of a join are in its session.
     pub(super) after: Vec<[Option<u32>; 2]>,
     /// The operations that surely took effect.
@@ -41,24 +41,25 @@ pub(super) struct Graph<'d> {
 impl<'d> Graph<'d> {
     /// The order of the operations that count. `None` if it has a cycle, or if a value was read that no operation wrote.
     pub(super) fn new(
-        deeds: &'d Deeds,
+        accesses: &'d Accesses,
         sources: &[Option<Source>],
         counts: &[bool],
     ) -> Option<Self> {
         let reads_from = |source: &Option<Source>| match source {
-            Some(Source::Deed(write)) => [None, Some(*write)],
+            Some(Source::Access(write)) => [None, Some(*write)],
             Some(Source::Start | Source::Nobody) | None => [None; 2],
         };
-        let is_sure = |place: &u32| counts[*place as usize] && deeds.list[*place as usize].is_known;
+        let is_sure =
+            |place: &u32| counts[*place as usize] && accesses.list[*place as usize].is_known;
         let mut graph = Self {
-            deeds,
+            accesses,
             after: sources.iter().map(reads_from).collect(),
             completed: (0..sources.len() as u32).filter(is_sure).collect(),
             reads: Vec::new(),
             ranks: Vec::new(),
             steps: Cell::new(0),
         };
-        for session in &deeds.sessions {
+        for session in &accesses.sessions {
             let all = session.iter().copied();
             graph.add_session(all.clone().filter(|place| counts[*place as usize]));
             let reads = all.filter(|place| is_sure(place) && sources[*place as usize].is_some());
@@ -85,7 +86,7 @@ impl<'d> Graph<'d> {
                 });
             }
             self.after[place as usize][0] = last;
-            in_flight.push(Reverse((self.deed(place).successor, place)));
+            in_flight.push(Reverse((self.access(place).successor, place)));
         }
     }
 
@@ -120,16 +121,16 @@ impl<'d> Graph<'d> {
         self.after[node as usize].into_iter().flatten().chain(own)
     }
 
-    pub(super) fn deed(&self, operation: u32) -> &'d Deed {
-        &self.deeds.list[operation as usize]
+    pub(super) fn access(&self, operation: u32) -> &'d Access {
+        &self.accesses.list[operation as usize]
     }
 
     pub(super) fn is_join(&self, node: u32) -> bool {
-        node as usize >= self.deeds.list.len()
+        node as usize >= self.accesses.list.len()
     }
 
     pub(super) fn is_write(&self, node: u32) -> bool {
-        !self.is_join(node) && self.deed(node).left.is_some()
+        !self.is_join(node) && self.access(node).left.is_some()
     }
 
     /// The node that stands for everything that the session had completed before an operation.

@@ -15,14 +15,14 @@
 //! Sources: Ahamad, Neiger, Burns, Kohli and Hutto 1995, "Causal memory"; Lamport 1979, "How to make a multiprocessor computer that correctly executes
 //! multiprocess programs"; and those cited in the submodules.
 
+mod accesses;
 mod backjumping;
 mod causal;
 mod decision;
-mod deeds;
 mod graph;
+mod messages;
 mod order;
 mod sessions;
-mod shown;
 #[cfg(test)]
 mod tests;
 
@@ -35,8 +35,8 @@ use netsplit_base::summary::Holds;
 use super::linearizability::{self, Finding, Options, Violation};
 use super::minimal::{self, Oracle};
 use crate::history::{History, WriteOrder};
+use accesses::{Accesses, Source};
 use decision::{Decider, STEPS_PER_OPERATION};
-use deeds::{Deeds, Source};
 
 #[doc(hidden)]
 pub use decision::Decision;
@@ -55,7 +55,7 @@ pub enum Guarantee {
     ReadYourWrites,
     /// A client never reads an older value than it read before.
     MonotonicReads,
-    /// The writes of each client are seen in their order.
+    /// Each client's writes become visible in the order in which it issued them.
     MonotonicWrites,
     /// A write becomes visible only after the writes that its client had read.
     WritesFollowReads,
@@ -81,7 +81,7 @@ impl FromStr for Guarantee {
 }
 
 impl Guarantee {
-    /// Its name on the command line.
+    /// The guarantee's command-line name.
     pub fn name(self) -> &'static str {
         let found = GUARANTEES.iter().find(|(guarantee, _)| *guarantee == self);
         found.map_or("", |(_, name)| name)
@@ -124,8 +124,8 @@ pub(super) fn check_in_order(
         return linearizability::check(history, options);
     }
     linearizability::allowed(history, options)?;
-    let deeds = Deeds::new(history, options, guarantee, order)?;
-    let sources = deeds.sources(history, guarantee);
+    let accesses = Accesses::new(history, options, guarantee, order)?;
+    let sources = accesses.sources(history, guarantee);
     let sources = if guarantee == Guarantee::Sequential {
         sources.ok()
     } else {
@@ -133,19 +133,19 @@ pub(super) fn check_in_order(
     };
     let mut judge = Judge {
         guarantee,
-        deeds: &deeds,
+        accesses: &accesses,
         sources: sources.as_deref(),
         steps: options.steps,
         budget: options.steps,
         minimal: true,
     };
-    let holds = judge.holds(&vec![true; deeds.list.len()]);
-    let is_partial = deeds.list.iter().any(|deed| deed.missed.is_some());
+    let holds = judge.holds(&vec![true; accesses.list.len()]);
+    let is_partial = accesses.list.iter().any(|access| access.missed.is_some());
     Ok(match holds {
         Holds::No => judge.violated(history),
         Holds::Yes => Finding {
             holds,
-            says: shown::kept(history, guarantee, is_partial),
+            says: messages::kept(history, guarantee, is_partial),
             violation: None,
         },
         Holds::Undecided => Finding {
@@ -156,30 +156,31 @@ pub(super) fn check_in_order(
     })
 }
 
-/// Decides several guarantees weaker than linearizability, for a history whose writes are ordered in real time. The search
-/// budget is linear in the history, and the evidence is not minimised. It is fastest with the strongest guarantee first.
+/// Checks several guarantees weaker than linearizability on a history whose writes are ordered in real time.
+///
+/// The search budget is linear in the history's length, and counterexamples are not minimised. For speed, list the strongest guarantee first.
 ///
 /// # Errors
-/// An operation that a register does not have, or a value that is read and was written twice.
+/// If the history has an operation that registers do not support, or a read returns a value that was written more than once.
 #[doc(hidden)]
 pub fn decide(history: &History, guarantees: &[Guarantee]) -> Result<Vec<Decision>, Issue> {
-    let deeds = Deeds::new(
+    let accesses = Accesses::new(
         history,
         &Options::default(),
         Guarantee::Causal,
         WriteOrder::RealTime,
     )?;
-    let sources = deeds.sources(history, Guarantee::Causal)?;
-    let counts = vec![true; deeds.list.len()];
+    let sources = accesses.sources(history, Guarantee::Causal)?;
+    let counts = vec![true; accesses.list.len()];
     let steps = STEPS_PER_OPERATION * counts.len() as u64;
-    let decider = Decider::new(&deeds, Some(&sources), &counts, steps);
+    let decider = Decider::new(&accesses, Some(&sources), &counts, steps);
     let decide = |&guarantee: &Guarantee| {
         let mut decision = decider.decide(guarantee);
         if let Decision::Violated(places) = &mut decision {
             if places.is_empty() {
                 let mut judge = Judge {
                     guarantee,
-                    deeds: &deeds,
+                    accesses: &accesses,
                     sources: Some(&sources),
                     steps,
                     budget: steps,
@@ -188,7 +189,7 @@ pub fn decide(history: &History, guarantees: &[Guarantee]) -> Result<Vec<Decisio
                 places.push(judge.first_violation(history).0 as u32);
             }
             for place in places {
-                *place = deeds.list[*place as usize].operation;
+                *place = accesses.list[*place as usize].operation;
             }
         }
         decision
@@ -202,7 +203,7 @@ const STEPS: (u64, u64) = (500_000, 40);
 /// Checks subsets of a history against a guarantee.
 struct Judge<'d> {
     guarantee: Guarantee,
-    deeds: &'d Deeds,
+    accesses: &'d Accesses,
     /// The reads-from relation, if written values are unique.
     sources: Option<&'d [Option<Source>]>,
     /// Limit of steps of one search, and of all.
@@ -215,7 +216,7 @@ impl Judge<'_> {
     /// Checks the accesses selected by `counts`, and treats the others as indeterminate.
     fn holds(&mut self, counts: &[bool]) -> Holds {
         let steps = self.steps.min(self.budget);
-        let decider = Decider::new(self.deeds, self.sources, counts, steps);
+        let decider = Decider::new(self.accesses, self.sources, counts, steps);
         let decision = decider.decide(self.guarantee);
         // For other guarantees the search is only a shortcut.
         if self.guarantee == Guarantee::Sequential {
@@ -230,13 +231,13 @@ impl Judge<'_> {
 
     /// The first access whose completion violates the guarantee, and the accesses that completed before it.
     fn first_violation(&mut self, history: &History) -> (usize, Vec<usize>) {
-        let deeds = &self.deeds.list;
-        let operation = |place: usize| &history.operations[deeds[place].operation as usize];
+        let accesses = &self.accesses.list;
+        let operation = |place: usize| &history.operations[accesses[place].operation as usize];
         let end = |place: &usize| {
             let operation = operation(*place);
             operation.known().unwrap_or(operation.invoked)
         };
-        let mut ended: Vec<usize> = (0..deeds.len()).collect();
+        let mut ended: Vec<usize> = (0..accesses.len()).collect();
         sort::by_key(&mut ended, end);
         let first = minimal::first(0, ended.len() - 1, |middle| {
             self.is_violation(&ended[..=middle], &[])
@@ -247,14 +248,14 @@ impl Judge<'_> {
     /// Builds the finding for a violation, with a minimal set of operations.
     fn violated(&mut self, history: &History) -> Finding {
         (self.steps, self.budget) = (STEPS.0, STEPS.0 * STEPS.1);
-        let deeds = &self.deeds.list;
+        let accesses = &self.accesses.list;
         let (first, earlier) = self.first_violation(history);
         let mut needed = minimal::needed(self, first, &earlier);
         sort::ascending(&mut needed);
-        let index = |place: usize| deeds[place].operation as usize;
+        let index = |place: usize| accesses[place].operation as usize;
         let operations: Vec<usize> = needed.into_iter().map(index).collect();
         let last = index(first);
-        let says = shown::broken(history, &operations, last);
+        let says = messages::broken(history, &operations, last);
         Finding {
             holds: Holds::No,
             says: format!("{}: {says}", self.guarantee.verdict(false)),
@@ -270,7 +271,7 @@ impl Judge<'_> {
 
 impl Oracle for Judge<'_> {
     fn is_violation(&mut self, needed: &[usize], rest: &[usize]) -> bool {
-        let mut counts = vec![false; self.deeds.list.len()];
+        let mut counts = vec![false; self.accesses.list.len()];
         for place in needed.iter().chain(rest) {
             counts[*place] = true;
         }

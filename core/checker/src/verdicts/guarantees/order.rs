@@ -13,7 +13,7 @@
 //!
 //! An indeterminate write is ordered only if a read needs its value, or a failed compare-and-set needs the value to change.
 
-use super::deeds::{Deed, Deeds};
+use super::accesses::{Access, Accesses};
 use crate::verdicts::linearizability::Memo;
 
 /// Result of a search.
@@ -29,7 +29,7 @@ pub(super) enum Found {
 
 /// An indeterminate write.
 struct Maybe {
-    deed: u32,
+    access: u32,
     /// True if it must follow the earlier operations of its session.
     is_in_session: bool,
 }
@@ -55,7 +55,7 @@ enum Next {
 /// An ordered access, and how to undo it.
 struct Ordered {
     next: Next,
-    deed: u32,
+    access: u32,
     /// The value of its key before.
     value: u32,
     /// True if nothing else needs to be tried in its place.
@@ -63,7 +63,7 @@ struct Ordered {
 }
 
 struct Search<'d> {
-    deeds: &'d [Deed],
+    accesses: &'d [Access],
     /// The accesses of each client whose outcome is known.
     clients: Vec<Vec<u32>>,
     /// The clients of each session: a session with overlapping operations is split into sequential clients.
@@ -83,8 +83,8 @@ struct Search<'d> {
 }
 
 /// Searches for an order of the accesses that count; the others may have taken effect. Subtracts the steps that it used.
-pub(super) fn search(deeds: &Deeds, counts: &[bool], steps: &mut u64) -> Found {
-    let mut search = Search::new(deeds, counts);
+pub(super) fn search(accesses: &Accesses, counts: &[bool], steps: &mut u64) -> Found {
+    let mut search = Search::new(accesses, counts);
     let mut after = None;
     while search.open > 0 {
         if *steps == 0 {
@@ -95,15 +95,15 @@ pub(super) fn search(deeds: &Deeds, counts: &[bool], steps: &mut u64) -> Found {
                 let is_new = search.is_new();
                 is_new.then(|| search.change(0, steps)).flatten()
             }),
-            Some(deed) => search.change(deed + 1, steps),
+            Some(access) => search.change(access + 1, steps),
         };
         after = match next {
-            Some((next, deed)) => {
-                search.order(next, deed);
+            Some((next, access)) => {
+                search.order(next, access);
                 None
             }
             None => match search.undo() {
-                Some(deed) => Some(deed),
+                Some(access) => Some(access),
                 None => return Found::Nothing,
             },
         };
@@ -112,37 +112,37 @@ pub(super) fn search(deeds: &Deeds, counts: &[bool], steps: &mut u64) -> Found {
 }
 
 impl<'d> Search<'d> {
-    fn new(deeds: &'d Deeds, counts: &[bool]) -> Self {
+    fn new(accesses: &'d Accesses, counts: &[bool]) -> Self {
         let mut search = Self {
-            deeds: &deeds.list,
+            accesses: &accesses.list,
             clients: Vec::new(),
-            sessions: vec![Vec::new(); deeds.sessions.len()],
+            sessions: vec![Vec::new(); accesses.sessions.len()],
             places: Vec::new(),
             maybes: Vec::new(),
             used: Vec::new(),
-            values: deeds.initial.clone(),
-            left: vec![Left::default(); deeds.values],
-            misses: vec![0; deeds.initial.len()],
+            values: accesses.initial.clone(),
+            left: vec![Left::default(); accesses.values],
+            misses: vec![0; accesses.initial.len()],
             open: 0,
             stack: Vec::new(),
             memo: Memo::new(),
             key: Vec::new(),
         };
-        for (place, deed) in (0..).zip(&deeds.list) {
-            search.add(place, deed, counts[place as usize]);
+        for (place, access) in (0..).zip(&accesses.list) {
+            search.add(place, access, counts[place as usize]);
         }
         search.places = vec![0; search.clients.len()];
         search.used = vec![false; search.maybes.len()];
         search
     }
 
-    fn add(&mut self, place: u32, deed: &Deed, counts: bool) {
-        if !counts && deed.left.is_none() {
+    fn add(&mut self, place: u32, access: &Access, counts: bool) {
+        if !counts && access.left.is_none() {
             return;
         }
-        if counts && deed.is_known {
-            let session = &mut self.sessions[deed.session as usize];
-            let has_ended = |last: &u32| self.deeds[*last as usize].successor <= place;
+        if counts && access.is_known {
+            let session = &mut self.sessions[access.session as usize];
+            let has_ended = |last: &u32| self.accesses[*last as usize].successor <= place;
             let mut clients = session.iter();
             if let Some(idle) =
                 clients.find(|client| self.clients[**client].last().is_some_and(has_ended))
@@ -155,17 +155,17 @@ impl<'d> Search<'d> {
             self.open += 1;
         } else {
             self.maybes.push(Maybe {
-                deed: place,
+                access: place,
                 is_in_session: counts,
             });
         }
-        self.count(deed, counts && deed.is_known, true);
+        self.count(access, counts && access.is_known, true);
     }
 
     /// Adds an access to the unordered counts, or removes it.
-    fn count(&mut self, deed: &Deed, is_sure: bool, is_left: bool) {
+    fn count(&mut self, access: &Access, is_sure: bool, is_left: bool) {
         let change = |number: &mut u32| *number = if is_left { *number + 1 } else { *number - 1 };
-        if let Some(found) = deed.found {
+        if let Some(found) = access.found {
             let left = &mut self.left[found as usize];
             change(if is_sure {
                 &mut left.find
@@ -173,11 +173,11 @@ impl<'d> Search<'d> {
                 &mut left.look
             });
         }
-        if let Some(missed) = deed.missed {
+        if let Some(missed) = access.missed {
             change(&mut self.left[missed as usize].look);
-            change(&mut self.misses[deed.key as usize]);
+            change(&mut self.misses[access.key as usize]);
         }
-        if let Some(brought) = deed.left {
+        if let Some(brought) = access.left {
             change(&mut self.left[brought as usize].bring);
         }
     }
@@ -188,26 +188,26 @@ impl<'d> Search<'d> {
         *steps = steps.saturating_sub(self.clients.len() as u64);
         (0..self.clients.len()).find_map(|client| {
             let place = *next(client)?;
-            let deed = &self.deeds[place as usize];
-            let may = deed.left.is_none() && self.fits(deed) && self.is_due(place);
+            let access = &self.accesses[place as usize];
+            let may = access.left.is_none() && self.fits(access) && self.is_due(place);
             may.then_some((Next::Client(client as u32), place))
         })
     }
 
     /// True if all accesses that precede an access in its session are ordered.
     fn is_due(&self, place: u32) -> bool {
-        let session = &self.sessions[self.deeds[place as usize].session as usize];
+        let session = &self.sessions[self.accesses[place as usize].session as usize];
         session.iter().all(|client| {
             let next = self.clients[*client].get(self.places[*client] as usize);
-            next.is_none_or(|next| self.deeds[*next as usize].successor > place)
+            next.is_none_or(|next| self.accesses[*next as usize].successor > place)
         })
     }
 
     /// True if the key's current value agrees with what the access observed.
-    fn fits(&self, deed: &Deed) -> bool {
-        let value = self.values[deed.key as usize];
-        deed.found.is_none_or(|found| found == value)
-            && deed.missed.is_none_or(|missed| missed != value)
+    fn fits(&self, access: &Access) -> bool {
+        let value = self.values[access.key as usize];
+        access.found.is_none_or(|found| found == value)
+            && access.missed.is_none_or(|missed| missed != value)
     }
 
     /// The first enabled write from index `from`, in invocation order.
@@ -217,51 +217,52 @@ impl<'d> Search<'d> {
         let next = |client: usize| self.clients[client].get(self.places[client] as usize);
         let sure = (0..self.clients.len()).filter_map(|client| {
             let place = *next(client)?;
-            let deed = &self.deeds[place as usize];
-            let may = place >= from && deed.left.is_some() && self.fits(deed) && self.is_due(place);
-            (may && !self.loses(deed, true)).then_some((Next::Client(client as u32), place))
+            let access = &self.accesses[place as usize];
+            let may =
+                place >= from && access.left.is_some() && self.fits(access) && self.is_due(place);
+            (may && !self.loses(access, true)).then_some((Next::Client(client as u32), place))
         });
-        let first = self.maybes.partition_point(|maybe| maybe.deed < from);
+        let first = self.maybes.partition_point(|maybe| maybe.access < from);
         let maybe = (first..self.maybes.len()).find_map(|index| {
             let may = !self.used[index] && self.may_happen(&self.maybes[index]);
-            may.then_some((Next::Maybe(index as u32), self.maybes[index].deed))
+            may.then_some((Next::Maybe(index as u32), self.maybes[index].access))
         });
         *steps = steps.saturating_sub((self.clients.len() + self.maybes.len() - first) as u64);
         sure.chain(maybe).min_by_key(|(_, place)| *place)
     }
 
     fn may_happen(&self, maybe: &Maybe) -> bool {
-        let deed = &self.deeds[maybe.deed as usize];
-        let Some(brings) = deed.left else {
+        let access = &self.accesses[maybe.access as usize];
+        let Some(brings) = access.left else {
             return false;
         };
         let wanted = &self.left[brings as usize];
-        let is_useful = wanted.find + wanted.look > 0 || self.misses[deed.key as usize] > 0;
+        let is_useful = wanted.find + wanted.look > 0 || self.misses[access.key as usize] > 0;
         is_useful
-            && self.values[deed.key as usize] != brings
-            && (!maybe.is_in_session || self.is_due(maybe.deed))
-            && self.fits(deed)
-            && !self.loses(deed, false)
+            && self.values[access.key as usize] != brings
+            && (!maybe.is_in_session || self.is_due(maybe.access))
+            && self.fits(access)
+            && !self.loses(access, false)
     }
 
     /// True if an access overwrites a value that a pending read needs and no pending write restores.
-    fn loses(&self, deed: &Deed, is_sure: bool) -> bool {
-        let value = self.values[deed.key as usize];
+    fn loses(&self, access: &Access, is_sure: bool) -> bool {
+        let value = self.values[access.key as usize];
         let left = &self.left[value as usize];
-        let own = u32::from(is_sure && deed.found == Some(value));
-        deed.left != Some(value) && left.find > own && left.bring == 0
+        let own = u32::from(is_sure && access.found == Some(value));
+        access.left != Some(value) && left.find > own && left.bring == 0
     }
 
     fn order(&mut self, next: Next, place: u32) {
-        let deed = &self.deeds[place as usize];
-        let value = self.values[deed.key as usize];
+        let access = &self.accesses[place as usize];
+        let value = self.values[access.key as usize];
         self.stack.push(Ordered {
             next,
-            deed: place,
+            access: place,
             value,
-            is_only: deed.left.is_none(),
+            is_only: access.left.is_none(),
         });
-        self.values[deed.key as usize] = deed.left.unwrap_or(value);
+        self.values[access.key as usize] = access.left.unwrap_or(value);
         match next {
             Next::Client(client) => {
                 self.places[client as usize] += 1;
@@ -269,15 +270,15 @@ impl<'d> Search<'d> {
             }
             Next::Maybe(index) => self.used[index as usize] = true,
         }
-        self.count(deed, matches!(next, Next::Client(_)), false);
+        self.count(access, matches!(next, Next::Client(_)), false);
     }
 
     /// Undoes choices up to and including the last one that had an alternative, and returns that access.
     fn undo(&mut self) -> Option<u32> {
         loop {
             let last = self.stack.pop()?;
-            let deed = &self.deeds[last.deed as usize];
-            self.values[deed.key as usize] = last.value;
+            let access = &self.accesses[last.access as usize];
+            self.values[access.key as usize] = last.value;
             match last.next {
                 Next::Client(client) => {
                     self.places[client as usize] -= 1;
@@ -285,9 +286,9 @@ impl<'d> Search<'d> {
                 }
                 Next::Maybe(index) => self.used[index as usize] = false,
             }
-            self.count(deed, matches!(last.next, Next::Client(_)), true);
+            self.count(access, matches!(last.next, Next::Client(_)), true);
             if !last.is_only {
-                return Some(last.deed);
+                return Some(last.access);
             }
         }
     }

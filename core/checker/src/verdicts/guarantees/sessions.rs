@@ -158,7 +158,7 @@ pub(super) fn check(graph: &Graph<'_>, guarantee: Guarantee) -> Result<Decision,
     let mut scan = Scan {
         graph,
         session: 0,
-        keys: vec![KeyState::default(); graph.deeds.initial.len()],
+        keys: vec![KeyState::default(); graph.accesses.initial.len()],
         first_reads: BTreeMap::new(),
         past: Traversal::new(graph, guarantee),
         causes: Traversal::new(graph, Guarantee::Causal),
@@ -197,15 +197,15 @@ pub(super) fn may_fail_in_real_time(
     graph: &Graph<'_>,
     guarantee: Guarantee,
 ) -> Result<bool, Exhausted> {
-    if graph.deeds.write_order == WriteOrder::Causal {
+    if graph.accesses.write_order == WriteOrder::Causal {
         return Ok(false);
     }
     // For each key, from the last write to the first: the write, and the lowest rank so far.
-    let mut keys: Vec<Vec<(u32, u32)>> = vec![Vec::new(); graph.deeds.initial.len()];
-    for node in (0..graph.deeds.list.len() as u32).rev() {
+    let mut keys: Vec<Vec<(u32, u32)>> = vec![Vec::new(); graph.accesses.initial.len()];
+    for node in (0..graph.accesses.list.len() as u32).rev() {
         let rank = graph.ranks[node as usize];
         if rank > 0 && graph.is_write(node) {
-            let writes = &mut keys[graph.deed(node).key as usize];
+            let writes = &mut keys[graph.access(node).key as usize];
             writes.push((node, writes.last().map_or(rank, |later| later.1.min(rank))));
         }
     }
@@ -215,14 +215,15 @@ pub(super) fn may_fail_in_real_time(
         let (Some(previous), Some(source)) = (graph.previous(read), graph.source(read)) else {
             continue;
         };
-        let (key, first) = (graph.deed(read).key, graph.deed(source).successor);
+        let (key, first) = (graph.access(read).key, graph.access(source).successor);
         let writes = &keys[key as usize];
         let newer = &writes[..writes.partition_point(|(write, _)| *write >= first)];
         let min_rank = newer.last().map_or(u32::MAX, |(_, rank)| *rank);
         past.stack.push((previous, Role::Own, previous));
         while let Some((node, role, _)) = past.advance(read + 1, min_rank)? {
             steps -= 1;
-            if steps == 0 || role == Role::Required && node >= first && graph.deed(node).key == key
+            if steps == 0
+                || role == Role::Required && node >= first && graph.access(node).key == key
             {
                 return Ok(true);
             }
@@ -233,7 +234,7 @@ pub(super) fn may_fail_in_real_time(
 
 impl Scan<'_> {
     fn key_of(&mut self, operation: u32) -> &mut KeyState {
-        let state = &mut self.keys[self.graph.deed(operation).key as usize];
+        let state = &mut self.keys[self.graph.access(operation).key as usize];
         if state.session != self.session {
             (state.session, state.latest) = (self.session, [None; 2]);
             state.required.clear();
@@ -284,7 +285,7 @@ impl Scan<'_> {
             return;
         };
         let first = self.first_reads.entry(write).or_insert(node);
-        if graph.deed(node).successor < graph.deed(*first).successor {
+        if graph.access(node).successor < graph.access(*first).successor {
             *first = node;
         }
         let [last, other] = &mut self.key_of(node).latest;
@@ -299,16 +300,16 @@ impl Scan<'_> {
         self.catch_up(read)?;
         self.cases += usize::from(!self.key_of(read).required.is_empty());
         let graph = self.graph;
-        let state = &self.keys[graph.deed(read).key as usize];
+        let state = &self.keys[graph.access(read).key as usize];
         let evidence = |write: Write| [write.node, write.via];
         let Some(source) = graph.source(read) else {
             return Ok(state.required.last().copied().map(evidence));
         };
-        if graph.deeds.write_order == WriteOrder::RealTime
+        if graph.accesses.write_order == WriteOrder::RealTime
             && self.past.guarantee != Guarantee::Causal
             && state
                 .newest
-                .is_some_and(|newest| graph.deed(source).successor <= newest.node)
+                .is_some_and(|newest| graph.access(source).successor <= newest.node)
             && graph.completed.binary_search(&source).is_ok()
         {
             return Ok(state.newest.map(evidence));
@@ -319,7 +320,7 @@ impl Scan<'_> {
         let returned = self.first_reads.get(&source).and_then(|&first| {
             let mut reads = state.latest.into_iter().flatten();
             let between = reads.find(|other| graph.source(*other) != Some(source))?;
-            (graph.deed(first).successor <= between).then_some([first, between])
+            (graph.access(first).successor <= between).then_some([first, between])
         });
         Ok(required.or(replaced).map(evidence).or(returned))
     }

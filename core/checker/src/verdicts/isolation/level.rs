@@ -42,7 +42,7 @@ impl FromStr for Level {
 }
 
 impl Level {
-    /// Its name.
+    /// The isolation level's command-line name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::ReadCommitted => "read-committed",

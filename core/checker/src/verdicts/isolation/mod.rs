@@ -37,7 +37,7 @@ pub use real_time::{Period, check_real_time};
 pub struct History {
     /// All transactions.
     pub transactions: Vec<Transaction>,
-    /// For each item the committed transactions that wrote it, in the order of their versions.
+    /// For each data item (key), the indices of the committed transactions that wrote it, in version order.
     pub versions: BTreeMap<u32, Vec<u32>>,
     /// Additional ordering constraints, for versions whose total order is unknown.
     pub updates: Vec<Update>,
@@ -46,31 +46,31 @@ pub struct History {
 /// A version order constraint: a transaction wrote an item after a given version, not necessarily directly after it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Update {
-    /// The item.
+    /// ID of the data item (key) that was written.
     pub item: u32,
-    /// The writer of the earlier version; `None` for the initial version.
+    /// Index of the transaction that wrote the earlier version; `None` for the initial version.
     pub before: Option<u32>,
-    /// The writer of the later version.
+    /// Index of the transaction that wrote the later version.
     pub by: u32,
 }
 
-/// A transaction.
+/// A transaction's abort status and reads. Committed writes are recorded in [`History::versions`].
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Transaction {
     /// True if the transaction aborted, so that its writes must not be read.
     pub aborted: bool,
-    /// Its reads of values that others wrote.
+    /// The transaction's external reads: those of versions that it did not write itself.
     pub reads: Vec<Read>,
 }
 
-/// A read of what another transaction wrote.
+/// A read of a version written by another transaction, or of the initial version.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Read {
-    /// The item.
+    /// ID of the data item (key) that was read.
     pub item: u32,
-    /// The writer of the version read; `None` for the initial version.
+    /// Index of the transaction that wrote the version read; `None` for the initial version.
     pub writer: Option<u32>,
-    /// True if the writer wrote the item again later.
+    /// True if the writing transaction later overwrote this version, which makes this an intermediate read (G1b).
     pub intermediate: bool,
 }
 
@@ -94,13 +94,13 @@ pub enum Dependency {
 /// A dependency between two transactions.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Edge {
-    /// The transaction that comes before.
+    /// Index of the transaction that must be ordered first.
     pub from: u32,
-    /// The transaction that comes after.
+    /// Index of the dependent transaction, which must be ordered after `from`.
     pub to: u32,
     /// The dependency type.
     pub dependency: Dependency,
-    /// The item that both transactions accessed.
+    /// ID of the data item (key) that both transactions accessed. Unused, and 0, for a real-time edge.
     pub item: u32,
 }
 
@@ -121,7 +121,7 @@ pub enum Anomaly {
     ReadSkew,
     /// Two transactions each read what the other overwrote.
     WriteSkew,
-    /// A longer cycle with several anti-dependencies (G2).
+    /// A dependency cycle with two or more anti-dependencies (G2), other than a lost update or a two-transaction write skew.
     AntiDependencyCycle,
     /// The order of writes contradicts real time.
     ReorderedWrite,
@@ -152,7 +152,7 @@ impl Anomaly {
         }
     }
 
-    /// Name in papers, as Elle prints it.
+    /// The anomaly's code in Adya's classification, as Elle prints it, such as `G1a`.
     pub const fn code(self) -> &'static str {
         match self {
             Self::DirtyWrite => "G0",
@@ -187,10 +187,10 @@ impl Anomaly {
     }
 }
 
-/// An anomaly and its evidence.
+/// An isolation anomaly and the dependency edges that prove it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Finding {
-    /// The anomaly.
+    /// The type of anomaly found.
     pub anomaly: Anomaly,
     /// A short dependency cycle, or the single wr edge of an aborted or intermediate read.
     pub edges: Vec<Edge>,
@@ -201,7 +201,7 @@ pub struct Finding {
 pub struct Report {
     /// The most severe anomaly; `None` if the history satisfies the checked level.
     pub finding: Option<Finding>,
-    /// The transactions on any dependency cycle, in ascending order.
+    /// Indices of the transactions that are part of a dependency cycle, in ascending order.
     pub entangled: Vec<u32>,
 }
 

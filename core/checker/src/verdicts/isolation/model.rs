@@ -15,30 +15,31 @@ use super::Level;
 pub enum IsolationLevel {
     /// No write cycles (G0).
     ReadUncommitted,
-    /// Read uncommitted, without aborted reads, intermediate reads or cyclic information flow (G1).
+    /// Prohibits write cycles (G0), aborted reads (G1a), intermediate reads (G1b) and cyclic information flow (G1c).
     ReadCommitted,
-    /// Read committed, without anti-dependency cycles on items (G2-item). Without predicate reads this equals serializable.
+    /// Like read committed, but also prohibits anti-dependency cycles on items (G2-item). Equivalent to serializable if there are no predicate
+    /// reads.
     RepeatableRead,
     /// Each transaction reads from one snapshot, and concurrent transactions write different keys.
     SnapshotIsolation,
     /// Equivalent to a serial execution.
     #[default]
     Serializable,
-    /// Read uncommitted, in the order of each process.
+    /// Read uncommitted that also respects each client's session order.
     StrongSessionReadUncommitted,
-    /// Read committed, in the order of each process.
+    /// Read committed that also respects each client's session order.
     StrongSessionReadCommitted,
-    /// Snapshot isolation, in the order of each process.
+    /// Snapshot isolation that also respects each client's session order.
     StrongSessionSnapshotIsolation,
-    /// Serializable, in the order of each process.
+    /// Serializability that also respects each client's session order.
     StrongSessionSerializable,
-    /// Read uncommitted, in real-time order.
+    /// Read uncommitted that also respects real-time order.
     StrongReadUncommitted,
-    /// Read committed, in real-time order.
+    /// Read committed that also respects real-time order.
     StrongReadCommitted,
-    /// Snapshot isolation, in real-time order.
+    /// Snapshot isolation that also respects real-time order.
     StrongSnapshotIsolation,
-    /// Serializable, in real-time order.
+    /// Serializability that also respects real-time order.
     StrictSerializable,
 }
 

@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 use super::graph::Graph;
 use super::{Anomaly, Dependency, Edge, Finding, History, Update, cycles, dependencies};
 
-/// The time in which a transaction ran, and its writes.
+/// A transaction's execution interval and write set.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Period {
-    /// The moment of its start.
+    /// Start time, as a logical timestamp such as an event index.
     pub began: u32,
-    /// The moment at which its commit was confirmed; `u32::MAX` if it never was.
+    /// Logical timestamp at which the commit was acknowledged; `u32::MAX` if it never was.
     pub ended: u32,
-    /// The items that the transaction definitely wrote.
+    /// IDs of the data items (keys) that the transaction is known to have written.
     pub written: Vec<u32>,
 }
 

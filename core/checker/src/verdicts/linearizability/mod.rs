@@ -35,18 +35,18 @@ use problem::{Problem, Role, Timeline};
 use search::{SearchResult, search};
 use shrink::{Set, may_be_violated_before, shrink};
 
-/// Verdict on a history.
+/// The result of checking a history against a consistency guarantee.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Finding {
     /// Whether the history satisfies the checked guarantee.
     pub holds: Holds,
     /// The verdict in one sentence.
     pub says: String,
-    /// The evidence, if the guarantee is violated.
+    /// The counterexample, if the guarantee is violated.
     pub violation: Option<Violation>,
 }
 
-/// Operations that cannot be ordered.
+/// A counterexample: a set of operations for which no order satisfies the checked guarantee.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Violation {
     /// The operations, as indices into the history, in the order of their invocations.
@@ -54,11 +54,11 @@ pub struct Violation {
     /// They cannot be ordered even if every other operation is treated as indeterminate. In a minimal set, treating any one of them as
     /// indeterminate too removes the violation.
     pub operations: Vec<usize>,
-    /// The operation whose completion exposes the violation. All operations that completed earlier can be ordered.
+    /// Index in the history of the operation whose completion exposes the violation. The operations that completed earlier have a valid order.
     pub last: usize,
-    /// True if the set is known to be minimal; if not, the limit of steps was reached on the way.
+    /// True if the set of operations is known to be minimal; false if shrinking reached the step limit.
     pub minimal: bool,
-    /// Explanation in one sentence.
+    /// One-sentence explanation of the violation.
     pub says: String,
 }
 
@@ -140,7 +140,7 @@ fn earliest(operations: &[&Operation]) -> usize {
     known.min().map_or(0, |(_, index)| index)
 }
 
-/// The finding as a verdict: requests and processes are those of the recording that the history was made from.
+/// Converts a linearizability result to a [`Verdict`] for a run summary. The counterexample identifies operations by their `source` (request ID).
 pub fn verdict(history: &History, finding: &Finding) -> Verdict {
     let evidence = finding.violation.as_ref().map(|violation| {
         let shown = violation.with_writes(history);
@@ -197,7 +197,6 @@ fn by_key(history: &History) -> Vec<Vec<&Operation>> {
 }
 
 /// Builds the finding for a violation.
-#[inline(never)]
 fn violated(history: &History, options: &Options, operations: &[&Operation], set: &Set) -> Finding {
     let shown: Vec<&Operation> = set
         .operations

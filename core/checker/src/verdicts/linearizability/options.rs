@@ -9,44 +9,44 @@ use crate::history::{Call, Completion, History, Operation, Value};
 /// Options of the checker.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Options {
-    /// Model of a key.
+    /// The sequential specification (data type) of each key.
     pub model: Model,
     /// Value of every key before any operation.
     pub initial: Value,
-    /// Meaning of a read of nil.
+    /// How to interpret a read that returns nil.
     pub nil: Nil,
-    /// Meaning of a failed compare-and-set.
+    /// How to interpret a failed compare-and-set.
     pub failed_cas: FailedCas,
-    /// Limit of steps, after which the answer is "undecided". A step is one operation tried.
+    /// Maximum number of search steps before the check ends as inconclusive. Each step tries to order one operation.
     pub steps: u64,
 }
 
 /// The sequential specification (data type) of each key.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Model {
-    /// Read and write.
+    /// A register with read and write operations.
     Register,
-    /// Read, write and compare-and-set.
+    /// A register with read, write and compare-and-set operations.
     CasRegister,
-    /// Get, put and append of text; a key that is absent holds the empty text.
+    /// A string with get, put and append operations. A missing key reads as the empty string.
     KeyValue,
     /// A lock that starts free. As in Knossos, any client may release it.
     Mutex,
 }
 
-/// Meaning of a read of nil.
+/// How to interpret a read that returns nil.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Nil {
-    /// The key has no value, as in etcd histories.
+    /// A read of nil means that the key had no value, as in etcd histories.
     Absent,
-    /// The result is unknown and matches any state, as in Knossos.
+    /// A read of nil has an unknown result and matches any state, as in the Knossos checker.
     Unknown,
 }
 
-/// Meaning of a failed compare-and-set.
+/// How to interpret a failed compare-and-set.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum FailedCas {
-    /// The value differed from the expected one, as in etcd histories.
+    /// A failed compare-and-set proves that the key did not hold the expected value, as in etcd histories.
     Observed,
     /// The operation had no effect and reveals nothing, as Jepsen defines `:fail`.
     NoEffect,
@@ -83,8 +83,10 @@ impl Options {
 }
 
 impl Model {
-    /// The simplest model that supports all of a history's operations. A read of an empty string that was never written implies the
-    /// key-value model, even without appends.
+    /// Infers the model from a history.
+    ///
+    /// The first match wins: `Mutex` for an acquire or release; `KeyValue` for an append; `CasRegister` for a compare-and-set; `KeyValue` if a
+    /// read returns `""` that no operation writes; otherwise `Register`.
     pub fn of(history: &History) -> Self {
         let has = |wanted: fn(&Call) -> bool| {
             history
@@ -115,7 +117,7 @@ impl Model {
         }
     }
 
-    /// True if the model has such an operation.
+    /// True if this data type supports the operation `call`.
     pub fn allows(self, call: &Call) -> bool {
         match call {
             Call::Read | Call::Write(_) => self != Self::Mutex,

@@ -33,19 +33,19 @@ pub(super) use set::is_keyed as is_keyed_set;
 pub enum Workload {
     /// Transactions that append to lists and read them.
     ListAppend,
-    /// Transactions that write and read registers; every write of a key has a value of its own.
+    /// Transactions that write and read registers. The values written to each key are unique.
     RwRegister,
     /// Transactions that write and read registers, and must be linearizable; values may repeat.
     MultiRegister,
-    /// Reads of groups of keys, each of which is written once.
+    /// The long-fork test: each key is written once, and multi-key reads must agree on the order of the writes.
     LongFork,
-    /// Transfers between accounts, and reads of all balances.
+    /// Jepsen's bank test: clients transfer money between bank accounts, and every read of all balances must show the same total.
     Bank,
-    /// Additions to a number, and reads of it.
+    /// Increments and reads of a counter.
     Counter,
-    /// Additions to a set, and reads of all of it.
+    /// Insertions into a set, and reads of the whole set.
     Set,
-    /// Elements put into a queue and taken out of it.
+    /// Enqueue and dequeue operations on a queue.
     Queue,
 }
 
@@ -62,13 +62,13 @@ pub const WORKLOADS: [(Workload, &str); 8] = [
 ];
 
 impl Workload {
-    /// Its name on the command line.
+    /// The workload's command-line name.
     pub fn name(self) -> &'static str {
         let found = WORKLOADS.iter().find(|(workload, _)| *workload == self);
         found.map_or("", |(_, name)| name)
     }
 
-    /// Detects the workload from a history's operations.
+    /// Detects the workload from a history's operations; `None` if they match no known workload.
     pub fn of(steps: &[Step]) -> Option<Self> {
         let found = steps.iter().find_map(|step| match step.function.as_str() {
             "transfer" => Some(Self::Bank),
@@ -109,7 +109,7 @@ impl FromStr for Workload {
     }
 }
 
-/// The verdict on a workload history, with its evidence.
+/// The verdict on a Jepsen workload history, with the anomalies found.
 #[doc(alias = "Verdict")]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Judgement {
@@ -125,7 +125,7 @@ pub struct Judgement {
 #[doc(alias = "Anomaly")]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Fault {
-    /// Description in sentences.
+    /// Human-readable description of the anomaly.
     pub says: String,
     /// The operations involved, each identified by the event index of its invocation.
     pub turns: Vec<u32>,
@@ -142,11 +142,11 @@ pub struct Link {
     pub from: u32,
     /// The later transaction, identified by the event index of its invocation.
     pub to: u32,
-    /// The key that both are about; empty for real time and session order.
+    /// The key that both transactions accessed; empty for real-time and session-order edges.
     pub key: String,
-    /// Letters for the dependency, as in papers: `ww`, `wr`, `rw`, `rt` for real time, or `so` for session order.
+    /// The dependency type: `ww`, `wr`, `rw`, `rt` (real time) or `so` (session order).
     pub code: &'static str,
-    /// Description in a sentence.
+    /// One-sentence explanation of the dependency.
     pub says: String,
 }
 

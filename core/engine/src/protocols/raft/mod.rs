@@ -17,7 +17,7 @@ use crate::driver::{Driver, Leadership, ReadPromise, Replica};
 use crate::driver::{Effect, MachineSettings, Protocol, Runtime, TaskId, TimerKey, Timers};
 use crate::packet::Request;
 use crate::protocols::commands::{command_of, outcome_of};
-use crate::protocols::noted::Noted;
+use crate::protocols::log_observer::Noted;
 use crate::vocabulary::{GroupMembers, MessageKind, Outcome, ReportName};
 
 /// A replica of the group, and its timers.
@@ -25,12 +25,12 @@ pub(super) struct RaftReplica {
     pub(super) raft: Raft<Command, KeyValue, TaskId>,
     timers: Timers<3>,
     pub(super) noted: Noted,
-    /// The members that it was last known to go by.
+    /// The last observed membership.
     pub(super) members: GroupMembers,
     parameters: Parameters,
     /// Duration of the leader lease, if lease reads are enabled.
     lease: Option<Span>,
-    /// True if other members are wanted than the machine knows.
+    /// True if the configured membership has changed and Raft has not been told yet.
     is_outdated: bool,
 }
 
@@ -138,7 +138,7 @@ impl Protocol for RaftReplica {
         outcome_of(reply)
     }
 
-    /// All that is carried out here by now, and so what was read or written.
+    /// The applied index, which covers the value just read or written.
     fn seen(&self, _: &Self::Reply) -> u32 {
         if self.parameters.read_mode == ReadMode::Causal {
             self.raft.last_applied() as u32

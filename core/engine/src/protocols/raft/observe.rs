@@ -6,11 +6,11 @@ use netsplit_machines::consensus::raft::{Configuration, Content, Entry, Members,
 use super::RaftReplica;
 use crate::driver::Runtime;
 use crate::protocols::commands::written_by;
-use crate::protocols::noted::LogEntry;
+use crate::protocols::log_observer::LogEntry;
 use crate::vocabulary::{GroupMembers, Observed, ReportName};
 
 impl RaftReplica {
-    /// Takes down what a record says of the log.
+    /// Observes the log changes in a record.
     pub(super) fn observe_changes(
         &mut self,
         record: &Record<Command, KeyValue>,
@@ -29,7 +29,7 @@ impl RaftReplica {
         }
     }
 
-    /// Takes down what a crash leaves of the log: up to where it stays, and what the disk has in place of the rest.
+    /// Observes the log after a crash: its unchanged prefix, and the durable entries that follow.
     pub(super) fn observe_crash(&mut self, unchanged: u64, run: &mut dyn Runtime) {
         let log = self.raft.log();
         let rest = (unchanged + 1..).map_while(|index| log.get(index));
@@ -37,7 +37,7 @@ impl RaftReplica {
             .crashed(unchanged as u32, rest.map(log_entry), run);
     }
 
-    /// Takes down who the members are, as this replica knows it.
+    /// Observes this replica's view of the membership.
     pub(super) fn observe_members(&mut self, run: &mut dyn Runtime) {
         let Configuration { members, outgoing } = self.raft.configuration();
         let known = GroupMembers {

@@ -1,10 +1,11 @@
-//! Timers that are known by what they are for.
+//! Timers identified by a key.
 
 use std::collections::BTreeMap;
 
 use crate::driver::TimerKey;
 
-/// The timers that run, one for each thing of type `K` at most.
+/// Keyed timers: at most one running timer for each key `K`.
+#[doc(alias = "KeyedTimers")]
 pub struct Alarms<K> {
     /// The number of this group of timers in its process.
     timer: u32,
@@ -14,7 +15,7 @@ pub struct Alarms<K> {
 }
 
 impl<K: Copy + Ord> Alarms<K> {
-    /// None runs.
+    /// Creates an empty set of timers. Every [`TimerKey`] that it issues has the timer id `timer`.
     pub fn new(timer: u32) -> Self {
         Self {
             timer,
@@ -24,7 +25,7 @@ impl<K: Copy + Ord> Alarms<K> {
         }
     }
 
-    /// A new setting of a timer: the earlier one is void.
+    /// Sets the timer for a key, replacing any earlier one.
     pub fn set(&mut self, thing: K) -> TimerKey {
         self.cancel(thing);
         self.settings += 1;
@@ -36,21 +37,21 @@ impl<K: Copy + Ord> Alarms<K> {
         }
     }
 
-    /// Cancels the timer of a thing, if it runs.
+    /// Cancels the timer for a key, if it is running.
     pub fn cancel(&mut self, thing: K) {
         if let Some(setting) = self.running.remove(&thing) {
             self.things.remove(&setting);
         }
     }
 
-    /// Returns the purpose of a timer that has run out; `None` if it is void.
+    /// Maps the [`TimerKey`] of an expired timer to the key `K` that it was set for; `None` if the timer was cancelled or replaced.
     pub fn ran_out(&mut self, key: TimerKey) -> Option<K> {
         let thing = self.things.remove(&key.setting)?;
         self.running.remove(&thing);
         Some(thing)
     }
 
-    /// All are void.
+    /// Cancels all timers.
     pub fn clear(&mut self) {
         self.things.clear();
         self.running.clear();

@@ -1,7 +1,4 @@
 //! Saga steps that are ordinary calls, to a service or to a transaction of a database.
-//!
-//! An action is one call, whose policies decide on timeouts and retries. If the call fails, the action may have taken effect, so it is
-//! compensated unless the callee has rejected it. A compensation is called again until it succeeds or the saga is abandoned.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,12 +10,15 @@ use crate::packet::Order;
 use crate::payload::Payload;
 use crate::vocabulary::{Outcome, Verb, written_by};
 
-/// A step that calls other nodes.
+/// A saga step whose action and compensation are calls to other nodes.
+///
+/// An action is one call, whose policies decide on timeouts and retries. If the call fails, the action may have taken effect, so it is
+/// compensated unless the callee has rejected it. A compensation is called again until it succeeds or the saga is abandoned.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct CallStep {
     /// The call that performs the step.
     pub action: CallTarget,
-    /// The call that undoes it, if there is one.
+    /// The compensating call that undoes the step, if there is one.
     pub compensation: Option<CallTarget>,
     /// True if the callee deduplicates by the step's idempotency key.
     pub idempotent: bool,
@@ -27,13 +27,13 @@ pub struct CallStep {
 /// The destination of an action or a compensation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct CallTarget {
-    /// The route to the callee.
+    /// Index of the route (caller-to-callee edge) to the callee.
     pub route: u16,
-    /// The callee's endpoint; 0 if the step names none.
+    /// The id of the callee's named API endpoint; 0 for none.
     pub endpoint: u16,
     /// The index of the transaction, if the callee is a database.
     pub transaction: Option<u32>,
-    /// The longest time that the call's own policies allow; `None` if they set no timeout or deadline.
+    /// The maximum duration of the call under its timeout, retry and deadline settings; `None` if it has no timeout or deadline.
     pub limit: Option<Span>,
 }
 
@@ -43,13 +43,13 @@ pub struct CallTarget {
 pub struct StepCall {
     /// The idempotency key of the step.
     pub key: Key,
-    /// The step.
+    /// The definition of the saga step that the call belongs to.
     pub step: CallStep,
-    /// The destination.
+    /// The destination of this call: that of the step's action, or of its compensation.
     pub target: CallTarget,
     /// True for a compensation.
     pub compensates: bool,
-    /// The key of the client's request.
+    /// The data key of the client request that started the saga.
     pub request_key: u32,
 }
 
@@ -106,7 +106,7 @@ pub(super) struct PendingCalls {
     latest: BTreeMap<Key, u32>,
     /// Sagas whose timer has expired while a call was within its own timeout.
     pub(super) overdue: BTreeSet<u64>,
-    /// Calls so far, in all lives of the process.
+    /// Number of calls so far, across restarts.
     count: u32,
 }
 

@@ -18,20 +18,20 @@ fn draw_key(packet: &Packet) -> DrawKey {
 /// The orchestrator or coordinator process that sent a command.
 #[derive(Clone, Copy, Debug)]
 pub struct Sender {
-    /// The route that the command came by.
+    /// Index of the route (caller-to-callee edge) on which the command arrived.
     pub route: u16,
-    /// The number of the process within its node.
+    /// Index of the sending process within its node.
     pub process: u32,
 }
 
 impl Sender {
-    /// The sender of a command that has arrived; `None` if an injected error drops the command, which the sender will repeat.
+    /// Identifies the sender of the command in `packet`; `None` if error injection drops the command, which the sender will then retry.
     pub fn of(process: u32, packet: &Packet, run: &dyn Runtime) -> Option<Self> {
         let route = run.route_of(packet);
         (!run.errs(draw_key(packet))).then_some(Self { route, process })
     }
 
-    /// The address by which a state machine knows it.
+    /// Packs the sender into the `u32` address by which a state machine refers to it: `process` in the high 16 bits, `route` in the low 16.
     pub fn address(self) -> u32 {
         self.process << u16::BITS | u32::from(self.route)
     }
@@ -44,7 +44,7 @@ impl Sender {
         }
     }
 
-    /// Sends it a message about a transaction.
+    /// Sends a reply about a transaction to this sender.
     pub fn reply<M: Clone + 'static>(
         self,
         transaction: u64,
@@ -62,7 +62,7 @@ impl Sender {
     }
 }
 
-/// The sender's side: the route of each command without a response, which counts as an open attempt on that route.
+/// The commands that an orchestrator or coordinator has sent and that await a response. Each counts as an in-flight attempt in the call statistics.
 pub struct Unanswered<K>(BTreeMap<K, u16>);
 
 impl<K> Default for Unanswered<K> {
@@ -72,13 +72,13 @@ impl<K> Default for Unanswered<K> {
 }
 
 impl<K: Copy + Ord> Unanswered<K> {
-    /// Starts an attempt. `original` is false for a retry.
+    /// Records that the command `key` was sent. `original` is false for a retry.
     pub fn start(&mut self, key: K, route: u16, original: bool, run: &mut dyn Runtime) {
         self.0.insert(key, route);
         run.attempt(route, original);
     }
 
-    /// Ends the attempt of a command. Returns false if it has none.
+    /// Records the outcome of the command `key`. Returns false if the command was not awaiting a response.
     pub fn end(&mut self, key: K, outcome: Outcome, run: &mut dyn Runtime) -> bool {
         let route = self.0.remove(&key);
         if let Some(route) = route {
@@ -87,14 +87,14 @@ impl<K: Copy + Ord> Unanswered<K> {
         route.is_some()
     }
 
-    /// Ends the attempts of a range of commands with a timeout.
+    /// Records a timeout for every unanswered command whose key is in `keys`.
     pub fn time_out(&mut self, keys: RangeInclusive<K>, run: &mut dyn Runtime) {
         while let Some((&key, _)) = self.0.range(keys.clone()).next() {
             self.end(key, Outcome::Timeout, run);
         }
     }
 
-    /// Fails all attempts, because the sender has crashed or was deposed.
+    /// Records a failure for every unanswered command and forgets them all. Call it when the sender crashes or loses leadership.
     pub fn clear(&mut self, run: &mut dyn Runtime) {
         for route in std::mem::take(&mut self.0).into_values() {
             run.attempt_ended(route, Outcome::Refused);
@@ -102,7 +102,7 @@ impl<K: Copy + Ord> Unanswered<K> {
     }
 }
 
-/// The participant's side: the commands in their service time. They hold no thread, but count as load.
+/// The commands that a participant is processing until their service time elapses. They hold no thread, but count as load.
 pub struct InService<C> {
     /// By number, each with its arrival time.
     commands: BTreeMap<u32, (Instant, C)>,
@@ -120,7 +120,9 @@ impl<C> Default for InService<C> {
 }
 
 impl<C> InService<C> {
-    /// Starts the work on a command. Timer 0 expires when it is done, with the command's number as its setting.
+    /// Starts processing a command, with a service time sampled from `work`.
+    ///
+    /// When that time has elapsed, the driver's timer with id 0 expires. Its [`TimerKey::setting`] holds the command id to pass to [`Self::finish`].
     pub fn start(&mut self, command: C, packet: &Packet, work: &Sampler, run: &mut dyn Runtime) {
         let work = run.work(draw_key(packet), work);
         self.count += 1;
@@ -131,12 +133,12 @@ impl<C> InService<C> {
         run.note_load();
     }
 
-    /// The command with that number, unless it has finished or was lost in a crash.
+    /// The in-progress command with the id `number`; `None` if it has finished or was lost in a crash.
     pub fn get(&self, number: u32) -> Option<&C> {
         self.commands.get(&number).map(|(_, command)| command)
     }
 
-    /// Takes that command out of service.
+    /// Removes and returns a command whose service time has elapsed; `None` if it has already finished or was lost in a crash.
     pub fn finish(&mut self, number: u32, run: &mut dyn Runtime) -> Option<C> {
         let (arrived, command) = self.commands.remove(&number)?;
         run.left(arrived);
@@ -152,7 +154,7 @@ impl<C> InService<C> {
         run.note_load();
     }
 
-    /// See [`crate::driver::Driver::under_way`].
+    /// The arrival times of the commands being processed, for [`crate::driver::Driver::under_way`].
     pub fn arrivals(&self) -> Vec<Instant> {
         self.commands
             .values()
@@ -161,7 +163,7 @@ impl<C> InService<C> {
     }
 }
 
-/// True if a participant that refuses this ratio of all steps accepts a step of a transaction. Every attempt gets the same result.
+/// Decides at random whether a participant accepts a transaction's step. `refusals` is the rejection probability. Retries get the same result.
 pub fn accepts(transaction: u64, step: u32, refusals: f64, run: &mut dyn Runtime) -> bool {
     let Some(conversation) = run.conversation(transaction) else {
         return true;

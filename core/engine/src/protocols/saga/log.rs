@@ -2,10 +2,12 @@
 //!
 //! Gray and Lamport 2006, "Consensus on transaction commit", section 5, compare a replicated coordinator with a commit that needs none.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use netsplit_base::machine::Output;
 
 use super::waiting::{Waiting, part};
-use crate::driver::replicated_log::{ReplicatedLog, TIMERS, Turn};
+use crate::driver::replicated_log::{Cursor, ReplicatedLog, TIMERS, Turn};
 use crate::driver::{Driver, Runtime, TimerKey, begin_sync};
 use crate::kernel::Disk;
 use crate::letters::Letter;
@@ -18,26 +20,26 @@ pub struct TransactionLog<P: Clone + 'static, O>(Storage<P, O>);
 enum Storage<P: Clone + 'static, O> {
     Disk {
         disk: Disk<P, Waiting<O>>,
-        /// The life of a process that has started and has not read its log yet.
+        /// The incarnation of a process that has started and has not read its log yet.
         started: Option<u32>,
     },
     Group(Box<ReplicatedLog<P, Waiting<O>>>),
 }
 
-/// A change of a log that its owner must act on.
+/// A leadership or durability event that the orchestrator or coordinator using the log must handle.
 pub enum LogEvent<P, O> {
-    /// This process is in charge from now on, in that life or term, and resumes from these records.
+    /// This process has become the leader. Holds its term (its incarnation, if unreplicated) and the records to recover from.
     Leading(u32, Vec<P>),
     /// This process is no longer the leader.
     Deposed,
-    /// The record that this observation reports is durable.
+    /// A log record has become durable. The field is the protocol event that was held back until then, and should now be recorded.
     Durable(Observed),
-    /// The records that this output waited for are durable.
+    /// A state machine output that can now be executed, because the log records before it are durable.
     Ready(O),
 }
 
 impl<P: Clone + 'static, O> TransactionLog<P, O> {
-    /// The log of process `number` among `replicas`.
+    /// Creates the log of the process with index `number`, in a node of `replicas` processes.
     pub fn new(number: u32, replicas: u32) -> Self {
         Self(if replicas > 1 {
             Storage::Group(Box::new(ReplicatedLog::new(number, replicas)))
@@ -54,12 +56,12 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         matches!(self.0, Storage::Group(_))
     }
 
-    /// The first timer number that the log leaves to its owner.
+    /// The lowest timer id that the log does not reserve. The driver that owns the log may use this id and higher ones.
     pub fn first_free_timer(&self) -> u32 {
         if self.is_replicated() { TIMERS } else { 0 }
     }
 
-    /// If this process is not in charge: the leader's number from 1, or 0 if it is unknown.
+    /// The leader hint for a redirect: the leader's 1-based replica number, or 0 if it is unknown. `None` if this process serves requests itself.
     pub fn redirect(&self) -> Option<u32> {
         match &self.0 {
             Storage::Disk { .. } => None,
@@ -67,16 +69,28 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         }
     }
 
-    /// Takes the next change. Call it until it returns `None` after every input.
+    /// Polls for the next log event. After every input, call this method until it returns `None`.
     pub fn next_event(&mut self, run: &mut dyn Runtime) -> Option<LogEvent<P, O>> {
+        self.next_event_from(&mut Cursor::default(), run)
+    }
+
+    /// Like [`Self::next_event`], but reports to a new leader only the records after `cursor`, and moves `cursor` past them.
+    #[doc(hidden)]
+    pub fn next_event_from(
+        &mut self,
+        cursor: &mut Cursor,
+        run: &mut dyn Runtime,
+    ) -> Option<LogEvent<P, O>> {
         let ready = match &mut self.0 {
             Storage::Disk { disk, started } => {
                 if let Some(life) = started.take() {
-                    return Some(LogEvent::Leading(life, disk.durable().to_vec()));
+                    let records = disk.durable()[cursor.index as usize..].to_vec();
+                    cursor.index += records.len() as u64;
+                    return Some(LogEvent::Leading(life, records));
                 }
                 disk.next_ready()
             }
-            Storage::Group(log) => match log.turn() {
+            Storage::Group(log) => match log.turn_from(cursor) {
                 Some(Turn::Serves(term, records)) => {
                     return Some(LogEvent::Leading(term as u32, records));
                 }
@@ -94,14 +108,14 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         }
     }
 
-    /// Starts writing new records to the local disk. A replicated log does that itself.
+    /// Starts a disk sync of the new records. Does nothing for a replicated log, which syncs on its own.
     pub fn begin_sync(&mut self, run: &mut dyn Runtime) {
         if let Storage::Disk { disk, .. } = &mut self.0 {
             begin_sync(disk, run);
         }
     }
 
-    /// See [`Driver::recover`].
+    /// Restores the log when the process starts or restarts; see [`Driver::recover`].
     pub fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
         match &mut self.0 {
             Storage::Disk { started, .. } => *started = Some(life),
@@ -109,14 +123,14 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         }
     }
 
-    /// Takes a message from another replica of the log.
+    /// Handles a message from another replica of the log.
     pub fn receive(&mut self, from: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
         if let Storage::Group(log) = &mut self.0 {
             log.replica.receive(from, packet, letter, run);
         }
     }
 
-    /// Takes an expired timer. Returns false if it belongs to the owner.
+    /// Handles an expired timer. Returns false if the timer is not one of the log's, so the caller must handle it.
     pub fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) -> bool {
         let is_own = key.timer < self.first_free_timer();
         if is_own && let Storage::Group(log) = &mut self.0 {
@@ -125,7 +139,7 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         is_own
     }
 
-    /// See [`Driver::synced`].
+    /// Handles the completion of a disk sync; see [`Driver::synced`].
     pub fn synced(&mut self, run: &mut dyn Runtime) {
         match &mut self.0 {
             Storage::Disk { disk, .. } => {
@@ -135,7 +149,7 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         }
     }
 
-    /// See [`Driver::crash`].
+    /// Discards the log's volatile state after a crash; see [`Driver::crash`].
     pub fn crash(&mut self, run: &mut dyn Runtime) {
         match &mut self.0 {
             Storage::Disk { disk, .. } => disk.crash(),
@@ -143,7 +157,7 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         }
     }
 
-    /// See [`Driver::lose_disk`].
+    /// Replaces the disk with an empty one; see [`Driver::lose_disk`].
     pub fn lose_disk(&mut self) {
         match &mut self.0 {
             Storage::Disk { disk, .. } => *disk = Disk::default(),
@@ -151,7 +165,7 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         }
     }
 
-    /// See [`Driver::records`].
+    /// Number of records on this process's disk; see [`Driver::records`].
     pub fn records(&self) -> u64 {
         match &self.0 {
             Storage::Disk { disk, .. } => disk.records(),
@@ -159,7 +173,7 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         }
     }
 
-    /// See [`Driver::leads`].
+    /// The term in which this process is the leader, or `None`; see [`Driver::leads`].
     pub fn leads(&self) -> Option<u64> {
         match &self.0 {
             Storage::Disk { .. } => Some(0),
@@ -169,7 +183,9 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
 }
 
 impl<M, P: Clone + 'static, T, R, V> TransactionLog<P, Output<M, P, T, R, V>> {
-    /// Appends the records among `outputs`, and holds back `fact` and the outputs that must wait for them. Returns the rest.
+    /// Appends the `Persist` records in `outputs` to the log, and returns the outputs to execute now.
+    ///
+    /// The observation `fact`, and any messages and replies that follow a record, are held back until that record is durable.
     pub fn append(
         &mut self,
         outputs: Vec<Output<M, P, T, R, V>>,
@@ -198,5 +214,58 @@ impl<M, P: Clone + 'static, T, R, V> TransactionLog<P, Output<M, P, T, R, V>> {
             }
         }
         now
+    }
+}
+
+/// An index, by transaction, of the log records that earlier recoveries have read. It lets the next recovery skip finished transactions.
+#[doc(hidden)]
+pub struct Archive<P> {
+    pub cursor: Cursor,
+    /// The transactions that the last recovery found unfinished.
+    pub unfinished: BTreeSet<u64>,
+    records: Vec<P>,
+    /// The indices in `records` of each transaction.
+    indices: BTreeMap<u64, Vec<usize>>,
+}
+
+impl<P> Default for Archive<P> {
+    fn default() -> Self {
+        Self {
+            cursor: Cursor::default(),
+            unfinished: BTreeSet::new(),
+            records: Vec::new(),
+            indices: BTreeMap::new(),
+        }
+    }
+}
+
+impl<P: Clone> Archive<P> {
+    /// Adds the records in `new` to the index. Returns the records to replay: the full history of every transaction that is unfinished
+    /// or has a record in `new`.
+    pub fn catch_up(&mut self, new: Vec<P>, transaction_of: fn(&P) -> u64) -> Vec<P> {
+        if self.cursor.is_rewound {
+            self.records.clear();
+            self.indices.clear();
+        }
+        for record in new {
+            let transaction = transaction_of(&record);
+            self.unfinished.insert(transaction);
+            self.indices
+                .entry(transaction)
+                .or_default()
+                .push(self.records.len());
+            self.records.push(record);
+        }
+        self.unfinished
+            .iter()
+            .filter_map(|own| self.get(*own))
+            .flatten()
+            .collect()
+    }
+
+    /// The records of a transaction, if it has any.
+    pub fn get(&self, transaction: u64) -> Option<Vec<P>> {
+        let indices = self.indices.get(&transaction)?.iter();
+        Some(indices.map(|own| self.records[*own].clone()).collect())
     }
 }

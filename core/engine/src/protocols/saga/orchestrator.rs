@@ -1,4 +1,4 @@
-//! The process of an orchestrator: requests in, orders out.
+//! The driver of a saga orchestrator: it turns requests into commands to participants.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -13,7 +13,7 @@ use netsplit_machines::transactions::saga::{
 use super::alarms::Alarms;
 use super::calls::{CallStep, PendingCalls, StepCall, is_rejection};
 use super::commands::Unanswered;
-use super::log::{LogEvent, TransactionLog};
+use super::log::{Archive, LogEvent, TransactionLog};
 use super::settings::{OrchestratorSettings, OrderPlan};
 use crate::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey, Way};
 use crate::letters::Letter;
@@ -34,12 +34,13 @@ enum Timeout {
 /// An orchestrator, its disk, and its timers.
 pub(super) struct OrchestratorDriver {
     settings: OrchestratorSettings,
-    /// Upper half of the numbers of its sagas; the lower half is the request that a saga is for.
+    /// The upper 32 bits of its saga ids; the lower 32 are the client request.
     name: u32,
     machine: Orchestrator<Command, TaskId>,
     /// Its number among the replicas of the orchestrator.
     number: u32,
     log: TransactionLog<Record<Command>, Done>,
+    archive: Archive<Record<Command>>,
     /// Requests that wait for their saga.
     requests: BTreeSet<TaskId>,
     calls: PendingCalls,
@@ -70,6 +71,7 @@ impl OrchestratorDriver {
             machine: Orchestrator::recover(SagaSettings::default(), &[], &mut Vec::new()),
             number,
             log,
+            archive: Archive::default(),
             settings,
             requests: BTreeSet::new(),
             calls: PendingCalls::default(),
@@ -80,12 +82,12 @@ impl OrchestratorDriver {
         }
     }
 
-    /// The number of the saga that it carries out for a request: a repeated request gets the same saga, whatever way it takes.
+    /// The saga id for a client request. A retry gets the same saga by any path.
     fn saga(&self, request: u32) -> u64 {
         u64::from(self.name) << 32 | u64::from(request)
     }
 
-    /// Notes whether a saga is under way.
+    /// Notes whether a saga is in flight.
     fn count(&mut self, saga: u64, phase: Option<Phase>) {
         match phase {
             Some(Phase::Acting { .. } | Phase::Compensating { .. }) => {
@@ -97,13 +99,13 @@ impl OrchestratorDriver {
         }
     }
 
-    /// Makes the timer of a saga void and starts a new one.
+    /// Restarts the command timer of a saga.
     fn set_timer(&mut self, saga: u64, (min, max): (Span, Span), run: &mut dyn Runtime) {
         self.calls.overdue.remove(&saga);
         run.set_timer(self.timers.set(Timeout::Commands(saga)), min, max);
     }
 
-    /// Starts the time of a saga as a whole, if that is limited. After a crash of the orchestrator it starts anew.
+    /// Starts the saga timeout, if one is set. It restarts after a crash of the orchestrator.
     fn limit(&mut self, saga: u64, run: &mut dyn Runtime) {
         if let Some(limit) = self.settings.limit {
             run.set_timer(self.timers.set(Timeout::Saga(saga)), limit, limit);
@@ -115,10 +117,18 @@ impl OrchestratorDriver {
         self.timers.cancel(Timeout::Commands(saga));
     }
 
-    /// Lets the machine act on what concerns a saga, and does what it says.
+    /// Passes an input for a saga to the state machine and executes its outputs.
     fn step(&mut self, saga: u64, input: Input<Command, TaskId>, run: &mut dyn Runtime) {
         let before = self.machine.state(saga);
         let mut doing = Vec::new();
+        if before.phase.is_none()
+            && let Some(records) = self.archive.get(saga)
+        {
+            // A saga that has ended only repeats its outcome.
+            Orchestrator::recover(self.settings.patience, &records, &mut doing)
+                .step(input, &mut doing);
+            return self.perform(doing, None, run);
+        }
         self.machine.configure(self.settings.patience);
         self.machine.step(input, &mut doing);
         let after = self.machine.state(saga);
@@ -247,8 +257,8 @@ impl OrchestratorDriver {
     /// Acts on leadership changes, and on outputs whose records are durable.
     fn follow_log(&mut self, run: &mut dyn Runtime) {
         loop {
-            match self.log.next_event(run) {
-                Some(LogEvent::Leading(_, records)) => self.resume(&records, run),
+            match self.log.next_event_from(&mut self.archive.cursor, run) {
+                Some(LogEvent::Leading(_, records)) => self.resume(records, run),
                 Some(LogEvent::Deposed) => {
                     for request in std::mem::take(&mut self.requests) {
                         run.reply(request, Outcome::Deposed, 0);
@@ -271,9 +281,15 @@ impl OrchestratorDriver {
     }
 
     /// Every saga continues from its last record.
-    fn resume(&mut self, records: &[Record<Command>], run: &mut dyn Runtime) {
+    fn resume(&mut self, new: Vec<Record<Command>>, run: &mut dyn Runtime) {
+        let records = self.archive.catch_up(new, |record| match record {
+            Record::Begun { saga, .. }
+            | Record::Done { saga, .. }
+            | Record::Aborted { saga, .. }
+            | Record::Compensated { saga, .. } => *saga,
+        });
         let mut doing = Vec::new();
-        self.machine = Orchestrator::recover(self.settings.patience, records, &mut doing);
+        self.machine = Orchestrator::recover(self.settings.patience, &records, &mut doing);
         let phases: Vec<_> = self.machine.phases().collect();
         for (saga, phase) in phases {
             self.count(saga, Some(phase));
@@ -286,6 +302,7 @@ impl OrchestratorDriver {
                 observe_once(Observed::Saga { saga, change }, run);
             }
         }
+        self.archive.unfinished.clone_from(&self.under_way);
         self.perform(doing, None, run);
     }
 
@@ -319,7 +336,7 @@ impl Driver for OrchestratorDriver {
         self.follow_log(run);
     }
 
-    /// A request that changes something asks for a saga, a read for how many are under way.
+    /// A write starts a saga; a read returns the number of sagas in progress.
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
         if let Some(leader) = self.log.redirect() {
             return run.reply(task, Outcome::NotLeader, leader);
@@ -330,7 +347,7 @@ impl Driver for OrchestratorDriver {
         }
         let saga = self.saga(request.request);
         run.begin_conversation(saga, request.fortune, request.traced);
-        if self.machine.state(saga).phase.is_none() {
+        if self.machine.state(saga).phase.is_none() && self.archive.get(saga).is_none() {
             self.limit(saga, run);
         }
         let begin = Input::Begin {
@@ -408,6 +425,7 @@ impl Driver for OrchestratorDriver {
 
     fn lose_disk(&mut self) {
         self.log.lose_disk();
+        self.archive = Archive::default();
     }
 
     fn records(&self) -> u64 {

@@ -11,54 +11,54 @@ use super::{CallStep, CallTarget};
 use crate::plan::{Op, Plan};
 use crate::vocabulary::{RequestKind, Verb};
 
-/// A declared transaction.
+/// Identifies a named transaction that a database declares, like a stored procedure.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[non_exhaustive]
 pub struct Procedure {
-    /// The database, or the router in front of its shards.
+    /// Node index of the database, or of the router in front of its shards.
     pub node: u16,
     pub(crate) index: u32,
 }
 
-/// How often a compensating transaction is due.
+/// How many times a compensating transaction must run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Scope {
-    /// It is an exact inverse: once for each commit that it undoes.
+    /// The compensation is an exact inverse, so it must run once for each commit that it undoes.
     Commit,
-    /// Once for each execution of the action.
+    /// The compensation must run once for each execution of the step's action.
     Action,
-    /// Other transactions undo the action; this one accompanies them, as an audit record does.
+    /// The transaction is part of the compensation but undoes nothing itself, such as one that writes an audit record.
     Auxiliary,
 }
 
-/// The role of a compensating transaction.
+/// Which transactions a compensating transaction undoes, and how often it must run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Undo {
-    /// The transactions that it undoes; empty if the action has none.
+    /// The transactions that are undone; empty if the step's action runs none.
     pub actions: Vec<Procedure>,
-    /// How often it is due.
+    /// How many times a compensating transaction must run.
     pub scope: Scope,
 }
 
-/// The writing transactions that a step can reach.
+/// The write transactions that a saga step can run, with each compensating transaction matched to those that it undoes.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Pairing {
-    /// The transactions of the action.
+    /// The write transactions that the step's action can run.
     pub actions: BTreeSet<Procedure>,
     /// The transactions of the compensation, each with the transactions that it undoes.
     pub compensations: BTreeMap<Procedure, Undo>,
 }
 
-/// The pairings computed so far, by orchestrator, step and request type.
+/// A cache of [`Pairing`]s (saga actions matched to their compensations), by orchestrator, step and request type.
 #[derive(Default)]
 #[non_exhaustive]
 pub struct Pairings(BTreeMap<(usize, u32, RequestKind), Pairing>);
 
 impl Pairings {
-    /// The pairing of a step, for a request of this type.
+    /// Matches the compensating transactions of the saga step `key` to those of its action, for request type `kind`. The result is cached.
     pub fn get(&mut self, plan: &Plan, key: Key, kind: RequestKind) -> &Pairing {
         let node = (key.saga >> 32) as usize;
         self.0.entry((node, key.step, kind)).or_insert_with(|| {

@@ -1,4 +1,4 @@
-//! The process of a participant: orders in, work, disk, reports out.
+//! The driver of a saga participant: it executes a command, logs the result and replies.
 
 use netsplit_base::machine::Output;
 use netsplit_base::time::{Instant, Span};
@@ -16,7 +16,7 @@ use crate::letters::Letter;
 use crate::packet::{Packet, Request};
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, SagaChange};
 
-/// A participant, its disk, and the orders that it works on.
+/// A participant, its disk, and its commands in progress.
 pub(super) struct ParticipantDriver {
     settings: ParticipantSettings,
     machine: Participant,
@@ -134,12 +134,12 @@ impl Driver for ParticipantDriver {
         }
     }
 
-    /// It takes orders, not requests.
+    /// Fails the request: a participant accepts only commands.
     fn act(&mut self, task: TaskId, _: &Request, run: &mut dyn Runtime) {
         run.reply(task, Outcome::Error, 0);
     }
 
-    /// An order: it works on it.
+    /// Starts the service time of a command.
     fn receive(&mut self, process: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
         if let Some(order) = run.letters().open::<Order<Command>>(letter)
             && !self.is_reading
@@ -150,7 +150,7 @@ impl Driver for ParticipantDriver {
         }
     }
 
-    /// The work on an order is done: the machine acts on it. One that was lost in a crash is not there any more.
+    /// Retries a store call, or executes a command after its service time unless a crash has dropped it.
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         if let (AGAIN, Some((log, _))) = (key.timer, &mut self.stored) {
             log.call_again(key.setting, run);
@@ -169,7 +169,7 @@ impl Driver for ParticipantDriver {
         }
     }
 
-    /// The effects that waited for the disk take place.
+    /// Executes the outputs that waited for the sync.
     fn synced(&mut self, run: &mut dyn Runtime) {
         self.disk.end_sync();
         while let Some(output) = next_output(&mut self.disk, run) {
@@ -178,7 +178,7 @@ impl Driver for ParticipantDriver {
         self.sync(run);
     }
 
-    /// The orders that it worked on are gone; its disk keeps what it has.
+    /// Drops the commands in progress and the unsynced records.
     fn crash(&mut self, run: &mut dyn Runtime) {
         self.disk.crash();
         if let Some((log, _)) = &mut self.stored {

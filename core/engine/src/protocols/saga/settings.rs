@@ -1,4 +1,4 @@
-//! The live values of both sides of a saga.
+//! The resolved settings of saga orchestrators and participants.
 
 use std::any::Any;
 
@@ -13,51 +13,53 @@ use super::stored::StoredLog;
 use crate::driver::{Driver, MachineSettings};
 use crate::plan::Plan;
 
-/// The live values of an orchestrator.
+/// The resolved settings of a saga orchestrator.
 #[derive(Clone, Debug)]
 pub struct OrchestratorSettings {
-    /// Index of its node: the upper half of the numbers of its sagas.
+    /// Index of the orchestrator's node, which forms the upper 32 bits of its saga ids.
     pub node: u16,
-    /// How patient it is.
+    /// The timeouts and retry limits of commands.
+    #[doc(alias = "timeouts")]
     pub patience: saga::SagaSettings,
-    /// Time from the beginning of a saga until it turns back, if there is a limit.
+    /// The saga timeout: a saga that is still running after this duration begins to compensate. `None` for no timeout.
     pub limit: Option<Span>,
-    /// True if all steps are ordered at once.
+    /// True if all steps run in parallel.
     pub at_once: bool,
-    /// Steps of a saga.
+    /// The steps that each saga executes, in order.
     pub steps: Vec<OrderPlan>,
-    /// Amount that each step takes or gives.
+    /// The amount of money that each step debits from or credits to a bank account held by its participant.
     pub amount: u32,
-    /// The calls of each step; `None` for a command to a participant.
+    /// For each step, its action and compensation calls; `None` if the step sends a command to a participant node instead.
     pub calls: Vec<Option<CallStep>>,
-    /// Processes that share its log.
+    /// Number of processes that replicate the orchestrator's log.
     pub replicas: u32,
 }
 
 /// One step of a saga.
+#[doc(alias = "StepPlan")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct OrderPlan {
-    /// The route to the participant. Both sides name each other by it.
+    /// Index of the route (caller-to-callee edge) from the orchestrator to the step's participant.
     pub route: u16,
-    /// Its effect on the account.
+    /// Whether the step debits or credits a bank account held by its participant, or moves no money.
     pub moves: Moves,
-    /// Accounts of the participant.
+    /// Number of bank accounts that the participant holds. The step uses account `key % accounts`, where `key` is the request's data key.
     pub accounts: u32,
 }
 
-/// Effect of a step on the account of its participant.
+/// How a saga step changes the balance of a bank account held by its participant. Such steps model the parts of a money transfer.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Moves {
-    /// The amount is taken from it.
+    /// Withdraws the saga's transfer amount from a bank account at the participant.
     Debit,
-    /// It gets the amount.
+    /// Deposits the saga's transfer amount into a bank account at the participant.
     Credit,
-    /// Nothing.
+    /// Moves no money.
     Nothing,
 }
 
 impl Moves {
-    /// The word for such a step.
+    /// The step's keyword: `debit`, `credit` or `action`.
     pub fn word(self) -> &'static str {
         match self {
             Self::Debit => "debit",
@@ -68,7 +70,8 @@ impl Moves {
 }
 
 impl OrderPlan {
-    /// The command to the participant, for a request with this key.
+    /// Builds the step's command, which debits or credits `amount` on the participant's bank account `key % accounts`. A step that moves
+    /// no money credits 0.
     pub fn command(&self, key: u32, amount: u32) -> saga::Command {
         let account = key % self.accounts;
         match self.moves {
@@ -79,27 +82,26 @@ impl OrderPlan {
     }
 }
 
-/// The live values of a participant.
+/// The resolved settings of a saga participant.
 #[derive(Clone, Debug)]
 pub struct ParticipantSettings {
-    /// Number of accounts.
+    /// Number of bank accounts that the participant holds, which saga steps debit and credit.
     pub accounts: u32,
-    /// Balance of each at the start.
+    /// The opening balance of each of the participant's bank accounts, in dollars.
     pub balance: u32,
-    /// Share of the sagas that it refuses.
+    /// The fraction of sagas that the participant rejects.
     pub refuse: f64,
-    /// Work of an order.
+    /// The service time of a command.
     pub work: Sampler,
 }
 
 impl OrchestratorSettings {
-    /// The calls of a step, unless it is a command to a participant.
+    /// The action and compensation calls of a step; `None` if the step sends a command to a participant node instead.
     pub fn call(&self, step: u32) -> Option<CallStep> {
         self.calls.get(step as usize).copied().flatten()
     }
 
-    /// Longest time that all attempts of one action take: a saga that is silent for longer gets no further by
-    /// waiting.
+    /// The maximum time that all attempts of one action can take. A saga without progress for longer is stuck.
     pub fn patience_with_an_action(&self) -> Span {
         let saga::SagaSettings {
             timeout,
@@ -147,7 +149,7 @@ impl ParticipantSettings {
         StoredParticipant { base, route, pause }
     }
 
-    /// Each account with its opening balance.
+    /// The initial state of the participant's bank accounts, as `(account index, opening balance)` pairs.
     #[doc(hidden)]
     pub fn opened(&self) -> Vec<(u32, i64)> {
         let accounts = 0..self.accounts;
@@ -162,7 +164,7 @@ impl MachineSettings for ParticipantSettings {
         Box::new(ParticipantDriver::new(self.clone(), None))
     }
 
-    /// None: it takes orders, which their orchestrator counts.
+    /// Zero, because the orchestrator's estimate includes its commands.
     fn expected_events(&self) -> f64 {
         0.0
     }
@@ -200,19 +202,19 @@ impl MachineSettings for StoredParticipant {
 }
 
 impl Plan {
-    /// The values of the orchestrator that a process is, at the start of the run.
+    /// The initial settings of a process, if it is a saga orchestrator.
     pub fn orchestrator(&self, process: u32) -> Option<&OrchestratorSettings> {
         let node = self.shape.processes[process as usize].node;
         self.settings[0].nodes[node as usize].machine_as()
     }
 
-    /// The process that an order goes to.
+    /// Index of the participant process that receives the command of the saga step `order`.
     pub fn participant(&self, order: OrderPlan) -> u32 {
         let node = self.shape.routes[order.route as usize].to;
         self.shape.topology.nodes[node as usize].first
     }
 
-    /// True if any node carries out sagas.
+    /// True if any node orchestrates sagas.
     pub fn has_sagas(&self) -> bool {
         self.nodes_with::<OrchestratorSettings>().next().is_some()
     }

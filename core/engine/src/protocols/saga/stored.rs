@@ -1,13 +1,13 @@
-//! The log of a participant in an ordinary store, of any mode of replication.
+//! A participant's log kept in a remote store, with any replication mode.
 //!
 //! ```text
-//! records --> write key 7 --> confirmed --> promise, or acknowledgement        in the place of a sync
-//! restart --> read every key --> replay what the store has returned             no orders meanwhile
+//! records --> write key 7 --> acknowledged --> vote or reply        replaces a disk sync
+//! restart --> read every key --> replay the returned segments       no commands meanwhile
 //! ```
 //!
-//! Records that wait together are a segment, which is the value of a key of its own. No key gets two values, so a write may be repeated, or
-//! arrive late. A value has no room for records: they stay in the participant's [`Disk`], and count only if the store returns their key. A
-//! segment that was not confirmed before a crash is never read, since nobody was told of it.
+//! Records that are written together form a segment, with its own key. Each key gets only one value, so a write may be retried or arrive
+//! late. The records themselves stay in the participant's [`Disk`], and count only if the store returns their key. A segment that was not
+//! acknowledged before a crash is never read, since no reply depended on it.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -19,7 +19,7 @@ use crate::kernel::Disk;
 use crate::payload::Payload;
 use crate::vocabulary::{Outcome, Verb, written_by};
 
-/// The timer after which a call that has failed is made again.
+/// The id of the timer that retries a failed call to the store.
 pub const AGAIN: u32 = 2;
 
 /// Numbers of calls to the store are above this one, and the participant's other calls below.
@@ -28,20 +28,20 @@ const FIRST_CALL: u32 = 1 << 31;
 /// Segments that are read at once.
 const READS: usize = 16;
 
-/// A log in a store, and the calls that write and read it.
+/// A participant's log that is kept in a remote store, with the in-flight calls that write and read it.
 #[derive(Default)]
 #[non_exhaustive]
 pub struct StoredLog {
     route: u16,
-    /// Those that were confirmed, in the order of their keys.
+    /// The acknowledged segments, in key order.
     segments: Vec<Segment>,
     /// The records of the segment that is being written.
     writing: Range<usize>,
-    /// Places of the segments that are still to be asked for.
+    /// Indices of the segments that have not been requested yet.
     unread: Range<usize>,
-    /// Calls that are under way or wait to be made again, by number.
+    /// Calls that are in flight or wait to be made again, by number.
     calls: BTreeMap<u32, Errand>,
-    /// Calls so far, of all lives.
+    /// Number of calls so far, across restarts.
     made: u32,
 }
 
@@ -52,18 +52,18 @@ struct Segment {
     is_lost: bool,
 }
 
-/// The work that an answer of the store has completed.
+/// The operation that a response from the store has completed.
 #[derive(PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Completed {
-    /// The segment is durable.
+    /// The store has acknowledged a log segment (a batch of records), which is now durable.
     Write,
-    /// The store has answered for all segments.
+    /// Recovery has read all log segments from the store.
     Reading,
 }
 
 impl StoredLog {
-    /// An empty log in the store at the end of a route.
+    /// Creates an empty log in the store that is called on this route (caller-to-callee edge).
     pub fn new(route: u16) -> Self {
         Self {
             route,
@@ -71,13 +71,13 @@ impl StoredLog {
         }
     }
 
-    /// Writes the records that are not durable, on behalf of a client request.
+    /// Writes the unsynced records of `disk` to the store as one segment, on behalf of the client request `request`.
     pub fn write<R, W>(&mut self, disk: &Disk<R, W>, request: u32, run: &mut dyn Runtime) {
         self.writing = disk.durable().len()..disk.records() as usize;
         self.call(Verb::Write, self.made, written_by(request), run);
     }
 
-    /// Begins to read the log. Returns false if there is nothing to read.
+    /// Starts reading the log back from the remote store, for recovery. Returns false if there is nothing to read.
     pub fn read(&mut self, run: &mut dyn Runtime) -> bool {
         self.unread = 0..self.segments.len();
         for _ in 0..READS {
@@ -107,7 +107,9 @@ impl StoredLog {
         run.call_with(&errand, Payload::Value(value), 0);
     }
 
-    /// A call has ended. One that has failed is made again after a pause: a participant cannot do without its log.
+    /// Handles the result of the store call with the id `number`. Returns the log write or recovery read that the result completes, if any.
+    ///
+    /// A failed call is retried after the delay `pause`, without limit, because the participant cannot proceed without its log.
     pub fn called(
         &mut self,
         number: u32,
@@ -135,14 +137,14 @@ impl StoredLog {
         self.calls.is_empty().then_some(Completed::Reading)
     }
 
-    /// The pause after a call is over.
+    /// Retries the failed store call with the id `number`. Call it when the retry timer expires.
     pub fn call_again(&mut self, number: u32, run: &mut dyn Runtime) {
         if let Some(failed) = self.calls.remove(&number) {
             self.call(failed.verb, failed.key, failed.value, run);
         }
     }
 
-    /// Splits the confirmed records into those that the store has returned and those that it has lost for good.
+    /// After a recovery read, splits the acknowledged records of the full log `all` into `(returned by the store, lost by the store)`.
     pub fn returned<R: Copy>(&mut self, all: &[R]) -> (Vec<R>, Vec<R>) {
         let (mut kept, mut lost) = (Vec::new(), Vec::new());
         for segment in &self.segments {
@@ -157,7 +159,7 @@ impl StoredLog {
         (kept, lost)
     }
 
-    /// The process is gone, and its calls with it.
+    /// Forgets the calls in flight, after a crash.
     pub fn crash(&mut self) {
         self.calls.clear();
     }

@@ -1,4 +1,4 @@
-//! Shared by both sides of a transaction: outputs and facts that wait for a disk.
+//! Outputs and observations that wait for a disk sync, for coordinators and participants.
 
 use netsplit_base::machine::Output;
 
@@ -6,18 +6,18 @@ use crate::driver::Runtime;
 use crate::kernel::Disk;
 use crate::vocabulary::Observed;
 
-/// An effect that waits for a disk.
+/// An effect that is held back until its log records are durable.
 pub enum Waiting<O> {
-    /// A fact, which is one once it is durable.
+    /// An observation to record.
     Fact(Observed),
-    /// An output, which may leave then.
+    /// A state machine output to execute.
     Output(O),
 }
 
 /// A disk, and what waits for it.
 type DiskOf<M, P, T, R, V> = Disk<P, Waiting<Output<M, P, T, R, V>>>;
 
-/// The next output whose records are durable. The facts before it are observed.
+/// Takes the next output whose records are durable, and records the observations queued before it.
 pub fn next_output<R, O>(disk: &mut Disk<R, Waiting<O>>, run: &mut dyn Runtime) -> Option<O> {
     loop {
         match disk.next_ready()? {
@@ -27,8 +27,10 @@ pub fn next_output<R, O>(disk: &mut Disk<R, Waiting<O>>, run: &mut dyn Runtime) 
     }
 }
 
-/// Puts what a machine persists on its disk, and keeps there what must wait for it. Returns the rest, to be
-/// done at once. `fact` says what is to be observed once a record is durable.
+/// Appends the `Persist` records among the state machine outputs `doing` to `disk`, and returns the outputs that can be executed now.
+///
+/// Outputs that must wait for a record to become durable are queued on the disk. `fact` maps a log record to the protocol event, if any,
+/// to report once the record is durable.
 pub fn part<M, P, T, R, V>(
     disk: &mut DiskOf<M, P, T, R, V>,
     doing: Vec<Output<M, P, T, R, V>>,

@@ -1,4 +1,4 @@
-//! Cancelling: a callee learns that nobody waits any more, stops, and tells those whom it has called in turn.
+//! Cancellation: a callee stops working on an abandoned request, and cancels its own downstream calls.
 //!
 //! ```text
 //! caller --- request ---> callee --- request ---> next
@@ -19,13 +19,13 @@ impl Simulation {
         self.settings.routes[route as usize].cancels
     }
 
-    /// A task is over.
+    /// Removes a finished task from the cancellation indexes.
     pub(in crate::simulation) fn forget_task(&mut self, task: TaskId, request: &Request) {
         self.tasks.forget_cancellable(request);
         self.calls.forget_cancellable(task);
     }
 
-    /// Tells the callee of an attempt that nobody waits for it any more, if the caller does that.
+    /// Sends a cancellation for an attempt, if the route has `cancel`.
     pub(super) fn cancel(&mut self, id: CallId, call: &Call, attempt: &Attempt) {
         if !self.cancels(call.route) {
             return;
@@ -55,7 +55,7 @@ impl Simulation {
         }
     }
 
-    /// Nobody waits for an attempt any more: its task ends where it is, and with it the calls that it waits for.
+    /// Handles a cancellation: stops the attempt's task and the calls that it waits for.
     pub(in crate::simulation) fn cancelled(&mut self, call: CallId, attempt: u16) {
         let Some(task) = self.tasks.take_cancellable(call, attempt) else {
             return;

@@ -1,4 +1,4 @@
-//! Connections that gates hold: a caller opens one by a message, and the callee accepts or refuses it.
+//! Pooled connections: a caller sends a connect message, and the callee accepts or refuses it.
 //!
 //! ```text
 //! caller --- connect ---> callee: room? then work for it
@@ -7,7 +7,7 @@
 //!        --- close -----> (or the callee closes it, because it is gone)
 //! ```
 //!
-//! A connection has the name of the call by which it was opened. That call passes no gate, and is no attempt of anybody's.
+//! A connection's id is that of the call that opened it. That call passes no gate and does not count as an attempt.
 
 use netsplit_base::luck::{DrawKey, Fortune, Purpose};
 
@@ -123,7 +123,7 @@ impl Simulation {
         self.send_connect(id, &call);
     }
 
-    /// A connection is open, or it was refused, or nobody has answered in time.
+    /// Ends a handshake that succeeded, was refused or timed out.
     fn connected(&mut self, id: CallId, outcome: Outcome) {
         let Some(call) = self.calls.remove(id) else {
             return;
@@ -152,7 +152,7 @@ impl Simulation {
         self.call_up_waiting(call.by(), gate);
     }
 
-    /// The process that was opening a connection is gone. The callee may have accepted it, or be about to.
+    /// Aborts the handshake of a crashed caller, and closes the connection in case the callee accepts it.
     pub(super) fn give_up_connecting(&mut self, id: CallId, call: &Call) {
         self.forget_connecting(call, Outcome::Refused);
         let connection = Connection {
@@ -162,7 +162,7 @@ impl Simulation {
         self.disconnect(call.process, call.route, connection);
     }
 
-    /// Nobody opens a connection any more by this call.
+    /// Tells the load balancer that a handshake has ended.
     fn forget_connecting(&mut self, call: &Call, outcome: Outcome) {
         self.policies
             .load_balancer(call.process, call.route)
@@ -187,7 +187,7 @@ impl Simulation {
         })
     }
 
-    /// A caller closes a connection, if its host is still there.
+    /// Closes a caller's connection, unless its host is down.
     pub(super) fn disconnect(&mut self, process: u32, route: u16, connection: Connection) {
         if self.faults.process(process).host_down {
             return;
@@ -222,12 +222,12 @@ impl Simulation {
         }
     }
 
-    /// Lets the gates of a process that hold connections begin.
+    /// Starts the connection pools of a process.
     pub(in crate::simulation) fn start_gates(&mut self, process: u32) {
         self.at_holding_gates(process, |own, run| own.start(run));
     }
 
-    /// The run begins, and a process has the connections that it keeps. Returns false if it could not have them all.
+    /// Pre-opens a process's connections at the start of the run. Returns false if required ones are missing.
     pub(in crate::simulation) fn resume_gates(&mut self, process: u32) -> bool {
         self.at_holding_gates(process, |own, run| own.resume(run));
         self.is_complete(process)

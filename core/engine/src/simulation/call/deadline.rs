@@ -1,6 +1,6 @@
-//! Deadlines: how long a caller waits, how the callee learns of that, and how work stops when the time is over.
+//! Deadline propagation: the callee learns how long its caller will wait, and stops working after that.
 //!
-//! Messages carry the time that is left, because clocks differ; the time on the way is lost.
+//! Messages carry the remaining time, because clocks differ. Transit time is not subtracted.
 
 use netsplit_machines::resilience::Deadline;
 
@@ -31,7 +31,7 @@ impl Simulation {
         Deadline::on_arrival(self.local_now(process), request.left.span())
     }
 
-    /// True if nobody waits any more for work of a process with that deadline.
+    /// True if the deadline has passed on the process's clock.
     pub(in crate::simulation) fn is_over(&self, process: u32, deadline: Deadline) -> bool {
         deadline != Deadline::NONE && deadline.is_over(self.local_now(process))
     }

@@ -1,6 +1,6 @@
-//! Discovery: a caller chooses among the processes that its list has, and asks a registry when the list is old.
+//! Service discovery: a caller picks from its cached endpoint list, and refreshes an old list from a registry.
 //!
-//! The question is a call like any other, and nothing waits for it: until the answer comes the old list holds.
+//! The lookup is an ordinary background call. The old list stays in use until the response arrives.
 
 use netsplit_machines::resilience::Deadline;
 
@@ -33,7 +33,7 @@ impl Simulation {
         self.call(Caller::Lookup { route }, process, errand.route, 0, context);
     }
 
-    /// Time at which the next question is due, without an answer to this one.
+    /// The deadline of a registry lookup: the time at which the next one is due.
     pub(super) fn deadline_of_lookup(&self, process: u32, route: u16) -> Deadline {
         let discovery = self.settings.routes[route as usize].discovery;
         discovery.map_or(Deadline::NONE, |own| {
@@ -41,7 +41,7 @@ impl Simulation {
         })
     }
 
-    /// Such a question has ended; `value` is the handle of the list, if there was an answer.
+    /// Handles the result of a registry lookup. On success, `value` is the handle of the endpoint list.
     pub(super) fn learn_endpoints(
         &mut self,
         call: &Call,
@@ -59,7 +59,7 @@ impl Simulation {
         }
     }
 
-    /// Notes a request to a process that is down or not ready, if the caller has that process from a list.
+    /// Records a request that service discovery directed to a process that is down or not ready.
     #[inline]
     pub(super) fn note_misdirected(&mut self, process: u32, route: u16, callee: u32) {
         if self.settings.routes[route as usize].discovery.is_some() {

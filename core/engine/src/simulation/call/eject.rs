@@ -1,10 +1,10 @@
-//! Outlier ejection: single processes of a callee that keep failing are left out for a time.
+//! Outlier detection: callee instances that keep failing are ejected for a time.
 
 use crate::simulation::run::Simulation;
 use crate::vocabulary::{Observed, Outcome};
 
 impl Simulation {
-    /// An attempt at a process of the callee has ended.
+    /// Reports an attempt's outcome to outlier detection.
     pub(super) fn note_health(&mut self, caller: (u32, u16, u32), callee: u32, outcome: Outcome) {
         let (process, route, _) = caller;
         let now = self.local_now(process);

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use netsplit_base::luck::{Draw, DrawKey, Purpose};
 use netsplit_base::time::{Instant, Span};
 
+use super::held::POOL;
 use crate::gate::{Admission, Assignment, BREAKER, Caller, Connection, GATES, Gate};
 use crate::packet::CallId;
 use crate::plan::Load;
@@ -17,7 +18,7 @@ use crate::vocabulary::{
     BreakerState, Cause, EndpointChange, Feedback, NO_REQUEST, Observed, Outcome,
 };
 
-/// A calling process on one route, as its gates reach the rest.
+/// The environment of a gate: one calling process on one route.
 pub(super) struct Context<'a> {
     run: &'a mut Simulation,
     process: u32,
@@ -26,8 +27,10 @@ pub(super) struct Context<'a> {
     gate: u8,
     /// The client's request that the attempt is for.
     request: u32,
-    /// The call that asks to pass, if one does.
+    /// The call that is requesting admission, if any.
     pub(super) call: CallId,
+    /// The instance at which the attempt has a bulkhead slot.
+    assigned: Option<u32>,
 }
 
 impl Caller for Context<'_> {
@@ -119,12 +122,15 @@ impl Caller for Context<'_> {
     }
 
     fn choose(&mut self, broken: &[u32]) -> Option<u32> {
-        self.run.choose_for_pool(self.call, broken)
+        self.assigned
+            .or_else(|| self.run.choose_for_pool(self.call, broken))
     }
 
     fn assign(&mut self, call: CallId, saturated: &[u32], may_wait: bool) -> Assignment {
+        let caller = (self.process, self.route, self.request);
+        let broken = self.run.at_gate(caller, POOL, |pool, _| pool.broken());
         self.run
-            .assign_host(call, saturated, may_wait)
+            .assign_host(call, saturated, &broken.unwrap_or_default(), may_wait)
             .unwrap_or(Assignment::Unavailable)
     }
 
@@ -175,7 +181,7 @@ impl Caller for Context<'_> {
 }
 
 impl Simulation {
-    /// Lets a gate of a caller act, if it has settings now or was ever asked.
+    /// Runs `act` on a caller's gate, if the gate exists or is configured.
     pub(super) fn at_gate<R>(
         &mut self,
         (process, route, request): (u32, u16, u32),
@@ -202,13 +208,14 @@ impl Simulation {
                 gate: gate as u8,
                 request,
                 call: CallId::default(),
+                assigned: None,
             },
         );
         run.policies.put_gate(process, route, gate, own);
         Some(result)
     }
 
-    /// Lets those gates of a process act that hold connections.
+    /// Runs `act` on each connection pool of a process.
     pub(super) fn at_holding_gates(
         &mut self,
         process: u32,
@@ -227,7 +234,7 @@ impl Simulation {
         }
     }
 
-    /// It is time for a gate to look after what it holds, unless it is gone.
+    /// Delivers a timer to a gate, if the gate still exists.
     pub(in crate::simulation) fn wake_gate(
         &mut self,
         (process, route): (u32, u16),
@@ -241,7 +248,7 @@ impl Simulation {
         }
     }
 
-    /// Asks the gates of a caller from one on, and sends the attempt where all let it pass.
+    /// Passes an attempt through the gates from index `from`, and sends it if all admit it.
     pub(super) fn pass_gates(&mut self, id: CallId, mut tickets: Tickets, from: usize) {
         let Some(call) = self.calls.get(id) else {
             return;
@@ -257,12 +264,17 @@ impl Simulation {
                 continue;
             }
             let covers_call = gate == BREAKER && route.breaker_counts_calls;
-            if let Some(ticket) = self.reuse_connection(id, gate) {
+            let assigned = if gate == POOL {
+                self.assigned_instance(caller, tickets)
+            } else {
+                None
+            };
+            if let Some(ticket) = self.reuse_connection(id, gate, assigned) {
                 tickets.set(gate, ticket);
                 continue;
             }
             let admission = self.at_gate(caller, gate, |own, run| {
-                run.call = id;
+                (run.call, run.assigned) = (id, assigned);
                 own.admit(id, run)
             });
             match admission {
@@ -287,7 +299,7 @@ impl Simulation {
         self.choose_and_send(id, tickets);
     }
 
-    /// An attempt has its ticket, and goes on after a time.
+    /// Delays an admitted attempt by `wait`.
     fn pass_after(&mut self, id: CallId, gate: usize, tickets: Tickets, wait: Span) {
         if let Some(call) = self.calls.wait_at_gate(id, gate, tickets) {
             let process = call.process;
@@ -306,7 +318,7 @@ impl Simulation {
         }
     }
 
-    /// An attempt that waited at a gate may go on.
+    /// Resumes an attempt that waited at a gate.
     pub(in crate::simulation) fn admitted(&mut self, id: CallId) {
         if let Some(call) = self.calls.get_mut(id)
             && let Some(at) = call.at_gate.take()
@@ -315,7 +327,7 @@ impl Simulation {
         }
     }
 
-    /// An attempt has waited at a gate as long as it may, if it still waits.
+    /// Times out an attempt that is still queued at a gate.
     pub(in crate::simulation) fn waited_enough(&mut self, id: CallId, attempt: u16) {
         let Some(call) = self.calls.get(id) else {
             return;
@@ -341,7 +353,7 @@ impl Simulation {
         self.fail_fast(id, outcome);
     }
 
-    /// An attempt has ended: its gates learn how, and let others pass that waited for it.
+    /// Returns an attempt's tickets with its outcome, and admits queued attempts.
     pub(super) fn give_back(
         &mut self,
         caller: (u32, u16, u32),
@@ -363,7 +375,7 @@ impl Simulation {
         }
     }
 
-    /// Lets those go on that waited at a gate and may pass now.
+    /// Resumes the queued attempts that a gate can now admit.
     pub(super) fn call_up_waiting(&mut self, caller: (u32, u16, u32), gate: usize) {
         while let Some(Some((next, ticket))) = self.at_gate(caller, gate, |own, _| own.next()) {
             // An event instead of recursion: a later gate may refuse the call.
@@ -373,7 +385,7 @@ impl Simulation {
         }
     }
 
-    /// A gate refuses the attempt: it is over before it began.
+    /// Fails an attempt that a gate rejected, without sending it.
     pub(super) fn fail_fast(&mut self, id: CallId, outcome: Outcome) {
         let Some(call) = self.calls.get_mut(id) else {
             return;
@@ -388,7 +400,7 @@ impl Simulation {
         self.schedule(self.now, Event::FailedFast { call: id, outcome });
     }
 
-    /// A call that a gate refused goes on.
+    /// Continues a call after a gate rejected its attempt.
     pub(in crate::simulation) fn failed_fast(&mut self, id: CallId, outcome: Outcome) {
         if let Some(call) = self.calls.get(id)
             && let crate::simulation::state::call::Caller::Gate(_) = call.caller
@@ -411,7 +423,7 @@ impl Simulation {
         self.give_back(call.by(), at.tickets, Outcome::Cancelled);
     }
 
-    /// A process is gone, and with it what its gates and budgets knew. Only lists of processes are on disk.
+    /// Resets the gates and retry budgets of a crashed process. Only endpoint lists survive.
     pub(in crate::simulation) fn forget_policies_of(&mut self, process: u32) {
         let (shape, node) = (Arc::clone(&self.shape), self.processes[process].node);
         for &route in &shape.routes_of[node as usize] {
@@ -428,6 +440,7 @@ impl Simulation {
                     gate: index as u8,
                     request: NO_REQUEST,
                     call: CallId::default(),
+                    assigned: None,
                 });
             }
         }

@@ -1,4 +1,4 @@
-//! Hedging: a second attempt while the first is still under way; the answer that comes first counts.
+//! Hedging: a second attempt is sent while the first is in flight, and the first response wins.
 
 use netsplit_base::time::Span;
 
@@ -8,7 +8,7 @@ use crate::simulation::run::Simulation;
 use crate::simulation::state::call::Tickets;
 
 impl Simulation {
-    /// An attempt was sent: a second one follows if it takes too long.
+    /// Starts the hedge timer of an attempt that was just sent.
     pub(super) fn plan_second(&mut self, id: CallId) {
         let Some(&call) = self.calls.get(id) else {
             return;
@@ -25,7 +25,7 @@ impl Simulation {
         }
     }
 
-    /// An attempt has taken so long that a second one is due, if it is still under way and alone.
+    /// Sends a hedged attempt, if the original is still the only one in flight.
     pub(in crate::simulation) fn hedge(&mut self, id: CallId, attempt: u16) {
         let Some(&call) = self.calls.get(id) else {
             return;
@@ -43,14 +43,14 @@ impl Simulation {
         }
     }
 
-    /// The callee has begun to work on an attempt: the one that is tied to it ends, wherever it is.
+    /// Cancels the other tied attempt once the callee has started this one.
     pub(in crate::simulation) fn begun(&mut self, id: CallId, attempt: u16) {
         if let Some(others) = self.calls.keep_only(id, attempt) {
             self.abandon_rest(id, &others);
         }
     }
 
-    /// A first attempt was answered after so long, or not waited for any longer.
+    /// Records the latency of a first attempt, answered or abandoned, for the adaptive hedge delay.
     pub(super) fn note_time(&mut self, caller: (u32, u16, u32), after: Span) {
         if let Some(hedging) = self.policies.hedging(&self.settings, caller.0, caller.1) {
             hedging.answered(after);

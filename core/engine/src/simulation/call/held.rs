@@ -9,7 +9,7 @@ use crate::simulation::state::call::{Call, Tickets};
 use crate::vocabulary::{NO_REQUEST, Outcome};
 
 /// The connection pool is the last gate.
-const POOL: usize = GATES - 1;
+pub(super) const POOL: usize = GATES - 1;
 
 impl Simulation {
     /// The task that holds a call's connection. Subtasks share the connection of their request.
@@ -40,7 +40,12 @@ impl Simulation {
 
     /// The connection that the call's request holds. A connection that cannot serve the call returns to its pool.
     #[inline]
-    pub(super) fn reuse_connection(&mut self, id: CallId, gate: usize) -> Option<Ticket> {
+    pub(super) fn reuse_connection(
+        &mut self,
+        id: CallId,
+        gate: usize,
+        assigned: Option<u32>,
+    ) -> Option<Ticket> {
         if gate != POOL || self.calls.held.is_empty() {
             return None;
         }
@@ -51,7 +56,7 @@ impl Simulation {
         let ticket = tickets.get(POOL)?;
         let can_reuse = self.at_gate(caller, POOL, |own, run| {
             run.call = id;
-            own.can_reuse(ticket, run)
+            own.can_reuse(ticket, run) && (assigned.is_none() || assigned == own.bound_to(ticket))
         })?;
         if !can_reuse {
             self.give_back(caller, tickets, Outcome::Success);

@@ -66,6 +66,7 @@ impl Simulation {
         &mut self,
         id: CallId,
         saturated: &[u32],
+        broken: &[u32],
         may_wait: bool,
     ) -> Option<Assignment> {
         let call = self.calls.get(id)?;
@@ -73,7 +74,7 @@ impl Simulation {
         let settings = &self.settings.routes[route as usize];
         if saturated.is_empty() || settings.has_primary && settings.needs_leader(call.context.verb)
         {
-            return self.choose_for_pool(id, &[]).map(Assignment::Instance);
+            return self.choose_for_pool(id, broken).map(Assignment::Instance);
         }
         let rules = settings.hosts.filter(|_| may_wait);
         let mut unusable = self.excluded(process, route)?;
@@ -82,6 +83,7 @@ impl Simulation {
         }
         let (first, end) = self.shape.routes[route as usize].endpoints;
         let avoid = restrict(&unusable, usize::MAX, saturated, None)?;
+        let avoid = restrict(&avoid, usize::MAX, broken, None)?;
         if avoid.len() >= (end - first) as usize {
             return Some(Assignment::Saturated);
         }

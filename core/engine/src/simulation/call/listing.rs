@@ -9,7 +9,8 @@ use crate::simulation::state::listings::{Unlisted, restrict};
 use crate::vocabulary::Outcome;
 
 impl Simulation {
-    /// Clears (`listed`) or sets one reason to keep a process out of its node's endpoints.
+    /// Adds (`listed` is false) or clears (`listed` is true) a reason to exclude a process from load balancing. The process stays
+    /// excluded while any reason remains.
     #[doc(hidden)]
     pub fn set_listed(&mut self, process: u32, reason: Unlisted, listed: bool) {
         let plan = self.shape.processes[process as usize];

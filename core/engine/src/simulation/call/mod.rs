@@ -36,7 +36,7 @@ use crate::plan::RetryHost;
 use crate::recording::{Stepped, StoreCall};
 use crate::vocabulary::{NO_REQUEST, Outcome, Verb, written_by};
 
-/// The most hints that one call follows; where leaders change faster, the caller had better try anew.
+/// The maximum number of leader redirects that one call follows.
 const REDIRECTIONS: u16 = 3;
 
 impl Simulation {
@@ -278,7 +278,7 @@ impl Simulation {
         }
     }
 
-    /// An attempt is over for its caller.
+    /// Records the end of an attempt, for a followed request.
     #[inline]
     fn note_over(&mut self, call: CallId, request: u32, attempt: u16, how: Outcome) {
         let over = Stepped::Over {
@@ -289,7 +289,7 @@ impl Simulation {
         self.recorder.step(self.now, request, over);
     }
 
-    /// An attempt has taken as long as it may, unless it has ended.
+    /// Times out an attempt, unless it has already ended.
     pub(super) fn timed_out(&mut self, id: CallId, attempt: u16) {
         if let Some(call) = self.calls.get(id)
             && self.cancels(call.route)
@@ -301,7 +301,7 @@ impl Simulation {
         self.settle(id, attempt, Outcome::Timeout, 0);
     }
 
-    /// An attempt has ended, if it was under way: try again, or tell the caller.
+    /// Ends an attempt that is in flight, then retries or completes the call.
     pub(super) fn settle(&mut self, id: CallId, attempt: u16, outcome: Outcome, value: u32) {
         let Some(call) = self.calls.get_mut(id) else {
             return;
@@ -355,7 +355,7 @@ impl Simulation {
         self.go_on(id, outcome, value);
     }
 
-    /// An attempt is over: try again, or end the call, unless another attempt may still bring an answer.
+    /// Retries or ends the call after an attempt, unless another attempt may still succeed.
     #[inline(always)]
     fn go_on(&mut self, id: CallId, outcome: Outcome, value: u32) {
         if outcome.is_settled() {
@@ -394,7 +394,7 @@ impl Simulation {
         Some(call)
     }
 
-    /// A call has ended: its caller learns how, or gets what stands in for an answer.
+    /// Ends a call and passes its result, or a fallback, to the caller.
     fn end(&mut self, id: CallId, outcome: Outcome, value: u32) {
         let Some(call) = self.remove_call(id, outcome) else {
             return;
@@ -438,7 +438,7 @@ impl Simulation {
         }
     }
 
-    /// Nobody waits any more for the attempts of a call that are under way, or at a gate.
+    /// Abandons a call's attempts that are in flight or queued at a gate.
     fn abandon_rest(&mut self, id: CallId, call: &Call) {
         for attempt in call.in_flight.attempts() {
             self.abandon(id, call, attempt);
@@ -446,7 +446,7 @@ impl Simulation {
         self.leave_gate(id, call);
     }
 
-    /// Nobody waits any more for an attempt that is under way.
+    /// Abandons an attempt in flight.
     fn abandon(&mut self, id: CallId, call: &Call, attempt: Attempt) {
         self.note_over(id, call.request(), attempt.number, Outcome::Cancelled);
         self.cancel(id, call, &attempt);
@@ -457,7 +457,7 @@ impl Simulation {
         self.forget_attempt(call.by(), attempt, Outcome::Cancelled);
     }
 
-    /// Follows a hint to the process that leads. It is no retry: nothing was done.
+    /// Follows a redirect to the leader. It does not count as a retry, because no work was done.
     fn redirect(&mut self, id: CallId, leader: u32, tickets: Tickets) {
         let Some(call) = self.calls.get_mut(id) else {
             return;
@@ -491,7 +491,7 @@ impl Simulation {
         self.recorder.attempt_ended(self.now, route, outcome);
     }
 
-    /// A process is gone, and with it the calls that it waited for.
+    /// Drops the calls of a crashed process.
     pub(super) fn drop_calls_of(&mut self, process: u32) {
         for id in self.calls.take_ids_of(process) {
             let Some(call) = self.remove_call(id, Outcome::Refused) else {

@@ -1,4 +1,4 @@
-//! Calls that machines make themselves, for a request that they pass on or for no client's at all.
+//! Outbound calls of drivers: forwarded requests and background calls.
 
 use netsplit_base::luck::{DrawKey, Fortune};
 
@@ -94,8 +94,8 @@ impl Simulation {
         self.note_step_transaction(id);
     }
 
-    /// No client waits for it: its luck is that of the process, by its number. A value that is written once more is that of the request
-    /// that wrote it first.
+    /// The context of a driver's call that has no task. Its random key comes from the process and the call's number. A rewritten value is
+    /// attributed to its original request.
     pub(super) fn context_of_none(&self, process: u32, errand: &Errand) -> CallContext {
         let writer = errand.value.checked_sub(written_by(0));
         let writer = writer.filter(|_| errand.verb.mutates());

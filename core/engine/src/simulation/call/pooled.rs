@@ -2,6 +2,7 @@
 //!
 //! A connection pool is the last gate. It asks for the process first, because the attempt needs a connection to that process.
 
+use crate::gate::BULKHEAD;
 use crate::packet::CallId;
 use crate::recording::Stepped;
 use crate::simulation::run::Simulation;
@@ -29,6 +30,16 @@ impl Simulation {
                 .done(callee, true);
             Some(callee)
         })
+    }
+
+    /// The instance at which an attempt has a slot, if its bulkhead limits each instance.
+    pub(super) fn assigned_instance(
+        &mut self,
+        caller: (u32, u16, u32),
+        tickets: Tickets,
+    ) -> Option<u32> {
+        let slot = tickets.get(BULKHEAD)?;
+        self.at_gate(caller, BULKHEAD, |own, _| own.bound_to(slot))?
     }
 
     /// The process that the caller's machine chooses for a call, such as the owner of a partition.
@@ -102,6 +113,11 @@ impl Simulation {
         self.give_back(caller, tickets.split_off(pool), Outcome::NotLeader);
         self.recorder
             .step(self.now, caller.2, Stepped::Due { call: id });
+        if self.assigned_instance(caller, tickets).is_some() {
+            // The slot belongs to the follower, so the attempt needs a new one.
+            self.give_back(caller, tickets.take(BULKHEAD), Outcome::NotLeader);
+            return self.pass_gates(id, tickets, BULKHEAD);
+        }
         self.pass_gates(id, tickets, pool);
     }
 }

@@ -1,4 +1,4 @@
-//! Retries: whether a failed attempt is worth another, who pays for it, and how long to wait before.
+//! Retries: retryable outcomes, retry budgets and backoff.
 
 use netsplit_base::time::Span;
 
@@ -8,7 +8,7 @@ use crate::simulation::run::Simulation;
 use crate::vocabulary::Outcome;
 
 impl Simulation {
-    /// Tries a failed call again, now or after a wait; `hint` is what the callee has sent along. `false` is to give up.
+    /// Retries a failed call, now or after a backoff. `hint` is the value in the failed response. Returns false if the call gives up.
     pub(super) fn try_again(&mut self, id: CallId, outcome: Outcome, hint: u32) -> bool {
         let Some(&call) = self.calls.get(id) else {
             return false;

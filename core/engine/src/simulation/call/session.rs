@@ -1,5 +1,4 @@
-//! Sessions: what a user has seen of a log comes with the answers, through all nodes on their way, and goes along with the next
-//! reads.
+//! Session tokens: responses carry a log position back through every node to the user, whose next reads send it along.
 //!
 //! ```text
 //! user      -- read -->  app  -- read -->  db/2         nothing seen yet
@@ -7,7 +6,7 @@
 //!           -- read, 7 --> app -- read, 7 --> db/3      it answers once it has entry 7
 //! ```
 //!
-//! Stores without such a log go by versions of single keys, which travel in the same way.
+//! Stores without a single log use per-key versions, which travel in the same way.
 
 use crate::driver::TaskId;
 use crate::packet::{CallId, Seen};
@@ -32,7 +31,7 @@ impl Simulation {
         }
     }
 
-    /// An answer tells which position in a log later reads of the session must include. One to an attempt that was given up comes too late.
+    /// Takes the session's log position from a response. Responses to abandoned attempts are ignored.
     fn note_seen(&mut self, call: CallId, attempt: u16, position: u32) {
         let call = self.calls.get(call).filter(|call| call.is_at(attempt));
         let Some((caller, request)) = call.map(|call| (call.caller, call.request())) else {

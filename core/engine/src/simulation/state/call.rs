@@ -13,7 +13,7 @@ use crate::payload::{PayloadTag, SessionVersions};
 use crate::plan::{RetryHost, RouteSettings};
 use crate::vocabulary::{Outcome, Verb};
 
-/// A call that somebody waits for.
+/// A call in flight.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Call {
     /// The caller that waits for it.
@@ -23,7 +23,7 @@ pub(crate) struct Call {
     pub(crate) route: u16,
     /// The present attempt, from 1; redirections count.
     pub(crate) attempt: u16,
-    /// Number of times that it was sent to another process of the callee because that one leads.
+    /// Number of leader redirects so far.
     pub(crate) redirections: u16,
     /// Process of the callee that the last attempt went to.
     pub(crate) callee: u32,
@@ -34,7 +34,7 @@ pub(crate) struct Call {
     pub(crate) breaker_ticket: Option<Ticket>,
     /// The wait before the present attempt.
     waited: Span,
-    /// Its number among the calls to stores, if it is one.
+    /// Its index among the recorded store calls, if it calls a store.
     pub(crate) number: Option<u32>,
     /// Deadline of the call, by the caller's clock.
     pub(crate) deadline: Deadline,
@@ -54,7 +54,7 @@ pub(crate) struct Attempt {
     pub(crate) callee: u32,
     pub(crate) tickets: Tickets,
     pub(crate) sent: Instant,
-    /// True if another one was under way when it was sent.
+    /// True for a hedged attempt.
     pub(crate) is_second: bool,
     /// True if its callee has said that it works on it.
     pub(crate) has_begun: bool,
@@ -106,7 +106,7 @@ impl Tickets {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct QueuedAttempt {
     pub(crate) gate: u8,
-    /// Tickets of the gates before, and of this one once it may go on.
+    /// The tickets of earlier gates, and of this gate once it admits the attempt.
     pub(crate) tickets: Tickets,
 }
 
@@ -114,7 +114,7 @@ pub(crate) struct QueuedAttempt {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct InFlightAttempts([Option<Attempt>; AT_ONCE]);
 
-/// Attempts of one call that may be under way at once.
+/// Attempts of one call that may be in flight at once.
 const AT_ONCE: usize = 2;
 
 impl InFlightAttempts {
@@ -132,7 +132,7 @@ impl InFlightAttempts {
         *free.expect("a call has room for its attempts in flight") = Some(attempt);
     }
 
-    /// Notes that the callee works on an attempt, and takes out the other one. Returns nothing if that attempt is not under way.
+    /// Notes that the callee works on an attempt, and takes out the other one. Returns nothing if that attempt is not in flight.
     pub(crate) fn begin(&mut self, number: u16) -> Option<Self> {
         let is_begun = |attempt: &Attempt| attempt.number == number;
         let begun = self.0.iter_mut().flatten().find(|one| is_begun(one))?;
@@ -158,7 +158,7 @@ impl InFlightAttempts {
 pub(crate) enum Caller {
     /// A client: the call is the whole request.
     Client,
-    /// Nobody: whatever becomes of it.
+    /// No caller: the call is fire-and-forget.
     Nobody,
     /// A task that goes on when the call has ended.
     Task {
@@ -174,13 +174,13 @@ pub(crate) enum Caller {
         /// The task on whose behalf it calls, if there is one.
         task: Option<TaskId>,
     },
-    /// That gate of the caller, to which the call opens a connection.
+    /// The connection pool at this gate index, which is opening a connection.
     Gate(u8),
     /// The calling process itself, with the number of its health check.
     HealthCheck(u32),
-    /// The calling process itself: it asks a registry whom it can call.
+    /// The calling process itself, for a service discovery lookup.
     Lookup {
-        /// The route that it asks for.
+        /// The route whose endpoints are looked up.
         route: u16,
     },
 }
@@ -200,11 +200,11 @@ impl Caller {
     }
 }
 
-/// The operation that is asked for, passed on from call to call.
+/// The request context that propagates from call to call.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct CallContext {
     pub(crate) fortune: Fortune,
-    /// As the fortune, but the same for all attempts on the way: what tells a repeated write from a new one.
+    /// The random key that all retries of the operation share, which identifies duplicate writes.
     pub(crate) lineage: Fortune,
     pub(crate) request: u32,
     pub(crate) key: u32,
@@ -266,17 +266,17 @@ impl Call {
         });
     }
 
-    /// The client's request that it is for.
+    /// The client request that caused it.
     pub(crate) fn request(&self) -> u32 {
         self.context.request
     }
 
-    /// The luck of the operation, the same for all its attempts.
+    /// The random key that all retries of the operation share, which identifies duplicate writes.
     pub(crate) fn lineage(&self) -> Fortune {
         self.context.lineage
     }
 
-    /// True if that attempt is under way.
+    /// True if that attempt is in flight.
     pub(crate) fn is_at(&self, attempt: u16) -> bool {
         self.in_flight.get(attempt).is_some()
     }
@@ -297,7 +297,7 @@ impl Call {
         (self.process, self.route, self.request())
     }
 
-    /// Attempts so far; a redirection is none.
+    /// Number of attempts so far, excluding redirects.
     pub(crate) fn made(&self) -> u16 {
         self.attempt - self.redirections
     }

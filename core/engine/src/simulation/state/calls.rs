@@ -137,7 +137,7 @@ impl Calls {
             .is_some_and(|call| call.is_at(request.attempt))
     }
 
-    /// True if a call is part of something that nobody was meant to wait for: it is wanted, however late it is.
+    /// True if a call is part of asynchronous work, which never counts as wasted.
     pub(crate) fn is_detached(&self, call: CallId, tasks: &Tasks) -> bool {
         let mut next = Some(call);
         while let Some(call) = next.and_then(|id| self.all.get(id)) {

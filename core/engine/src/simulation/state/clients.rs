@@ -10,14 +10,14 @@ use crate::payload::SessionVersions;
 use crate::plan::{Load, Plan};
 use crate::vocabulary::Outcome;
 
-/// A user who comes back: one who waits for each answer, or one of those whom an open loop has.
+/// A returning user of a closed or open loop.
 #[derive(Clone, Copy, Debug, Default)]
 struct User {
     /// Requests that have ended.
     sent: u32,
-    /// The value of the last write that was confirmed; 0 if there is none.
+    /// The value of the last write that was acknowledged; 0 if there is none.
     written: u32,
-    /// The position in a log up to which later reads must show everything; 0 if no answer has told.
+    /// The log position that the user's later reads must include; 0 if none.
     seen: u32,
 }
 

@@ -129,7 +129,7 @@ impl Controller {
                 boot,
             } => {
                 self.goal.release(version, settings);
-                (self.boot, self.is_in_place) = (boot, settings.min_available.is_some());
+                (self.boot, self.is_in_place) = (boot, settings.waits_for_exit);
                 self.note(DeploymentChange::Released { version }, cx);
                 self.reconcile_later(cx);
             }

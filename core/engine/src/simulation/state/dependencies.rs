@@ -1,4 +1,4 @@
-//! Dependencies of writes: each carries the versions that its author had written and read, and whoever reads it asks for no less.
+//! Causal dependencies: a write carries the versions that its author had written and read, and its readers then require at least those.
 //!
 //! ```text
 //! author   write photo: version 7 --- write comment {photo: 7}
@@ -20,15 +20,15 @@ use crate::vocabulary::written_by;
 
 type User = (u16, u32);
 
-/// The most contexts of a client.
+/// The maximum number of causal contexts per client.
 const CONTEXTS: u32 = 256;
 
-/// The user whose context another one has.
+/// Maps a user to the causal context that it shares.
 fn context((client, user): User) -> User {
     (client, user % CONTEXTS)
 }
 
-/// Ever newer versions of a key, each after the last request that had begun when it was seen.
+/// Increasing versions of a key, each paired with the latest request that had started when it was seen.
 type History = Vec<(u32, u64)>;
 
 /// The dependencies of the writes of all users.
@@ -40,12 +40,12 @@ pub(super) struct Dependencies {
     histories: BTreeMap<(User, u32, u16), History>,
     /// By reader and author: the request of the newest write that was read, or on which one that was read depends.
     read: BTreeMap<User, BTreeMap<User, u32>>,
-    /// By reader: the writes that were news, each after the last request that had begun when it was read.
+    /// By reader: each new dependency, paired with the latest request that had started when it was read.
     news: BTreeMap<User, Vec<(u32, u32)>>,
 }
 
 impl Dependencies {
-    /// A request begins. Returns the versions of its key, each with its store, on which writes depend that its user has read.
+    /// Starts a request. Returns the minimum version of its key at each store that its user's dependencies require.
     #[inline(never)]
     pub(super) fn begin(&mut self, request: u32, user: User, key: u32) -> Vec<(u16, u64)> {
         let user = context(user);
@@ -61,7 +61,7 @@ impl Dependencies {
         needed
     }
 
-    /// An answer shows a user a version of a key at a store, and a value.
+    /// Records the version and value that a response showed to a user.
     #[inline(never)]
     pub(super) fn see(&mut self, (user, key, store): (User, u32, u16), version: u64, value: u32) {
         let user = context(user);
@@ -80,7 +80,7 @@ impl Dependencies {
         }
     }
 
-    /// Makes a reader depend on a write. If that is news, returns the writes that its author had read since the last one that was.
+    /// Makes a reader depend on a write. If the dependency is new, returns the transitive dependencies that it adds.
     fn depend(&mut self, reader: User, write: u32) -> Option<Vec<u32>> {
         let author = self.users.get(&write)?;
         let newest = self

@@ -149,7 +149,7 @@ impl Faults {
         renewed
     }
 
-    /// Computes the conditions of links afresh. Returns those that are cut no more.
+    /// Recomputes the conditions of links. Returns those whose partition has healed.
     pub(crate) fn renew_links(&mut self, links: &[u32]) -> Vec<u32> {
         let mut healed = Vec::new();
         for link in links {
@@ -193,7 +193,7 @@ impl Faults {
 }
 
 impl ProcessCondition {
-    /// The condition in one word.
+    /// The process [`Status`] that results from these fault effects.
     pub fn status(&self) -> Status {
         match (self.host_down, self.crashed, self.paused) {
             (true, _, _) => Status::HostDown,
@@ -205,8 +205,9 @@ impl ProcessCondition {
 }
 
 impl Plan {
-    /// How everything is while those faults are active, given what those hit whose targets were not known before.
-    /// Whom faults that hit in turn have down at the moment is not among it: that is known only in the run.
+    /// The combined effect of the active faults on every process and link, given the fault targets that were resolved during the run.
+    ///
+    /// Random outages and rollouts are excluded, because their state is known only during the run.
     pub fn conditions(
         &self,
         is_active: impl Fn(usize) -> bool,

@@ -2,7 +2,7 @@
 
 use crate::plan::{Plan, ProcessPlan, Shape};
 
-/// A reason why a process is not listed. A process is listed while no reason applies.
+/// A reason why a process is removed from load balancing. A process is in its node's endpoint list while no reason applies.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Unlisted {

@@ -16,18 +16,18 @@ use crate::gate::{GATES, Gate};
 use crate::packet::CallId;
 use crate::plan::{Plan, RouteSettings, Settings, Shape};
 
-/// Knowledge of a calling process from its attempts on one route, each part made when it is first asked.
+/// The policy state of one calling process on one route. Each part is created on first use.
 #[derive(Default)]
 struct RouteState {
-    /// Of its calls and retries, if they are limited.
+    /// The retry budgets.
     retry_limits: Option<Box<RetryLimits>>,
-    /// Of single processes of the callee, if it leaves some out.
+    /// The outlier detector.
     ejection: Option<Box<Ejection>>,
     /// The results of its health checks.
     health: Option<Box<HealthChecks>>,
-    /// Of the times of its attempts, if it hedges.
+    /// The hedging state, including recent latencies.
     hedging: Option<Box<Hedging>>,
-    /// Of the processes of the callee, if it has them from a registry.
+    /// The endpoint list from service discovery.
     endpoints: Option<Endpoints>,
     /// The cached DNS response, if it resolves the callee's name.
     dns: Option<Box<DnsRecord>>,

@@ -16,13 +16,13 @@ pub(crate) struct Process {
     pub(crate) node: u16,
     /// Time at which it came up.
     pub(crate) up_since: Instant,
-    /// The machine that it runs beside its slots, if any.
+    /// The process's driver state, if it has a driver.
     pub(crate) machine: Option<Machine>,
     /// The clock of its host.
     pub(crate) clock: Clock,
     /// Its timers, if the rate of that clock may change.
     pub(crate) timers: Option<Timers>,
-    /// Connections that others hold to it.
+    /// The process's connections.
     pub(crate) connections: Connections,
     /// Its CPU, if its threads share one.
     pub(crate) cpu: Option<Box<Cpu>>,
@@ -44,15 +44,15 @@ impl Process {
     }
 }
 
-/// The machine that a process runs beside its slots.
+/// A process's driver and its counters.
 pub(crate) struct Machine {
     /// The driver; `None` while it acts.
     pub(crate) driver: Option<Box<dyn Driver>>,
-    /// Number of times that it came up: work begun by an earlier life is of no use to this one.
+    /// The incarnation: the number of crashes so far. Work from earlier incarnations is ignored.
     pub(crate) life: u32,
-    /// Syncs so far, of all lives.
+    /// Number of syncs so far, across restarts.
     pub(crate) syncs: u64,
-    /// Pieces of work that it has under way beside the slots.
+    /// Number of work items in progress that hold no thread.
     pub(crate) working: u32,
     /// Records on its disk.
     pub(crate) records: u64,
@@ -77,9 +77,9 @@ impl Machine {
 /// Connections of a process.
 #[derive(Default)]
 pub(crate) struct Connections {
-    /// Those that it has accepted, each with the link from its caller.
+    /// The accepted connections, each with the link from its caller.
     accepted: BTreeMap<CallId, u32>,
-    /// Those that were lost with its host, and whose callers have not heard of it.
+    /// The connections lost in a host failure, whose callers have not been notified.
     lost: BTreeMap<CallId, u32>,
     /// Number of connections opened and closed so far.
     acts: u32,
@@ -130,13 +130,13 @@ impl Connections {
 /// The timers of a process whose clock may change its rate.
 #[derive(Default)]
 pub(crate) struct Timers {
-    /// A clock that never jumps: a timer measures time that passes.
+    /// A monotonic clock: it drifts but never jumps.
     passed: Clock,
     /// By number of the timer: its end by that clock, and the event that follows.
     running: BTreeMap<u32, (Instant, Event)>,
     /// Timers so far.
     count: u32,
-    /// Changes of the rate so far: an event that was scheduled before the last one is void.
+    /// Number of rate changes so far. An event scheduled before the last one is stale.
     version: u32,
 }
 

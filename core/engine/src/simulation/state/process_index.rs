@@ -1,11 +1,11 @@
-//! Keys of the work inside each process, so that a crash looks at nothing else.
+//! An index of the work inside each process, so that a crash need not scan other processes.
 
 use netsplit_base::sort;
 use slotmap::{Key, SlotMap};
 
 use crate::plan::Plan;
 
-/// Keys of what each process has begun. Those of what has ended since are dropped when a list is full.
+/// The keys of each process's tasks or calls. Keys of finished ones are pruned when a list is full.
 pub(super) struct ProcessIndex<K>(Vec<Vec<K>>);
 
 impl<K: Key> ProcessIndex<K> {
@@ -30,7 +30,7 @@ impl<K: Key> ProcessIndex<K> {
         Self(vec![Vec::new(); processes])
     }
 
-    /// A process has begun something, which is among `all` until it ends.
+    /// Indexes a new entry of `all` under its process.
     #[inline]
     pub(super) fn add<V>(&mut self, process: u32, key: K, all: &SlotMap<K, V>) {
         let Some(keys) = self.0.get_mut(process as usize) else {
@@ -44,7 +44,7 @@ impl<K: Key> ProcessIndex<K> {
         keys.push(key);
     }
 
-    /// Takes all that a process has begun and not ended, in the order of `all`. Its list is empty then.
+    /// Drains a process's live keys, in the order of `all`.
     pub(super) fn take<V>(&mut self, process: u32, all: &SlotMap<K, V>) -> Vec<K> {
         let mut keys = self
             .0

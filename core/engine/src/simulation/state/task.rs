@@ -21,42 +21,42 @@ pub(crate) struct Task {
     pub(crate) request: Request,
     /// Its type.
     pub(crate) kind: RequestKind,
-    /// The instruction of its program that it is at.
+    /// The program counter.
     pub(crate) place: u16,
-    /// Calls that it waits for.
+    /// Number of outstanding calls.
     waiting: u16,
-    /// The failure of one of these calls that decides how it ends.
+    /// The combined failure of those calls, if any.
     failure: Option<Outcome>,
-    /// True if a fallback stood in for the answer to one of them.
+    /// True if any call used a fallback.
     used_fallback: bool,
-    /// End of its caller's patience, as far as the request says, by the clock here.
+    /// The propagated deadline, on the local clock.
     pub(crate) deadline: Deadline,
-    /// Calls of the present instruction that have succeeded, where not all must.
+    /// Number of successful calls of the current scatter-gather.
     answered: u16,
-    /// True if it has waited long enough for all of them.
+    /// True once the scatter-gather has stopped waiting for all responses.
     is_impatient: bool,
-    /// The piece of work that it is at, or was at last, and when that began.
+    /// The duration of the current or last work step.
     work: Span,
     began: Instant,
-    /// True if that piece ends before it is done, because nobody waits for it any longer.
+    /// True if the deadline ends that work step early.
     is_cut_off: bool,
     /// The value that the calls have read; 0 if none.
     pub(crate) value: u32,
     /// Topics of events that go with its acknowledgement, a byte for each.
     enclosed: u32,
-    /// Token of the lock that it has; 0 if none.
+    /// The fencing token of its lock; 0 if none.
     token: u32,
-    /// The position in a log that its calls have seen; 0 if none has told.
+    /// The highest log position that its calls have returned; 0 if none.
     pub(crate) seen: u32,
     /// The failure of the last instruction that was replaced by its alternative.
     raised: Option<Outcome>,
-    /// Its place in the process.
+    /// How the task is scheduled in its process.
     pub(crate) placement: Placement,
-    /// The luck of its operation, the same for all attempts.
+    /// The random key that all retries of the operation share, which identifies duplicate writes.
     pub(crate) lineage: Fortune,
 }
 
-/// Place of a task in its process.
+/// How the task is scheduled in its process.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Placement {
     /// It holds a worker, or waits for one.
@@ -250,7 +250,7 @@ impl Task {
         read.in_session(self.request.payload().session())
     }
 
-    /// A value that a cache is to keep; 0 where there is none to be found.
+    /// The payload to put into a cache; its value is 0 if none was loaded.
     fn value_to_keep(&self, what: Put) -> Payload {
         match what {
             Put::Found => match self.request.payload() {
@@ -262,7 +262,7 @@ impl Task {
         }
     }
 
-    /// A call has ended: the task has what it brought, or fails by how it ended.
+    /// Takes the value or the failure of a completed call.
     fn take_answer(&mut self, outcome: Outcome, value: u32, is_read: bool) {
         self.waiting = self.waiting.saturating_sub(1);
         self.used_fallback |= outcome == Outcome::Fallback;
@@ -277,7 +277,7 @@ impl Task {
         }
     }
 
-    /// Of several answers, fewer than all will do: at once, after a time, or when no more can come.
+    /// Completes a scatter-gather that has `need` successes, unless it is still waiting for all responses.
     fn take_enough(&mut self, need: u16, at_once: bool) {
         let may_go_on = at_once || self.is_impatient || self.waiting == 0;
         if may_go_on && self.answered >= need {
@@ -286,14 +286,14 @@ impl Task {
         }
     }
 
-    /// An instruction has failed, and something else is done instead.
+    /// Records that a failed instruction takes its fallback path.
     pub(crate) fn turn_to(&mut self, alternative: Alternative, failure: Outcome) {
         self.used_fallback |= alternative.is_partial;
         self.raised = Some(failure);
     }
 
-    /// Hands on what is for the asker to deal with, such as a conflict; any other failure weighs more, and is an error to others. A machine
-    /// of the same process hears it as it is.
+    /// Records a failed call. Client errors pass through and other failures become errors, except in background tasks, which keep the
+    /// outcome.
     fn fail(&mut self, outcome: Outcome) {
         let is_told = outcome.is_of_asker() || matches!(self.placement, Placement::Background(_));
         self.add_failure(if is_told { outcome } else { Outcome::Error });

@@ -21,7 +21,7 @@ use crate::recording::{MessageNote, Recorder};
 use crate::simulation::event::Event;
 use crate::vocabulary::MessageKind;
 
-/// Size of a letter between processes of one node on the wire, in bytes.
+/// The wire size of a message between replicas, in bytes.
 const PEER_SIZE: u64 = 500;
 
 impl Packet {
@@ -34,7 +34,7 @@ impl Packet {
         }
     }
 
-    /// Number that tells the luck of its way from that of other attempts. Each letter has a luck of its own.
+    /// The part of the draw key that separates the attempts of a call. Protocol messages already have distinct keys.
     fn leg(&self) -> u16 {
         match self.body {
             Body::Request { .. }
@@ -203,7 +203,7 @@ impl Transport {
         }
     }
 
-    /// The packet arrives once more; a letter is copied with it.
+    /// Schedules a duplicate of a packet, with a copy of its payload.
     #[cold]
     fn duplicate(&mut self, packet: Packet, arrives: Instant, mut out: Output<'_>) {
         let body = match packet.body {
@@ -230,14 +230,14 @@ impl Transport {
         self.network.hold(packet.link, out.now, packet);
     }
 
-    /// Nobody will read it.
+    /// Frees the payload of a packet that will not be delivered.
     fn discard(&mut self, packet: &Packet) {
         if let Body::Letter(letter) = packet.body {
             self.payloads.discard(letter);
         }
     }
 
-    /// A process is gone, and with it what its streams kept.
+    /// Drops the packets that a crashed process was retransmitting.
     pub(crate) fn forget_held_by(&mut self, process: u32) {
         let mut forgotten = self.streams.forget(process);
         forgotten.extend(self.network.forget(process));
@@ -246,7 +246,7 @@ impl Transport {
         }
     }
 
-    /// Links healed: what streams kept for them is tried again.
+    /// Retransmits the packets held at links that have healed.
     pub(crate) fn release_held(
         &mut self,
         healed: &[u32],

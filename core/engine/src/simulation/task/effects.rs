@@ -1,4 +1,4 @@
-//! Effects of tasks: what was done where it matters, whether it had been done before, and whether anybody still waits for it.
+//! Accounts for the effects of tasks: executed writes, duplicates and wasted work.
 
 use netsplit_base::time::Span;
 use netsplit_machines::events::EventChange;
@@ -9,7 +9,7 @@ use crate::simulation::state::task::{Placement, Task};
 use crate::vocabulary::{NO_REQUEST, Observed, RequestKind, Verb};
 
 impl Simulation {
-    /// An event was handled to the end.
+    /// Records that a task has finished handling its event.
     pub(super) fn note_event(&mut self, task: &Task) {
         if let Some(event) = task.request.event() {
             let change = EventChange::Handled;

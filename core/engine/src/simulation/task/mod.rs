@@ -34,7 +34,7 @@ use crate::recording::Stepped;
 use crate::vocabulary::{CrashCause, EventId, Outcome};
 
 impl Simulation {
-    /// A request that arrives in a process.
+    /// Creates the task for an arriving request.
     #[inline(always)]
     fn task(&self, process: u32, request: Request) -> Task {
         let kind = request.event().map(EventId::topic);
@@ -48,7 +48,7 @@ impl Simulation {
         )
     }
 
-    /// The machine of a process has something done.
+    /// Starts a background program for a driver.
     pub(super) fn start_background(&mut self, process: u32, program: u16, request: Request) {
         let mut task = self.task(process, request);
         task.placement = Placement::Background(program);
@@ -56,7 +56,7 @@ impl Simulation {
         self.tasks.push_ready(id);
     }
 
-    /// True if a fault or the error rate of its node makes the process fail at what has this key.
+    /// True if a fault or the node's error rate fails the operation with this draw key.
     #[inline(always)]
     pub(super) fn errs(&self, process: u32, key: DrawKey) -> bool {
         let ProcessPlan { node, entity, .. } = self.shape.processes[process as usize];
@@ -157,7 +157,7 @@ impl Simulation {
         self.act(task.process, id, &task.request);
     }
 
-    /// Asks the machine of the process for something, and waits for its reply.
+    /// Sends a cache operation to the process's driver and waits for its reply.
     fn consult(&mut self, id: TaskId, task: &Task, deed: Deed) {
         let request = task.request.with_payload(if task.request.verb.mutates() {
             task.request.written_payload()
@@ -172,8 +172,7 @@ impl Simulation {
         });
     }
 
-    /// The machine of a process has replied. Where it was consulted the handler goes on, though not before the machine
-    /// has done all that it is at.
+    /// Handles a driver's reply. After a cache operation, the handler resumes only once the driver has returned.
     pub(super) fn replied(&mut self, id: TaskId, outcome: Outcome, value: u32) {
         let Some(task) = self.tasks.get(id) else {
             return;
@@ -190,7 +189,7 @@ impl Simulation {
         self.tasks.push_ready(id);
     }
 
-    /// How a handler makes a request fail, if it does. What the request is to blame for meets every attempt.
+    /// Draws the outcome of a `fail` step. Permanent failures are the same for every attempt.
     fn draw_failure(&self, task: &Task, failures: &Failures) -> Option<Outcome> {
         let node = self.processes[task.process].node;
         let find = |all: &[(Outcome, f64)], fortune, attempt| {
@@ -220,7 +219,7 @@ impl Simulation {
         }
     }
 
-    /// Goes on at another instruction.
+    /// Jumps to another instruction.
     fn go_to(&mut self, id: TaskId, place: u16) {
         if let Some(task) = self.tasks.get_mut(id) {
             task.place = place;
@@ -228,7 +227,7 @@ impl Simulation {
         }
     }
 
-    /// Works for so long, or until nobody waits any more, if the request says when that is.
+    /// Works for `span`, or until the request's deadline.
     #[inline(always)]
     fn work(&mut self, id: TaskId, task: &Task, span: Span) {
         let worked = self.time_left(task).map_or(span, |left| left.min(span));
@@ -241,7 +240,7 @@ impl Simulation {
         }
     }
 
-    /// Time that somebody still waits for a task, if the request says.
+    /// The time left until a task's deadline, if it has one.
     fn time_left(&self, task: &Task) -> Option<Span> {
         if task.deadline == Deadline::NONE {
             return None;
@@ -370,7 +369,7 @@ impl Simulation {
         }
     }
 
-    /// A call of a task has ended. A handler goes on when all calls of its instruction have, or enough.
+    /// Handles the result of a task's call. The handler resumes once enough calls of its instruction have ended.
     pub(super) fn resume(&mut self, id: TaskId, place: u16, outcome: Outcome, value: u32) {
         let Some(task) = self.tasks.get(id).filter(|task| task.place == place) else {
             return;
@@ -396,7 +395,7 @@ impl Simulation {
         }
     }
 
-    /// A task has waited long enough for all answers, if it is still waiting for them: from now on fewer will do.
+    /// Ends a scatter-gather's wait for all responses, so that the required minimum suffices.
     pub(super) fn waited_for_all(&mut self, id: TaskId, place: u16) {
         let Some(task) = self.tasks.get(id) else {
             return;
@@ -413,7 +412,7 @@ impl Simulation {
         }
     }
 
-    /// Goes on at what is done instead of an instruction that has failed.
+    /// Jumps to the fallback path of a failed instruction.
     fn turn_to(&mut self, id: TaskId, alternative: Alternative, failure: Outcome) {
         if let Some(task) = self.tasks.get_mut(id) {
             task.turn_to(alternative, failure);

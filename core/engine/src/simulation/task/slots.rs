@@ -1,4 +1,4 @@
-//! Slots: who gets one, who waits for it or is sent away, and who leaves.
+//! Thread pool admission: starts, queues, rejects and releases tasks.
 
 use netsplit_base::luck::DrawKey;
 use netsplit_base::time::Span;
@@ -25,7 +25,7 @@ impl Simulation {
         self.queue_task(task, priority);
     }
 
-    /// A connection is opened to a process, which works on it as on a request.
+    /// Queues a connection handshake like a request.
     pub(in crate::simulation) fn greet(&mut self, request: Request) {
         let mut task = self.task(self.receiver(request.link), request);
         task.kind = RequestKind::CONNECTION;
@@ -53,7 +53,7 @@ impl Simulation {
         self.queue_task(task, self.settings.priorities[0]);
     }
 
-    /// A request gets a slot, or waits for one, or is sent away.
+    /// Starts, queues or rejects a task.
     #[inline(always)]
     fn queue_task(&mut self, task: Task, priority: u8) {
         let (process, request) = (task.process, task.request);
@@ -88,7 +88,7 @@ impl Simulation {
         self.note_load(process);
     }
 
-    /// A request has a slot. Where attempts are tied its caller is told, unless nobody waits any more.
+    /// Starts a task that has a thread. For tied requests, it notifies a caller that is still waiting.
     #[inline]
     fn begin(&mut self, id: TaskId) {
         self.tasks.push_ready(id);
@@ -113,7 +113,7 @@ impl Simulation {
         }
     }
 
-    /// A request leaves the queue without an answer to make room, or because it has waited too long.
+    /// Sheds a queued request, to make room or because it has waited too long.
     pub(super) fn shed(&mut self, id: TaskId) {
         if self.tasks.get(id).is_some_and(Task::is_job) {
             return self.shed_job(id);
@@ -137,13 +137,13 @@ impl Simulation {
         }
     }
 
-    /// A request leaves a process, and its answer too.
+    /// Records that a task has responded, for a followed request.
     pub(super) fn note_left(&mut self, id: TaskId, task: &Task) {
         let left = Stepped::Left { task: id };
         self.recorder.step(self.now, task.request.request, left);
     }
 
-    /// Answers a request, frees its slot and gives it to the next.
+    /// Responds to a request and passes its thread to the next task.
     pub(in crate::simulation) fn finish_task(&mut self, id: TaskId, outcome: Outcome, value: u32) {
         let Some(task) = self.remove_task(id) else {
             return;
@@ -181,7 +181,7 @@ impl Simulation {
         self.send(task.response(outcome, value));
     }
 
-    /// Takes a task out of its process, and gives its slot to the next.
+    /// Removes a task and passes its thread to the next task.
     #[inline(always)]
     pub(super) fn remove_task(&mut self, id: TaskId) -> Option<Task> {
         let task = self.tasks.finish(id)?;
@@ -197,8 +197,7 @@ impl Simulation {
         Some(task)
     }
 
-    /// Nobody waits for a task any more: it ends where it is, and says nothing. One that has not begun, or that a machine has, ends
-    /// when it is looked at next.
+    /// Stops a cancelled task without a response. A task that is queued or held by a driver ends when it next runs.
     pub(in crate::simulation) fn stop_task(&mut self, id: TaskId) {
         let was_runnable = self.leave_cpu(id);
         let Some(task) = self.tasks.get_mut(id) else {
@@ -214,14 +213,14 @@ impl Simulation {
         self.remove_task(id);
     }
 
-    /// Gives the slot of a task to the next, while it waits for others.
+    /// Releases the thread of a waiting task to the next task.
     pub(in crate::simulation) fn park(&mut self, id: TaskId) {
         if let Some(process) = self.tasks.park(id) {
             self.start_waiting(process);
         }
     }
 
-    /// Gives free slots of a process to those that wait.
+    /// Assigns the free threads of a process to queued tasks.
     pub(in crate::simulation) fn start_waiting(&mut self, process: u32) {
         let node = self.processes[process].node;
         let settings = self.settings.nodes[node as usize].pool;
@@ -234,8 +233,7 @@ impl Simulation {
         self.note_load(process);
     }
 
-    /// A process is gone, and with it the requests inside. If its host is still there it breaks their
-    /// connections, which callers notice.
+    /// Drops the tasks of a crashed process. If its host is up, their callers see a connection reset.
     pub(in crate::simulation) fn drop_tasks_of(&mut self, process: u32, host_is_there: bool) {
         for id in self.tasks.take_ids_of(process) {
             let Some(task) = self.tasks.remove(id) else {

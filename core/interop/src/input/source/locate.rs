@@ -8,10 +8,11 @@ use serde_json::Value;
 
 use super::syntax::{Entry, Node, Source};
 
-/// For each dotted path, its byte range in a scenario text: the key with a scalar value, the key alone for a collection, or
-/// the first line of a list item.
+/// Finds the byte range of each dotted path in a scenario's source text.
 ///
-/// A path that the text lacks gives its nearest ancestor, or else the first entry. If the text does not parse, the range is `0..0`.
+/// The range covers the key and value of a scalar, only the key of a collection, or the first line of a list item. A missing path
+/// resolves to its nearest existing ancestor, or else to the document's first entry. If the text does not parse, every range is
+/// `0..0`.
 pub fn locate_paths(text: &str, paths: &[impl AsRef<str>]) -> Vec<Range<usize>> {
     let body = text.trim_start_matches('\u{feff}');
     let offset = text.len() - body.len();

@@ -3,11 +3,12 @@
 //! A node's *local time* is the duration that its caller observes, less the node's awaited calls. It includes queueing, whether that
 //! happens inside the server span or before it, and excludes queueing further downstream.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use super::graph::group;
 use super::levels::{self, Level};
 use super::queueing::{Demand, Resource};
+use super::replicas::instances;
 use super::statistics::Sorted;
 use crate::system_import::traces::{Name, Role, Visit, VisitId, Visits};
 
@@ -153,14 +154,6 @@ fn samples(level: &Level) -> BTreeMap<NodeKey, Sample> {
         .filter(|((_, role), own)| *role != Role::Broker && own.len() >= MIN_VISITS)
         .map(|(key, own)| (key, sample(&own)))
         .collect()
-}
-
-/// The most instances of a node that the traces of one file show; 0 if spans do not name them.
-pub(super) fn instances(own: &[VisitId], visits: &Visits) -> usize {
-    let named = (own.iter()).map(|id| (visits[visits[*id].root].file, visits[*id].instance));
-    let named: BTreeSet<_> = named.filter(|(_, instance)| !instance.is_empty()).collect();
-    let by_file = group(named.into_iter().map(|(file, _)| (0, file)));
-    by_file.values().map(Vec::len).max().unwrap_or_default()
 }
 
 fn local_time(visit: &Visit, visits: &Visits) -> u64 {

@@ -11,7 +11,8 @@ use serde_json::json;
 
 use super::graph::group;
 use super::load::Entry;
-use super::scenario::Fit;
+use super::replicas;
+use super::scenario::{Fit, MAX_REPLICAS};
 use super::statistics::Sorted;
 use crate::system_import::report::{EntryFit, QuantileFit};
 use crate::system_import::traces::{Visit, Visits, Vocabulary};
@@ -36,7 +37,9 @@ pub(crate) fn entries(fit: Fit<'_>, document: &Document) -> Result<Vec<EntryFit>
     name(&mut entries, lowest);
     for level in &fit.capacity.higher {
         let factor = level.rate / lowest;
-        let mut more = at_level(fit, &scaled(document, factor)?, &level.visits, factor)?;
+        let mut scaled = scaled(document, factor)?;
+        set_replicas(&mut scaled, fit, &level.visits)?;
+        let mut more = at_level(fit, &scaled, &level.visits, factor)?;
         name(&mut more, level.rate);
         entries.extend(more);
     }
@@ -54,6 +57,24 @@ fn scaled(document: &Document, factor: f64) -> Result<Document, Issues> {
         }
     }
     Ok(scaled)
+}
+
+/// Gives each service the replicas that it had at a level, unless the manifests decide their number.
+fn set_replicas(document: &mut Document, fit: Fit<'_>, visits: &Visits) -> Result<(), Issues> {
+    let mut nodes = group(visits.iter().map(|(id, one)| (id, (one.node, one.role))));
+    for endpoint in &fit.graph.endpoints {
+        let (node, visit) = (
+            &fit.graph.nodes[endpoint.node],
+            &fit.visits[endpoint.visits[0]],
+        );
+        let own = nodes.remove(&(visit.node, visit.role)).unwrap_or_default();
+        let count = replicas::instances(&own, visits).min(MAX_REPLICAS);
+        let settings = &document.value()["nodes"][&node.id];
+        if count > 0 && settings["replicas"] == node.instances && settings["autoscale"].is_null() {
+            document.set(&format!("nodes.{}.replicas", node.id), json!(count))?;
+        }
+    }
+    Ok(())
 }
 
 /// Compares a scenario with the `visits` of a level, whose rate is `factor` times the lowest.

@@ -2,9 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::capacity::{self, Capacity, Limit};
-use super::keep_alive::KeepAlive;
+use netsplit_base::luck::Distribution;
+
+use super::capacity::{Capacity, Limit};
+use super::failures::Failures;
 use super::statistics::{Sorted, rounded};
+use super::{keep_alive, replicas};
 use crate::system_import::slug::Slugs;
 use crate::system_import::traces::{Name, Names, Role, Visit, VisitId, Visits, Vocabulary};
 
@@ -33,7 +36,7 @@ pub(crate) struct Node {
     /// The host, port and database of a store, as far as spans name them.
     pub(crate) address: String,
     pub(crate) role: Role,
-    /// The most instances that one file shows; 0 if spans do not name them.
+    /// The instances that ran at the same time; 0 if spans do not name them.
     pub(crate) instances: usize,
     /// `None` if the traces show no limit to its capacity.
     pub(crate) limit: Option<Limit>,
@@ -57,8 +60,9 @@ pub(crate) struct Graph {
     pub(crate) endpoint_of: Vec<EndpointId>,
     /// One-way latency in nanoseconds, by caller and callee.
     pub(crate) links: BTreeMap<(NodeId, NodeId), u64>,
-    /// `None` if the traces show no connection set-up.
-    pub(crate) keep_alive: Option<KeepAlive>,
+    /// The idle time after which calls are slower, in nanoseconds.
+    pub(crate) idle_timeout: Option<u64>,
+    pub(crate) failures: Failures,
 }
 
 /// The identity of an endpoint.
@@ -75,9 +79,9 @@ struct Key {
 }
 
 impl Graph {
-    /// `sampling` is the probability for traces that do not state one.
+    /// `sampling` is the probability for traces that do not state one. Failed visits are rewritten; see [`Failures`].
     pub(crate) fn new(
-        visits: &Visits,
+        visits: &mut Visits,
         names: &mut Names,
         capacity: &Capacity,
         sampling: f64,
@@ -109,16 +113,29 @@ impl Graph {
         // A sample of the traces does not show how long a connection was idle.
         let is_complete =
             (visits.roots()).all(|(_, root)| root.sampling.map_or(sampling, f64::from) >= 1.0);
-        let keep_alive = is_complete
-            .then(|| KeepAlive::fit(visits, &node_of))
-            .flatten();
-        Self {
-            links: links(visits, &node_of, keep_alive.as_ref()),
-            keep_alive,
+        let idle_timeout = is_complete.then(|| keep_alive::idle_timeout(visits, &node_of));
+        let mut graph = Self {
+            links: links(visits, &node_of),
+            idle_timeout: idle_timeout.flatten(),
+            failures: Failures::default(),
             nodes,
             endpoints,
             endpoint_of,
+        };
+        graph.failures = Failures::fit(visits, &graph);
+        graph
+    }
+
+    /// The distribution of the `times` of some visits. Stalls stay apart, so that no more calls time out than in the traces.
+    pub(super) fn distribution(
+        &self,
+        times: &Sorted,
+        mut visits: impl Iterator<Item = VisitId>,
+    ) -> Distribution {
+        if visits.any(|id| self.failures.stalled.contains(&id)) {
+            return times.bimodal_distribution();
         }
+        times.distribution()
     }
 
     pub(crate) fn node_of(&self, visit: VisitId) -> NodeId {
@@ -127,7 +144,7 @@ impl Graph {
 
     /// The time that the model's network adds to a call from a node.
     pub(super) fn network_time(&self, caller: NodeId, id: VisitId) -> u64 {
-        self.links[&(caller, self.node_of(id))] * crossings(id, self.keep_alive.as_ref())
+        2 * self.links[&(caller, self.node_of(id))]
     }
 
     /// The waiting before a visit's span that belongs to its node, because the node has a limit. Otherwise it is the caller's own time.
@@ -187,7 +204,7 @@ fn nodes(visits: &Visits, names: &Names, capacity: &Capacity) -> (Vec<Node>, Vec
             label,
             address: names[*address].to_owned(),
             role: *role,
-            instances: capacity::instances(own, visits),
+            instances: replicas::instances(own, visits),
             limit: capacity.limit(((*name, *address), *role)),
         });
     }
@@ -316,21 +333,11 @@ fn endpoints(keys: &[Key], visits: &Visits, names: &Names, nodes: &[Node]) -> Ve
     groups.into_iter().map(endpoint).collect()
 }
 
-/// How often a call crosses its link: the request and the response, and before them the handshake of a new connection.
-fn crossings(id: VisitId, keep_alive: Option<&KeepAlive>) -> u64 {
-    let opens = keep_alive.is_some_and(|pools| pools.opened.contains(&id));
-    if opens { 4 } else { 2 }
-}
-
-/// The time by which a caller's span exceeds its callee's, per crossing. The lower quartile is used, because the rest is waiting.
-fn links(
-    visits: &Visits,
-    node_of: &[NodeId],
-    keep_alive: Option<&KeepAlive>,
-) -> BTreeMap<(NodeId, NodeId), u64> {
+/// The time by which a caller's span exceeds its callee's, each way. The lower quartile is used, because the rest is waiting.
+fn links(visits: &Visits, node_of: &[NodeId]) -> BTreeMap<(NodeId, NodeId), u64> {
     let link = |(id, visit): (VisitId, &Visit)| Some((id, (node_of[visit.caller?], node_of[id])));
     let latency = |(link, own): (_, Vec<VisitId>)| {
-        let excess = |id: &VisitId| visits[*id].excess() / crossings(*id, keep_alive);
+        let excess = |id: &VisitId| visits[*id].excess() / 2;
         (
             link,
             rounded(Sorted::of(own.iter().map(excess)).quantile(0.25)).0,

@@ -4,11 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
 
-use super::graph::{EndpointId, Graph};
+use super::cache_aside::{self, Miss};
+use super::graph::{EndpointId, Graph, NodeId};
 use super::queueing::Resource;
+use super::scenario::operation;
 use super::shape::Part;
+use super::statistics::rounded;
 use super::variants::{self, Variant};
-use crate::system_import::traces::{Role, Visits};
+use crate::system_import::traces::{Role, VisitId, Visits};
 
 /// Weaker correlations are left out.
 const MIN_CORRELATION: f64 = 0.05;
@@ -19,6 +22,14 @@ pub(super) struct Handlers<'a> {
     graph: &'a Graph,
     variants: Vec<Vec<Variant>>,
     correlations: BTreeMap<EndpointId, f64>,
+}
+
+/// The properties of an endpoint that decide how its calls are written.
+struct Caller {
+    /// The nodes whose failures it survives.
+    optional: BTreeSet<NodeId>,
+    /// True if only reads reach it. A write runs the `load` of a `cached` step even on a hit, and ignores a failed cache.
+    only_reads: bool,
 }
 
 /// A share as a percentage with four decimals.
@@ -43,22 +54,19 @@ impl<'a> Handlers<'a> {
     /// The endpoints that an endpoint's handler calls.
     pub(super) fn callees(&self, endpoint: EndpointId) -> BTreeSet<EndpointId> {
         let shapes = self.variants[endpoint].iter().map(|variant| &variant.shape);
-        let (mut callees, mut parts): (_, Vec<_>) = (BTreeSet::new(), shapes.flatten().collect());
-        while let Some(part) = parts.pop() {
-            match part {
-                Part::Call(callee) => _ = callees.insert(*callee),
-                Part::Repeat { body, .. } | Part::Async(body) => parts.extend(body),
-                Part::Parallel(lanes) => parts.extend(lanes.iter().flatten()),
-            }
-        }
-        callees
+        shapes.flatten().flat_map(Part::callees).collect()
     }
 
     pub(super) fn steps(&self, endpoint: EndpointId) -> Vec<Value> {
-        let tolerated = self.tolerated(endpoint);
+        let caller = self.caller(endpoint);
         let steps = |variant: &Variant| {
             let mut steps = vec![self.own_time(endpoint, variant)];
-            steps.extend(self.parts(&variant.shape, &tolerated));
+            for (part, miss) in variant.shape.iter().zip(self.misses(endpoint, variant)) {
+                steps.push(match miss {
+                    Some(miss) => self.lookup(&miss, &caller),
+                    None => self.part(part, &caller),
+                });
+            }
             steps.extend(self.failures(variant));
             steps
         };
@@ -86,7 +94,8 @@ impl<'a> Handlers<'a> {
     }
 
     fn timed(&self, kind: &str, variant: &Variant) -> Value {
-        let mut step = json!({ kind: variant.own.distribution().to_string() });
+        let ids = variant.visits.iter().map(|(id, _)| *id);
+        let mut step = json!({ kind: self.graph.distribution(&variant.own, ids).to_string() });
         let entries =
             (variant.visits.iter()).map(|(id, _)| self.graph.endpoint_of[self.visits[*id].root]);
         let sum: f64 = entries
@@ -107,73 +116,98 @@ impl<'a> Handlers<'a> {
         (share > 0.0).then(|| json!({ "fail": { "500": percent(share) } }))
     }
 
-    /// The nodes whose failures the endpoint mostly survived.
-    fn tolerated(&self, endpoint: EndpointId) -> BTreeSet<usize> {
-        let mut balance: BTreeMap<_, i64> = BTreeMap::new();
-        for id in &self.graph.endpoints[endpoint].visits {
-            let visit = &self.visits[*id];
-            for callee in visit
-                .callees
-                .clone()
-                .filter(|callee| self.visits[*callee].is_error)
-            {
-                let survived = if visit.is_error { -1 } else { 1 };
-                *balance.entry(self.graph.node_of(callee)).or_default() += survived;
-            }
+    /// For each step of a variant, its miss path if it is a cache hit.
+    fn misses(&self, endpoint: EndpointId, hit: &Variant) -> Vec<Option<Miss>> {
+        let miss = |place| cache_aside::miss(hit, place, &self.variants[endpoint], self.graph);
+        (0..hit.shape.len()).map(miss).collect()
+    }
+
+    fn caller(&self, endpoint: EndpointId) -> Caller {
+        let (visits, graph) = (self.visits, self.graph);
+        let optional = (graph.failures.optional).range((endpoint, 0)..(endpoint + 1, 0));
+        let variants = self.variants[endpoint].iter();
+        let misses = variants
+            .flat_map(|one| self.misses(endpoint, one))
+            .flatten();
+        let is_write = |id: VisitId| match visits[id].caller {
+            Some(_) => visits[id].role == Role::Broker,
+            None => operation(&graph.endpoints[graph.endpoint_of[id]].label) == "write",
+        };
+        let path = |id: &VisitId| std::iter::successors(Some(*id), |id| visits[*id].caller);
+        let mut above = graph.endpoints[endpoint].visits.iter().flat_map(path);
+        let has_cache = graph.nodes.iter().any(|node| node.role == Role::Cache);
+        Caller {
+            optional: optional
+                .map(|pair| pair.1)
+                .chain(misses.map(|miss| miss.cache))
+                .collect(),
+            only_reads: has_cache && !above.any(is_write),
         }
-        balance.retain(|_, survived| *survived > 0);
-        balance.into_keys().collect()
     }
 
-    /// A cache reports a miss as a failed call. The loads that follow a miss are variants of their own.
-    fn may_fail(&self, callee: EndpointId, tolerated: &BTreeSet<usize>) -> bool {
-        let node = self.graph.endpoints[callee].node;
-        tolerated.contains(&node) || self.graph.nodes[node].role == Role::Cache
+    /// The cache is warm, so this lookup hits until the cache fails. The recorded misses are variants of their own.
+    fn lookup(&self, miss: &Miss, caller: &Caller) -> Value {
+        let cache = &self.graph.nodes[miss.cache].id;
+        let mut load = self.parts(&miss.load, caller);
+        load.push(json!({ "work": rounded(miss.work).to_string() }));
+        if caller.only_reads {
+            return json!({ "cached": cache, "load": load });
+        }
+        json!({ "try": [{ "call": cache }], "else": load, "degraded": false })
     }
 
-    fn parts(&self, parts: &[Part], tolerated: &BTreeSet<usize>) -> Vec<Value> {
-        parts
-            .iter()
-            .map(|part| self.part(part, tolerated))
-            .collect()
+    fn parts(&self, parts: &[Part], caller: &Caller) -> Vec<Value> {
+        parts.iter().map(|part| self.part(part, caller)).collect()
     }
 
-    fn part(&self, part: &Part, tolerated: &BTreeSet<usize>) -> Value {
+    fn part(&self, part: &Part, caller: &Caller) -> Value {
         match part {
-            Part::Call(callee) if self.may_fail(*callee, tolerated) => {
-                json!({ "try": [self.call(*callee)], "degraded": false })
+            Part::Call(callee)
+                if caller
+                    .optional
+                    .contains(&self.graph.endpoints[*callee].node) =>
+            {
+                json!({ "try": [self.call(*callee, caller)], "degraded": false })
             }
-            Part::Call(callee) => self.call(*callee),
+            Part::Call(callee) => self.call(*callee, caller),
             Part::Repeat {
                 count,
                 concurrency,
                 body,
             } => {
-                let mut step = json!({ "repeat": count, "do": self.parts(body, tolerated) });
+                let mut step = json!({ "repeat": count, "do": self.parts(body, caller) });
                 if *concurrency > 1 {
                     step["concurrency"] = json!(concurrency);
                 }
                 step
             }
             Part::Parallel(lanes) => {
-                let lanes: Vec<_> = lanes
-                    .iter()
-                    .map(|lane| self.parts(lane, tolerated))
-                    .collect();
+                let lanes: Vec<_> = lanes.iter().map(|lane| self.parts(lane, caller)).collect();
                 json!({ "parallel": lanes })
             }
             Part::Async(parts) => {
-                let steps = self.parts(parts, &BTreeSet::new());
+                let optional = BTreeSet::new();
+                let steps = self.parts(
+                    parts,
+                    &Caller {
+                        optional,
+                        ..*caller
+                    },
+                );
                 json!({ "async": steps.chunks(1).collect::<Vec<_>>() })
             }
         }
     }
 
-    fn call(&self, callee: EndpointId) -> Value {
+    fn call(&self, callee: EndpointId, caller: &Caller) -> Value {
         let endpoint = &self.graph.endpoints[callee];
         let node = &self.graph.nodes[endpoint.node];
         match node.role {
             Role::Database => json!({ "transaction": endpoint.id, "at": node.id }),
+            // A plain call would fail on every miss after a restart.
+            Role::Cache if caller.only_reads => {
+                json!({ "cached": node.id, "load": [], "on_error": "fail" })
+            }
             Role::Cache => json!({ "call": node.id }),
             Role::Broker => json!({ "publish": endpoint.id, "to": node.id }),
             Role::Service | Role::Telemetry => json!({ "call": node.id, "endpoint": endpoint.id }),

@@ -5,8 +5,8 @@
 //!
 //! Caches also cool down while a service is idle, which slows calls gradually. Ranks cannot tell that from a step, so they only decide
 //! whether idle time matters. The timeout is where a step explains the times best.
-
-use std::collections::BTreeSet;
+//!
+//! A step has other causes too, and a wrong timeout makes predictions worse, so the result is reported but not simulated.
 
 use super::graph::{NodeId, group};
 use super::statistics::{Sorted, rounded};
@@ -21,20 +21,8 @@ const CANDIDATES: usize = 27;
 /// The rank-sum statistic must exceed this many standard errors. That is more than usual, because many timeouts are tried.
 const SIGNIFICANCE: f64 = 4.0;
 
-/// The connection pools that the traces suggest.
-#[derive(Debug)]
-pub(crate) struct KeepAlive {
-    /// The idle timeout in nanoseconds.
-    pub(crate) timeout: u64,
-    /// The callers and callees that have a pool.
-    pub(super) links: BTreeSet<(NodeId, NodeId)>,
-    /// The calls that opened a connection.
-    pub(super) opened: BTreeSet<VisitId>,
-}
-
 /// A call between two instances.
 struct Call {
-    visit: VisitId,
     /// The time since the previous call between them ended.
     idle: u64,
     /// The rank of its excess among their calls, from -0.5 to 0.5.
@@ -43,31 +31,23 @@ struct Call {
     log_excess: f64,
 }
 
-impl KeepAlive {
-    /// `None` if idle times have no visible effect.
-    pub(super) fn fit(visits: &Visits, node_of: &[NodeId]) -> Option<Self> {
-        let pairs = visits.iter().filter_map(|(id, visit)| {
-            let caller = visit.caller?;
-            let is_request = visit.role == Role::Service && !visit.is_async && visit.excess() > 0;
-            let instances = (visits[caller].instance, visit.instance);
-            is_request.then_some((id, ((node_of[caller], node_of[id]), instances)))
-        });
-        let pairs = group(pairs);
-        let links = pairs.keys().map(|(link, _)| *link).collect();
-        let pairs: Vec<_> = pairs.into_values().map(|own| calls(own, visits)).collect();
-        let timeouts = std::iter::successors(Some(MIN_TIMEOUT), |time| Some(time + time / 4));
-        let is_significant = |time: &u64| significance(&pairs, *time) > SIGNIFICANCE;
-        let timeouts = timeouts.take(CANDIDATES).filter(is_significant);
-        let errors = timeouts.map(|time| (time, step_error(&pairs, time)));
-        // Of timeouts that fit equally well, the longest is taken.
-        let (timeout, _) = errors.max_by(|one, other| other.1.total_cmp(&one.1))?;
-        let opened = pairs.iter().flatten().filter(|call| call.idle > timeout);
-        Some(Self {
-            timeout: rounded(timeout).0,
-            links,
-            opened: opened.map(|call| call.visit).collect(),
-        })
-    }
+/// The idle timeout in nanoseconds; `None` if idle times have no visible effect.
+pub(super) fn idle_timeout(visits: &Visits, node_of: &[NodeId]) -> Option<u64> {
+    let pairs = visits.iter().filter_map(|(id, visit)| {
+        let caller = visit.caller?;
+        let is_request = visit.role == Role::Service && !visit.is_async && visit.excess() > 0;
+        let instances = (visits[caller].instance, visit.instance);
+        is_request.then_some((id, ((node_of[caller], node_of[id]), instances)))
+    });
+    let pairs = group(pairs);
+    let pairs: Vec<_> = pairs.into_values().map(|own| calls(own, visits)).collect();
+    let timeouts = std::iter::successors(Some(MIN_TIMEOUT), |time| Some(time + time / 4));
+    let is_significant = |time: &u64| significance(&pairs, *time) > SIGNIFICANCE;
+    let timeouts = timeouts.take(CANDIDATES).filter(is_significant);
+    let errors = timeouts.map(|time| (time, step_error(&pairs, time)));
+    // Of timeouts that fit equally well, the longest is taken.
+    let (timeout, _) = errors.max_by(|one, other| other.1.total_cmp(&one.1))?;
+    Some(rounded(timeout).0)
 }
 
 /// The calls between two instances, except for the first, whose idle time is unknown. They are sorted by excess.
@@ -80,7 +60,6 @@ fn calls(mut own: Vec<VisitId>, visits: &Visits) -> Vec<Call> {
         let idle = visits[*id].start.saturating_sub(last_end);
         last_end = last_end.max(end(*id));
         Call {
-            visit: *id,
             idle,
             score: excess.rank(visits[*id].excess()) - 0.5,
             log_excess: libm::log(visits[*id].excess() as f64),

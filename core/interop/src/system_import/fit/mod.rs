@@ -3,10 +3,13 @@
 //! | module | estimates |
 //! |---|---|
 //! | [`graph`] | nodes, endpoints and network latency |
-//! | [`keep_alive`] | the idle timeout of connections |
+//! | [`keep_alive`] | a possible idle timeout of connections, which is only reported |
+//! | [`failures`], [`retries`] | timeouts, retries and optional dependencies |
+//! | [`cache_aside`] | the calls that follow a cache miss |
+//! | [`replicas`] | the instances that ran at the same time |
 //! | [`shape`] | the order of one visit's calls, and its own time |
 //! | [`variants`] | the variants of an endpoint, and the correlation within a request |
-//! | [`handler`], [`scenario`] | the steps and the scenario that express these |
+//! | [`handler`], [`scenario`], [`slos`] | the steps and the scenario that express these |
 //! | [`load`] | request rates |
 //! | [`levels`], [`capacity`], [`queueing`] | thread counts and CPU shares, from recordings at several loads |
 //! | [`check`] | observed against simulated latency |
@@ -14,15 +17,20 @@
 //! Own time already includes the queueing that occurred, so a service without a fitted limit gets enough threads not to queue again.
 //! A service with one has that queueing taken out of its own time.
 
+mod cache_aside;
 pub(super) mod capacity;
 pub(super) mod check;
+mod failures;
 pub(super) mod graph;
 mod handler;
 mod keep_alive;
 mod levels;
 pub(super) mod load;
 pub(super) mod queueing;
+mod replicas;
+mod retries;
 pub(super) mod scenario;
 pub(super) mod shape;
+mod slos;
 mod statistics;
 mod variants;

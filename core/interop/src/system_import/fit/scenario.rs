@@ -17,11 +17,11 @@ use netsplit_model::scenario::Provenance::{Assumed, Measured};
 /// The least number of threads that a replica is assumed to have; it is Tomcat's default.
 const THREADS: f64 = 200.0;
 
-/// The size of a connection pool. Traces do not show it, so it must not limit the model.
-const CONNECTIONS: u32 = 10_000;
-
 /// The most replicas that are taken from the names of instances.
-const MAX_REPLICAS: usize = 50;
+pub(super) const MAX_REPLICAS: usize = 50;
+
+/// Fewer requests may all reach one of several replicas by chance.
+const MIN_REQUESTS: usize = 10;
 
 /// The number of visits that one run simulates, if it then has a reasonable number of requests.
 const VISITS: f64 = 40_000.0;
@@ -65,15 +65,20 @@ impl<'a> Fit<'a> {
         let latency = rounded(self.graph.links[&link]).to_string();
         let path = format!("network.links.{from}->{to}.latency");
         draft.set(&path, json!(latency), Measured);
-        let keep_alive = self.graph.keep_alive.as_ref();
-        if let Some(pools) = keep_alive.filter(|pools| pools.links.contains(&link)) {
-            let idle = rounded(pools.timeout).to_string();
-            let pool = json!({ "idle": idle, "size": CONNECTIONS, "per_instance": true });
+        let Some(policy) = self.graph.failures.policies.get(&link) else {
+            return;
+        };
+        let path = |key: &str| format!("calls.{from}->{to}.{key}");
+        if let Some(timeout) = policy.timeout {
             draft.set(
-                &format!("calls.{from}->{to}"),
-                json!({ "connections": pool }),
-                Assumed,
+                &path("timeout"),
+                json!(rounded(timeout).to_string()),
+                Measured,
             );
+        }
+        if let Some(retry) = policy.retry {
+            let known = if retry.is_limit { Measured } else { Assumed };
+            draft.set(&path("retry"), retry.settings(), known);
         }
     }
 
@@ -107,11 +112,14 @@ impl<'a> Fit<'a> {
         let ids = endpoints
             .iter()
             .flat_map(|id| &self.graph.endpoints[*id].visits);
-        let durations = ids.map(|id| {
+        let durations = ids.clone().map(|id| {
             self.graph
                 .service_time(*id, self.visits[*id].duration, self.visits)
         });
-        Sorted::of(durations).distribution().to_string()
+        let durations = Sorted::of(durations);
+        self.graph
+            .distribution(&durations, ids.copied())
+            .to_string()
     }
 
     /// Ten times the mean number of requests in service (Little's law), so that the model does not queue them a second time.
@@ -190,7 +198,9 @@ impl<'a> Fit<'a> {
         draft.set(&path, value, Measured);
         self.limits(draft, node, endpoints);
         if node.role == Role::Service {
-            let known = if node.instances > 0 {
+            let known = if node.instances > 1
+                || node.instances == 1 && self.requests_to(endpoints) >= MIN_REQUESTS
+            {
                 Measured
             } else {
                 Assumed
@@ -208,6 +218,12 @@ impl<'a> Fit<'a> {
                 json!({ "fault": "errors", "at": "0s", "target": node.id, "share": share });
             draft.push("faults", errors, Measured);
         }
+    }
+
+    /// The number of traced requests that reach these endpoints.
+    fn requests_to(self, endpoints: &'a [EndpointId]) -> usize {
+        let roots = self.visits_of(endpoints).map(|visit| visit.root);
+        roots.collect::<BTreeSet<_>>().len()
     }
 
     /// One client for each service that has entry points.
@@ -272,24 +288,21 @@ impl<'a> Fit<'a> {
             + cool_down;
         draft.scenario["duration"] = json!(format!("{duration}s"));
         draft.scenario["cool_down"] = json!(format!("{cool_down}s"));
-        let failed = self
-            .visits
-            .roots()
-            .filter(|(_, root)| root.is_error)
-            .count();
-        let availability = (99.0 - 200.0 * failed as f64 / latencies.count() as f64)
-            .floor()
-            .max(1.0);
-        let slowest = rounded(latencies.quantile(0.99).saturating_mul(2).max(1_000_000));
-        let wants = [
-            format!("availability >= {availability}%"),
-            format!("p99 <= {slowest}"),
-        ];
-        draft.set(
-            "objectives",
-            json!(wants.map(|want| json!({ "want": want }))),
-            Assumed,
-        );
+        let slos = self.slos(&latencies).into_iter();
+        let slos = slos.map(|want| json!({ "want": want }));
+        draft.set("objectives", slos.collect(), Assumed);
+    }
+
+    /// The visits of the traces that the model was fitted to.
+    pub(crate) fn covered(self) -> impl Iterator<Item = &'a Visit> {
+        let entries: BTreeSet<_> = self.load.entries.iter().map(|one| one.endpoint).collect();
+        let is_kept = move |visit: &&Visit| entries.contains(&self.graph.endpoint_of[visit.root]);
+        let higher = self
+            .capacity
+            .higher
+            .iter()
+            .flat_map(|level| &level.visits.0);
+        self.visits.0.iter().filter(is_kept).chain(higher)
     }
 
     pub(super) fn visits_per_request(self) -> f64 {
@@ -298,7 +311,7 @@ impl<'a> Fit<'a> {
 }
 
 /// The operation of a request type, by its HTTP method.
-fn operation(label: &str) -> &'static str {
+pub(super) fn operation(label: &str) -> &'static str {
     let is_write = |word: &str| {
         ["POST", "PUT", "PATCH", "DELETE"]
             .iter()

@@ -1,6 +1,6 @@
 //! The shape of a visit: which calls it makes in sequence, in parallel, repeatedly and asynchronously.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::graph::{EndpointId, Graph};
 use crate::system_import::traces::{VisitId, Visits};
@@ -25,6 +25,19 @@ pub(super) enum Part {
     },
     Parallel(Vec<Vec<Part>>),
     Async(Vec<Part>),
+}
+
+impl Part {
+    /// The endpoints that it calls.
+    pub(super) fn callees(&self) -> Vec<EndpointId> {
+        match self {
+            Self::Call(callee) => vec![*callee],
+            Self::Repeat { body, .. } | Self::Async(body) => {
+                body.iter().flat_map(Self::callees).collect()
+            }
+            Self::Parallel(lanes) => lanes.iter().flatten().flat_map(Self::callees).collect(),
+        }
+    }
 }
 
 /// The number of steps, including nested ones.
@@ -59,17 +72,7 @@ impl Call {
 pub(super) fn of(id: VisitId, visits: &Visits, graph: &Graph) -> (Vec<Part>, u64) {
     let (unawaited, awaited): (Vec<_>, Vec<_>) =
         (visits[id].callees.clone()).partition(|callee| visits[*callee].is_async);
-    let call = |callee: VisitId| Call {
-        endpoint: graph.endpoint_of[callee],
-        start: visits[callee].start,
-        observed: visits[callee].observed,
-        modelled: total([
-            visits[callee].duration,
-            graph.network_time(graph.node_of(id), callee),
-            graph.waiting_before(callee, visits),
-        ]),
-    };
-    let calls: Vec<_> = awaited.into_iter().map(call).collect();
+    let calls = calls(id, &awaited, visits, graph);
     let (parts, times): (Vec<_>, Vec<_>) = stages(&calls).map(stage).unzip();
     let (mut parts, mut waited) = (loops(&parts), total(times));
     if size(&parts) > MAX_STEPS {
@@ -87,6 +90,36 @@ pub(super) fn of(id: VisitId, visits: &Visits, graph: &Graph) -> (Vec<Part>, u64
     }
     let own = visits[id].duration.saturating_sub(waited);
     (parts, graph.service_time(id, own, visits))
+}
+
+/// The awaited calls of a visit. All attempts of a retried call are one call.
+fn calls(id: VisitId, attempts: &[VisitId], visits: &Visits, graph: &Graph) -> Vec<Call> {
+    let mut retries = BTreeSet::new();
+    let call = |first: &VisitId| {
+        if retries.contains(first) {
+            return None;
+        }
+        let mut last = *first;
+        while let Some(next) = graph.failures.repeats.get(&last) {
+            retries.insert(*next);
+            last = *next;
+        }
+        let (start, visit) = (visits[*first].start, &visits[last]);
+        let modelled = if visit.timed_out {
+            visit.observed
+        } else {
+            let network = graph.network_time(graph.node_of(id), last);
+            total([visit.duration, network, graph.waiting_before(last, visits)])
+        };
+        let earlier = visit.start.saturating_sub(start);
+        Some(Call {
+            endpoint: graph.endpoint_of[last],
+            start,
+            observed: total([earlier, visit.observed]),
+            modelled: total([earlier, modelled]),
+        })
+    };
+    attempts.iter().filter_map(call).collect()
 }
 
 fn total(times: impl IntoIterator<Item = u64>) -> u64 {

@@ -27,10 +27,6 @@ impl Sorted {
         Self(samples)
     }
 
-    pub(crate) fn count(&self) -> usize {
-        self.0.len()
-    }
-
     /// The quantile by nearest rank.
     pub(crate) fn quantile(&self, probability: f64) -> u64 {
         let rank = (probability * self.0.len() as f64 - 1e-9).ceil() as usize;
@@ -75,6 +71,36 @@ impl Sorted {
             return Distribution::Constant(points[0].1);
         }
         Distribution::Quantiles(points)
+    }
+
+    /// Like [`Self::distribution`], but without values in the widest relative gap between two samples.
+    pub(crate) fn bimodal_distribution(&self) -> Distribution {
+        let floor = self.quantile(0.5) as f64 + 1.0;
+        let ratio =
+            |place: &usize| (self.0[*place] as f64 + floor) / (self.0[place - 1] as f64 + floor);
+        let gap = (1..self.0.len()).max_by(|one, other| ratio(one).total_cmp(&ratio(other)));
+        let Some(gap) = gap.filter(|gap| ratio(gap) > 1.5) else {
+            return self.distribution();
+        };
+        // Probabilities are in millionths, and must increase.
+        let split = (1e6 * gap as f64 / self.0.len() as f64)
+            .round()
+            .clamp(100.0, 999_900.0);
+        let (fast, slow) = self.0.split_at(gap);
+        let mut points = Vec::new();
+        for (samples, from, to) in [(fast, 0.0, split), (slow, split + 1.0, 1e6)] {
+            let own = match Self(samples.to_vec()).distribution() {
+                Distribution::Quantiles(own) => own,
+                _ => [0.0, 1.0].map(|at| (at, rounded(samples[0]))).to_vec(),
+            };
+            let scaled = |(at, time): (f64, Span)| ((from + at * (to - from)).round() as u32, time);
+            points.extend(own.into_iter().map(scaled));
+        }
+        points.dedup_by_key(|point| point.0);
+        let points = points
+            .into_iter()
+            .map(|(at, time)| (f64::from(at) / 1e6, time));
+        Distribution::Quantiles(points.collect())
     }
 
     /// The quantile with each sample at the middle of its share of the probability, which preserves the mean.

@@ -37,7 +37,7 @@ impl Variant {
 
 /// True if a visit failed after one of its awaited calls did.
 pub(super) fn inherits_error(id: VisitId, visits: &Visits) -> bool {
-    let failed = |callee: VisitId| visits[callee].is_error && !visits[callee].is_async;
+    let failed = |callee: VisitId| visits[callee].failed() && !visits[callee].is_async;
     visits[id].is_error && visits[id].callees.clone().any(failed)
 }
 

@@ -7,6 +7,9 @@ use super::system::{
 };
 use super::{images, pod};
 
+/// The most services in a chain of `extends`.
+const MAX_EXTENDS: usize = 32;
+
 /// The services of a document, if it is a Compose file. The first version of the format has them at the top level.
 pub(super) fn services(document: &Value) -> Option<Value> {
     let mut services = document
@@ -60,17 +63,43 @@ pub(super) fn clear(earlier: &mut Value, mask: &Value) {
     }
 }
 
+/// A service with the settings that it inherits through a chain of `extends`.
+fn extended(name: &str, services: &Value, replaced: &Value, notes: &mut Notes) -> Value {
+    let base = |name: &str| {
+        let extends = &services[name]["extends"];
+        let base = extends.as_str().or(extends["service"].as_str());
+        base.filter(|_| extends["file"].is_null())
+    };
+    let mut chain = vec![name];
+    while let Some(next) = base(chain[chain.len() - 1]) {
+        let problem = if services.get(next).is_none() {
+            "a service that is not defined"
+        } else if chain.contains(&next) {
+            "a cycle of services"
+        } else if chain.len() == MAX_EXTENDS {
+            "too long a chain of services"
+        } else {
+            chain.push(next);
+            continue;
+        };
+        notes.mistake(&format!(
+            "{} extends {problem}: {}",
+            printable(name),
+            printable(next)
+        ));
+        break;
+    }
+    let mut service = Value::Null;
+    for name in chain.into_iter().rev() {
+        clear(&mut service, &replaced[name]);
+        merge(&mut service, services[name].clone());
+    }
+    service
+}
+
 pub(super) fn read(services: &Value, replaced: &Value, system: &mut System) {
-    for (name, declared) in services.as_object().into_iter().flatten() {
-        let mut service = Value::Null;
-        if declared["extends"]["file"].is_null() {
-            let base = declared["extends"]
-                .as_str()
-                .or(declared["extends"]["service"].as_str());
-            service = base.map_or(Value::Null, |base| services[base].clone());
-            clear(&mut service, &replaced[name]);
-        }
-        merge(&mut service, declared.clone());
+    for (name, _) in services.as_object().into_iter().flatten() {
+        let mut service = extended(name, services, replaced, &mut system.notes);
         interpolate(&mut service, &mut system.notes);
         let workload = workload(&printable(name), &service, &mut system.notes);
         let networks = service["networks"].as_object().into_iter().flatten();

@@ -7,7 +7,6 @@ use serde_json::{Value, json};
 
 use super::kubernetes::{identity, kind};
 use super::system::{Service, System, items, printable};
-use crate::config_export::Format;
 use crate::config_import;
 use crate::system_import::draft::Draft;
 
@@ -18,18 +17,15 @@ impl System {
             return;
         }
         self.check_mesh();
-        let import = match config_import::import(&json!(self.mesh).to_string(), Format::Istio) {
-            Ok(import) => import,
-            Err(problem) if problem.ends_with('"') && problem.contains("no policies") => return,
-            Err(problem) => {
-                // The message quotes the start of the text before its cause.
-                let cause = problem
-                    .split_once("\"; ")
-                    .map_or(problem.as_str(), |(_, cause)| cause);
-                return self
-                    .notes
-                    .others
-                    .push(format!("No Istio policy was imported: {cause}"));
+        let import = match config_import::import_mesh(&json!(self.mesh).to_string()) {
+            Ok(import) if !import.policies.is_empty() => import,
+            failed => {
+                let cause = match failed {
+                    Ok(empty) => empty.notes.into_iter().next(),
+                    Err(refusal) => Some(refusal.to_string()),
+                };
+                let note = cause.map(|cause| format!("No Istio policy was imported: {cause}"));
+                return self.notes.others.extend(note);
             }
         };
         let mut used = BTreeSet::new();
@@ -37,11 +33,7 @@ impl System {
             let names = self.policies_of(&import.policies, from, to);
             let is_default = |name: &&&String| !name.contains(':') || name.contains(":default");
             if let Some(name) = names.iter().find(is_default).or(names.first()) {
-                draft.set(
-                    &format!("calls.{from}->{to}"),
-                    import.policies[*name].clone(),
-                    Declared,
-                );
+                self.set_policy(draft, &format!("{from}->{to}"), &import.policies[*name]);
                 used.insert(*name);
             }
         }
@@ -51,6 +43,28 @@ impl System {
         }
         let notes = import.notes.iter().map(|note| format!("Istio: {note}"));
         self.notes.others.extend(notes);
+    }
+
+    /// Sets a declared policy. A traced timeout stays, and so does a traced retry unless the mesh retries errors too.
+    fn set_policy(&mut self, draft: &mut Draft, call: &str, policy: &Value) {
+        let (path, traced) = (
+            format!("calls.{call}"),
+            draft.scenario["calls"][call].clone(),
+        );
+        if traced.is_null() {
+            return draft.set(&path, policy.clone(), Declared);
+        }
+        let retry = &policy["retry"];
+        let retries_errors = retry["attempts"].as_u64() >= traced["retry"]["attempts"].as_u64()
+            && (retry["on"].is_null() || items(&retry["on"]).contains(&json!("error")));
+        for (key, value) in policy.as_object().into_iter().flatten() {
+            if traced[key].is_null() || key == "retry" && retries_errors {
+                draft.set(&format!("{path}.{key}"), value.clone(), Declared);
+            } else {
+                let introduction = "These policies are taken from the traces instead of from Istio";
+                self.notes.list(introduction, &format!("{key} of {call}"));
+            }
+        }
     }
 
     /// The names of the policies for a call: the caller's own, or else those for all callers.

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use super::images::Role;
 use super::own_time::{self, Pool};
 use super::system::{STORE_SETTINGS, System, Workload, WorkloadId};
+use super::top::Top;
 use crate::system_import::draft::Draft;
 use crate::system_import::fit::graph::Node;
 use crate::system_import::fit::scenario::Fit;
@@ -32,7 +33,7 @@ fn stem(name: &str) -> String {
 
 impl System {
     /// Adds the manifests to a scenario that was fitted to traces.
-    pub(crate) fn extend(&mut self, draft: &mut Draft, fit: Fit<'_>, names: &Names) {
+    pub(crate) fn extend(&mut self, draft: &mut Draft, fit: Fit<'_>, names: &Names, top: &Top) {
         let nodes = fit.graph.nodes.iter().enumerate();
         let mut nodes: Vec<_> = nodes
             .filter(|(_, node)| draft.scenario["nodes"].get(&node.id).is_some())
@@ -77,7 +78,22 @@ impl System {
             .collect();
         self.apply_mesh(draft, &calls);
         self.remove_invalid(draft);
+        self.split_self_times(draft, fit, pools, top);
+    }
+
+    /// Splits self time into CPU time and waiting: by measured usage, or else by assumption if a CPU is declared.
+    fn split_self_times(&mut self, draft: &mut Draft, fit: Fit<'_>, pools: Vec<Pool>, top: &Top) {
+        let usage = self.usage(top);
         for pool in pools {
+            match usage.get(&pool.name) {
+                Some(usage) if self.apply_usage(draft, fit, &pool, *usage) => continue,
+                None if !top.is_empty() => {
+                    let introduction =
+                        "The `kubectl top` output gives no CPU usage for these nodes";
+                    self.notes.list(introduction, &pool.name);
+                }
+                _ => {}
+            }
             let has_cpu =
                 draft.scenario["provenance"][format!("nodes.{}.cpu", pool.name)] == "declared";
             if has_cpu && own_time::split(draft, fit, &pool) {

@@ -7,6 +7,7 @@
 //! | [`addresses`], [`images`] | find the addresses that a workload has, and its kind |
 //! | [`sketch`] | a scenario from manifests alone |
 //! | [`matching`], [`own_time`] | add manifests to a scenario that was fitted to traces |
+//! | [`top`], [`cpu_demand`] | read measured CPU usage, and turn it into CPU time per request |
 //! | [`istio`], [`subsets`], [`traced_splits`] | call policies and traffic splits |
 //!
 //! Environments and arguments are only searched for names. Secrets are dropped when they are read.
@@ -14,6 +15,7 @@
 mod addresses;
 mod autoscaler;
 mod compose;
+mod cpu_demand;
 mod images;
 mod istio;
 mod kubernetes;
@@ -28,7 +30,9 @@ mod subsets;
 mod system;
 #[cfg(test)]
 mod tests;
+mod top;
 mod traced_splits;
 
 pub(super) use read::{Manifests, is_manifest, peek};
 use system::System;
+pub(super) use top::Top;

@@ -6,14 +6,14 @@
 use netsplit_base::luck::Distribution;
 use netsplit_base::params::Share;
 use netsplit_base::time::Span;
-use netsplit_model::scenario::Provenance::Assumed;
+use netsplit_model::scenario::Provenance;
 use serde_json::{Value, json};
 
 use crate::system_import::draft::Draft;
 use crate::system_import::fit::graph::NodeId;
 use crate::system_import::fit::scenario::Fit;
 
-pub(super) const ASSUMPTION: &str = "Traces do not show how much of a service's self time is CPU work. Each service's self time is split into CPU time (`work`) and idle time (`wait`), in a ratio chosen to avoid CPU throttling and autoscaling at the recorded load. Results above the recorded load depend on the assumed CPU usage of these services";
+pub(super) const ASSUMPTION: &str = "Traces do not show how much of a service's self time is CPU work. Each service's self time is split into CPU time (`work`) and idle time (`wait`), in a ratio chosen to avoid CPU throttling and autoscaling at the recorded load. To measure it, add the output of `kubectl top pods`. Results above the recorded load depend on the assumed CPU usage of these services";
 
 /// The length of a CFS period in seconds.
 const PERIOD: f64 = 0.1;
@@ -27,6 +27,22 @@ pub(super) struct Pool {
     pub(super) traced: NodeId,
     pub(super) share: f64,
 }
+
+impl Pool {
+    /// Its visits per second at the scenario's load.
+    pub(super) fn rate(&self, fit: Fit<'_>) -> f64 {
+        let endpoints = fit
+            .graph
+            .endpoints
+            .iter()
+            .filter(|one| one.node == self.traced);
+        let visits: usize = endpoints.map(|one| one.visits.len()).sum();
+        self.share * fit.load.rate() * visits as f64 / fit.visits.roots().count() as f64
+    }
+}
+
+/// Divides the time of a step into work and waiting.
+type Parts<'a> = &'a dyn Fn(&Distribution) -> Option<(Distribution, Distribution)>;
 
 /// Splits the `work` steps of a service. Returns true if it changed any.
 pub(super) fn split(draft: &mut Draft, fit: Fit<'_>, pool: &Pool) -> bool {
@@ -43,19 +59,33 @@ pub(super) fn split(draft: &mut Draft, fit: Fit<'_>, pool: &Pool) -> bool {
         .map(<[_]>::len)
         .max()
         .unwrap_or(1);
-    let rate = pool.share * fit.load.rate() * fit.capacity.peak() * visits.len() as f64
-        / fit.visits.roots().count() as f64;
-    let node = &mut draft.scenario["nodes"][name];
-    let max = Span((max_work(node, rate, burst as f64) * 1e6) as u64 * 1000);
+    let rate = pool.rate(fit) * fit.capacity.peak();
+    let node = &draft.scenario["nodes"][name];
+    let max = (max_work(node, rate, burst as f64) * 1e6) as u64 * 1000;
+    rewrite(draft, name, Provenance::Assumed, &|own| {
+        let work = own.quantile(FAST).0.min(max) / 1000 * 1000;
+        let wait = mapped(own, &|time| Span(time.0.saturating_sub(work)))?;
+        Some((Distribution::Constant(Span(work)), wait))
+    })
+}
+
+/// Replaces the `work` steps of a service by their parts, and marks the new work. Returns true if it changed any.
+pub(super) fn rewrite(
+    draft: &mut Draft,
+    name: &str,
+    provenance: Provenance,
+    parts: Parts<'_>,
+) -> bool {
     let mut changed = Vec::new();
+    let handlers = &mut draft.scenario["nodes"][name]["handlers"];
     split_steps(
-        &mut node["handlers"],
+        handlers,
         &format!("nodes.{name}.handlers"),
-        max,
+        parts,
         &mut changed,
     );
     for path in &changed {
-        draft.mark(path, Assumed);
+        draft.mark(path, provenance);
     }
     !changed.is_empty()
 }
@@ -83,29 +113,25 @@ fn max_work(node: &Value, rate: f64, burst: f64) -> f64 {
 }
 
 /// Splits every `work` step below a value, and collects the paths of the new steps.
-fn split_steps(value: &mut Value, path: &str, max: Span, changed: &mut Vec<String>) {
+fn split_steps(value: &mut Value, path: &str, parts: Parts<'_>, changed: &mut Vec<String>) {
     match value {
         Value::Object(map) => {
             for (key, inner) in map {
-                split_steps(inner, &format!("{path}.{key}"), max, changed);
+                split_steps(inner, &format!("{path}.{key}"), parts, changed);
             }
         }
         Value::Array(steps) => {
             for mut step in std::mem::take(steps) {
                 let own = format!("{path}.{}", steps.len());
-                let Some((work, wait)) = parts(&step, max) else {
-                    split_steps(&mut step, &own, max, changed);
+                let Some((work, wait)) = work_of(&step).as_ref().and_then(parts) else {
+                    split_steps(&mut step, &own, parts, changed);
                     steps.push(step);
                     continue;
                 };
                 changed.push(own);
-                steps.push(json!({ "work": work.to_string() }));
+                steps.push(timed("work", &work, &step));
                 if wait != Distribution::Constant(Span::ZERO) {
-                    let mut rest = json!({ "wait": wait.to_string() });
-                    if let Some(correlation) = step.get("correlation") {
-                        rest["correlation"] = correlation.clone();
-                    }
-                    steps.push(rest);
+                    steps.push(timed("wait", &wait, &step));
                 }
             }
         }
@@ -113,18 +139,33 @@ fn split_steps(value: &mut Value, path: &str, max: Span, changed: &mut Vec<Strin
     }
 }
 
-/// The constant work and the remaining wait of a `work` step.
-fn parts(step: &Value, max: Span) -> Option<(Span, Distribution)> {
-    let own: Distribution = step.get("work")?.as_str()?.parse().ok()?;
-    let work = Span(own.quantile(FAST).0.min(max.0) / 1000 * 1000);
-    let rest = |time: Span| Span(time.0.saturating_sub(work.0));
-    let wait = match own {
-        Distribution::Constant(time) => Distribution::Constant(rest(time)),
+/// A part of a step. It keeps the step's correlation if its time varies.
+fn timed(kind: &str, time: &Distribution, whole: &Value) -> Value {
+    let mut part = json!({ kind: time.to_string() });
+    if let (Distribution::Quantiles(_), Some(correlation)) = (time, whole.get("correlation")) {
+        part["correlation"] = correlation.clone();
+    }
+    part
+}
+
+/// The time of a `work` step.
+pub(super) fn work_of(step: &Value) -> Option<Distribution> {
+    step.get("work")?.as_str()?.parse().ok()
+}
+
+/// A fitted distribution with a monotonic function applied to its times.
+pub(super) fn mapped(own: &Distribution, map: &dyn Fn(Span) -> Span) -> Option<Distribution> {
+    match own {
+        Distribution::Constant(time) => Some(Distribution::Constant(map(*time))),
         Distribution::Quantiles(points) => {
-            let points = points.into_iter().map(|(at, time)| (at, rest(time)));
-            Distribution::Quantiles(points.collect())
+            let points: Vec<_> = points.iter().map(|(at, time)| (*at, map(*time))).collect();
+            let (min, max) = (points.first()?.1, points.last()?.1);
+            Some(if min == max {
+                Distribution::Constant(min)
+            } else {
+                Distribution::Quantiles(points)
+            })
         }
-        _ => return None,
-    };
-    Some((work, wait))
+        _ => None,
+    }
 }

@@ -233,8 +233,10 @@ pub(super) fn read_strategy(spec: &Value, workload: &mut Workload, notes: &mut N
     if whole(&limits["partition"]).is_some_and(|partition| partition > 0) {
         notes.list("`rollingUpdate.partition` is not modelled, so a rolling update replaces every pod of these StatefulSets", name);
     }
-    if workload.kind == "StatefulSet" && workload.role == images::Role::Service {
-        notes.list("A simulated rollout starts each new pod before the old one has exited, so it is faster than the real rollout of these StatefulSets", name);
+    if matches!(workload.kind.as_str(), "StatefulSet" | "DaemonSet")
+        && rollout.get("max_surge").is_some_and(|surge| *surge == 0)
+    {
+        rollout["wait_for_exit"] = json!(true);
     }
     workload.settings.insert("rollout", rollout);
 }

@@ -7,27 +7,41 @@ use serde_json::{Value, json};
 
 use super::{System, compose, kubernetes};
 use crate::input::yaml;
+use crate::system_import::Refusal;
 use crate::system_import::traces::damaged;
 
 /// The number of bytes that decide between traces and manifests.
 const PEEK: u64 = 65_536;
 
-/// The number of bytes that are read of a manifest: one more than the YAML reader accepts.
-const MAX_BYTES: u64 = 2_000_001;
+/// Maximum size of a manifest. `kubectl get -o json` prints about 20 KB for each workload.
+const MAX_BYTES: u64 = 20_000_000;
+
+/// Maximum number of resources or Compose services in a file.
+const MAX_RESOURCES: usize = 20_000;
 
 /// Maximum number of workloads.
 const MAX_WORKLOADS: usize = 1000;
+
+const UNRELATED: &str = "expected traces (OTLP, Jaeger or Zipkin v2 JSON), Kubernetes resources with `apiVersion` and `kind`, or a Compose file with `services`; found none of these";
 
 /// The documents of all files.
 #[derive(Default, Debug)]
 pub(crate) struct Manifests {
     resources: Vec<Value>,
-    /// The services of all Compose files; a later file overrides an earlier one.
-    compose: Value,
-    /// The mask of the settings tagged `!override` or `!reset`, which a service does not inherit through `extends`.
-    replaced: Value,
+    /// The Compose documents; a later one overrides an earlier one.
+    layers: Vec<Layer>,
     /// True if a Compose file includes other files.
     has_include: bool,
+}
+
+/// A Compose document.
+#[derive(Debug)]
+struct Layer {
+    /// The name of its file, without the ending.
+    stem: String,
+    services: Vec<Value>,
+    /// The mask of the settings tagged `!override` or `!reset`, which a service does not inherit through `extends` either.
+    mask: Value,
 }
 
 /// Reads the start of a file.
@@ -51,16 +65,16 @@ pub(crate) fn is_manifest(start: &[u8]) -> bool {
 
 impl Manifests {
     pub(crate) fn is_empty(&self) -> bool {
-        self.resources.is_empty() && self.compose.is_null()
+        self.resources.is_empty() && self.layers.iter().all(|one| one.services.is_empty())
     }
 
     /// Adds a file, and describes its contents.
-    pub(crate) fn add(&mut self, input: impl Read) -> Result<String, String> {
+    pub(crate) fn add(&mut self, name: &str, input: impl Read) -> Result<String, Refusal> {
         let mut bytes = Vec::new();
-        let read = input.take(MAX_BYTES).read_to_end(&mut bytes);
+        let read = input.take(MAX_BYTES + 1).read_to_end(&mut bytes);
         read.map_err(|error| damaged(&error))?;
-        if bytes.len() as u64 == MAX_BYTES {
-            return Err("expected traces as JSON, or a manifest of at most 2 MB, found a larger file; split it".to_owned());
+        if bytes.len() as u64 > MAX_BYTES {
+            return Err("expected traces as JSON, or a manifest of at most 20 MB, found a larger file; split it".to_owned().into());
         }
         let text = String::from_utf8_lossy(&bytes);
         let documents = parse(&text).map_err(|problem| {
@@ -71,55 +85,95 @@ impl Manifests {
         })?;
         let (mut resources, mut layers) = (Vec::new(), Vec::new());
         let has_include = documents.iter().any(|one| one.0.get("include").is_some());
-        let has_tags = documents.iter().any(|one| !one.1["services"].is_null());
+        let unpacked = name.trim_end_matches(".gz");
+        let stem = unpacked.rsplit_once('.').map_or(unpacked, |(stem, _)| stem);
         for (document, mask) in documents {
-            let mut services = Vec::new();
+            let (mut services, mask) = (Vec::new(), mask["services"].clone());
             unpack(vec![document], &mut resources, &mut services);
-            layers.push((services, mask["services"].clone()));
+            if !is_helm_values(stem) && (!services.is_empty() || !mask.is_null()) {
+                let stem = stem.to_owned();
+                layers.push(Layer {
+                    stem,
+                    services,
+                    mask,
+                });
+            }
         }
         let count: usize = layers
             .iter()
-            .flat_map(|layer| &layer.0)
+            .flat_map(|layer| &layer.services)
             .filter_map(Value::as_object)
             .map(serde_json::Map::len)
             .sum();
         let contents = match (resources.len(), count) {
-            (0, 0) if !has_tags => return Err("expected traces (OTLP, Jaeger or Zipkin v2 JSON), Kubernetes resources with `apiVersion` and `kind`, or a Compose file with `services`; found none of these".to_owned()),
+            (0, 0) if layers.is_empty() => return Err(Refusal::Unrelated(UNRELATED)),
+            (found, _) | (_, found) if found > MAX_RESOURCES => {
+                let problem = format!(
+                    "expected at most {MAX_RESOURCES} resources or services in a file, found {found}; import one namespace"
+                );
+                return Err(problem.into());
+            }
             (0, _) => format!("Compose, {}", counted(count, "service")),
             (count, _) => format!("Kubernetes, {}", counted(count, "resource")),
         };
         self.has_include |= has_include;
         self.resources.append(&mut resources);
-        for (services, mask) in layers {
-            if mask.is_boolean() {
-                self.compose = Value::Null;
+        // `compose.override.yaml` extends `compose.yaml`, but precedes it in a folder or glob.
+        let extends = |layer: &Layer| {
+            layer
+                .stem
+                .strip_prefix(stem)
+                .is_some_and(|rest| rest.starts_with(['.', '-']))
+        };
+        let place = self
+            .layers
+            .iter()
+            .position(extends)
+            .unwrap_or(self.layers.len());
+        self.layers.splice(place..place, layers);
+        Ok(contents)
+    }
+
+    /// The services of all Compose files, and the mask of their replaced settings.
+    fn compose(&self) -> (Value, Value) {
+        let (mut services, mut replaced) = (Value::Null, Value::Null);
+        for layer in &self.layers {
+            if layer.mask.is_boolean() {
+                services = Value::Null;
             }
-            compose::clear(&mut self.compose, &mask);
-            compose::merge(&mut self.replaced, mask);
-            for file in services {
-                compose::merge(&mut self.compose, file);
+            compose::clear(&mut services, &layer.mask);
+            compose::merge(&mut replaced, layer.mask.clone());
+            for file in &layer.services {
+                compose::merge(&mut services, file.clone());
             }
         }
-        Ok(contents)
+        (services, replaced)
     }
 
     pub(crate) fn system(&self) -> Result<System, String> {
         let mut system = System::default();
         kubernetes::read(&self.resources, &mut system);
-        compose::read(&self.compose, &self.replaced, &mut system);
+        let (services, replaced) = self.compose();
         if self.has_include {
             let note = "The files under Compose's `include` are not read; import them too, or import the output of `docker compose config`.";
             system.notes.others.push(note.to_owned());
         }
-        let found = system.workloads.len();
+        let found = system.workloads.len() + services.as_object().map_or(0, serde_json::Map::len);
         if found > MAX_WORKLOADS {
             return Err(format!(
                 "expected at most {MAX_WORKLOADS} workloads, found {found}; import one namespace"
             ));
         }
+        compose::read(&services, &replaced, &mut system);
         system.resolve_addresses();
         Ok(system)
     }
+}
+
+/// The values of a Helm chart may have `services` or `image` keys, so only the name tells them from a Compose file.
+fn is_helm_values(stem: &str) -> bool {
+    let file = stem.rsplit(['/', '\\']).next().unwrap_or_default();
+    file.split(['.', '-', '_']).any(|word| word == "values") && !file.contains("compose")
 }
 
 /// Docker and kubectl accept a closing bracket in the column of its key, which the YAML specification does not.

@@ -49,6 +49,7 @@ impl System {
         self.add_splits(&mut draft);
         let entry = self.entry();
         let calls = self.calls(entry);
+        self.list_unreached(entry, &calls);
         for id in 0..self.workloads.len() {
             self.add_node(&mut draft, id, &calls);
         }
@@ -113,6 +114,26 @@ impl System {
         let label = self.label(id);
         self.notes.list(introduction, &label);
         true
+    }
+
+    fn list_unreached(&mut self, entry: Option<WorkloadId>, calls: &Calls) {
+        let all = 0..self.workloads.len();
+        let brokers: Vec<_> = all.clone().map(|id| self.consumed_broker(id)).collect();
+        let (mut reached, mut open) = (BTreeSet::new(), Vec::from_iter(entry));
+        while let Some(id) = open.pop() {
+            if reached.insert(id) {
+                let splits = self.splits.iter().filter(|one| one.workloads.contains(&id));
+                open.extend(splits.flat_map(|split| &split.workloads));
+                open.extend(calls.get(&id).into_iter().flatten().flatten());
+                open.extend(all.clone().filter(|other| brokers[*other] == Some(id)));
+            }
+        }
+        for id in all.filter(|id| !reached.contains(id)) {
+            if self.workloads[id].node.is_some() {
+                let label = self.label(id);
+                self.notes.list("No simulated request reaches these nodes, so faults in them cannot be tested until you connect them", &label);
+            }
+        }
     }
 
     fn name_nodes(&mut self) {

@@ -263,7 +263,7 @@ spec: {template: {spec: {containers: [{name: a, image: demo, resources: {limits:
     assert_eq!(model.report.workloads.len(), 2);
     let canary = json!({ "strategy": "canary", "canary": 2, "max_surge": 1 });
     assert_eq!(node(&model, "otel-demo-search")["rollout"], canary);
-    let in_place = json!({ "strategy": "rolling", "max_surge": 0, "max_unavailable": 1 });
+    let in_place = json!({ "strategy": "rolling", "max_surge": 0, "max_unavailable": 1, "wait_for_exit": true });
     assert_eq!(node(&model, "geo")["rollout"], in_place);
 }
 

@@ -2,6 +2,7 @@
 //!
 //! Files are streamed. A span keeps its ids, its times and the identity tags that [`tags`] allows, and nothing else.
 
+mod destinations;
 mod jaeger;
 mod json;
 mod names;

@@ -30,6 +30,28 @@ pub(super) fn without_path(host: &str) -> &str {
     }
 }
 
+/// The host and port of an absolute URL, without a default port.
+pub(super) fn url_host(url: &str) -> Option<&str> {
+    let (scheme, _) = url.split_once("://")?;
+    let host = without_credentials(url).rsplit("://").next()?;
+    let mut defaults = [":80", ":443"].into_iter();
+    let host = defaults
+        .find_map(|port| host.strip_suffix(port))
+        .unwrap_or(host);
+    let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b".-_:[]".contains(&byte);
+    (scheme.bytes().chain(host.bytes()).all(is_allowed)).then_some(host)
+}
+
+/// True if a name has the form `package.Service/Method`.
+pub(super) fn is_rpc_method(name: &str) -> bool {
+    let is_name =
+        |name: &str| (name.bytes()).all(|byte| byte.is_ascii_alphanumeric() || byte == b'_');
+    let parts = name.trim_start_matches('/').split_once('/');
+    parts.is_some_and(|(service, method)| {
+        service.contains('.') && service.split('.').chain([method]).all(is_name)
+    })
+}
+
 /// A span name without its query, credentials and ids: `GET /users/42?token=x` becomes `GET /users/{id}`.
 pub(super) fn template(name: &str) -> String {
     let name = name.split(['?', '#', '\'', '"', '=', '\n']).next();

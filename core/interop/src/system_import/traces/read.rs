@@ -13,12 +13,9 @@ use super::zipkin::ZipkinSpan;
 
 /// Adds the spans of a file: one JSON value, or one per line.
 pub(crate) fn read(input: impl Read, spans: &mut Spans) -> Result<(), String> {
-    let (first, mut json) = (spans.all.len(), Stream::new(input));
+    let mut json = Stream::new(input);
     while json.peek()?.is_some() {
         envelope(&mut json, spans, false)?;
-    }
-    if spans.all.len() == first {
-        return Err("expected traces as OTLP, Jaeger or Zipkin v2 JSON, or a Kubernetes or Compose manifest; found no span".to_owned());
     }
     Ok(())
 }

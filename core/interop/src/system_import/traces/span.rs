@@ -61,6 +61,10 @@ impl Names {
     /// Records a text that the instrumentation declares as an identity, which is not user data.
     pub(super) fn add_identity(&mut self, text: &str) {
         let name = self.intern(text);
+        self.trust(name);
+    }
+
+    pub(super) fn trust(&mut self, name: Name) {
         self.identities.insert(name);
     }
 
@@ -136,6 +140,27 @@ impl Role {
         let first = words.filter_map(role).min();
         first.map_or(Self::Service, |(_priority, role)| role)
     }
+
+    /// The role that the name or address of a peer suggests. Its namespace, domain and Helm release do not count.
+    pub(super) fn of_peer(address: &str) -> Self {
+        const TELEMETRY_PORTS: [&str; 5] = [":4317", ":4318", ":9411", ":14250", ":14268"];
+        const COMPONENTS: &str = "collector agent distributor gateway pushgateway exporter server query contrib all http grpc";
+        if TELEMETRY_PORTS.iter().any(|port| address.ends_with(port)) {
+            return Self::Telemetry;
+        }
+        let label = address.split('.').next().unwrap_or_default();
+        let role = Self::of(label);
+        if role != Self::Telemetry {
+            return role;
+        }
+        // `otel-collector` is a backend, and `otel-demo-cart` is not.
+        let words = label.rsplit(|letter: char| !letter.is_ascii_alphabetic());
+        let after = words.take_while(|word| Self::of(word) != role);
+        match after.filter(|word| !word.is_empty()).last() {
+            Some(next) if !COMPONENTS.split(' ').any(|one| one == next) => Self::Service,
+            _ => role,
+        }
+    }
 }
 
 /// The peer that a client, producer or database span names.
@@ -145,6 +170,8 @@ pub(crate) struct Peer {
     /// Host, port and database, which tell two stores of one product apart.
     pub(crate) address: Name,
     pub(crate) role: Role,
+    /// True if only the URL of the request names it.
+    pub(crate) is_from_url: bool,
 }
 
 /// A span. Times are nanoseconds.
@@ -167,6 +194,8 @@ pub(crate) struct Span {
     pub(crate) file: u32,
     pub(crate) kind: Kind,
     pub(crate) is_error: bool,
+    /// The HTTP status of the response; 0 if the span states none.
+    pub(crate) status: u16,
     /// True if the parent does not wait for it (`FOLLOWS_FROM`).
     pub(crate) follows: bool,
     /// True if a client and a server may share the id, as in Zipkin.

@@ -6,7 +6,9 @@ use serde::Deserialize;
 use serde::de::{self, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 
 use super::json::{TagValue, Text};
-use super::names::{template, without_credentials, without_owners, without_path};
+use super::names::{
+    is_rpc_method, template, url_host, without_credentials, without_owners, without_path,
+};
 use super::span::{Kind, Name, Names, Peer, Role, Span};
 
 /// The default ports of databases and caches. Some tracers state them and others do not.
@@ -43,8 +45,17 @@ enum Key {
     Method,
     #[serde(rename = "http.route")]
     Route,
-    #[serde(rename = "rpc.system", alias = "rpc.system.name", alias = "rpc.method")]
+    #[serde(rename = "rpc.system", alias = "rpc.system.name")]
     Rpc,
+    #[serde(rename = "rpc.service")]
+    RpcService,
+    #[serde(rename = "rpc.method")]
+    RpcMethod,
+    #[serde(rename = "rpc.grpc.status_code")]
+    GrpcStatus,
+    /// Only its host and port are kept.
+    #[serde(rename = "url.full", alias = "http.url")]
+    Url,
     #[serde(rename = "component")]
     Component,
     #[serde(rename = "peer.service", alias = "service.peer.name")]
@@ -70,6 +81,13 @@ enum Key {
     #[serde(rename = "messaging.destination.name", alias = "messaging.destination")]
     #[serde(alias = "kafka.topic", alias = "message_bus.destination")]
     Topic,
+    #[serde(rename = "messaging.destination.template")]
+    TopicTemplate,
+    #[serde(
+        rename = "messaging.destination.temporary",
+        alias = "messaging.temp_destination"
+    )]
+    TemporaryTopic,
     #[serde(rename = "sampler.type")]
     Sampler,
     #[serde(rename = "sampler.param")]
@@ -89,7 +107,10 @@ impl Key {
 pub(super) struct Tags(Vec<(Key, String)>);
 
 impl Tags {
-    fn add(&mut self, key: Key, value: String) {
+    fn add(&mut self, key: Key, mut value: String) {
+        if key == Key::Url {
+            value = url_host(&value).map(str::to_owned).unwrap_or_default();
+        }
         // An empty name must not hide the tag that would be used without it.
         let is_set = !value.is_empty() || matches!(key, Key::Error | Key::Query);
         if is_set && key != Key::Other && self.get(key).is_none() {
@@ -129,9 +150,20 @@ impl Tags {
     pub(super) fn describe(&self, mut span: Span, name: &str, names: &mut Names) -> Span {
         let is_false = |value: &str| value == "0" || value.eq_ignore_ascii_case("false");
         span.kind = self.get(Key::Kind).map_or(span.kind, Kind::parse);
+        span.status = self
+            .get(Key::Status)
+            .and_then(|code| code.parse().ok())
+            .unwrap_or_default();
         span.is_error |= self.get(Key::Error).is_some_and(|error| !is_false(error))
             || self.get(Key::OtelStatus) == Some("ERROR")
-            || (self.get(Key::Status)).is_some_and(|code| code.len() == 3 && code.starts_with('5'));
+            || (500..600).contains(&span.status);
+        // Tracers mark a client span as failed for a response such as 404 or `NOT_FOUND`, which a healthy callee gives.
+        let is_client_error = matches!(span.status, 400..=407 | 409..=428)
+            || matches!(
+                self.get(Key::GrpcStatus),
+                Some("3" | "5" | "6" | "7" | "9" | "11" | "16")
+            );
+        span.is_error &= !(is_client_error && span.kind == Kind::Client);
         if self.get(Key::Sampler) == Some("probabilistic") {
             let probability = self.get(Key::Probability).and_then(|p| p.parse().ok());
             span.sampling = probability.filter(|p| (1e-9..=1.0).contains(p));
@@ -143,16 +175,42 @@ impl Tags {
         if let Some(pod) = self.get(Key::Proxy).and_then(|id| id.split('~').nth(2)) {
             span.instance = names.intern(pod);
         }
-        let operation = self.operation(name, span.peer.role);
+        let method = self
+            .rpc_method(name)
+            .filter(|_| span.peer.role == Role::Service);
+        let operation = self.operation(method.as_deref().unwrap_or(name), span.peer.role);
         span.operation = names.intern(&operation);
-        let is_rpc = self.get(Key::Rpc).is_some()
-            || (self.get(Key::Component)).is_some_and(|one| one.eq_ignore_ascii_case("grpc"));
-        if is_rpc || span.peer.role == Role::Broker {
-            names.add_identity(&operation);
-        } else if let Some(route) = self.get(Key::Route) {
-            names.add_identity(route);
+        let identities = [
+            method.as_deref(),
+            self.get(Key::Route),
+            self.get(Key::TopicTemplate),
+        ];
+        for identity in identities.into_iter().flatten() {
+            names.add_identity(identity);
         }
         span
+    }
+
+    /// The full method of an RPC. The span name stands for it only if it has nothing else.
+    fn rpc_method(&self, name: &str) -> Option<String> {
+        let is_rpc = self.get(Key::Rpc).is_some()
+            || (self.get(Key::Component)).is_some_and(|one| one.eq_ignore_ascii_case("grpc"));
+        match (self.get(Key::RpcService), self.get(Key::RpcMethod)) {
+            (_, Some(method)) if is_rpc_method(name) && name.ends_with(method) => {
+                Some(name.to_owned())
+            }
+            (Some(service), Some(method)) => Some(format!("{service}/{method}")),
+            (None, Some(method)) => Some(method.to_owned()),
+            (_, None) => (is_rpc && is_rpc_method(name)).then(|| name.to_owned()),
+        }
+    }
+
+    fn topic(&self) -> Option<&str> {
+        let is_temporary = self.get(Key::TemporaryTopic) == Some("true");
+        let shared = self
+            .get(Key::TopicTemplate)
+            .or(is_temporary.then_some("temporary"));
+        shared.or_else(|| self.get(Key::Topic))
     }
 
     fn peer(&self, kind: Kind, names: &mut Names) -> Peer {
@@ -168,7 +226,9 @@ impl Tags {
             .or(system)
             .or_else(|| self.get(Key::MessagingSystem))
             .map_or(address.as_str(), without_credentials);
-        let role = match Role::of(system.unwrap_or(name)) {
+        let url = self.get(Key::Url).filter(|_| name.is_empty());
+        let name = url.unwrap_or(name);
+        let role = match system.map_or_else(|| Role::of_peer(name), Role::of) {
             _ if kind == Kind::Producer => Role::Broker,
             Role::Service if system.is_some() || self.get(Key::Query).is_some() => Role::Database,
             // A client span at a broker polls or acknowledges: it publishes nothing.
@@ -191,12 +251,13 @@ impl Tags {
             name,
             address,
             role,
+            is_from_url: url.is_some(),
         }
     }
 
     fn operation(&self, name: &str, peer: Role) -> String {
         match (peer, self.get(Key::Route)) {
-            (Role::Broker, _) => template(self.get(Key::Topic).unwrap_or("messages")),
+            (Role::Broker, _) => template(self.topic().unwrap_or("messages")),
             // The name of a store's span may be a whole statement.
             (Role::Database | Role::Cache, _) => {
                 let name = self.get(Key::Operation).unwrap_or(name);
@@ -208,8 +269,30 @@ impl Tags {
                 let method = self.get(Key::Method).unwrap_or_default();
                 template(&format!("{method} {route}"))
             }
-            (_, Some(_)) => template(name),
-            _ => without_owners(&template(name)),
+            (_, Some(_)) => template(&self.with_write_method(name)),
+            _ => without_owners(&match self.get(Key::Topic).zip(self.topic()) {
+                Some((own, shared)) => template(&name.replacen(own, shared, 1)),
+                None => template(&self.with_write_method(name)),
+            }),
+        }
+    }
+
+    /// Prefixes a span name that omits its HTTP method, if that method changes data. Reads and writes of one route then stay apart.
+    fn with_write_method(&self, name: &str) -> String {
+        let is_named = |method| {
+            name.split(' ')
+                .any(|word| word.eq_ignore_ascii_case(method))
+        };
+        match self.get(Key::Method) {
+            // gRPC sends every call as a POST.
+            Some(method @ ("POST" | "PUT" | "PATCH" | "DELETE"))
+                if !is_named(method)
+                    && !is_rpc_method(name)
+                    && self.get(Key::RpcMethod).is_none() =>
+            {
+                format!("{method} {name}")
+            }
+            _ => name.to_owned(),
         }
     }
 }

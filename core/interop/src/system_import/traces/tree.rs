@@ -11,6 +11,12 @@ const MAX_DEPTH: u32 = 1000;
 /// Maximum number of spans with one id that are considered as a parent.
 const MAX_CANDIDATES: usize = 16;
 
+/// Maximum nesting of the spans that describe the transport of a call.
+const TRANSPORT_DEPTH: u32 = 3;
+
+/// An operation with this many traced callers for each missing one has lost spans, and is not an entry point.
+const TRACED_PER_LOST: usize = 4;
+
 /// The spans as trees. A span is identified by its index.
 #[derive(Debug)]
 pub(crate) struct Forest {
@@ -21,7 +27,7 @@ pub(crate) struct Forest {
     pub(crate) duplicates: u64,
     /// Spans whose parent is missing.
     pub(crate) orphans: u64,
-    /// Server spans that are roots although they name a parent, because the recording has no other root.
+    /// Server spans that are roots although they name a parent, because their caller exports no spans.
     pub(crate) assumed_roots: u64,
     /// Spans that name no service.
     pub(crate) unnamed: u64,
@@ -59,13 +65,65 @@ impl Forest {
         };
         let top_servers = forest.link(&span_links)?;
         forest.drop_unlinked_consumers(&span_links);
-        if forest.roots.is_empty() {
-            forest.assumed_roots = top_servers.len() as u64;
-            forest.orphans -= forest.assumed_roots;
-            forest.roots = top_servers;
-        }
+        forest.assume_roots(top_servers);
+        forest.drop_transport_peers();
         forest.find_servers();
+        forest.merge_topics();
+        forest.merge_hosts();
         Ok(forest)
+    }
+
+    /// Makes entry points of server spans behind an untraced caller, such as a proxy.
+    fn assume_roots(&mut self, mut top_servers: Vec<u32>) {
+        let operation = |place: u32| {
+            let span = &self.spans[place as usize];
+            (span.service, span.operation, span.kind)
+        };
+        let mut balance: BTreeMap<_, usize> = BTreeMap::new();
+        for top in &top_servers {
+            *balance.entry(operation(*top)).or_default() += TRACED_PER_LOST;
+        }
+        for (_, child) in &self.links {
+            if let Some(balance) = balance.get_mut(&operation(*child)) {
+                *balance = balance.saturating_sub(1);
+            }
+        }
+        if !self.roots.is_empty() || balance.values().any(|left| *left > 0) {
+            top_servers.retain(|top| balance[&operation(*top)] > 0);
+        }
+        self.assumed_roots = top_servers.len() as u64;
+        self.orphans -= self.assumed_roots;
+        self.roots.append(&mut top_servers);
+    }
+
+    /// The spans below a call to an untraced peer are part of that call, and no calls of their own.
+    fn drop_transport_peers(&mut self) {
+        let calls = self.links.iter().map(|link| link.1);
+        let is_client = |place: &u32| self.spans[*place as usize].kind == Kind::Client;
+        let calls = calls
+            .filter(is_client)
+            .filter(|call| self.is_leaf_call(*call));
+        let mut inner: Vec<_> = calls.flat_map(|call| self.children(call)).collect();
+        while let Some(place) = inner.pop() {
+            self.spans[place as usize].peer = Peer::default();
+            inner.extend(self.children(place));
+        }
+    }
+
+    /// True if a span below a client span only describes its transport: DNS, connection set-up, or the HTTP request of an SDK.
+    fn is_transport(&self, place: u32, client: &Span, depth: u32) -> bool {
+        let span = &self.spans[place as usize];
+        let is_same_peer = span.peer.name.is_empty()
+            || span.peer.is_from_url
+            || span.peer.name == client.peer.name
+            || client.peer.role != Role::Service;
+        (span.service, span.peer.role) == (client.service, Role::Service)
+            && matches!(span.kind, Kind::Internal | Kind::Client)
+            && is_same_peer
+            && depth < TRANSPORT_DEPTH
+            && self
+                .children(place)
+                .all(|child| self.is_transport(child, client, depth + 1))
     }
 
     /// Returns the orphans that are server spans and the only top span of their trace.
@@ -171,8 +229,13 @@ impl Forest {
     pub(super) fn is_leaf_call(&self, place: u32) -> bool {
         let span = &self.spans[place as usize];
         let peer = span.peer.name;
-        let is_linked = |child: u32| self.spans[child as usize].trace != span.trace;
-        !peer.is_empty() && peer != span.service && self.children(place).all(is_linked)
+        let is_no_callee = |child: u32| {
+            self.spans[child as usize].trace != span.trace
+                || span.kind == Kind::Client
+                    && span.parent != 0
+                    && self.is_transport(child, span, 0)
+        };
+        !peer.is_empty() && peer != span.service && self.children(place).all(is_no_callee)
     }
 
     pub(crate) fn services(&self) -> Vec<String> {

@@ -2,7 +2,7 @@
 //!
 //! Clocks of different hosts disagree, so only durations and the order of spans within one service are used.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Index, Range};
 
 use super::span::{Kind, Name, Role, Span};
@@ -16,6 +16,7 @@ pub(crate) type VisitId = usize;
 
 /// A request at a service or store. Times are nanoseconds.
 #[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct Visit {
     /// The service or peer, and the address of a store.
     pub(crate) node: (Name, Name),
@@ -23,7 +24,14 @@ pub(crate) struct Visit {
     pub(crate) instance: Name,
     pub(crate) operation: Name,
     pub(crate) duration: u64,
+    /// True if its span or its caller's client span failed.
     pub(crate) is_error: bool,
+    /// True if its HTTP status is 400 or above. Tracers do not mark a server span as failed for a 4xx status.
+    pub(crate) has_error_status: bool,
+    /// True if the client span failed, and nothing shows that it got a response.
+    pub(crate) is_unanswered: bool,
+    /// True if a timeout of the model ends the call.
+    pub(crate) timed_out: bool,
     /// When the call began, by the caller's clock.
     pub(crate) start: u64,
     /// The duration that the caller saw, including the network.
@@ -40,6 +48,8 @@ pub(crate) struct Visit {
     pub(crate) sampling: Option<f32>,
     /// False if the caller has no span for the call, so that `start` is by the callee's clock.
     is_timed_by_caller: bool,
+    /// The operation as the client span names it.
+    request: Name,
     span: u32,
 }
 
@@ -61,6 +71,22 @@ impl Visit {
         self.observed.saturating_sub(self.duration)
     }
 
+    pub(crate) fn failed(&self) -> bool {
+        self.is_error || self.timed_out
+    }
+
+    /// True if the callee's span ran on after its caller had given up.
+    pub(crate) fn was_abandoned(&self) -> bool {
+        self.is_unanswered && self.duration > self.observed.saturating_add(TOLERANCE)
+    }
+
+    /// True if this call failed, and `next` is the same call and began afterwards.
+    pub(crate) fn is_repeated_by(&self, next: &Self) -> bool {
+        self.is_error
+            && (self.node, self.operation) == (next.node, next.operation)
+            && next.start.saturating_sub(self.start) >= self.observed - self.observed / 10
+    }
+
     fn of(forest: &Forest, place: u32) -> Self {
         let span = &forest.spans[place as usize];
         // Some tracers report a store as a service that has only client spans.
@@ -75,6 +101,9 @@ impl Visit {
             operation: span.operation,
             duration: span.length(),
             is_error: span.is_error,
+            has_error_status: span.status >= 400,
+            is_unanswered: false,
+            timed_out: false,
             start: span.start,
             observed: span.length(),
             is_async: span.follows || span.kind == Kind::Consumer,
@@ -85,6 +114,7 @@ impl Visit {
             file: span.file,
             sampling: span.sampling,
             is_timed_by_caller: false,
+            request: span.operation,
             span: place,
         }
     }
@@ -98,9 +128,22 @@ impl Visit {
             role: peer.role,
             instance: Name::default(),
             is_async: peer.role == Role::Broker,
+            is_unanswered: span.is_error && span.status == 0,
             is_timed_by_caller: true,
             ..Self::of(forest, place)
         }
+    }
+}
+
+impl Forest {
+    /// The number of traces that some visits belong to.
+    pub(crate) fn traces_of<'a>(&self, visits: impl Iterator<Item = &'a Visit>) -> u64 {
+        let mut traces: Vec<_> = visits
+            .map(|one| self.spans[one.span as usize].trace)
+            .collect();
+        traces.sort_unstable();
+        traces.dedup();
+        traces.len() as u64
     }
 }
 
@@ -128,6 +171,7 @@ impl Visits {
                 next += 1;
             }
         }
+        name_lost_calls(forest, &mut visits);
         Self(visits)
     }
 
@@ -151,6 +195,16 @@ impl Visits {
         self.0.iter().enumerate()
     }
 
+    /// A visit and all visits below it.
+    pub(crate) fn subtree(&self, id: VisitId) -> Vec<VisitId> {
+        let (mut all, mut next) = (vec![id], 0);
+        while let Some(id) = all.get(next) {
+            all.extend(self[*id].callees.clone());
+            next += 1;
+        }
+        all
+    }
+
     /// The visits of entry points.
     pub(crate) fn roots(&self) -> impl Iterator<Item = (VisitId, &Visit)> {
         self.iter().filter(|(_, visit)| visit.caller.is_none())
@@ -165,16 +219,24 @@ fn callees(forest: &Forest, visit: &mut Visit) -> Vec<Visit> {
         return consumers.map(|span| Visit::of(forest, span)).collect();
     }
     let (mut callees, mut internal, mut end) = (Vec::new(), vec![visit.span], entry.end());
+    let is_remote = |place: &u32| {
+        let span = &forest.spans[*place as usize];
+        span.service != entry.service || matches!(span.kind, Kind::Server | Kind::Consumer)
+    };
     while let Some(place) = internal.pop() {
         let parent = &forest.spans[place as usize];
         end = end.max(parent.end());
         // A span with one remote child is the client's side of that call, whether or not it has a kind.
-        let wraps = forest.children(place).len() == 1
-            && (place != visit.span || parent.kind == Kind::Client);
+        let wraps = match (parent.kind, forest.children(place).len()) {
+            (Kind::Client, 1) => true,
+            _ if place == visit.span => false,
+            (Kind::Client, _) => forest.children(place).filter(is_remote).count() == 1,
+            (_, children) => children == 1,
+        };
         for child in forest.children(place) {
             let span = &forest.spans[child as usize];
             let is_publish = span.peer.role == Role::Broker && !span.peer.name.is_empty();
-            if span.service != entry.service || matches!(span.kind, Kind::Server | Kind::Consumer) {
+            if is_remote(&child) {
                 callees.push(remote_call(Visit::of(forest, child), parent, wraps));
             } else if is_publish || forest.is_leaf_call(child) {
                 callees.push(Visit::of_peer(forest, child));
@@ -200,7 +262,43 @@ fn callees(forest: &Forest, visit: &mut Visit) -> Vec<Visit> {
     }
     callees.retain(|callee| callee.role != Role::Telemetry);
     callees.sort_by_key(|callee| callee.start);
+    name_refused_calls(forest, &mut callees);
     callees
+}
+
+/// A failed call without a server span gets the operation of the next call, if their client spans are alike.
+fn name_refused_calls(forest: &Forest, calls: &mut [Visit]) {
+    for place in (1..calls.len()).rev() {
+        let (call, next) = (&calls[place - 1], &calls[place]);
+        let is_alike = (call.node, call.request) == (next.node, next.request);
+        if call.is_error && is_alike && forest.is_leaf_call(call.span) {
+            calls[place - 1].operation = next.operation;
+        }
+    }
+}
+
+/// Any other failed call without a server span gets the operation that such a call reached in another request.
+/// As an endpoint of its own, it would be in no successful request, and the model would lose the failure.
+fn name_lost_calls(forest: &Forest, visits: &mut [Visit]) {
+    let key = |visit: &Visit, all: &[Visit]| {
+        let caller = visit.caller.map(|id| (all[id].node, all[id].operation));
+        (caller, visit.node, visit.request)
+    };
+    let mut lost: BTreeMap<_, Vec<VisitId>> = BTreeMap::new();
+    for (id, visit) in visits.iter().enumerate() {
+        if visit.is_error && visit.operation == visit.request && forest.is_leaf_call(visit.span) {
+            lost.entry(key(visit, visits)).or_default().push(id);
+        }
+    }
+    let mut renamed = Vec::new();
+    for served in visits.iter().filter(|one| one.operation != one.request) {
+        if let Some(calls) = lost.remove(&key(served, visits)) {
+            renamed.extend(calls.into_iter().map(|id| (id, served.operation)));
+        }
+    }
+    for (id, operation) in renamed {
+        visits[id].operation = operation;
+    }
 }
 
 fn remote_call(mut callee: Visit, parent: &Span, wraps: bool) -> Visit {
@@ -211,7 +309,12 @@ fn remote_call(mut callee: Visit, parent: &Span, wraps: bool) -> Visit {
             .saturating_add(TOLERANCE.max(parent.length() / 4));
         callee.is_async |= !parent.is_error && callee.duration > limit;
         (callee.start, callee.observed) = (parent.start, parent.length());
-        callee.is_timed_by_caller = true;
+        (callee.is_timed_by_caller, callee.request) = (true, parent.operation);
+        if parent.is_error && parent.kind == Kind::Client {
+            let ran_on = callee.duration > callee.observed.saturating_add(TOLERANCE);
+            callee.is_unanswered = ran_on || !callee.is_error && parent.status == 0;
+            callee.is_error = true;
+        }
     }
     callee
 }

@@ -6,12 +6,13 @@ use super::super::Payload;
 use super::super::paxos::{Accepted, Ballot};
 use super::Index;
 
-/// A value for an entry of the log.
+/// A log entry: the value proposed for one log index.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Entry<C> {
     /// The ballot in which the entry was first proposed. Proposing it again does not change this field.
     pub proposed: Ballot,
-    /// Contents.
+    /// The payload of a log entry: a client command or a no-op.
     pub payload: Payload<C>,
 }
 
@@ -20,27 +21,30 @@ pub type Slot<C> = Accepted<Entry<C>>;
 
 /// State that a replica keeps across crashes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Durable<C> {
     /// The highest promised ballot. The replica rejects lower ballots.
     pub promised: Ballot,
     /// The accepted slots, starting at log index 1.
     pub log: Vec<Slot<C>>,
-    /// The highest index known to be chosen. After a restart it may lag, because it is persisted only with accepted entries.
+    /// The commit index: the highest log index known to be chosen. After a restart it may lag, because it is persisted only with accepted
+    /// entries.
     pub chosen: Index,
 }
 
 /// An atomic update to the [`Durable`] state.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Record<C> {
-    /// The replica promised or started this ballot, and rejects lower ones.
+    /// The replica promised this ballot to a candidate, or started it as a candidate itself. It rejects lower ballots from then on.
     Promised(Ballot),
     /// The replica accepted entries.
     Accepted {
-        /// The ballot of their leader.
+        /// The ballot of the leader that sent the entries.
         ballot: Ballot,
-        /// The index preceding the first entry.
+        /// The log index just before the first entry of `entries`.
         after: Index,
-        /// The entries.
+        /// The accepted entries, in log order.
         entries: Arc<[Entry<C>]>,
         /// The highest index known to be chosen.
         chosen: Index,
@@ -58,7 +62,7 @@ impl<C> Default for Durable<C> {
 }
 
 impl<C: Clone> Durable<C> {
-    /// Restores the state from the records of a disk.
+    /// Rebuilds the durable state by replaying the persisted records in order.
     pub fn restored(records: &[Record<C>]) -> Self {
         let mut durable = Self::default();
         for record in records {
@@ -67,7 +71,7 @@ impl<C: Clone> Durable<C> {
         durable
     }
 
-    /// Applies a record.
+    /// Updates this in-memory state with the changes in `record`.
     pub fn write(&mut self, record: &Record<C>) {
         match record {
             Record::Promised(ballot) => self.promised = *ballot,

@@ -10,7 +10,7 @@ use super::super::{ClientCommand, ClientReply};
 use super::durable::Record;
 use super::{Entry, Index, Slot};
 
-/// Role of a replica in the highest ballot that it knows.
+/// A replica's current role: follower, candidate or leader.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Role {
     /// Acts as an acceptor for candidates and the leader.
@@ -32,21 +32,23 @@ pub enum Timer {
 
 /// Phase 2a: consecutive log entries from the leader, or a heartbeat if there are none.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Accept<C> {
     /// The leader's ballot.
     pub ballot: Ballot,
-    /// The index before the first of the entries.
+    /// The log index just before the first entry of `entries`.
     pub after: Index,
     /// The entries to accept.
     pub entries: Arc<[Entry<C>]>,
     /// The highest index that the leader knows to be chosen.
     pub chosen: Index,
-    /// The leadership confirmation round, used for linearizable reads. The reply echoes it.
+    /// Sequence number of the heartbeat round in which the leader confirms its leadership for linearizable reads. The reply echoes it.
     pub round: u64,
 }
 
-/// Message between replicas; the input carries the sender.
+/// A protocol message between peers. The sender is given in [`Input::Received`], not in the message.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum MultiPaxosMessage<C> {
     /// Phase 1a, for all entries at once: requests a promise to reject lower ballots.
     Prepare {
@@ -62,7 +64,7 @@ pub enum MultiPaxosMessage<C> {
         /// The sender's accepted slots after the index given in `Prepare`.
         accepted: Arc<[Slot<C>]>,
     },
-    /// Phase 2a.
+    /// Phase 2a: the leader asks the receiver to accept log entries.
     Accept(Accept<C>),
     /// Phase 2b: reports how much of the leader's log the sender has persisted.
     Accepted {
@@ -73,12 +75,12 @@ pub enum MultiPaxosMessage<C> {
         joined: Index,
         /// True if the sender rejected the entries because it is missing earlier ones.
         gap: bool,
-        /// The round of the `Accept` being acknowledged.
+        /// The leader's heartbeat round number, echoed from the `Accept` being acknowledged.
         round: u64,
     },
-    /// The sender has promised a higher ballot.
+    /// A rejection: the sender has already promised an equal or higher ballot.
     Refused {
-        /// The promised ballot.
+        /// The highest ballot that the sender has promised.
         promised: Ballot,
     },
 }
@@ -88,9 +90,9 @@ pub enum MultiPaxosMessage<C> {
 pub enum Input<C, Q, R> {
     /// A message arrives.
     Received {
-        /// The sender.
+        /// Index of the sending replica.
         from: u32,
-        /// The message.
+        /// The received message.
         message: MultiPaxosMessage<C>,
     },
     /// A timer expires.
@@ -99,14 +101,14 @@ pub enum Input<C, Q, R> {
     Request {
         /// Identifier of the request, repeated in the reply.
         request: R,
-        /// The request.
+        /// The command or query to execute.
         command: ClientCommand<C, Q>,
     },
-    /// A client reads.
+    /// A client read, which a follower may serve if follower reads are enabled.
     Read {
         /// Identifier of the request, repeated in the reply.
         request: R,
-        /// The query.
+        /// The read-only query to run against the state machine.
         query: Q,
         /// The highest applied index that the client has observed on any replica.
         seen: Index,
@@ -118,10 +120,11 @@ pub enum Input<C, Q, R> {
     },
 }
 
-/// An output of a replica: commands `C`, replies `A` of the state machine, request identifiers `R`.
+/// An action for the caller to execute, such as sending a message. `C` is the command type, `A` the state machine's reply type, and `R`
+/// identifies a request.
 pub type Effect<C, A, R> = Output<MultiPaxosMessage<C>, Record<C>, Timer, R, ClientReply<A>>;
 
-/// Outputs of a replica, in order.
+/// The actions that one step produces. The caller must execute them in order.
 pub type Effects<C, A, R> = Vec<Effect<C, A, R>>;
 
 /// Multi-Paxos settings. All replicas of a group should use the same values.
@@ -131,7 +134,7 @@ pub struct Parameters {
     pub replicas: u32,
     /// Number of promises that a candidate needs. `election_quorum + commit_quorum` must exceed `replicas`, so that the quorums intersect.
     pub election_quorum: u32,
-    /// Replicas that must accept an entry, its leader included.
+    /// Number of replicas, including the leader, that must accept an entry for it to be chosen.
     pub commit_quorum: u32,
     /// Minimum election timeout.
     pub election_min: Span,

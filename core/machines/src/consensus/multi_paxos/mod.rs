@@ -47,7 +47,7 @@ use leader::Leading;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Index of an entry, from 1.
+/// A log index. The first entry has index 1.
 pub type Index = u64;
 
 /// A Multi-Paxos replica with commands `C`, state machine `S` and request identifiers `R`.
@@ -116,7 +116,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         replica
     }
 
-    /// Takes an input and appends the outputs.
+    /// Handles one input, and appends the resulting outputs to `out`.
     pub fn step(&mut self, input: Input<C, S::Query, R>, out: &mut Effects<C, S::Reply, R>) {
         match input {
             Input::Received { from, message } => self.receive(from, message, out),
@@ -171,8 +171,9 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         self.abandon_requests(out);
     }
 
-    /// Lets a follower apply entries only up to `index`, so that the caller can make applying take time. The follower still accepts
-    /// later entries. A leader ignores the limit. There is no limit until the first call.
+    /// Stops a follower from applying entries beyond `index`, so that the caller can model apply lag.
+    ///
+    /// The follower still stores and acknowledges later entries. A leader ignores the limit. There is no limit until the first call.
     pub fn limit_apply(&mut self, index: Index, out: &mut Effects<C, S::Reply, R>) {
         self.apply_limit.get_or_insert_default().limit = index;
         // The promises that a candidate collects start at its applied index, so that index must not move.
@@ -247,9 +248,9 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     }
 }
 
-/// State that observers may read.
+/// Read-only accessors.
 impl<C, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
-    /// Role.
+    /// This replica's current role, such as follower or leader.
     pub fn role(&self) -> Role {
         self.role
     }
@@ -275,7 +276,7 @@ impl<C, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         known.max(self.applied_to)
     }
 
-    /// The state machine, as of [`Self::chosen`].
+    /// The state machine, with all entries up to log index [`Self::chosen`] applied.
     pub fn state(&self) -> &S {
         self.applied.machine()
     }

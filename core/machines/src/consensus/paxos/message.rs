@@ -8,101 +8,104 @@ use netsplit_base::time::Span;
 use super::super::{ClientCommand, ClientReply, Payload};
 use super::decree::{Accepted, Ballot};
 
-/// The log index of a decree (a Paxos instance), starting at 1.
+/// The log index of a decree (one Paxos instance, which chooses one value), starting at 1.
 #[doc(alias = "slot")]
 pub type Number = u64;
 
 /// A proposed value: a batch of client commands.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Proposal<C> {
     /// The ballot in which the value was first proposed. It identifies the value in later ballots.
     pub ballot: Ballot,
-    /// The commands. A read appears as a no-op that fixes its position in the order.
+    /// The batched commands, in execution order. A read appears as a no-op, which orders it relative to the writes.
     pub commands: Arc<[Payload<C>]>,
 }
 
-/// Message between processes; the input carries the sender.
+/// A protocol message between peers. The sender is given in [`Input::Received`], not in the message.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum PaxosMessage<C> {
     /// Phase 1a: requests a promise to reject lower ballots.
     Prepare {
-        /// The decree.
+        /// Log index of the decree (Paxos instance).
         decree: Number,
-        /// The ballot.
+        /// The proposer's ballot (proposal number).
         ballot: Ballot,
     },
     /// Phase 1b: the sender has persisted its promise.
     Promise {
-        /// The decree.
+        /// Log index of the decree (Paxos instance).
         decree: Number,
-        /// The ballot.
+        /// The promised ballot (proposal number).
         ballot: Ballot,
         /// The proposal that the sender had accepted before.
         accepted: Option<Accepted<Proposal<C>>>,
     },
     /// Phase 2a: accept this value.
     Accept {
-        /// The decree.
+        /// Log index of the decree (Paxos instance).
         decree: Number,
-        /// The ballot.
+        /// The proposer's ballot (proposal number).
         ballot: Ballot,
-        /// The value.
+        /// The proposed value.
         value: Proposal<C>,
     },
     /// Phase 2b: the sender has accepted and persisted the value.
     Accepted {
-        /// The decree.
+        /// Log index of the decree (Paxos instance).
         decree: Number,
-        /// The ballot.
+        /// The ballot in which the value was accepted.
         ballot: Ballot,
     },
-    /// The sender has promised a higher ballot.
+    /// A rejection: the sender has already promised an equal or higher ballot.
     Refused {
-        /// The decree.
+        /// Log index of the decree (Paxos instance).
         decree: Number,
-        /// The ballot that is refused.
+        /// The rejected ballot.
         ballot: Ballot,
-        /// The ballot that it has promised.
+        /// The highest ballot that the sender has promised.
         promised: Ballot,
     },
-    /// Phase 3: these values were chosen.
+    /// Announces chosen values to the learners.
     Decided {
-        /// The decree of the first value.
+        /// Log index of the first value in `values`.
         first: Number,
-        /// The values, in the order of their decrees.
+        /// The chosen values, in log order.
         values: Arc<[Proposal<C>]>,
     },
-    /// A catch-up request for the values chosen from decree `first` on.
+    /// A catch-up request for the chosen values, starting at log index `first`.
     Ask {
-        /// The first decree whose value the sender has not learned.
+        /// The first log index whose chosen value the sender has not learned.
         first: Number,
     },
 }
 
-/// A record on the disk of a process.
+/// A record that a process appends to its write-ahead log (WAL) and replays after a crash.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Record<C> {
-    /// The process promised or started a ballot, and rejects lower ones for this decree.
+    /// The process promised or started a ballot, and rejects lower ballots for this log index (decree).
     Promised {
-        /// The decree.
+        /// Log index of the decree (Paxos instance).
         decree: Number,
-        /// The ballot.
+        /// The promised ballot (proposal number).
         ballot: Ballot,
     },
     /// The process accepted a value.
     Accepted {
-        /// The decree.
+        /// Log index of the decree (Paxos instance).
         decree: Number,
-        /// The ballot.
+        /// The ballot in which the value was accepted.
         ballot: Ballot,
-        /// The value.
+        /// The accepted value.
         value: Proposal<C>,
     },
     /// The process learned the chosen value.
     Chosen {
-        /// The decree.
+        /// Log index of the decree (Paxos instance).
         decree: Number,
-        /// The value.
+        /// The chosen value.
         value: Proposal<C>,
     },
 }
@@ -110,7 +113,7 @@ pub enum Record<C> {
 /// The timer of a proposer.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// Starts the next ballot, after a quorum timeout or a backoff.
+    /// The timer that makes the proposer retry with a higher ballot. It expires after a quorum timeout or a backoff.
     Ballot,
 }
 
@@ -119,9 +122,9 @@ pub enum Timer {
 pub enum Input<C, Q, R> {
     /// A message arrives.
     Received {
-        /// The sender.
+        /// Index of the sending process.
         from: u32,
-        /// The message.
+        /// The received message.
         message: PaxosMessage<C>,
     },
     /// The timer expires.
@@ -130,15 +133,16 @@ pub enum Input<C, Q, R> {
     Request {
         /// Identifier of the request, repeated in the reply.
         request: R,
-        /// The request.
+        /// The command or query to execute.
         command: ClientCommand<C, Q>,
     },
 }
 
-/// An output of a process: commands `C`, replies `A` of the state machine, request identifiers `R`.
+/// An action for the caller to execute, such as sending a message. `C` is the command type, `A` the state machine's reply type, and `R`
+/// identifies a request.
 pub type Effect<C, A, R> = Output<PaxosMessage<C>, Record<C>, Timer, R, ClientReply<A>>;
 
-/// Outputs of a process, in order.
+/// The actions that one step produces. The caller must execute them in order.
 pub type Effects<C, A, R> = Vec<Effect<C, A, R>>;
 
 /// Paxos settings. All processes of a group should use the same values.

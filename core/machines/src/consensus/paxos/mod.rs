@@ -107,7 +107,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         self.parameters = parameters;
     }
 
-    /// Takes an input and appends the outputs.
+    /// Handles one input, and appends the resulting outputs to `out`.
     pub fn step(&mut self, input: Input<C, S::Query, R>, out: &mut Effects<C, S::Reply, R>) {
         match input {
             Input::Received { from, message } => self.receive(from, message, out),
@@ -147,19 +147,19 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
     }
 }
 
-/// State that observers may read.
+/// Read-only accessors.
 impl<C, S: StateMachine<C>, R> Paxos<C, S, R> {
-    /// The first decree whose value this process has not learned.
+    /// The first log index (decree number) whose chosen value this process has not learned.
     pub fn next(&self) -> Number {
         self.chosen.len() as Number + 1
     }
 
-    /// The learned values, in decree order.
+    /// The chosen values that this process has learned, in log order.
     pub fn chosen(&self) -> &[Proposal<C>] {
         &self.chosen
     }
 
-    /// The highest ballot that this process has promised, accepted or started for decree [`Self::next`].
+    /// The highest ballot that this process has promised, accepted or started for the first undecided log index, [`Self::next`].
     pub fn ballot(&self) -> Ballot {
         let next = self.open.get(&self.next());
         next.map_or_else(Ballot::default, Decree::ballot)
@@ -170,7 +170,7 @@ impl<C, S: StateMachine<C>, R> Paxos<C, S, R> {
         self.proposer.waiting()
     }
 
-    /// The state machine, as of the last decree.
+    /// The state machine, with all learned values applied.
     pub fn state(&self) -> &S {
         self.applied.machine()
     }

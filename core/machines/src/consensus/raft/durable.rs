@@ -16,32 +16,49 @@ use std::sync::Arc;
 ///
 /// Records become durable in the order in which they were issued, as in a log file.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(
+    feature = "serde",
+    derive(serde::Serialize, serde::Deserialize),
+    serde(bound(
+        serialize = "C: serde::Serialize, Snapshot<C, S>: serde::Serialize",
+        deserialize = "C: serde::Deserialize<'de>, Snapshot<C, S>: serde::Deserialize<'de>"
+    ))
+)]
 pub struct Durable<C, S: StateMachine<C>> {
     /// Latest term the replica has seen (`currentTerm`).
     pub term: Term,
-    /// Candidate it voted for in that term (`votedFor`).
+    /// The candidate that this replica voted for in the current term (`votedFor`).
     pub voted_for: Option<u32>,
     /// The latest snapshot, if there is one. The log has all entries after it.
     pub snapshot: Option<Arc<Snapshot<C, S>>>,
-    /// The log.
+    /// This replica's log, including entries that are not committed yet.
     pub log: Log<C>,
 }
 
-/// New contents of a log from an index on.
+/// A replacement for the tail of the log: truncate after index `after`, then append `entries`.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Suffix<C> {
-    /// Last index that does not change.
+    /// Index of the last log entry to keep. All later entries are replaced.
     pub after: Index,
-    /// All entries after that index.
+    /// The entries that replace everything after index `after`.
     pub entries: Arc<[Entry<C>]>,
 }
 
 /// A change of the persistent state, written atomically.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(
+    feature = "serde",
+    derive(serde::Serialize, serde::Deserialize),
+    serde(bound(
+        serialize = "C: serde::Serialize, Snapshot<C, S>: serde::Serialize",
+        deserialize = "C: serde::Deserialize<'de>, Snapshot<C, S>: serde::Deserialize<'de>"
+    ))
+)]
 pub struct Record<C, S: StateMachine<C>> {
-    /// New term.
+    /// The replica's current term (`currentTerm`).
     pub term: Term,
-    /// New vote.
+    /// The candidate voted for in `term`, if any (`votedFor`).
     pub voted_for: Option<u32>,
     /// New suffix of the log, if it has changed.
     pub suffix: Option<Suffix<C>>,
@@ -61,7 +78,7 @@ impl<C, S: StateMachine<C>> Default for Durable<C, S> {
 }
 
 impl<C: Clone, S: StateMachine<C>> Durable<C, S> {
-    /// Restores the state from the records of a disk.
+    /// Rebuilds the durable state by replaying the persisted records in order.
     pub fn restored(records: &[Record<C, S>]) -> Self {
         let mut durable = Self::default();
         for record in records {
@@ -70,7 +87,7 @@ impl<C: Clone, S: StateMachine<C>> Durable<C, S> {
         durable
     }
 
-    /// Applies a record.
+    /// Updates this in-memory state with the changes in `record`.
     pub fn write(&mut self, record: &Record<C, S>) {
         self.term = record.term;
         self.voted_for = record.voted_for;

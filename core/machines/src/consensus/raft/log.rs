@@ -10,9 +10,10 @@ pub type Term = u64;
 /// Index of an entry in the log; the first is 1, and 0 means "before the first".
 pub type Index = u64;
 
-/// Position of an entry. The order is that of section 5.4.1, which decides which of two logs is more up-to-date: by the
-/// term of the last entry, then by length.
+/// The term and index of a log entry. Positions compare by term, then by index, which is Raft's "more up-to-date" rule (Raft paper, section
+/// 5.4.1).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Position {
     /// Term of the entry.
     pub term: Term,
@@ -20,26 +21,29 @@ pub struct Position {
     pub index: Index,
 }
 
-/// Contents of an entry.
+/// The payload of a log entry: a client command, a no-op or a membership change.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Content<C> {
-    /// A client command, or the no-op that a new leader appends to commit all earlier entries (section 8).
+    /// A client command, or the no-op that a new leader appends to commit all earlier entries (Raft paper, section 8).
     Payload(Payload<C>),
-    /// A membership change. It takes effect when appended, without waiting for the commit (section 6).
+    /// A membership change. It takes effect when appended, without waiting for the commit (Raft paper, section 6).
     Configuration(Configuration),
 }
 
 /// An entry of the log.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Entry<C> {
-    /// Term of the leader that created it.
+    /// The term of the leader that created the entry.
     pub term: Term,
-    /// Contents.
+    /// The payload of a log entry: a client command, a no-op or a membership change.
     pub content: Content<C>,
 }
 
 /// The Raft log. After compaction it holds only a suffix, and a snapshot covers the earlier entries.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Log<C> {
     /// Position of the last entry that was dropped.
     start: Position,
@@ -73,7 +77,7 @@ impl<C> Log<C> {
         }
     }
 
-    /// Position of the last entry.
+    /// Term and index of the last entry. If the log holds no entries, this equals [`Self::start`].
     pub fn last(&self) -> Position {
         let index = self.start.index + self.entries.len() as u64;
         let term = self
@@ -83,7 +87,7 @@ impl<C> Log<C> {
         Position { term, index }
     }
 
-    /// Position of the last compacted entry. The log holds the entries after it.
+    /// Term and index of the last entry removed by compaction; both are 0 if the log was never compacted.
     pub fn start(&self) -> Position {
         self.start
     }
@@ -99,7 +103,7 @@ impl<C> Log<C> {
         (self.start.index + 1..).zip(&self.entries)
     }
 
-    /// The latest configuration, with its index; `None` if there was none yet.
+    /// The latest cluster membership configuration, with its log index; `None` if no membership change has been logged.
     pub fn configuration(&self) -> Option<(Index, Configuration)> {
         self.configurations.last().copied()
     }

@@ -4,10 +4,11 @@ use super::super::quorum::{self, Vote};
 
 /// A set of replica indices in the range 0 to 63.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Members(u64);
 
 impl Members {
-    /// The replicas `0..count`.
+    /// Creates the set of replica indices `0..count`. A `count` above 64 is treated as 64.
     pub const fn first(count: u32) -> Self {
         Self(if count < u64::BITS {
             (1 << count) - 1
@@ -16,7 +17,7 @@ impl Members {
         })
     }
 
-    /// The set with one more replica.
+    /// Returns this set with `replica` added. An index above 63 is ignored.
     #[must_use]
     pub fn with(self, replica: u32) -> Self {
         Self(self.0 | 1_u64.checked_shl(replica).unwrap_or(0))
@@ -78,21 +79,22 @@ impl FromIterator<u32> for Members {
 /// A cluster configuration: the voting members, plus the outgoing members during joint consensus.
 ///
 /// ```text
-/// joint     1 2 3  ->  1 2 3 and 1 2 4  ->  1 2 4     with two lists, a decision needs a majority of each
-/// direct    1 2 3           ->              1 2 4     1 and 3 decide by the old list, 2 and 4 by the new one: two majorities
+/// joint     1 2 3  ->  1 2 3 and 1 2 4  ->  1 2 4     while joint, a decision needs a majority of both sets
+/// direct    1 2 3           ->              1 2 4     unsafe: 1 and 3 are an old majority, 2 and 4 a disjoint new one
 /// ```
 ///
 /// Source: Ongaro and Ousterhout 2014, section 6; Ongaro 2014 (dissertation), chapter 4.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Configuration {
-    /// The members.
+    /// The voting members; in a joint configuration, the new ones.
     pub members: Members,
     /// The old members, whose majority is also required. Empty unless the configuration is joint.
     pub outgoing: Members,
 }
 
 impl Configuration {
-    /// A configuration with one list of members.
+    /// Creates a simple (non-joint) configuration with these voting members.
     pub const fn of(members: Members) -> Self {
         Self {
             members,
@@ -100,7 +102,7 @@ impl Configuration {
         }
     }
 
-    /// True if two majorities are needed.
+    /// True during joint consensus, when decisions need majorities of both the old and the new members.
     pub const fn is_joint(self) -> bool {
         !self.outgoing.is_empty()
     }
@@ -110,7 +112,9 @@ impl Configuration {
         self.members.and(self.outgoing)
     }
 
-    /// The highest value of `mark`, such as a match index, that a majority has reached. A joint configuration needs both majorities.
+    /// The highest value that a majority of voters has reached. `mark` maps a replica index to its value, such as its match index.
+    ///
+    /// A joint configuration needs majorities of both the old and the new members.
     pub fn reached(self, mark: impl Fn(u32) -> u64 + Clone) -> u64 {
         let reached = |list: Members| quorum::reached(&list.iter().map(mark.clone()));
         let members = reached(self.members);
@@ -121,7 +125,9 @@ impl Configuration {
         }
     }
 
-    /// Tallies a vote. A joint configuration needs both majorities.
+    /// Tallies a vote. `answer` maps a replica index to its vote, or to `None` if it has not voted.
+    ///
+    /// A joint configuration needs majorities of both the old and the new members.
     pub fn vote(self, answer: impl Fn(u32) -> Option<bool> + Clone) -> Vote {
         let vote = |list: Members| quorum::vote(&list.iter().map(answer.clone()));
         match (vote(self.members), vote(self.outgoing)) {

@@ -43,7 +43,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     ///
     /// [`Transition::OneByOne`] adds or removes one replica at a time, without a joint configuration. If the leader crashes, a successor with
     /// the same target completes the change. Removed replicas receive no more heartbeats and may disrupt the group with elections; pre-vote
-    /// prevents that (dissertation, section 4.2.3).
+    /// prevents that (Ongaro's dissertation, section 4.2.3).
     ///
     /// Source: Ongaro and Ousterhout 2014, section 6; Ongaro 2014 (dissertation), chapter 4.
     pub fn configure(&mut self, members: Option<Members>) {

@@ -9,32 +9,33 @@ use super::members::Members;
 use super::snapshots::Snapshot;
 use std::sync::Arc;
 
-/// Role of a replica in its term (section 5.1).
+/// Role of a replica in its term (Raft paper, section 5.1).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Role {
-    /// Answers leaders and candidates.
+    /// Responds to requests from leaders and candidates.
     Follower,
-    /// Asks if it would be elected, before it raises its term.
+    /// Runs a pre-vote: checks that it could win an election before incrementing its term.
     PreCandidate,
-    /// Stands for election.
+    /// Requests votes from the other replicas to become leader.
     Candidate,
-    /// Takes requests and replicates them.
+    /// Accepts client requests and replicates the log.
     Leader,
 }
 
 /// The timers of a replica.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// No message from a leader, or no result of an election, for too long.
+    /// The election timeout: no leader made contact, or an election did not finish in time.
     Election,
     /// A leader's next heartbeat is due.
     Heartbeat,
-    /// A leader checks that it has heard from a majority.
+    /// The check-quorum timer: the leader steps down unless a majority has responded since the previous check.
     Quorum,
 }
 
-/// `AppendEntries`: a leader's log from some index on; without entries, a heartbeat (section 5.3).
+/// The `AppendEntries` RPC: consecutive log entries from the leader, or a heartbeat if there are none (Raft paper, section 5.3).
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct AppendEntries<C> {
     /// The leader's term.
     pub term: Term,
@@ -44,83 +45,93 @@ pub struct AppendEntries<C> {
     pub entries: Arc<[Entry<C>]>,
     /// The leader's commit index.
     pub leader_commit: Index,
-    /// The leadership confirmation round, used for `ReadIndex` and leases. The reply echoes it.
+    /// Sequence number of the heartbeat round in which the leader confirms its leadership for `ReadIndex` and lease reads. The reply echoes it.
     pub round: u64,
 }
 
 /// Result of an `AppendEntries`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Appended {
-    /// The logs agree up to `index`, durably.
+    /// Success: the follower's log matches the leader's and is durable up to `index`.
     Matched {
-        /// Last index that is known to agree.
+        /// The match index: the last index at which the follower's durable log is known to equal the leader's.
         index: Index,
     },
-    /// The follower has another entry at the previous index, or none (end of section 5.3).
+    /// The consistency check failed: the follower's entry at `prevLogIndex` is missing or has another term (Raft paper, section 5.3).
     Conflict {
-        /// Previous index that was refused.
+        /// The `prevLogIndex` of the rejected request.
         previous: Index,
-        /// Term of the follower's entry there; `None` if its log is shorter.
+        /// Term of the follower's entry at index `previous`; `None` if its log is shorter.
         term: Option<Term>,
-        /// First index of that term in the follower's log, or the one after its last.
+        /// First index of `term` in the follower's log, or the follower's last index plus one if `term` is `None`.
         first: Index,
     },
     /// The request's term is older than the receiver's.
     Stale,
 }
 
-/// Message between replicas; the input carries the sender.
+/// A protocol message between peers. The sender is given in [`Input::Received`], not in the message.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(
+    feature = "serde",
+    derive(serde::Serialize, serde::Deserialize),
+    serde(bound(
+        serialize = "C: serde::Serialize, Snapshot<C, S>: serde::Serialize",
+        deserialize = "C: serde::Deserialize<'de>, Snapshot<C, S>: serde::Deserialize<'de>"
+    ))
+)]
 pub enum RaftMessage<C, S: StateMachine<C>> {
-    /// Asks whether the receiver would vote for the sender in the next term (dissertation, section 9.6).
+    /// Asks whether the receiver would vote for the sender in the next term (Ongaro's dissertation, section 9.6).
     PreVote {
-        /// The sender's term, which it has not raised.
+        /// The sender's current term, not yet incremented for the election.
         term: Term,
-        /// Position of its last entry.
+        /// Term and index of the sender's last log entry.
         last_log: Position,
     },
-    /// Reply to `PreVote`, not binding.
+    /// The response to `PreVote`. It does not commit the sender to voting for the candidate.
     PreVoteReply {
         /// The sender's term.
         term: Term,
-        /// Term of the request.
+        /// The term in the `PreVote` being answered.
         asked: Term,
         /// True if the sender would vote for the candidate.
         granted: bool,
     },
-    /// `RequestVote`: a candidate requests the receiver's vote (section 5.2).
+    /// `RequestVote`: a candidate requests the receiver's vote (Raft paper, section 5.2).
     RequestVote {
         /// The candidate's term.
         term: Term,
-        /// Position of its last entry.
+        /// Term and index of the sender's last log entry.
         last_log: Position,
     },
-    /// Reply to `RequestVote`; a granted vote is durable.
+    /// The response to `RequestVote`. A granted vote is persisted before this message is sent.
     RequestVoteReply {
         /// The sender's term.
         term: Term,
-        /// True if it voted for the candidate.
+        /// True if the sender voted for the candidate.
         granted: bool,
     },
-    /// Entries, or a heartbeat.
+    /// Log entries from the leader, or a heartbeat if there are none.
     AppendEntries(AppendEntries<C>),
     /// Reply to `AppendEntries`.
     AppendEntriesReply {
         /// The sender's term.
         term: Term,
-        /// Result.
+        /// Whether the follower accepted the entries, and if not, why.
         appended: Appended,
-        /// Round of the message that is answered.
+        /// The leader's heartbeat round number, echoed from the request. The leader uses it to confirm its leadership for reads.
         round: u64,
     },
-    /// `InstallSnapshot`: a whole snapshot, for a follower that needs compacted entries (section 7). The follower acknowledges it with an
-    /// `AppendEntriesReply`.
+    /// `InstallSnapshot`: a whole snapshot, for a follower that needs compacted entries (Raft paper, section 7). The follower acknowledges it
+    /// with an `AppendEntriesReply`.
     InstallSnapshot {
         /// The leader's term.
         term: Term,
-        /// The snapshot.
+        /// The leader's latest snapshot.
         snapshot: Arc<Snapshot<C, S>>,
-        /// As in `AppendEntries`.
+        /// Sequence number of the heartbeat round in which the leader confirms its leadership for `ReadIndex` and lease reads. The reply echoes
+        /// it.
         round: u64,
     },
 }
@@ -145,9 +156,9 @@ impl<C, S: StateMachine<C>> RaftMessage<C, S> {
 pub enum Input<C, S: StateMachine<C>, R> {
     /// A message arrives.
     Received {
-        /// The sender, by its index among the replicas.
+        /// Index of the sending replica.
         from: u32,
-        /// The message.
+        /// The received message.
         message: RaftMessage<C, S>,
     },
     /// A timer expires.
@@ -156,14 +167,14 @@ pub enum Input<C, S: StateMachine<C>, R> {
     Request {
         /// Identifier of the request, repeated in the reply.
         request: R,
-        /// The request.
+        /// The command or query to execute.
         command: ClientCommand<C, S::Query>,
     },
     /// A client read. [`ReadMode`](super::ReadMode) determines which replicas may serve it.
     Read {
         /// Identifier of the request, repeated in the reply.
         request: R,
-        /// The query.
+        /// The read-only query to run against the state machine.
         query: S::Query,
         /// The highest index that the client has observed, or 0 if unknown.
         seen: Index,
@@ -177,9 +188,10 @@ pub enum Input<C, S: StateMachine<C>, R> {
     },
 }
 
-/// An output of a replica: commands `C`, state machine `S`, request identifiers `R`.
+/// An action for the caller to execute, such as sending a message. `C` is the command type, `S` the state machine, and `R` identifies a
+/// request.
 pub type Effect<C, S, R> =
     Output<RaftMessage<C, S>, Record<C, S>, Timer, R, ClientReply<<S as StateMachine<C>>::Reply>>;
 
-/// Outputs of a replica, in order.
+/// The actions that one step produces. The caller must execute them in order.
 pub type Effects<C, S, R> = Vec<Effect<C, S, R>>;

@@ -28,7 +28,7 @@
 //! it is durable); records become durable in order; [`Input::Persisted`] reports each; a crash loses everything but the
 //! durable records, from which [`Raft::recover`] restarts. Messages may be lost, duplicated and reordered.
 //!
-//! Members change one group at a time ([`Input::Members`]), and snapshots replace old entries ([`Snapshot`]).
+//! Membership changes run one at a time ([`Input::Members`]), and snapshots replace old entries ([`Snapshot`]).
 //! [`Raft::with_lease`] saves the round trip of a read, at the price of an assumption about clocks.
 //!
 //! Source: Ongaro and Ousterhout 2014, "In search of an understandable consensus algorithm" (sections without
@@ -91,6 +91,34 @@ struct Volatile {
 /// A Raft replica with commands `C`, state machine `S` and request identifiers `R`.
 ///
 /// The [module documentation](self) describes the protocol, its guarantees and the driver's duties.
+///
+/// # Example
+///
+/// A group of one elects itself and commits a write. `examples/raft` runs three processes over TCP.
+///
+/// ```
+/// use netsplit_machines::consensus::ClientCommand;
+/// use netsplit_machines::consensus::key_value::{Command, KeyValue};
+/// use netsplit_machines::consensus::raft::{Durable, Input, Members, Parameters, Raft, Role, Timer};
+/// use netsplit_machines::{machine::Output, time::Instant};
+///
+/// let (mut out, mut disk) = (Vec::new(), Vec::new());
+/// let mut raft: Raft<Command, KeyValue, ()> =
+///     Raft::recover(0, Members::first(1), Parameters::default(), Durable::default(), &mut out);
+///
+/// let command = ClientCommand::Execute { stamp: None, command: Command::Write { key: 1, value: 5 } };
+/// for input in [Input::Timer(Timer::Election), Input::Request { request: (), command }] {
+///     raft.step(Instant::ZERO, input, &mut out);
+///     while !out.is_empty() {
+///         if let Output::Persist(record) = out.remove(0) {
+///             disk.push(record);
+///             raft.step(Instant::ZERO, Input::Persisted { records: 1 }, &mut out);
+///         }
+///     }
+/// }
+/// assert_eq!((raft.role(), raft.state().get(1)), (Role::Leader, Some(5)));
+/// assert_eq!(&Durable::restored(&disk).log, raft.log());
+/// ```
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Raft<C, S: StateMachine<C>, R> {
     me: u32,
@@ -147,7 +175,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         raft
     }
 
-    /// Takes an input at the local time and appends the outputs.
+    /// Handles one input at local time `now`, and appends the resulting outputs to `out`.
     pub fn step(&mut self, now: Instant, input: Input<C, S, R>, out: &mut Effects<C, S, R>) {
         self.expire_lease(now);
         if self.is_blocked_by_lease(now, &input) {
@@ -301,8 +329,9 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
     }
 
-    /// Lets a follower apply entries only up to `index`, so that the caller can make applying take time. The follower still stores and
-    /// acknowledges later entries. A leader ignores the limit. There is no limit until the first call.
+    /// Stops a follower from applying entries beyond `index`, so that the caller can model apply lag.
+    ///
+    /// The follower still stores and acknowledges later entries. A leader ignores the limit. There is no limit until the first call.
     pub fn limit_apply(&mut self, index: Index, out: &mut Effects<C, S, R>) {
         self.volatile.apply_limit = index;
         self.commit_up_to(self.volatile.commit_index, out);
@@ -373,19 +402,19 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 }
 
-/// State that observers may read.
+/// Read-only accessors.
 impl<C, S: StateMachine<C>, R> Raft<C, S, R> {
     /// Index of this replica.
     pub fn me(&self) -> u32 {
         self.me
     }
 
-    /// Role.
+    /// This replica's current role, such as follower or leader.
     pub fn role(&self) -> Role {
         self.volatile.role
     }
 
-    /// Latest term it has seen.
+    /// The latest term that this replica has seen (`currentTerm`).
     pub fn term(&self) -> Term {
         self.durable.term
     }
@@ -395,22 +424,22 @@ impl<C, S: StateMachine<C>, R> Raft<C, S, R> {
         self.durable.voted_for
     }
 
-    /// Log.
+    /// This replica's log, including entries that are not committed yet.
     pub fn log(&self) -> &Log<C> {
         &self.durable.log
     }
 
-    /// Last index it knows to be committed.
+    /// The highest log index known to be committed (`commitIndex`).
     pub fn commit_index(&self) -> Index {
         self.volatile.commit_index
     }
 
-    /// Last index it has applied.
+    /// The highest log index applied to the state machine (`lastApplied`).
     pub fn last_applied(&self) -> Index {
         self.volatile.last_applied
     }
 
-    /// Leader of its term, if known.
+    /// Replica index of the current leader, if known.
     pub fn leader(&self) -> Option<u32> {
         self.volatile.leader
     }

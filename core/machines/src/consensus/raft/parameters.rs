@@ -9,7 +9,8 @@ use super::members::Members;
 pub enum ReadMode {
     /// The leader reads its local state. The result may be stale if a newer leader exists.
     LeaderLocal,
-    /// The leader first confirms its leadership with a majority. Reads are linearizable and cost a round trip (dissertation, section 6.4).
+    /// The leader first confirms its leadership with a majority. Reads are linearizable and cost a round trip (Ongaro's dissertation, section
+    /// 6.4).
     ///
     /// ```text
     ///             leader                            followers
@@ -35,10 +36,10 @@ pub enum ReadMode {
 #[doc(alias = "reconfiguration")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum Transition {
-    /// Joint consensus: during the change, decisions need majorities of both the old and the new members (section 6).
+    /// Joint consensus: during the change, decisions need majorities of both the old and the new members (Raft paper, section 6).
     #[default]
     Joint,
-    /// Single-server changes: one replica joins or leaves at a time, so consecutive majorities intersect (dissertation, section 4.1).
+    /// Single-server changes: one replica joins or leaves at a time, so consecutive majorities intersect (Ongaro's dissertation, section 4.1).
     OneByOne,
     /// Switches in one step. This is unsafe: the old and new members can form disjoint majorities (split brain).
     Direct,
@@ -51,24 +52,24 @@ pub enum Transition {
 )]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Parameters {
-    /// Shortest election timeout: time without a message from a leader before a follower starts an election. It should be
-    /// many times the broadcast time (section 5.6). Default: 150 ms.
+    /// Shortest election timeout: time without a message from a leader before a follower starts an election. It should be many times the
+    /// broadcast time (Raft paper, section 5.6). Default: 150 ms.
     pub election_min: Span,
-    /// Longest election timeout; the spread makes split votes rare (section 5.2). Default: 300 ms.
+    /// Longest election timeout; the spread makes split votes rare (Raft paper, section 5.2). Default: 300 ms.
     pub election_max: Span,
     /// Time between two heartbeats of a leader, well below `election_min`. Default: 50 ms.
     pub heartbeat: Span,
-    /// Polls a majority before raising the term, so that a replica returning from a partition does not depose the leader (dissertation,
-    /// section 9.6). Default: no.
+    /// Polls a majority before raising the term, so that a replica returning from a partition does not depose the leader (Ongaro's
+    /// dissertation, section 9.6). Default: no.
     pub pre_vote: bool,
-    /// A leader that has not heard from a majority for `election_max` steps down (dissertation, section 6.2).
-    /// Default: no.
+    /// A leader that has not heard from a majority for `election_max` steps down (Ongaro's dissertation, section 6.2). Default: no.
     pub check_quorum: bool,
     /// Maximum number of entries in one `AppendEntries`, at least 1. Default: 64.
     pub max_batch: u32,
-    /// The pipelining window: unacknowledged entries per follower, at least 1. Further entries wait for a reply and are then sent as a
-    /// batch (dissertation, section 10.2.2). With 1, each message carries the entries that arrived during the previous round trip. Default:
-    /// 256.
+    /// The pipelining window: unacknowledged entries per follower, at least 1.
+    ///
+    /// Further entries wait for a reply and are then sent as a batch (Ongaro's dissertation, section 10.2.2). With 1, each message carries the
+    /// entries that arrived during the previous round trip. Default: 256.
     pub in_flight: u32,
     /// How reads are served. Default: `ReadIndex`.
     pub read_mode: ReadMode,
@@ -80,10 +81,12 @@ pub struct Parameters {
     /// leaders can make different changes and commit with disjoint majorities (Ongaro 2015, "Bug in single-server membership changes",
     /// raft-dev). Default: yes.
     pub own_entry_first: bool,
-    /// Adds new replicas as non-voting learners until they have nearly caught up (dissertation, section 4.2.1). Default: yes.
+    /// Adds new replicas as non-voting learners until they have nearly caught up (Ongaro's dissertation, section 4.2.1). Default: yes.
     pub learners: bool,
-    /// Minimum number of applied entries between snapshots (section 7). The interval grows to the state machine's size if that is larger,
-    /// so that snapshots cost no more than the log. Default: `None`, which disables compaction.
+    /// Minimum number of applied entries between snapshots (Raft paper, section 7).
+    ///
+    /// The interval grows to the state machine's size if that is larger, so that snapshots cost no more than the log. Default: `None`, which
+    /// disables compaction.
     pub snapshot_after: Option<u32>,
 }
 

@@ -25,6 +25,14 @@ const PATIENCE: u32 = 8;
 ///
 /// Each replica takes its snapshots independently. They include the client sessions, so retries are still deduplicated.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(
+    feature = "serde",
+    derive(serde::Serialize, serde::Deserialize),
+    serde(bound(
+        serialize = "S: serde::Serialize, S::Reply: serde::Serialize",
+        deserialize = "S: serde::Deserialize<'de>, S::Reply: serde::Deserialize<'de>"
+    ))
+)]
 pub struct Snapshot<C, S: StateMachine<C>> {
     /// Position of the last entry included in the snapshot.
     pub last: Position,

@@ -40,7 +40,7 @@ impl Controller {
         }
     }
 
-    /// The current leader and ISR.
+    /// The current leader and in-sync replica set (ISR).
     pub fn election(&self) -> Election {
         self.election
     }

@@ -291,7 +291,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         }
     }
 
-    /// The last index that meets the [`Acknowledge`] level. `None` on a follower.
+    /// The highest log index that is replicated far enough to be acknowledged under the [`Acknowledge`] setting. `None` on a follower.
     pub fn confirmed(&self) -> Option<u64> {
         match (&self.role, self.settings.acknowledge) {
             (Role::Follower(_), _) => None,

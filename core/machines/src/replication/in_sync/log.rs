@@ -6,19 +6,21 @@ use super::Record;
 
 /// An entry of the log.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Entry<R> {
-    /// The term of the leader that made it.
+    /// The term of the leader that created the entry.
     pub term: u64,
-    /// The payload.
+    /// The application data stored in the log entry.
     pub what: R,
 }
 
 /// The term and index of an entry. Two logs that contain the same position are identical up to it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Position {
-    /// The term of the entry; 0 where there is none.
+    /// The entry's term, or the sentinel 0 for "no entry".
     pub term: u64,
-    /// Its index, from 1; 0 where there is none.
+    /// The entry's one-based log index, or the sentinel 0 for "no entry".
     pub index: u64,
 }
 

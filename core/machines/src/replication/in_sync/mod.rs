@@ -53,11 +53,11 @@ pub enum Acknowledge {
 /// Settings of a log with in-sync replicas.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct InSyncSettings {
-    /// Replicas, the leader included.
+    /// The replication factor: the number of replicas, including the leader.
     pub replicas: u32,
-    /// When an entry is acknowledged.
+    /// How far an entry must be replicated before it is acknowledged (Kafka's `acks`).
     pub acknowledge: Acknowledge,
-    /// Minimum ISR size for accepting entries under [`Acknowledge::All`].
+    /// Minimum number of in-sync replicas (Kafka's `min.insync.replicas`). With fewer, appends are rejected under [`Acknowledge::All`].
     #[doc(alias = "min.insync.replicas")]
     pub minimum: u32,
     /// Allows unclean leader election: an out-of-sync replica may lead if no in-sync replica is up.
@@ -66,19 +66,21 @@ pub struct InSyncSettings {
     pub lag: Span,
     /// Interval between controller pings, and between an idle leader's heartbeats.
     pub heartbeat: Span,
-    /// Time that a replica may be silent before it leaves the ISR and, if it leads, is replaced.
+    /// How long a replica may be unresponsive before the controller removes it from the in-sync replica set (ISR). An unresponsive leader is
+    /// also replaced.
     pub timeout: Span,
 }
 
 /// The leader and the in-sync replica set (ISR), as decided by the controller.
 #[doc(alias = "LeaderAndIsr")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Election {
     /// The term (leader epoch), starting at 1.
     pub term: u64,
     /// Number of ISR changes in this term.
     pub version: u32,
-    /// The replica that leads.
+    /// Replica index of the leader.
     pub leader: u32,
     /// The ISR, as a bit mask of replica indices.
     pub in_sync: u32,
@@ -86,17 +88,19 @@ pub struct Election {
 
 /// A persisted record. `R` is the payload of a log entry.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Record<R> {
-    /// An entry at the end of the log.
+    /// An entry was appended to the log.
     Appended(Entry<R>),
-    /// Entries after that index are dropped.
+    /// The log was truncated: all entries after this index were removed.
     Truncated(u64),
-    /// A decision, on the disk of the controller.
+    /// The controller chose a new leader or in-sync replica set (ISR).
     Decided(Election),
 }
 
-/// Message between processes.
+/// A message between two replicas, or between a replica and the controller.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Message<R> {
     /// The controller's liveness probe, which also announces the leader and ISR.
     Ping(Election),
@@ -110,28 +114,28 @@ pub enum Message<R> {
         term: u64,
         /// The leader's last index when it was elected. All later entries belong to its term.
         start: u64,
-        /// The position preceding `entries`.
+        /// Term and index of the log entry just before `entries`.
         after: Position,
-        /// The entries that follow.
+        /// Consecutive log entries, starting right after position `after`.
         entries: Vec<Entry<R>>,
     },
     /// A follower's acknowledgement: its log matches the leader's and is durable up to `index`.
     Stored {
-        /// The term.
+        /// The latest term (leader epoch) known to the sender.
         term: u64,
-        /// The last index.
+        /// The match index: the last index at which the follower's durable log is known to equal the leader's.
         index: u64,
     },
-    /// A follower's rejection: its log does not match at `after`, or the leader's term is stale.
+    /// A follower's rejection of `Entries`: its log lacks the entry that precedes them, or the leader's term is stale.
     Differs {
-        /// The term.
+        /// The latest term (leader epoch) known to the sender.
         term: u64,
-        /// The last entry.
+        /// Term and index of the follower's last log entry.
         last: Position,
     },
 }
 
-/// Timer of a process.
+/// A timer of the leader or the controller.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
     /// The controller's next ping is due.
@@ -149,48 +153,50 @@ pub enum Input<T, R> {
     Append {
         /// The request to acknowledge, if any.
         request: Option<T>,
-        /// The payload.
+        /// The application data stored in the log entry.
         what: R,
     },
-    /// Requests an acknowledgement of the current log without appending, for example for a duplicate of an earlier append.
+    /// Requests an acknowledgement once all existing entries are sufficiently replicated, without appending. Use it to answer a retry of an
+    /// earlier append.
     Confirm {
         /// The request to acknowledge.
         request: T,
     },
     /// A message arrives.
     Received {
-        /// The sender.
+        /// Index of the sending process.
         from: u32,
-        /// The message.
+        /// The received message.
         message: Message<R>,
     },
-    /// A timer has run out.
+    /// A timer expires.
     Timer(Timer),
-    /// The first `records` records are durable.
+    /// Reports completed disk writes: the first `records` records persisted since startup are now durable.
     Synced {
-        /// Number of records since the process started.
+        /// Cumulative number of records that have become durable since the process started.
         records: u64,
     },
 }
 
 /// The response to an append.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Reply {
-    /// The entry was appended and meets the [`Acknowledge`] level.
+    /// The append succeeded, and the entry is replicated as far as the [`Acknowledge`] setting requires.
     Kept,
     /// The ISR is below its minimum size. The entry may still be in the log if the ISR shrank after the append.
     #[doc(alias = "NotEnoughReplicas")]
     TooFew,
-    /// Another replica leads; nothing was done.
+    /// This process is not the leader. The request had no effect.
     NotLeader {
-        /// The leader, as far as is known.
+        /// Replica index of the current leader, if known.
         hint: Option<u32>,
     },
     /// The leader was replaced while the request was pending, so the outcome is unknown.
     Deposed,
 }
 
-/// Output of a process.
+/// An action for the caller to execute: send a message, persist a record, set or cancel a timer, or reply to request `T`.
 pub type Output<T, R> = machine::Output<Message<R>, Record<R>, Timer, T, Reply>;
 
 /// A process of a Kafka-style replicated log. Indices `0..replicas` are replicas, and the next index is the controller.
@@ -199,7 +205,7 @@ pub type Output<T, R> = machine::Output<Message<R>, Record<R>, Timer, T, Reply>;
 #[doc(alias = "ISR")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum InSync<T, R> {
-    /// Keeps the log.
+    /// A replica, which stores the log as leader or follower.
     Replica(Box<Replica<T, R>>),
     /// Elects the leader and stores the ISR.
     Controller(Controller),
@@ -220,7 +226,7 @@ impl<T: Clone, R: Copy> InSync<T, R> {
         }
     }
 
-    /// Takes an input at the local time and appends the outputs.
+    /// Handles one input at local time `now`, and appends the resulting outputs to `out`.
     pub fn step(&mut self, now: Instant, input: Input<T, R>, out: &mut Vec<Output<T, R>>) {
         match (self, input) {
             (Self::Replica(replica), input) => replica.step(now, input, out),
@@ -243,7 +249,7 @@ impl<T: Clone, R: Copy> InSync<T, R> {
         }
     }
 
-    /// Changes the settings from the next input on.
+    /// Replaces the settings. The new values apply to subsequent inputs.
     pub fn configure(&mut self, settings: InSyncSettings) {
         match self {
             Self::Replica(replica) => replica.configure(settings),

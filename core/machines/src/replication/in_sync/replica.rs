@@ -217,7 +217,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         self.election
     }
 
-    /// Number of entries in its log.
+    /// Number of entries in this replica's log.
     pub fn length(&self) -> u64 {
         self.log.last().index
     }

@@ -275,8 +275,9 @@ impl<T: Clone> Replica<T> {
         }
     }
 
-    /// Lets a follower apply entries only up to `index`, so that the caller can make applying take time. The follower still stores and
-    /// acknowledges later entries. A leader ignores the limit. There is no limit until the first call.
+    /// Stops a follower from applying entries beyond `index`, so that the caller can model apply lag.
+    ///
+    /// The follower still stores and acknowledges later entries. A leader ignores the limit. There is no limit until the first call.
     pub fn limit_apply(&mut self, index: u64, out: &mut Vec<Output<T>>) {
         self.apply_limit = index;
         if !matches!(self.role, Role::Follower) || self.matched == 0 {
@@ -289,7 +290,7 @@ impl<T: Clone> Replica<T> {
         }
     }
 
-    /// The entries that a follower has stored but not applied, counted from 0.
+    /// The zero-based range of [`Self::entries`] that this follower has persisted but not yet applied. Empty on a leader.
     pub fn unapplied(&self) -> Range<u64> {
         match self.role {
             Role::Follower => self.log.applied()..self.log.durable().min(self.matched),
@@ -307,12 +308,12 @@ impl<T: Clone> Replica<T> {
         self.term
     }
 
-    /// The entries of its log.
+    /// All entries in this replica's log, oldest first.
     pub fn entries(&self) -> &[Entry] {
         self.log.entries()
     }
 
-    /// The last applied index.
+    /// Log index of the last entry applied to this replica's key-value state.
     pub fn applied(&self) -> u64 {
         self.log.applied()
     }

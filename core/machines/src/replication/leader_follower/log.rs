@@ -6,21 +6,23 @@ use super::Record;
 
 /// A write in the log.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Entry {
-    /// The term of the leader that made it.
+    /// The term of the leader that created the entry.
     pub term: u64,
-    /// The key.
+    /// The key being written.
     pub key: u32,
-    /// Its new value.
+    /// The value being written.
     pub value: u32,
 }
 
 /// The term and index of an entry. Two logs that contain the same position are identical up to it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Position {
-    /// The term of the entry; 0 where there is none.
+    /// The entry's term, or the sentinel 0 for "no entry".
     pub term: u64,
-    /// Its index, from 1; 0 where there is none.
+    /// The entry's one-based log index, or the sentinel 0 for "no entry".
     pub index: u64,
 }
 

@@ -48,14 +48,15 @@ pub use monitor::Monitor;
 use netsplit_base::machine;
 use netsplit_base::time::{Instant, Span};
 
-/// Replicas that must have a write on disk before it is confirmed.
+/// The replication mode: which replicas must persist a write before the client gets an acknowledgement.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Acknowledge {
-    /// The leader.
+    /// Asynchronous replication: a write is acknowledged once the leader has persisted it.
     Async,
-    /// The leader and one follower, if the monitor can reach any.
+    /// Semi-synchronous replication: a write waits until the leader and one follower have persisted it. By default, the leader alone suffices
+    /// while no follower is reachable.
     SemiSync,
-    /// The leader and every follower that the monitor can reach.
+    /// Synchronous replication: a write waits for the leader and every follower that the failover monitor can reach.
     Sync,
 }
 
@@ -78,15 +79,16 @@ pub enum Reads {
 /// Settings of a store with a leader and followers.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct LeaderFollowerSettings {
-    /// Replicas, the leader included. Default: 3.
+    /// Number of replicas, including the leader. Default: 3.
     pub replicas: u32,
-    /// Replicas that must have a write before it is confirmed. Default: the leader.
+    /// Which replicas must persist a write before it is acknowledged. Default: only the leader (asynchronous replication).
     pub acknowledge: Acknowledge,
-    /// Time that an entry waits at the leader before it is sent to the followers. Default: none.
+    /// Added replication lag: how long the leader holds an entry before sending it to the followers. Default: zero.
     pub lag: Span,
     /// The consistency of follower reads. Default: only the leader serves reads.
     pub reads: Reads,
-    /// How long a follower waits to catch up with a client's session before it redirects the read. Default: zero.
+    /// How long a lagging follower holds a read, waiting for writes that the client has already seen, before redirecting it to the leader.
+    /// Default: zero.
     pub wait: Span,
     /// Maximum staleness under [`Reads::Bounded`]. Default: 500 ms.
     pub bound: Span,
@@ -94,7 +96,7 @@ pub struct LeaderFollowerSettings {
     pub versions: Option<u32>,
     /// Interval between monitor pings, and between the leader's retransmissions. Default: 200 ms.
     pub heartbeat: Span,
-    /// Time that the leader may be silent before another is appointed. Default: 2 s.
+    /// The failover timeout: how long the leader may be unresponsive before another replica is promoted. Default: 2 s.
     pub timeout: Span,
     /// Makes a leader step down when it has had no contact with the monitor for `timeout`. Default: no.
     pub fencing: bool,
@@ -125,48 +127,51 @@ impl LeaderFollowerSettings {
     }
 }
 
-/// Record on the disk of a process.
+/// A record that a process appends to its write-ahead log (WAL) and replays after a crash.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Record {
     /// A replica was promoted to leader. Both the monitor and that replica persist this record.
     Appointed {
-        /// The term.
+        /// The term (leader epoch) that starts with this promotion.
         term: u64,
-        /// The replica.
+        /// Index of the promoted replica.
         leader: u32,
     },
-    /// An entry at the end of the log. The monitor logs one key, whose value is the set of in-sync replicas.
+    /// An entry was appended to the log. The failover monitor reuses this record to persist the in-sync replicas, as a bit mask in `value`.
     Appended(Entry),
-    /// Entries after that index are dropped.
+    /// The log was truncated: all entries after this index were removed.
     Truncated(u64),
 }
 
-/// Message between processes.
+/// A message between two replicas, or between a replica and the failover monitor.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Message {
-    /// From the monitor: who leads, and how are you?
+    /// The failover monitor's liveness probe, which also announces the current term and leader.
     ///
-    /// A leader responds to the monitor's [`Self::Inquiry`] with its own view: `present` has the followers that have caught up, and
-    /// `heard` is the time in the inquiry.
+    /// The leader also uses this message to answer the monitor's [`Self::Inquiry`]. In that case `present` marks the followers that have caught
+    /// up, and `heard` echoes the inquiry's send time.
     Ping {
-        /// The present term.
+        /// The current term (leader epoch).
         term: u64,
-        /// The leader of that term.
+        /// Replica index of the leader of `term`.
         leader: u32,
         /// Bit mask of the replicas that the monitor can reach.
         present: u32,
-        /// Echoes the time in the receiver's last `Pong`. A leader's lease starts at this time.
+        /// The send time of the last `Pong` that the monitor received from this replica, on the replica's clock. A leader's lease starts at
+        /// this time.
         heard: Option<Instant>,
     },
     /// A replica's response to `Ping`.
     Pong {
-        /// The term that the replica knows.
+        /// The latest term (leader epoch) known to the sender.
         term: u64,
-        /// True if it leads in that term.
+        /// True if the sender is the leader of `term`, or is being promoted to it.
         leads: bool,
-        /// Last entry of its log.
+        /// Term and index of the sender's last durable log entry.
         last: Position,
-        /// Its local time.
+        /// The send time, on the sender's clock.
         at: Instant,
     },
     /// Log entries from the leader, or a probe if there are none.
@@ -175,84 +180,86 @@ pub enum Message {
         term: u64,
         /// The leader's last index when it was promoted. All later entries belong to its term.
         start: u64,
-        /// The position preceding `entries`.
+        /// Term and index of the log entry just before `entries`.
         after: Position,
-        /// The entries that follow.
+        /// Consecutive log entries, starting right after position `after`.
         entries: Vec<Entry>,
     },
     /// A follower's acknowledgement: its log matches the leader's and is durable up to `index`.
     Stored {
-        /// The term.
+        /// The latest term (leader epoch) known to the sender.
         term: u64,
-        /// The last index.
+        /// The match index: the last index at which the follower's durable log is known to equal the leader's.
         index: u64,
     },
-    /// A follower's rejection: its log does not match at `after`, or the leader's term is stale.
+    /// A follower's rejection of `Entries`: its log lacks the entry that precedes them, or the leader's term is stale.
     Differs {
-        /// The term.
+        /// The latest term (leader epoch) known to the sender.
         term: u64,
-        /// The last entry.
+        /// Term and index of the follower's last log entry.
         last: Position,
     },
-    /// A follower's request for the leader's log position, used to bound staleness.
+    /// A query to the leader. A follower sends it to learn the leader's log position for bounded-staleness reads; the failover monitor sends it
+    /// to learn which followers have caught up.
     Inquiry {
-        /// The follower's local time.
+        /// The send time, on the sender's clock. The response echoes it.
         at: Instant,
     },
     /// The leader's response to `Inquiry`.
     Latest {
-        /// The term.
+        /// The leader's term.
         term: u64,
         /// Echoes the time in the `Inquiry`.
         at: Instant,
-        /// A position at or after every acknowledged write in the leader's log.
+        /// A position in the leader's log that covers all acknowledged writes: none of them comes after it.
         last: Position,
     },
     /// Announces the leader's commit position, up to which entries are visible to causal reads.
     Confirmed {
-        /// The term.
+        /// The leader's term.
         term: u64,
-        /// The last acknowledged entry.
+        /// Term and index of the last entry whose write has been acknowledged.
         last: Position,
     },
 }
 
-/// Request of a client.
+/// A client operation on one key.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Request {
     /// Reads a key.
     Read {
-        /// The key.
+        /// The key to read.
         key: u32,
-        /// The session token: the highest index that the client has observed, or 0.
+        /// The session token: the highest log index that the client has observed; 0 if it has observed none.
         seen: u64,
     },
     /// Writes a key.
     Write {
-        /// The key.
+        /// The key being written.
         key: u32,
-        /// Its new value.
+        /// The value being written.
         value: u32,
     },
     /// Writes a key if it has the expected value; `None` expects that it has none.
     CompareAndSet {
-        /// The key.
+        /// The key to compare and update.
         key: u32,
-        /// The expected value.
+        /// The value that the key must currently have; `None` requires that it has no value.
         expected: Option<u32>,
         /// The new value.
         value: u32,
     },
 }
 
-/// Timer of a process.
+/// A timer of a replica or the failover monitor.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
     /// The monitor's next ping is due.
     Ask,
     /// The leader retransmits unacknowledged entries.
     Repeat,
-    /// The replication delay (`lag`) of an entry has elapsed.
+    /// The configured replication lag of an entry has elapsed, so the leader sends it to the followers.
     Release,
     /// A follower read has timed out and is redirected to the leader.
     Refer,
@@ -265,37 +272,38 @@ pub enum Input<T> {
     Request {
         /// The request identifier.
         request: T,
-        /// The operation.
+        /// The read, write or compare-and-set to execute.
         what: Request,
     },
     /// A message arrives.
     Received {
-        /// The sender.
+        /// Index of the sending process.
         from: u32,
-        /// The message.
+        /// The received message.
         message: Message,
     },
-    /// A timer has run out.
+    /// A timer expires.
     Timer(Timer),
-    /// The first `records` records are durable.
+    /// Reports completed disk writes: the first `records` records persisted since startup are now durable.
     Synced {
-        /// Number of records since the process started.
+        /// Cumulative number of records that have become durable since the process started.
         records: u64,
     },
 }
 
-/// Answer to a client.
+/// The response to a client's read or write.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Reply {
     /// Value of the key, if it has one.
     Value(Option<u32>),
-    /// The write is confirmed.
+    /// The write succeeded, and is replicated as far as the [`Acknowledge`] mode requires.
     Written,
     /// The compare-and-set failed, because the key's value differs from the expected one.
     Other,
-    /// Another replica leads; nothing was done.
+    /// This process is not the leader. The request had no effect.
     NotLeader {
-        /// The leader, as far as is known.
+        /// Replica index of the current leader, if known.
         hint: Option<u32>,
     },
     /// The leader was replaced while the request was pending, so the outcome of a write is unknown.
@@ -304,10 +312,11 @@ pub enum Reply {
 
 /// A reply with a session token for the client's later reads.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Answer {
-    /// The reply.
+    /// The result of the client's operation.
     pub reply: Reply,
-    /// The session token: the index that a replica must have applied to serve later reads, or 0.
+    /// The session token: the log index that a replica must have applied to serve this client's later reads; 0 imposes no requirement.
     pub seen: u64,
 }
 
@@ -318,7 +327,7 @@ impl Answer {
     }
 }
 
-/// Output of a process.
+/// An action for the caller to execute: send a message, persist a record, set or cancel a timer, or reply to request `T`.
 pub type Output<T> = machine::Output<Message, Record, Timer, T, Answer>;
 
 /// A process of a leader-follower store. Indices `0..replicas` are replicas, and the next index is the failover monitor.
@@ -327,9 +336,9 @@ pub type Output<T> = machine::Output<Message, Record, Timer, T, Answer>;
 #[doc(alias = "primary-backup")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum LeaderFollower<T> {
-    /// Keeps the data.
+    /// A replica, which stores the data as leader or follower.
     Replica(Box<Replica<T>>),
-    /// Watches the replicas.
+    /// The failover monitor, which pings the replicas and promotes a new leader.
     Monitor(Monitor),
 }
 
@@ -348,7 +357,7 @@ impl<T: Clone> LeaderFollower<T> {
         }
     }
 
-    /// Takes an input at the local time and appends the outputs.
+    /// Handles one input at local time `now`, and appends the resulting outputs to `out`.
     pub fn step(&mut self, now: Instant, input: Input<T>, out: &mut Vec<Output<T>>) {
         match (self, input) {
             (Self::Replica(replica), input) => replica.step(now, input, out),
@@ -376,7 +385,7 @@ impl<T: Clone> LeaderFollower<T> {
         }
     }
 
-    /// Changes the settings from the next input on.
+    /// Replaces the settings. The new values apply to subsequent inputs.
     pub fn configure(&mut self, settings: LeaderFollowerSettings) {
         match self {
             Self::Replica(replica) => replica.configure(settings),

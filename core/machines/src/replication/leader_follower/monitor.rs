@@ -198,7 +198,7 @@ impl Monitor {
         }
     }
 
-    /// The present term.
+    /// The current term (leader epoch).
     pub fn term(&self) -> u64 {
         self.term
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::{Vector, Write};
 
-/// Number of distinct items that a set can hold. A set is stored as a bit mask.
+/// Number of distinct items that a set-valued key ([`Data::Set`]) can hold. The set is stored as a bit mask.
 pub const ITEMS: u8 = 8;
 
 /// The data type of a key: a register, a counter or a set.
@@ -22,18 +22,19 @@ pub const ITEMS: u8 = 8;
 /// and commutative replicated data types", sections 3.1 (counters) and 3.3.5 (the observed-remove set).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Data {
-    /// A value, which each write replaces.
+    /// A register: each write replaces the value.
     Register,
-    /// A number, to which each write adds one.
+    /// A counter: each write increments it by one.
     Counter,
-    /// A set. A write toggles the item `value % ITEMS`.
+    /// A set of small integers. Writing `value` adds the item `value % ITEMS` if it is absent, and removes it otherwise.
     Set,
 }
 
 /// A change of a counter or a set.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Update {
-    /// Adds one.
+    /// Increments the counter by one.
     Increment,
     /// Adds an item.
     Add(u8),

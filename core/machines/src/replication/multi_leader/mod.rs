@@ -76,23 +76,25 @@ pub enum Conflicts {
     reason = "each is a switch of the scenario"
 )]
 pub struct MultiLeaderSettings {
-    /// Replicas. Default: 3.
+    /// Number of replicas, each of which accepts writes. Default: 3.
     pub replicas: u32,
     /// The data type of every key. Default: register.
     pub data: Data,
-    /// Resolution of conflicts. Default: the last write wins.
+    /// How concurrent writes to a key are resolved. Default: last write wins.
     pub conflicts: Conflicts,
     /// Uses hybrid logical clocks instead of wall-clock timestamps. Default: no.
     pub hybrid_clock: bool,
     /// Makes a write visible only after its causal dependencies. Default: no.
     pub causal: bool,
-    /// Enables session guarantees: a client sends the last version that it saw with each request. Default: no.
+    /// Enables session guarantees, which imply hybrid logical clocks. The caller must pass each client's last seen timestamp as `seen`.
+    /// Default: no.
     pub sessions: bool,
-    /// Extends a session to the causal dependencies of the writes that it has read. Default: no.
+    /// Asks the calling code to include the causal dependencies of the writes that a client has read in its session token. The store itself
+    /// does not read this flag. Default: no.
     pub dependencies: bool,
-    /// How long a read waits for the session's version before it is rejected. Default: 1 s.
+    /// How long a lagging replica holds a read, waiting for the version that the client last saw, before rejecting it. Default: 1 s.
     pub wait: Span,
-    /// Time that a write waits before it is sent to the others. Default: none.
+    /// Replication lag: the delay before a local write is sent to the other replicas. Default: zero.
     pub lag: Span,
     /// The anti-entropy interval. Default: 1 s.
     pub exchange: Span,
@@ -115,29 +117,31 @@ impl Default for MultiLeaderSettings {
     }
 }
 
-/// A write; also its record on a disk.
+/// A write with its causal metadata. Replicas both persist it and send it to their peers in this form.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Write {
     /// The unique ID of the write.
     pub dot: Dot,
-    /// The key.
+    /// The key being written.
     pub key: u32,
-    /// The value.
+    /// The value being written.
     pub value: u32,
     /// The change, if the key is a counter or a set.
     pub update: Option<Update>,
-    /// The counter's or set's content after the update, at the origin replica.
+    /// The key's state at the origin replica after this write: a counter's count, a set's bit mask, or 0 for a register.
     pub content: u32,
-    /// Nanoseconds by the clock of its replica.
+    /// The write's timestamp in nanoseconds, from the origin replica's wall clock or hybrid logical clock.
     pub timestamp: u64,
     /// The causal dependencies: all writes that were visible at the origin replica.
     pub after: Vector,
-    /// The versions that this write supersedes. It applies only to writes of the same key.
+    /// Version vector of the earlier writes to the same key that this write supersedes.
     pub replaces: Vector,
 }
 
 /// Message between replicas.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Message {
     /// Replicated writes, in sequence order for each origin replica.
     Writes(Arc<[Write]>),
@@ -150,7 +154,7 @@ pub enum Message {
 pub enum Timer {
     /// The next anti-entropy round is due.
     Exchange,
-    /// The replication delay (`lag`) of the local write with this number has elapsed.
+    /// The configured replication lag of the local write with this sequence number has elapsed, so the write is sent to the other replicas.
     Release(u32),
     /// A waiting read has timed out.
     Refuse,
@@ -161,70 +165,72 @@ pub enum Timer {
 pub enum Input<T> {
     /// Read request of a client.
     Read {
-        /// The request.
+        /// Identifier of the request, repeated in the reply.
         request: T,
-        /// The key.
+        /// The key to read.
         key: u32,
-        /// Timestamp of the newest version of the key that its user has seen; 0 if none.
+        /// The session token: the timestamp of the newest version of the key that the client has seen, or 0.
         seen: u64,
     },
     /// Write request of a client.
     Write {
-        /// The request.
+        /// Identifier of the request, repeated in the reply.
         request: T,
-        /// The key.
+        /// The key being written.
         key: u32,
-        /// The value.
+        /// The value being written.
         value: u32,
-        /// Timestamp of the newest version of the key that the user has seen; 0 if none.
+        /// The session token: the timestamp of the newest version of the key that the client has seen, or 0.
         seen: u64,
     },
     /// A message arrives.
     Received {
-        /// The sender.
+        /// Index of the sending replica.
         from: u32,
-        /// The message.
+        /// The received message.
         message: Message,
     },
-    /// A timer has run out.
+    /// A timer expires.
     Timer(Timer),
-    /// The first `records` records are durable.
+    /// Reports completed disk writes: the first `records` records persisted since startup are now durable.
     Synced {
-        /// Number of records since the process started.
+        /// Cumulative number of records that have become durable since the process started.
         records: u64,
     },
 }
 
-/// Answer to a client.
+/// The response to a client's read or write.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Reply {
-    /// Newest value of the key here, if it has one.
+    /// The result of a read: the key's newest value on this replica.
     Value {
-        /// The value.
+        /// The value read; `None` if the key has no value.
         value: Option<u32>,
-        /// Its timestamp; 0 if there is none.
+        /// The value's write timestamp in nanoseconds; 0 if the key has no value.
         timestamp: u64,
     },
     /// The write is on this replica's disk.
     Written {
-        /// Its timestamp.
+        /// The timestamp assigned to the write, in nanoseconds.
         timestamp: u64,
     },
-    /// The read timed out before this replica received the session's version.
+    /// The read timed out: this replica has not yet received the version that the client last saw.
     Behind,
 }
 
-/// Output of a replica.
+/// An action for the caller to execute: send a message, persist a record, set or cancel a timer, or reply to request `T`.
 pub type Output<T> = machine::Output<Message, Write, Timer, T, Reply>;
 
 /// A change to the visible writes of a replica, reported by [`MultiLeader::changes`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Change {
-    /// A write was applied. The flag is false if it was superseded on arrival.
+    /// A write was merged into this replica's state. The flag is true if it became visible, and false if an existing write had already
+    /// superseded it.
     Merged(Write, bool),
     /// A previously visible write was superseded.
     Replaced(Write),
-    /// The write just merged updated a counter or a set. Carries the key, the update and the new content.
+    /// The write in the preceding `Merged` changed a counter or a set. The fields are the key, the update, and the new count or set bit mask.
     Updated(u32, Update, u32),
 }
 
@@ -299,7 +305,7 @@ impl<T> MultiLeader<T> {
         replica
     }
 
-    /// Takes an input at the local time and appends the outputs.
+    /// Handles one input at local time `now`, and appends the resulting outputs to `out`.
     pub fn step(&mut self, now: Instant, input: Input<T>, out: &mut Vec<Output<T>>) {
         match input {
             Input::Read { request, key, seen } => self.read(now, request, (key, seen), out),
@@ -546,7 +552,7 @@ impl<T> MultiLeader<T> {
         next.find(|write| !self.settings.causal || self.shown.includes(&write.after))
     }
 
-    /// Changes the settings from the next input on.
+    /// Replaces the settings. The new values apply to subsequent inputs.
     pub fn configure(&mut self, settings: MultiLeaderSettings) {
         self.settings = settings;
     }
@@ -565,7 +571,7 @@ impl<T> MultiLeader<T> {
         self.newest(key).map_or(0, |write| write.timestamp)
     }
 
-    /// A counter's count or a set's bit mask; `None` for a register.
+    /// The state of `key`: the count if it is a counter, or the items as a bit mask if it is a set (0 if never written). `None` for a register.
     pub fn content(&self, key: u32) -> Option<u32> {
         let (data, conflicts) = (self.settings.data, self.settings.conflicts);
         let content = |versions: &Versions| versions.content(data, conflicts);

@@ -5,6 +5,7 @@ const MOST: usize = 9;
 
 /// The unique ID of a write: its origin replica and sequence number.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Dot {
     /// The replica that accepted the write.
     pub replica: u32,
@@ -22,10 +23,11 @@ pub struct Dot {
 #[doc(alias = "VersionVector")]
 #[doc(alias = "VectorClock")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Vector([u32; MOST]);
 
 impl Vector {
-    /// Number of writes of a replica.
+    /// The vector's component for `replica`: the number of known writes that originated there.
     pub fn of(&self, replica: u32) -> u32 {
         self.0[replica as usize]
     }
@@ -43,7 +45,7 @@ impl Vector {
             .all(|(own, theirs)| own >= theirs)
     }
 
-    /// Adds a write, and with it all earlier ones of its replica.
+    /// Advances the vector to cover the write `dot`, and thus all earlier writes from the same replica.
     pub fn add(&mut self, dot: Dot) {
         let own = &mut self.0[dot.replica as usize];
         *own = dot.number.max(*own);

@@ -4,98 +4,100 @@ use netsplit_base::machine;
 
 use super::{Round, Sums, Version, Versioned};
 
-/// Record that a process persists.
+/// A record that a process appends to its write-ahead log (WAL) and replays after a crash.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Record {
     /// A replica stored a version of a key. Recovery keeps the newest version.
     Copy {
-        /// The key.
+        /// The key that was written.
         key: u32,
-        /// The new copy.
+        /// The stored value and its version.
         copy: Versioned,
     },
-    /// A spare stored a hint: a write for an unreachable replica.
+    /// A spare (fallback node) stored a hint: a write held for an unreachable replica.
     Hint {
-        /// The replica.
+        /// Index of the replica that the hinted write is intended for.
         home: u32,
-        /// The key.
+        /// The key of the hinted write.
         key: u32,
-        /// The copy.
+        /// The stored value and its version.
         copy: Versioned,
     },
-    /// A spare delivered a hint and deleted it.
+    /// Hinted handoff completed: a spare (fallback node) delivered a hint to its replica and deleted it.
     HandedOver {
-        /// The replica.
+        /// Index of the replica that the hinted write is intended for.
         home: u32,
-        /// The key.
+        /// The key of the hinted write.
         key: u32,
     },
 }
 
-/// Message between processes.
+/// A message between the coordinators, replicas and spares (fallback nodes) of a quorum store.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum QuorumMessage {
     /// Requests a replica's version of a key.
     Read {
-        /// The coordinator's operation.
+        /// The operation ID, which the response echoes.
         round: Round,
-        /// The key.
+        /// The key to read.
         key: u32,
     },
     /// Asks a replica to store a version, unless it has a newer one.
     Write {
-        /// The coordinator's operation.
+        /// The operation ID, which the response echoes.
         round: Round,
-        /// The key.
+        /// The key being written.
         key: u32,
         /// The value and its version.
         copy: Versioned,
     },
-    /// Asks a spare to store a hint for an unreachable replica.
+    /// Asks a spare (fallback node) to hold a write for an unreachable replica, for later hinted handoff.
     Hint {
-        /// The coordinator's operation.
+        /// The operation ID, which the response echoes.
         round: Round,
-        /// The replica.
+        /// Index of the replica that the hinted write is intended for.
         home: u32,
-        /// The key.
+        /// The key being written.
         key: u32,
         /// The value and its version.
         copy: Versioned,
     },
     /// Anti-entropy: compares a Merkle tree node. The receiver descends into the children whose hashes differ.
     Compare {
-        /// Number of the node.
+        /// Breadth-first index of the Merkle tree node; the root is 0.
         node: u32,
         /// The sender's hashes of the node's children.
         sums: Sums,
     },
     /// The response to `Read`.
     Value {
-        /// The coordinator's operation.
+        /// The operation ID, echoed from the request.
         round: Round,
         /// The stored value and its version, if any.
         copy: Option<Versioned>,
     },
-    /// Acknowledges a `Write` or `Hint`: that version or a newer one is durable.
+    /// Acknowledges a `Write` or `Hint`: the sender has persisted the requested version or a newer one.
     Written {
-        /// The coordinator's operation.
+        /// The operation ID, echoed from the request.
         round: Round,
     },
 }
 
-/// Timer of a process.
+/// A timer of a [`Quorum`](super::Quorum) process.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// An operation's quorum timeout.
+    /// The operation with this ID timed out waiting for a quorum.
     GiveUp(Round),
-    /// The timeout after which unresponsive replicas are replaced by spares.
+    /// The timeout after which a sloppy quorum falls back from unresponsive replicas to spare nodes.
     Silence {
-        /// The operation.
+        /// ID of the operation that is waiting for responses.
         round: Round,
         /// True if the timer belongs to the write phase, false for the read phase.
         writes: bool,
     },
-    /// A spare's next hinted handoff attempt is due.
+    /// A spare (fallback node) is due to retry hinted handoff: delivering the writes that it holds to their intended replicas.
     HandOver,
     /// A replica's next anti-entropy round is due.
     Compare,
@@ -106,48 +108,49 @@ pub enum Timer {
 pub enum Input<T> {
     /// Read request of a client.
     Read {
-        /// The request.
+        /// Identifier of the request, repeated in the reply.
         request: T,
-        /// The key.
+        /// The key to read.
         key: u32,
-        /// Timestamp of the newest version of the key that its user has seen; 0 if none.
+        /// The session token: the timestamp of the newest version of the key that the client has seen, or 0.
         seen: u64,
     },
     /// Write request of a client.
     Write {
-        /// The request.
+        /// Identifier of the request, repeated in the reply.
         request: T,
-        /// The key.
+        /// The key being written.
         key: u32,
-        /// Value.
+        /// The value being written.
         value: u32,
-        /// Timestamp of the newest version of the key that the user has seen; 0 if none.
+        /// The session token: the timestamp of the newest version of the key that the client has seen, or 0.
         seen: u64,
     },
     /// A message arrives.
     Received {
-        /// The sender.
+        /// Index of the sending process.
         from: u32,
-        /// The message.
+        /// The received message.
         message: QuorumMessage,
     },
-    /// A timer has run out.
+    /// A timer expires.
     Timer(Timer),
-    /// The first `records` records are durable. Optional: without it, replicas persist more than they must.
+    /// Reports that the first `records` records persisted since startup are durable. This input is optional, but saves redundant disk writes.
     Synced {
-        /// Number of records since the process started.
+        /// Cumulative number of records that have become durable since the process started.
         records: u64,
     },
 }
 
-/// Answer to a client.
+/// The response to a client's read or write.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum QuorumReply {
-    /// Newest copy that was found, if any.
+    /// The result of a read: the newest version that the read quorum returned, or `None` if it has no value for the key.
     Value(Option<Versioned>),
-    /// The write is confirmed.
+    /// A write quorum stored the write under this version.
     Written(Version),
-    /// Too few replicas responded in time, or none had the session's version. The outcome of a write is unknown.
+    /// Too few replicas responded in time, or none had the version that the client last saw. A write that fails this way may still take effect.
     Unavailable {
         /// Number of replicas that responded.
         answered: u32,
@@ -156,5 +159,5 @@ pub enum QuorumReply {
     },
 }
 
-/// Output of a process. A `Send` to the process itself is delivered like any other.
+/// An action for the caller to execute. A `Send` addressed to the sending process must be delivered like any other message.
 pub type Output<T> = machine::Output<QuorumMessage, Record, Timer, T, QuorumReply>;

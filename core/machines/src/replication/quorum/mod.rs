@@ -87,33 +87,36 @@ pub use crate::deprecated::quorum::*;
 )]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct QuorumSettings {
-    /// N: replicas of every key. Default: 3.
+    /// The replication factor N: the number of replicas of each key. Default: 3.
     pub replicas: u32,
-    /// W: replicas that must have a write before it is confirmed. Default: 2.
+    /// The write quorum W: the number of replicas that must store a write before it is acknowledged. Default: 2.
     pub write: u32,
-    /// R: replicas that must answer a read. Default: 2.
+    /// The read quorum R: the number of replicas that must respond to a read. Default: 2.
     pub read: u32,
-    /// After a read, replicas that were seen to be behind get the newest version. Default: yes.
+    /// Enables read repair: after a read, replicas that returned stale data are sent the newest version. Default: yes.
     pub read_repair: bool,
-    /// Makes a read write its result back to W replicas before it responds. Default: no.
+    /// Makes a read write its result back to a write quorum before it responds, as linearizability requires. Default: no.
     pub write_back: bool,
-    /// Makes a write fetch the newest version from R replicas first, instead of trusting the clock. Default: no.
+    /// Makes a write first fetch the newest version from a read quorum, so that its own version is higher despite clock skew. Default: no.
     pub read_before_write: bool,
-    /// Enables session guarantees: a client sends the last version that it saw with each request. Default: no.
+    /// Asks the calling code to provide session guarantees, by passing each client's last seen timestamp as `seen`. [`Quorum`] itself does not
+    /// read this flag. Default: no.
     pub sessions: bool,
-    /// Extends a session to the causal dependencies of the writes that it has read. Default: no.
+    /// Asks the calling code to include the causal dependencies of the writes that a client has read in its session token. The store itself
+    /// does not read this flag. Default: no.
     pub dependencies: bool,
     /// Time to wait for a quorum, by the local clock. Default: 1 s.
     pub timeout: Span,
     /// Number of extra processes that store hints for unreachable replicas (a sloppy quorum). Default: none.
     pub spares: u32,
-    /// The timeout after which an unresponsive process is considered unreachable. Default: 100 ms.
+    /// How long a coordinator waits for a process before considering it unreachable and falling back to a spare node (sloppy quorum). Default:
+    /// 100 ms.
     pub patience: Span,
     /// Interval between hinted handoff attempts; `None` disables handoff. Default: 1 s.
     pub handoff: Option<Span>,
     /// Interval between Merkle tree comparisons. Default: `None`, which disables anti-entropy.
     pub anti_entropy: Option<Span>,
-    /// The region of each process. Only replicas in the coordinator's region count towards W and R. Default: a single region.
+    /// The region of each process. Only replicas in the coordinator's region count towards read and write quorums. Default: a single region.
     pub regions: Regions,
 }
 
@@ -140,10 +143,11 @@ impl Default for QuorumSettings {
 
 /// Identifier of an operation, unique at its coordinator across restarts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Round {
     /// Number of earlier starts of the coordinator.
     pub incarnation: u32,
-    /// Ordinal of the operation since the start.
+    /// The operation's sequence number since the coordinator last started.
     pub number: u32,
 }
 
@@ -155,31 +159,58 @@ impl Round {
     };
 }
 
-/// Version of a write: the one with the later timestamp is newer; ties are broken by coordinator and round, so that every
-/// replica decides alike.
+/// The version of a write. Versions are ordered by timestamp, then coordinator, then operation ID, so all replicas agree on which is newest.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Version {
-    /// Nanoseconds by the clock of the coordinator, or one more than the newest timestamp that it found.
+    /// The write time in nanoseconds on the coordinator's clock, raised if necessary to exceed the newest timestamp known for the key.
     pub timestamp: u64,
-    /// The coordinator of the write.
+    /// Index of the process that coordinated the write.
     pub coordinator: u32,
-    /// The write's round at that coordinator.
+    /// The write's operation ID at its coordinator; the final tie-breaker.
     pub round: Round,
 }
 
 /// A value and its version.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Versioned {
-    /// Version, which decides the order.
+    /// The version of the write. The highest version of a key wins.
     pub version: Version,
-    /// Value.
+    /// The value that was written.
     pub value: u32,
 }
 
-/// A process of a leaderless, Dynamo-style quorum store. The first N processes are replicas, the next ones are spares, and any others only
-/// coordinate. Every process can coordinate.
+/// A process of a leaderless, Dynamo-style quorum store. Every process can coordinate client requests.
+///
+/// Indices `0..replicas` store the data, the next `spares` indices are fallback nodes for hinted handoff, and any others only coordinate.
 ///
 /// The [module documentation](self) describes the protocol.
+///
+/// # Example
+///
+/// A write succeeds while one of three replicas is down. `examples/quorum.rs` adds sockets, timers and read repair.
+///
+/// ```
+/// use netsplit_machines::replication::quorum::{Input, Output, Quorum, QuorumReply, QuorumSettings};
+/// use netsplit_machines::time::Instant;
+///
+/// let mut replicas = [0, 1].map(|me| Quorum::recover(QuorumSettings::default(), me, 0, &[]));
+/// let mut network = vec![(0, Input::Write { request: (), key: 1, value: 5, seen: 0 })];
+/// let mut reply = None;
+/// while let Some((me, input)) = network.pop() {
+///     let mut out = Vec::new();
+///     replicas[me as usize].step(Instant::ZERO, input, &mut out);
+///     for output in out {
+///         match output {
+///             Output::Send { to, message } if to != 2 => network.push((to, Input::Received { from: me, message })),
+///             Output::Reply { answer, .. } => reply = Some(answer),
+///             _ => {} // A real driver also persists records and runs timers.
+///         }
+///     }
+/// }
+/// assert!(matches!(reply, Some(QuorumReply::Written(_))));
+/// ```
 #[doc(alias = "leaderless")]
 #[doc(alias = "Dynamo")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -226,7 +257,7 @@ impl<T: Clone> Quorum<T> {
         }
     }
 
-    /// Takes an input at the local time and appends the outputs.
+    /// Handles one input at local time `now`, and appends the resulting outputs to `out`.
     pub fn step(&mut self, now: Instant, input: Input<T>, out: &mut Vec<Output<T>>) {
         match input {
             Input::Read { request, key, seen } => self.coordinator.read(request, (key, seen), out),
@@ -301,7 +332,7 @@ impl<T: Clone> Quorum<T> {
         }
     }
 
-    /// Changes the settings from the next operation on.
+    /// Replaces the settings for operations that this process coordinates. Operations in flight keep their quorum sizes.
     pub fn configure(&mut self, settings: QuorumSettings) {
         self.coordinator.configure(settings);
     }
@@ -316,7 +347,7 @@ impl<T: Clone> Quorum<T> {
         self.replica.copies()
     }
 
-    /// Number of keys of the replica.
+    /// Number of keys stored on this replica.
     pub fn keys(&self) -> u64 {
         self.replica.keys()
     }

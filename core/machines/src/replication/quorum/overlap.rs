@@ -1,8 +1,9 @@
 //! Probability that partial quorums do not intersect: closed forms.
 
-/// Probability that a random read quorum misses a write quorum: `C(N-W, R) / C(N, R)`.
+/// Probability that a random read quorum misses a write quorum: `C(replicas - write, read) / C(replicas, read)`, where `C`
+/// is the binomial coefficient.
 ///
-/// The formula assumes that a write stays on the W replicas that acknowledged it. In practice it spreads in the background, so this is an
+/// The formula assumes that a write stays on the replicas that acknowledged it. In practice it spreads in the background, so this is an
 /// upper bound on stale reads.
 ///
 /// Source: Bailis et al. 2012, "Probabilistically bounded staleness for practical partial quorums", section 3.1.
@@ -14,7 +15,7 @@ pub fn miss_probability(replicas: u32, write: u32, read: u32) -> f64 {
     (0..read.min(replicas)).map(missed).product()
 }
 
-/// Probability that a read returns one of the last k versions: `1 - p^k`, if each is missed with probability `p`.
+/// Probability that a read returns one of the last `versions` writes, if it misses each with probability `miss`: `1 - miss^versions`.
 pub fn within_versions(miss: f64, versions: u32) -> f64 {
     1.0 - libm::pow(miss, f64::from(versions))
 }

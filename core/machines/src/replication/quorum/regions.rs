@@ -10,7 +10,7 @@ const MOST: usize = 18;
 pub struct Regions([u8; MOST]);
 
 impl Regions {
-    /// Builds the mapping from one region name per process, in index order.
+    /// Builds the mapping from one region name per process, in index order. Names after the first 18 are ignored.
     pub fn of<'a>(names: impl IntoIterator<Item = &'a str>) -> Self {
         let (mut known, mut regions) = (Vec::new(), [0; MOST]);
         for (region, name) in regions.iter_mut().zip(names) {

@@ -2,17 +2,18 @@
 
 use netsplit_base::time::Span;
 
-/// The four one-way latencies between a coordinator and one replica in the WARS model. See [`fresh_after`].
+/// The four one-way latencies between a coordinator and one replica: write, acknowledgement, read and response (the WARS
+/// model). See [`fresh_after`].
 #[doc(alias = "WARS")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Trip {
-    /// W: latency of the write request.
+    /// One-way latency of the write request (the W in WARS).
     pub write: Span,
-    /// A: latency of the write acknowledgement.
+    /// One-way latency of the write acknowledgement (the A in WARS).
     pub acknowledgement: Span,
-    /// R: latency of the read request.
+    /// One-way latency of the read request (the R in WARS).
     pub read: Span,
-    /// S: latency of the read response.
+    /// One-way latency of the read response (the S in WARS).
     pub answer: Span,
 }
 
@@ -20,11 +21,12 @@ pub struct Trip {
 /// is reordered; `write` and `read` are the quorum sizes.
 ///
 /// ```text
-/// write    W --> replica --> A      confirmed with the W-th smallest W + A
-/// read     R --> replica --> S      answered with the R-th smallest R + S
+/// write    W --> replica --> A      acknowledged once the fastest `write` replicas have responded
+/// read     R --> replica --> S      answered once the fastest `read` replicas have responded
 /// ```
 ///
-/// A read is fresh if one of the first R replicas to respond had the write when the read reached it.
+/// W, A, R and S are the four latencies of a [`Trip`]. A read is fresh if one of the first `read` replicas to respond had the write when the
+/// read reached it.
 ///
 /// Source: Bailis et al. 2012, "Probabilistically bounded staleness for practical partial quorums", section 4.1.
 pub fn fresh_after(trips: &mut [Trip], write: u32, read: u32) -> Span {

@@ -21,18 +21,18 @@ pub enum State {
     Closed,
     /// Calls are refused.
     Open,
-    /// A few calls pass as probes.
+    /// A limited number of probe calls are admitted, to test whether the callee has recovered.
     HalfOpen,
 }
 
-/// Call counters since the breaker's last state change or interval reset.
+/// The call counters since the breaker last changed state or its fixed counting window last reset.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Counts {
-    /// Calls that were admitted.
+    /// Number of calls admitted, including those still in flight.
     pub requests: u32,
-    /// Calls that succeeded.
+    /// Number of successful calls.
     pub successes: u32,
-    /// Calls that failed.
+    /// Number of failed calls.
     pub failures: u32,
     /// Successes since the last failure.
     pub consecutive_successes: u32,
@@ -61,7 +61,8 @@ impl Counts {
 }
 
 /// Permission for one call. Pass it to [`CircuitBreaker::success`], [`CircuitBreaker::failure`] or [`CircuitBreaker::release`] when the
-/// call ends; a dropped permit still occupies a half-open breaker's probe slot.
+/// call ends. A dropped permit occupies a half-open breaker's probe slot until the [probe timeout](CircuitBreaker::with_probe_timeout), if
+/// one is set.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Permit {
     generation: u64,
@@ -75,14 +76,14 @@ pub struct Rejected {
     pub state: State,
 }
 
-/// A change of state.
+/// A state change of a circuit breaker.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Transition {
-    /// Moment, by the caller's clock.
+    /// When the transition happened, on the caller's clock.
     pub at: Instant,
-    /// State before.
+    /// The breaker's state before the transition.
     pub from: State,
-    /// State after.
+    /// The breaker's state after the transition.
     pub to: State,
 }
 
@@ -101,12 +102,33 @@ pub struct Transition {
 /// Use it for remote calls: callers of a dead or slow service fail fast and keep their threads, and the service gets time to recover. The
 /// cost is rejected calls that would have succeeded, after the service has recovered or when random failures trip a low threshold.
 ///
-/// A result is counted only in the state in which its call began: a late result says nothing about the present state.
-/// gobreaker does the same (its "generation"); resilience4j counts late results.
+/// A call's result is ignored if the breaker has changed state since the call was admitted. gobreaker does the same (its "generation");
+/// resilience4j counts late results.
 ///
 /// Sources: Nygard 2018, "Release It!", 2nd edition, section 5.2. The three libraries whose recorded behaviour
 /// this type reproduces: sony/gobreaker (generations, interval), failsafe-go (k of n, trial), resilience4j
 /// (rates, slow calls, minimum call count, time-based sliding window).
+///
+/// # Example
+///
+/// ```
+/// use netsplit_machines::resilience::{BreakerSettings, CircuitBreaker, State};
+/// use netsplit_machines::time::{Instant, Span};
+///
+/// let (settings, start) = (BreakerSettings::default(), Instant::ZERO);
+/// let mut breaker = CircuitBreaker::new(settings, start).with_probe_timeout(Span::from_secs(10.0));
+/// for _ in 0..5 {
+///     let permit = breaker.allow(start)?;
+///     breaker.failure(start, permit);
+/// }
+/// assert!(breaker.allow(start).is_err());
+///
+/// let later = start + settings.open_for;
+/// let probe = breaker.allow(later)?;
+/// breaker.success(later, probe);
+/// assert_eq!(breaker.state(later), State::Closed);
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct CircuitBreaker {
     settings: BreakerSettings,
@@ -123,11 +145,14 @@ pub struct CircuitBreaker {
     rejected: u64,
     /// Trials that have failed since it was closed.
     failed_trials: u32,
+    probe_timeout: Option<Span>,
+    /// When the latest permit was issued.
+    last_admitted: Instant,
     transitions: Vec<Transition>,
 }
 
 impl CircuitBreaker {
-    /// A closed breaker.
+    /// Creates a circuit breaker in the closed state, in which calls are admitted.
     pub fn new(settings: BreakerSettings, now: Instant) -> Self {
         Self {
             settings,
@@ -139,8 +164,22 @@ impl CircuitBreaker {
             ended: 0,
             rejected: 0,
             failed_trials: 0,
+            probe_timeout: None,
+            last_admitted: now,
             transitions: Vec::new(),
         }
+    }
+
+    /// Reopens a half-open breaker if a probe is still in flight `timeout` after the latest probe started. This counts as a failed trial,
+    /// and late results are ignored.
+    ///
+    /// Set it if a [`Permit`] can be lost, for example in a cancelled future or a panic: by default the breaker waits for every probe
+    /// indefinitely. Choose a value above the call's own timeout.
+    #[doc(alias = "maxWaitDurationInHalfOpenState")]
+    #[must_use]
+    pub fn with_probe_timeout(mut self, timeout: Span) -> Self {
+        self.probe_timeout = Some(timeout);
+        self
     }
 
     /// Asks for a permit to make a call.
@@ -156,6 +195,7 @@ impl CircuitBreaker {
             return Err(Rejected { state: self.state });
         }
         self.counts.requests += 1;
+        self.last_admitted = now;
         Ok(Permit {
             generation: self.generation,
             began: now,
@@ -189,7 +229,7 @@ impl CircuitBreaker {
         }
     }
 
-    /// Lets an open breaker probe early.
+    /// Moves an open breaker to half-open before its open duration has elapsed. Has no effect in other states.
     pub fn force_half_open(&mut self, now: Instant) {
         match self.state {
             State::Open => self.enter(State::HalfOpen, now),
@@ -197,24 +237,24 @@ impl CircuitBreaker {
         }
     }
 
-    /// Changes the settings from now on; state and counts stay.
+    /// Replaces the settings, keeping the current state and call counts.
     pub fn configure(&mut self, settings: BreakerSettings) {
         self.settings = settings;
     }
 
-    /// The state at this time.
+    /// The breaker's state at `now`, after applying any time-based transition that is due.
     #[inline]
     pub fn state(&mut self, now: Instant) -> State {
         self.advance(now);
         self.state
     }
 
-    /// Calls since the present state or interval began.
+    /// The call counters since the breaker last changed state or its fixed counting window last reset.
     pub fn counts(&self) -> Counts {
         self.counts
     }
 
-    /// Calls in the window; while open, the calls that opened the breaker.
+    /// The call counts in the evaluation window. While the breaker is open, these are the counts at the time it opened.
     pub fn window(&self) -> Tally {
         self.window.total()
     }
@@ -229,12 +269,12 @@ impl CircuitBreaker {
         self.share(self.window().slow)
     }
 
-    /// Calls refused so far.
+    /// Total number of calls that the breaker has rejected.
     pub fn rejected(&self) -> u64 {
         self.rejected
     }
 
-    /// Changes of state since the last call of this method, oldest first.
+    /// Changes of state since the last call of this method, oldest first. They accumulate until they are taken.
     pub fn take_transitions(&mut self) -> Vec<Transition> {
         std::mem::take(&mut self.transitions)
     }
@@ -261,7 +301,19 @@ impl CircuitBreaker {
                     self.enter(State::HalfOpen, now);
                 }
             }
-            State::HalfOpen => {}
+            State::HalfOpen => self.expire_probes(now),
+        }
+    }
+
+    #[cold]
+    fn expire_probes(&mut self, now: Instant) {
+        if let Some(timeout) = self.probe_timeout
+            && self.counts.under_way() > 0
+            && now >= self.last_admitted + timeout
+        {
+            self.enter(State::Open, self.last_admitted + timeout);
+            // The open period may have ended too.
+            self.advance(now);
         }
     }
 
@@ -362,7 +414,7 @@ impl CircuitBreaker {
 /// A transition that violates the circuit breaker's state machine. See [`first_illegal`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Illegal {
-    /// The transition does not start in the previous one's end state, or goes back in time.
+    /// The transition's `from` state differs from the previous transition's `to` state, or its timestamp is earlier.
     Broken(Transition),
     /// The state machine has no such transition.
     NoSuchRule(Transition),

@@ -9,7 +9,7 @@ use std::ops::{AddAssign, SubAssign};
 pub struct BreakerSettings {
     /// The condition that opens the breaker. Default: 5 consecutive failures.
     pub trip: Trip,
-    /// Calls that count as slow. Default: none.
+    /// The slow-call threshold. Default: `None`, so no call counts as slow.
     pub slow: Option<Slow>,
     /// How long the breaker stays open. Default: 30 s.
     pub open_for: Span,
@@ -17,34 +17,34 @@ pub struct BreakerSettings {
     pub growth: u32,
     /// Maximum open duration. Default: 1 hour.
     pub longest: Span,
-    /// The half-open policy. Default: a single probe decides.
+    /// How many probe calls the half-open state admits, and how many close or reopen the breaker. Default: the result of one probe decides.
     pub trial: Trial,
 }
 
 /// Condition that opens a closed breaker.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Trip {
-    /// A number of failures in the window.
+    /// Opens the breaker when the window contains at least `count` failures.
     Failures {
-        /// Number of failures, at least 1.
+        /// Number of failures that opens the breaker, at least 1.
         count: u32,
-        /// Window of calls.
+        /// The window of recent calls over which a circuit breaker counts failures.
         window: Window,
     },
-    /// A ratio of failed or slow calls in the window.
+    /// Opens the breaker when the ratio of failed or slow calls in the window reaches a threshold.
     Rate {
-        /// Threshold of failed calls, in thousandths of all; 1 to 1000.
+        /// The failure ratio that opens the breaker, in thousandths (1 to 1000).
         failures: u32,
-        /// Optional threshold of slow calls, in thousandths of all calls.
+        /// The ratio of slow calls that opens the breaker, in thousandths; `None` disables this threshold.
         slow: Option<u32>,
         /// Minimum number of calls in the window before the ratios are evaluated.
         minimum_calls: u32,
-        /// Window of calls.
+        /// The window of recent calls over which a circuit breaker counts failures.
         window: Window,
     },
 }
 
-/// Window of calls that are evaluated.
+/// The window of recent calls over which a circuit breaker counts failures.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Window {
     /// A count-based sliding window over the most recently completed calls.
@@ -55,20 +55,22 @@ pub enum Window {
     Interval(Span),
 }
 
-/// Definition and effect of slow calls.
+/// A circuit breaker's slow-call threshold, and whether slow calls count as failures.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Slow {
-    /// A call that takes longer is slow.
+    /// The latency above which a call counts as slow.
     pub longer_than: Span,
-    /// True if a slow success counts as a failure. A slow probe always does.
+    /// True if a slow but successful call counts as a failure while the breaker is closed. While it is half-open, a slow call always counts as
+    /// a failure.
     pub fails: bool,
 }
 
-/// The half-open policy of a breaker. A trial admits at most `successes + failures - 1` probe calls.
+/// The half-open policy: how many probe calls close or reopen a breaker. Each half-open period admits at most `successes + failures - 1`
+/// probes.
 #[doc(alias = "half-open")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Trial {
-    /// Number of concurrent probes.
+    /// Maximum number of concurrent probe calls while half-open.
     pub probes: u32,
     /// Number of successful probes that close the breaker.
     pub successes: u32,
@@ -112,7 +114,7 @@ impl Trip {
 }
 
 impl BreakerSettings {
-    /// The open duration after `failed_trials` consecutive failed trials.
+    /// How long the breaker stays open after going from half-open back to open `failed_trials` times in a row.
     pub fn open_after(&self, failed_trials: u32) -> Span {
         // Growth stops after 64 trials, which bounds the cost.
         let grown = (0..failed_trials.min(64)).fold(self.open_for, |time, _| {
@@ -147,14 +149,14 @@ impl Default for BreakerSettings {
     }
 }
 
-/// Counts of the calls in the window.
+/// The call counts in a circuit breaker's evaluation window.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Tally {
-    /// Calls that ended.
+    /// Number of completed calls, successful or not.
     pub calls: u32,
-    /// Calls that failed.
+    /// Number of failed calls.
     pub failures: u32,
-    /// Calls that were slow, failed or not.
+    /// Number of slow calls, successful or not.
     pub slow: u32,
 }
 

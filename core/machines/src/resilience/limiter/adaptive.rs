@@ -6,7 +6,8 @@ use netsplit_base::time::Span;
 #[doc(alias = "Algorithm")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Search {
-    /// Additive increase, multiplicative decrease: plus one after a success, minus 10% after a failed or slow call.
+    /// Additive increase, multiplicative decrease: the limit drops by 10% after a failed or slow call, and grows by one after a success while
+    /// at least half of it is in use.
     Aimd,
     /// Scales the limit by the ratio of long-term latency to current latency.
     Gradient,
@@ -15,13 +16,13 @@ pub enum Search {
 /// Settings of an adaptive limit.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct AdaptiveSettings {
-    /// The algorithm. Default: AIMD.
+    /// The algorithm that adjusts the limit. Default: additive increase, multiplicative decrease (AIMD).
     pub search: Search,
-    /// The initial limit. Default: 20.
+    /// The initial limit on concurrent calls. Default: 20.
     pub initial: u32,
-    /// The minimum limit. Default: 1.
+    /// The lower bound of the concurrency limit. Default: 1.
     pub min: u32,
-    /// The maximum limit. Default: 200.
+    /// The upper bound of the concurrency limit. Default: 200.
     pub max: u32,
     /// The latency above which a call counts as failed. Default: 5 s.
     pub slow: Span,
@@ -51,8 +52,8 @@ const LONG: u64 = 600;
 /// An adaptive concurrency limit, which estimates a callee's capacity from latencies and failures.
 ///
 /// ```text
-/// AIMD       answered in time: limit + 1, if it was used      failed or slow: limit x 0.9
-/// gradient   limit x (usual latency / latency now) + sqrt(limit)       slower than usual: less at once
+/// AIMD       success with at least half the limit in use: limit + 1      failed or slow: limit x 0.9
+/// gradient   limit x (long-term latency / current latency) + sqrt(limit)       rising latency lowers the limit
 /// ```
 ///
 /// Use it when the callee's capacity is unknown or changes. It probes by occasionally overshooting, which costs a few slow or rejected
@@ -71,7 +72,7 @@ pub struct AdaptiveLimit {
 }
 
 impl AdaptiveLimit {
-    /// A limit before its first call.
+    /// Creates a limiter at its initial concurrency limit, with no calls in flight.
     pub fn new(settings: AdaptiveSettings) -> Self {
         Self {
             settings,

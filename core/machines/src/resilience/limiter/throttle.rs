@@ -11,7 +11,7 @@ const SLICES: u64 = 100;
 /// Settings of adaptive throttling.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ThrottleSettings {
-    /// `K`: the ratio of requests to accepts above which throttling starts, in thousandths. Default: 2000.
+    /// The ratio of attempted to accepted requests above which throttling starts, in thousandths (`K` in Google's SRE book). Default: 2000.
     pub multiplier: u32,
     /// Length of the sliding window. Default: 2 minutes.
     pub window: Span,
@@ -76,7 +76,7 @@ impl AdaptiveThrottle {
         self.accepts.add(now, 1);
     }
 
-    /// Chance that a request is refused now.
+    /// The current probability, from 0 to 1, that the throttle rejects a request locally.
     pub fn chance_to_refuse(&mut self, now: Instant) -> f64 {
         let requests = self.requests.total(now) as f64;
         let accepts = self.accepts.total(now) as f64;

@@ -40,13 +40,13 @@ pub struct TokenBucket {
 }
 
 impl TokenBucket {
-    /// A full bucket.
+    /// Creates a token bucket that starts full, with `burst` tokens.
     pub fn new(settings: TokenBucketSettings) -> Self {
         let full_at = Instant::ZERO;
         Self { settings, full_at }
     }
 
-    /// Changes the settings from now on.
+    /// Replaces the settings, keeping the accumulated state.
     pub fn configure(&mut self, settings: TokenBucketSettings) {
         self.settings = settings;
     }

@@ -20,9 +20,9 @@ pub enum Counting {
 /// Settings of a window limiter.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct WindowSettings {
-    /// How calls are counted.
+    /// The algorithm: fixed window, sliding log or sliding window counter.
     pub counting: Counting,
-    /// Calls that may pass in a window.
+    /// Maximum number of calls admitted per window.
     pub limit: u32,
     /// Length of a window.
     pub window: Span,

@@ -1,13 +1,4 @@
-//! The Kubernetes Horizontal Pod Autoscaler (HPA), for one utilisation or external metric.
-//!
-//! ```text
-//! pods -> recommendation: ceil(ready pods x utilisation / target) -> stabilisation -> rate limit -> [min, max]
-//! ```
-//!
-//! Pods without a usable sample are counted against the direction of the change, so that they can only dampen it.
-//!
-//! Sources: Kubernetes documentation, "Horizontal Pod Autoscaling" (algorithm details, configurable scaling behavior); the controller
-//! in `pkg/controller/podautoscaler`.
+//! Horizontal autoscaling.
 
 #[cfg(test)]
 mod tests;
@@ -33,13 +24,13 @@ pub struct AutoscalerSettings {
     pub min: u32,
     /// The maximum number of replicas.
     pub max: u32,
-    /// Target utilisation; 1 is the whole request.
+    /// Target utilisation, as a fraction of a pod's resource request: 1.0 is 100%.
     pub target: f64,
-    /// The interval between decisions, and the window over which usage is averaged.
+    /// The interval at which the caller should run the autoscaler, and over which it should average each pod's utilisation.
     pub period: Span,
-    /// Relative deviations above and below the target that cause no change.
+    /// The `(scale-up, scale-down)` tolerances, as fractions of the target. With 0.1, a metric within 10% of its target causes no scaling.
     pub tolerance: (f64, f64),
-    /// Rules for scaling up and down. Without them, a step scales up to at most twice the count, or 4.
+    /// The `(scale-up, scale-down)` rules. With `None`, one decision scales up to at most twice the current replicas or 4, whichever is more.
     pub behavior: Option<(ScalingRules, ScalingRules)>,
 }
 
@@ -61,20 +52,20 @@ impl AutoscalerSettings {
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct ScalingRules {
-    /// The stabilisation window: the most cautious recommendation in it applies.
+    /// The stabilisation window. Scaling up uses the lowest replica count recommended within it, and scaling down the highest.
     pub window: Span,
-    /// A policy: the maximum change per period, in pods.
+    /// Maximum number of pods added or removed per `period`.
     pub pods: Option<u32>,
-    /// A policy: the maximum change per period, as a fraction of the count at the start of the period.
+    /// Maximum change per `period`, as a fraction of the replica count at the start of that period.
     pub ratio: Option<f64>,
-    /// The period of the policies.
+    /// The time window to which the `pods` and `ratio` limits apply.
     pub period: Span,
-    /// The policy that applies.
+    /// Whether the larger or the smaller of the `pods` and `ratio` limits applies, or scaling is disabled.
     pub select: SelectPolicy,
 }
 
 impl ScalingRules {
-    /// The default for scaling up: at once, by 4 pods or 100 % per 15 s.
+    /// The Kubernetes default for scaling up: no stabilisation window, and at most 4 pods or 100% per 15 s, whichever is more.
     pub const UP: Self = Self {
         window: Span::ZERO,
         pods: Some(4),
@@ -83,7 +74,7 @@ impl ScalingRules {
         select: SelectPolicy::Max,
     };
 
-    /// The default for scaling down: after 300 s, by any number.
+    /// The Kubernetes default for scaling down: a 300 s stabilisation window, and up to 100% of the pods per 15 s.
     pub const DOWN: Self = Self {
         window: DOWNSCALE_WINDOW,
         pods: None,
@@ -102,34 +93,34 @@ impl ScalingRules {
     }
 }
 
-/// The choice among the policies of one direction.
+/// Selects between the absolute and the relative limit of [`ScalingRules`], like `selectPolicy` in Kubernetes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum SelectPolicy {
-    /// The policy that allows the larger change.
+    /// Use the limit that allows the larger change in replicas.
     Max,
-    /// The policy that allows the smaller change.
+    /// Use the limit that allows the smaller change in replicas.
     Min,
     /// No scaling in this direction.
     Disabled,
 }
 
-/// A pod that is not terminating.
+/// The readiness and utilisation of one non-terminating pod, as input to the [`Autoscaler`].
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Pod {
-    /// Time since it started; `None` while it is pending.
+    /// Time since the pod started; `None` while it is pending.
     pub age: Option<Span>,
-    /// True if it is ready.
+    /// True if the pod is ready to receive traffic.
     pub is_ready: bool,
-    /// Time since its readiness last changed.
+    /// Time since the pod's readiness last changed.
     pub unchanged_for: Span,
-    /// Its usage as a fraction of its request; `None` without a sample.
+    /// The pod's utilisation, as a fraction of its resource request; `None` if there is no metric sample.
     pub usage: Option<f64>,
 }
 
 impl Pod {
-    /// A pod that has been ready for a long time.
+    /// Creates a ready pod that is long past its startup period. `usage` is its utilisation, as a fraction of its resource request.
     pub fn ready(usage: Option<f64>) -> Self {
         Self {
             age: Some(Span(u64::MAX)),
@@ -149,17 +140,26 @@ impl Pod {
     }
 }
 
-/// The result of one evaluation.
+/// The result of one [`Autoscaler`] evaluation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct ScalingDecision {
-    /// The number of replicas from now on.
+    /// The new desired replica count.
     pub replicas: u32,
     /// Utilisation of the ready pods in percent, if it was measured.
     pub utilisation: Option<u32>,
 }
 
-/// Decides the number of replicas from their utilisation.
+/// The Kubernetes Horizontal Pod Autoscaler (HPA), for one utilisation or external metric.
+///
+/// ```text
+/// pods -> recommendation: ceil(ready pods x utilisation / target) -> stabilisation -> rate limit -> [min, max]
+/// ```
+///
+/// Pods without a usable sample are counted against the direction of the change, so that they can only dampen it.
+///
+/// Sources: Kubernetes documentation, "Horizontal Pod Autoscaling" (algorithm details, configurable scaling behavior); the controller
+/// in `pkg/controller/podautoscaler`.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Autoscaler {
     settings: AutoscalerSettings,
@@ -170,7 +170,7 @@ pub struct Autoscaler {
 }
 
 impl Autoscaler {
-    /// An autoscaler without history.
+    /// Creates an autoscaler with no earlier recommendations or scaling events.
     pub fn new(settings: AutoscalerSettings) -> Self {
         Self {
             settings,
@@ -179,12 +179,14 @@ impl Autoscaler {
         }
     }
 
-    /// Evaluates the pods of a workload that should have `current` replicas. Call it once per period.
+    /// Computes the new replica count from the pods' utilisation. `current` is the current desired count. Call it once per period.
     pub fn step(&mut self, now: Instant, current: u32, pods: &[Pod]) -> ScalingDecision {
         self.decide(now, current, self.recommend(current, pods))
     }
 
-    /// Evaluates an external metric such as consumer lag. `demand` is its value divided by the target per pod (`AverageValue`).
+    /// Computes the new replica count from an external metric, such as consumer lag. `current` is the current desired count.
+    ///
+    /// `demand` is the metric's value divided by its target per pod (`AverageValue` in Kubernetes).
     pub fn step_external(&mut self, now: Instant, current: u32, demand: f64) -> ScalingDecision {
         let holds = self.is_tolerated(demand / f64::from(current));
         let wanted = if holds { current } else { round_up(demand) };

@@ -8,7 +8,7 @@ use super::LoadBalancer;
 const HASHES_PER_PROCESS: u64 = 32;
 
 impl LoadBalancer {
-    /// Picks the process of a key by consistent hashing and counts a request to it.
+    /// Picks the backend for `key` by consistent hashing, and records an outstanding request to it.
     ///
     /// Jump hash needs no table and spreads keys evenly. Adding an nth process moves one key in n, and only to that process. The keys of
     /// an avoided process are hashed again, which spreads them over the others and moves no other key.
@@ -20,8 +20,10 @@ impl LoadBalancer {
         self.hash_below(key, u64::MAX, self.avoidable(avoid))
     }
 
-    /// As [`Self::spread_by_key`], with bounded loads: no process gets more than `percent` of the mean number of outstanding requests,
-    /// rounded up. The mean includes this request, and `percent` is at least 100.
+    /// Picks the backend for `key` like [`Self::spread_by_key`], but skips overloaded backends (consistent hashing with bounded loads).
+    ///
+    /// `percent` caps a backend's outstanding requests relative to the mean: 125 allows 1.25 times the mean, rounded up. The mean includes this
+    /// request, and values below 100 count as 100.
     pub fn spread_by_key_bounded(&mut self, key: u32, percent: u32, avoid: &[u32]) -> u32 {
         let avoid = self.avoidable(avoid);
         let allowed = (self.outstanding.len() - avoid.len()) as u64;

@@ -5,8 +5,9 @@ use netsplit_base::luck::Draw;
 use super::LoadBalancer;
 
 impl LoadBalancer {
-    /// Picks a process by smooth weighted round robin and counts a request to it. `weights` has one entry per process; a missing
-    /// entry is 1. The weight of an avoided process is divided among the others in proportion to theirs.
+    /// Picks a backend by smooth weighted round robin, and records an outstanding request to it.
+    ///
+    /// `weights` has one entry per backend; a missing entry is 1. Traffic for the backends in `avoid` is spread over the others by weight.
     ///
     /// Each choice adds every process's weight to its current weight, picks the largest, and subtracts the total weight from it.
     /// Weights 5, 1 and 1 give `a a b a c a a`.

@@ -1,33 +1,22 @@
-//! A deployment controller: it keeps a number of replicas, and replaces them by a new version.
-//!
-//! ```text
-//! stable -> release -> replace replicas by the strategy -> complete: the new version is stable
-//!                         | the analysis measures too many errors
-//!                         +-> replace them by the stable version again
-//! ```
-//!
-//! The controller is level-triggered: [`Deployment::reconcile`] compares a census of the replicas with the goal and returns the
-//! difference. Terminating replicas do not count towards the surge; only `Recreate` waits until they have exited.
-//!
-//! Sources: Kubernetes documentation, "Deployments" (`maxSurge`, `maxUnavailable`, `Recreate`); Argo Rollouts documentation, "Canary",
-//! `BlueGreen` and "Analysis".
+//! Deployments and rollout strategies.
 
 #[cfg(test)]
 mod tests;
 
 use netsplit_base::time::Span;
 
-/// The way in which replicas are replaced.
+/// The rollout strategy: how old replicas are replaced with the new version.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Strategy {
-    /// A few at a time, within the limits on surge and unavailability.
+    /// A rolling update: replaces a few replicas at a time, within the surge and unavailability limits.
     Rolling,
     /// All old replicas exit before a new one is created.
     Recreate,
-    /// A full new set starts without traffic and takes over at once. The old set stays until the analysis has passed.
+    /// Starts a full set of new replicas, then switches all traffic to them at once. The old set is kept until the error
+    /// rate [`Analysis`] passes.
     BlueGreen,
-    /// A rolling update that pauses at this number of new replicas until the analysis has passed.
+    /// A rolling update that pauses at this number of new replicas until the error rate [`Analysis`] passes.
     Canary(u32),
 }
 
@@ -35,26 +24,29 @@ pub enum Strategy {
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct RolloutSettings {
-    /// The strategy.
+    /// The rollout strategy: how old replicas are replaced with the new version.
     pub strategy: Strategy,
-    /// Replicas that may exist beyond the desired count; by default 25 %, rounded up.
+    /// Maximum number of replicas above the desired count (`maxSurge`). `None` uses `surge_ratio`, which defaults to 25%.
     pub max_surge: Option<u32>,
-    /// Replicas of the desired count that may be unavailable; by default 25 %, rounded down.
+    /// Maximum number of unavailable replicas (`maxUnavailable`). `None` uses `unavailable_ratio`, which defaults to 25%.
     pub max_unavailable: Option<u32>,
-    /// The surge as a ratio of the desired count, rounded up. It applies if `max_surge` is not set.
+    /// Maximum number of extra replicas during a rollout, as a fraction of the desired count, rounded up. Used if `max_surge` is `None`.
     pub surge_ratio: f64,
-    /// The unavailable replicas as a ratio of the desired count, rounded down. It applies if `max_unavailable` is not set.
+    /// Maximum number of unavailable replicas during a rollout, as a fraction of the desired count, rounded down. Used if `max_unavailable` is
+    /// `None`.
     pub unavailable_ratio: f64,
-    /// The canaries as a ratio of the desired count, rounded up. The count in [`Strategy::Canary`] is the minimum.
+    /// Number of canary replicas, as a fraction of the desired count, rounded up. The count in [`Strategy::Canary`] applies if it is larger.
     pub canary_ratio: f64,
-    /// Replicas that must stay available, in place of `max_unavailable`.
+    /// Minimum number of replicas that must stay available. If set, it overrides `max_unavailable`.
     pub min_available: Option<u32>,
-    /// The analysis of a new version, if there is one.
+    /// True if terminating replicas count towards the surge, so that their replacements wait for them, as in a `StatefulSet`.
+    pub waits_for_exit: bool,
+    /// The error rate checks that the new version must pass to avoid a rollback; `None` disables them.
     pub analysis: Option<Analysis>,
 }
 
 impl RolloutSettings {
-    /// A strategy with the default limits and no analysis.
+    /// Creates settings for `strategy` with 25% surge, 25% unavailability and no error rate checks.
     pub fn new(strategy: Strategy) -> Self {
         Self {
             strategy,
@@ -64,15 +56,17 @@ impl RolloutSettings {
             unavailable_ratio: 0.25,
             canary_ratio: 0.0,
             min_available: None,
+            waits_for_exit: false,
             analysis: None,
         }
     }
 
-    /// A rolling update without surge that keeps at least this many replicas available.
+    /// Creates settings for a rolling update that adds no extra replicas (no surge) and keeps at least `min_available` replicas available.
     pub fn in_place(min_available: u32) -> Self {
         Self {
             max_surge: Some(0),
             min_available: Some(min_available),
+            waits_for_exit: true,
             ..Self::new(Strategy::Rolling)
         }
     }
@@ -123,12 +117,12 @@ pub struct Analysis {
     pub checks: u32,
     /// The highest error rate that passes, from 0 to 1.
     pub max_error_rate: f64,
-    /// A check with fewer requests is inconclusive; its requests count towards the next one.
+    /// Minimum number of requests for a conclusive check. With fewer, the requests carry over to the next check.
     pub min_requests: u32,
 }
 
 impl Analysis {
-    /// An analysis for which one request per check is enough.
+    /// Creates a canary analysis with `min_requests` set to 1.
     pub fn new(interval: Span, checks: u32, max_error_rate: f64) -> Self {
         Self {
             interval,
@@ -139,43 +133,43 @@ impl Analysis {
     }
 }
 
-/// The replicas that exist. `new` ones have the [target version](Deployment::target), and `old` ones any other.
+/// A deployment's current replica counts. New replicas run the [target version](Deployment::target), and old ones any other.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct Census {
-    /// New replicas that are not terminating.
+    /// Number of target-version replicas, excluding terminating ones.
     pub new: u32,
-    /// Those of them that are ready.
+    /// Number of target-version replicas that are ready, excluding terminating ones.
     pub new_ready: u32,
-    /// Old replicas that are not terminating.
+    /// Number of replicas of other versions, excluding terminating ones.
     pub old: u32,
-    /// Terminating replicas.
+    /// Number of replicas that are shutting down, of any version.
     pub terminating: u32,
 }
 
-/// The changes that bring the replicas closer to the goal. Remove unready replicas first.
+/// The replicas to add or remove, as computed by [`Deployment::reconcile`]. The caller should remove unready replicas first.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct Adjustment {
     /// The change in the number of replicas of the target version.
     pub new: i64,
-    /// The change in the number of other replicas. Added ones have the stable version.
+    /// The change in the number of old-version replicas. Any that are added must run the [stable version](Deployment::stable).
     pub old: i64,
-    /// The analysis starts: call [`Deployment::check`] after each of its intervals.
+    /// True if the error rate analysis starts now. The caller must then call [`Deployment::check`] once per [`Analysis::interval`].
     pub starts_analysis: bool,
     /// The rollout or its rollback is complete.
     pub is_complete: bool,
 }
 
-/// A conclusive check of an analysis.
+/// The result of one check of the new version's error rate during a rollout.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Check {
-    /// Requests to the new version.
+    /// Number of requests to the new version that this check covers.
     pub requests: u32,
-    /// Those of them that failed.
+    /// Number of failed requests to the new version that this check covers.
     pub failures: u32,
-    /// False if the rollback starts.
+    /// True if the error rate was within the limit. False triggers a rollback.
     pub passed: bool,
 }
 
@@ -191,7 +185,19 @@ struct Progress {
     failures: u32,
 }
 
-/// The desired number and version of the replicas of a service. The initial version is 0.
+/// A deployment controller: it keeps a number of replicas, and replaces them by a new version. The initial version is 0.
+///
+/// ```text
+/// stable -> release -> replace replicas by the strategy -> complete: the new version is stable
+///                         | the analysis measures too many errors
+///                         +-> replace them by the stable version again
+/// ```
+///
+/// The controller is level-triggered: [`Deployment::reconcile`] compares a census of the replicas with the goal and returns the
+/// difference. By default, terminating replicas do not count towards the surge; only `Recreate` waits until they have exited.
+///
+/// Sources: Kubernetes documentation, "Deployments" (`maxSurge`, `maxUnavailable`, `Recreate`); Argo Rollouts documentation, "Canary",
+/// `BlueGreen` and "Analysis".
 #[derive(Clone, PartialEq, Debug)]
 pub struct Deployment {
     desired: u32,
@@ -221,7 +227,7 @@ impl Deployment {
         self.desired = desired;
     }
 
-    /// The version that all replicas should have in the end.
+    /// The version that the deployment is converging to.
     pub fn target(&self) -> u32 {
         self.target
     }
@@ -248,7 +254,7 @@ impl Deployment {
         });
     }
 
-    /// False if replicas of a version must get no traffic, because they are the idle set of a blue-green deployment.
+    /// True if replicas of `version` may receive traffic. False only for the idle environment of a blue-green rollout.
     pub fn is_active(&self, version: u32) -> bool {
         self.progress.is_none_or(|own| {
             own.settings.strategy != Strategy::BlueGreen
@@ -256,13 +262,13 @@ impl Deployment {
         })
     }
 
-    /// The analysis, while it runs.
+    /// The settings of the running error rate analysis; `None` if none is running.
     pub fn analysis(&self) -> Option<Analysis> {
         let running = self.progress.filter(|own| own.is_exposed && own.checks > 0);
         running?.settings.analysis
     }
 
-    /// Counts a finished request to a replica of a version.
+    /// Records a request's result for the error rate analysis. Only requests served by the target version count.
     pub fn record(&mut self, version: u32, failed: bool) {
         if let Some(own) = &mut self.progress
             && own.is_exposed
@@ -273,7 +279,8 @@ impl Deployment {
         }
     }
 
-    /// Judges the requests since the last conclusive check, and starts the rollback if too many failed.
+    /// Checks the new version's error rate since the last conclusive check, and starts a rollback if it is too high.
+    /// Returns `None` if no analysis is running or there were too few requests.
     pub fn check(&mut self) -> Option<Check> {
         let analysis = self.analysis()?;
         let own = self.progress.as_mut()?;
@@ -296,7 +303,7 @@ impl Deployment {
         })
     }
 
-    /// Compares the replicas with the goal. Call it again after every change of the census.
+    /// Compares the replica counts in `census` with the desired state, and returns the changes to make. Call it whenever the counts change.
     pub fn reconcile(&mut self, census: Census) -> Adjustment {
         let desired = self.desired;
         let Some(own) = &mut self.progress else {
@@ -339,7 +346,12 @@ impl Progress {
     fn changes(&self, census: Census, desired: u32, goal: u32) -> (i64, i64) {
         let (new, old) = (i64::from(census.new), i64::from(census.old));
         let existing = new + old + i64::from(census.terminating);
-        let room = (i64::from(desired + self.settings.surge(desired)) - new - old).max(0);
+        let counted = if self.settings.waits_for_exit {
+            existing
+        } else {
+            new + old
+        };
+        let room = (i64::from(desired + self.settings.surge(desired)) - counted).max(0);
         let missing = i64::from(goal) - new;
         match self.settings.strategy {
             Strategy::Recreate if existing > new => (missing.min(0), -old),

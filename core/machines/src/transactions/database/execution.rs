@@ -15,13 +15,13 @@ use super::{Abort, Database, Expression, Stop};
 /// that keeps a value in a variable, other transactions can run between a read and the write based on it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Statement {
-    /// Reads columns, again if they were read before.
+    /// Reads these columns from the database, even if the transaction has read them before.
     Read(Vec<u32>),
     /// Aborts the transaction unless the condition holds.
     Require(Formula),
-    /// Writes columns. All values are computed before the first is written.
+    /// Writes each `(column index, formula)` pair. All formulas are evaluated before the first column is written.
     Write(Vec<(u32, Formula)>),
-    /// Spends time while the transaction stays open.
+    /// Models application work: time passes while the transaction stays open.
     Work,
 }
 
@@ -60,7 +60,7 @@ impl Formula {
             .evaluate(|name| value_of(self.columns[name]))
     }
 
-    /// Text as written.
+    /// The source text of the expression.
     pub fn text(&self) -> &str {
         self.expression.text()
     }
@@ -89,7 +89,7 @@ impl Execution {
     /// Executes a statement. After [`Stop::Waits`], execute it again once the lock is granted.
     ///
     /// # Errors
-    /// If the transaction has to wait, or is aborted.
+    /// Returns [`Stop::Waits`] if the transaction is blocked on a lock, or [`Stop::Aborted`] if it must roll back.
     #[doc(alias = "execute")]
     pub fn carry_out(&mut self, statement: &Statement, on: &mut Database) -> Result<(), Stop> {
         match statement {

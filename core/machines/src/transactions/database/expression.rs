@@ -83,7 +83,7 @@ impl Expression {
         Parser::read(text, Parser::condition)
     }
 
-    /// Text as written.
+    /// The source text of the expression.
     pub fn text(&self) -> &str {
         &self.text
     }

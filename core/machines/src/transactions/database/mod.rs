@@ -70,14 +70,15 @@ pub enum Abort {
     Outdated,
 }
 
-/// Reads and writes of a transaction that has committed.
+/// The read and write sets of a committed or prepared transaction.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Commit {
-    /// Number of the commit; 0 if it wrote nothing.
+    /// The commit sequence number, starting at 1; 0 if the transaction is read-only or only prepared.
     pub number: u32,
-    /// The read set: each item, with the number of the commit that wrote the version read.
+    /// The read set, as `(item ID, commit number)` pairs. An item is one column of one row, and the commit number identifies the version that
+    /// was read.
     pub reads: Vec<(u32, u32)>,
-    /// The write set: each item, with its new value.
+    /// The write set, as `(item ID, new value)` pairs. An item is one column of one row.
     pub writes: Vec<(u32, i64)>,
 }
 
@@ -146,7 +147,7 @@ impl Database {
         database
     }
 
-    /// Begins a transaction, whose number must be greater than those before it.
+    /// Begins a transaction. The ID `transaction` must be greater than all earlier IDs.
     pub fn begin(&mut self, transaction: u32) {
         let snapshot = self.visible;
         self.begun = transaction;
@@ -159,10 +160,10 @@ impl Database {
         );
     }
 
-    /// Reads an item.
+    /// Reads an item (one column of one row) as `transaction` sees it at the database's isolation level.
     ///
     /// # Errors
-    /// If the transaction has to wait, or is aborted.
+    /// Returns [`Stop::Waits`] if the transaction is blocked on a lock, or [`Stop::Aborted`] if it must roll back.
     pub fn read(&mut self, transaction: u32, item: u32) -> Result<i64, Stop> {
         if self.isolation == Isolation::Serializable {
             self.lock(transaction, item, Mode::Shared)?;
@@ -186,11 +187,11 @@ impl Database {
         Ok(version.value)
     }
 
-    /// Locks an item for a write, at every isolation level. A transaction that reads a snapshot is aborted if the item has been
-    /// committed since that snapshot.
+    /// Takes the write lock on an item (one column of one row). Under snapshot isolation, the transaction aborts if
+    /// another has committed a write to the item since the snapshot.
     ///
     /// # Errors
-    /// If the transaction has to wait, or is aborted.
+    /// Returns [`Stop::Waits`] if the transaction is blocked on a lock, or [`Stop::Aborted`] if it must roll back.
     pub fn prepare(&mut self, transaction: u32, item: u32) -> Result<(), Stop> {
         let snapshot = self.open.get(&transaction).map_or(0, |open| open.snapshot);
         let is_late = match self.isolation {
@@ -205,13 +206,14 @@ impl Database {
         self.lock(transaction, item, Mode::Exclusive)
     }
 
-    /// Sets whether a transaction may wait in a deadlock. If so, the caller checks [`Self::is_deadlocked`] after a timeout.
-    /// By default, the transaction that would close a cycle is aborted at once.
+    /// Sets whether deadlock detection is deferred. If so, the caller checks [`Self::is_deadlocked`] after a timeout. By
+    /// default, a transaction that would deadlock is aborted immediately.
     pub fn defer_deadlock_detection(&mut self, defer: bool) {
         self.locks.defers_detection = defer;
     }
 
-    /// With deferred deadlock detection: the next waiter that has reached the head of its lock's queue, and so starts a new wait.
+    /// Takes the next blocked transaction that has reached the head of its lock queue, so that the caller can restart its
+    /// deadlock timeout. Used only with deferred deadlock detection.
     pub fn next_new_wait(&mut self) -> Option<u32> {
         self.locks.new_heads.pop_front()
     }
@@ -221,7 +223,7 @@ impl Database {
         self.locks.is_deadlocked(transaction)
     }
 
-    /// Buffers a write to an item that was locked with [`Self::prepare`].
+    /// Buffers a write to an item (one column of one row) until commit. The transaction must first lock the item with [`Self::prepare`].
     pub fn write(&mut self, transaction: u32, item: u32, value: i64) {
         let open = self.open.entry(transaction).or_default();
         open.writes.insert(item, value);
@@ -247,10 +249,11 @@ impl Database {
         Ok(commit)
     }
 
-    /// Decides a commit. If the transaction wrote, it keeps its locks and stays invisible until [`Self::finish_commit`].
+    /// Validates a transaction and starts its commit. If it has writes, they stay invisible and its locks stay held until
+    /// [`Self::finish_commit`].
     ///
     /// # Errors
-    /// If it is aborted instead.
+    /// Returns [`Abort::Conflict`] on a serialization failure, and rolls the transaction back.
     pub fn begin_commit(&mut self, transaction: u32) -> Result<Commit, Abort> {
         let open = self.open.remove(&transaction).unwrap_or_default();
         let until = if open.writes.is_empty() {
@@ -280,7 +283,7 @@ impl Database {
         Ok(commit)
     }
 
-    /// The oldest unfinished commit is durable: its writes become visible, and its locks are released.
+    /// Completes the oldest pending commit: makes its writes visible and releases its locks. Call it once that commit is durable.
     pub fn finish_commit(&mut self) {
         if let Some((transaction, open)) = self.committing.pop_front() {
             self.visible = self
@@ -288,6 +291,12 @@ impl Database {
                 .max(self.commits - self.committing.len() as u32);
             self.release(transaction, &open);
         }
+    }
+
+    /// Loads an item from storage as its version 0, unless it was loaded or written before.
+    #[doc(hidden)]
+    pub fn load(&mut self, item: u32, value: i64) {
+        self.versions.load(item, value);
     }
 
     /// Makes the unfinished commits visible. They keep their locks.
@@ -334,7 +343,7 @@ impl Database {
         self.woken.extend(self.locks.release(transaction));
     }
 
-    /// Takes the next blocked transaction that has been granted its lock.
+    /// Dequeues the ID of a transaction that was blocked and has now been granted its lock. The caller should retry the blocked statement.
     pub fn next_woken(&mut self) -> Option<u32> {
         self.woken.pop_front()
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-/// A version of an item: its value, and the commit that wrote it.
+/// One version of an item (one column of one row): its value, and the commit that wrote it.
 ///
 /// ```text
 /// commits   1      2      3      4
@@ -13,9 +13,9 @@ use std::collections::BTreeMap;
 /// An item that was never written has version 0. Versions that no open snapshot can see are discarded.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Version {
-    /// Number of the commit, from 1; 0 is the start.
+    /// Sequence number of the commit that wrote this version, starting at 1; 0 for the initial value.
     pub commit: u32,
-    /// Value.
+    /// The item's value in this version.
     pub value: i64,
 }
 
@@ -45,6 +45,12 @@ impl Versions {
             commit: 0,
             value: self.start[item as usize % self.start.len()],
         })
+    }
+
+    /// Sets the initial value of an item that has no version yet.
+    pub(super) fn load(&mut self, item: u32, value: i64) {
+        let initial = || vec![Version { commit: 0, value }];
+        self.items.entry(item).or_insert_with(initial);
     }
 
     /// The last version of an item.

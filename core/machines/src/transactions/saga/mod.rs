@@ -41,23 +41,25 @@ pub use crate::deprecated::saga::*;
 
 /// The idempotency key of a saga command, by which participants detect duplicates.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Key {
     /// The saga ID. The client chooses it, and reuses it when retrying.
     pub saga: u64,
-    /// The step, counted from 0.
+    /// Zero-based index of the step within the saga.
     pub step: u32,
 }
 
-/// A step: a participant, an action and its compensation. `C` is a command of the participants.
+/// A saga step: a participant, an action and its compensation. `C` is the participants' command type.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Step<C> {
-    /// The participant that executes the step.
+    /// ID of the participant service that executes the step.
     pub participant: u32,
     /// The command that performs the step.
     pub action: C,
     /// The command that undoes the action.
     pub compensation: C,
-    /// True if this step runs in parallel with the previous one. Their compensations also run in parallel.
+    /// True if this step runs in parallel with the previous step. The two steps' compensations then also run in parallel.
     #[doc(alias = "parallel")]
     pub joined: bool,
 }
@@ -65,19 +67,20 @@ pub struct Step<C> {
 /// A saga command, sent from the orchestrator to a participant.
 #[doc(alias = "Command")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Order<C> {
-    /// Executes an action, at most once per key.
+    /// Asks the participant to execute a step's action, at most once per idempotency key.
     Act {
         /// The idempotency key.
         key: Key,
-        /// Action.
+        /// The command that performs the step.
         command: C,
     },
-    /// Undoes the action if it was executed, and makes the participant reject it if it arrives later.
+    /// Asks the participant to undo a step's action. If the action has not arrived yet, the participant rejects it on arrival.
     Compensate {
         /// The idempotency key of the action to undo.
         key: Key,
-        /// Compensation.
+        /// The compensating command, which undoes the step.
         command: C,
     },
 }
@@ -85,12 +88,13 @@ pub enum Order<C> {
 /// A participant's reply to a saga command.
 #[doc(alias = "Reply")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Report {
     /// The action succeeded.
     Acted(Key),
     /// The action was rejected, and will never be executed.
     Refused(Key),
-    /// The action is compensated.
+    /// The step is compensated: its action was undone, or was never executed.
     Compensated(Key),
 }
 
@@ -114,15 +118,17 @@ impl Report {
 
 /// Outcome of a saga.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum SagaOutcome {
-    /// Every step was done.
+    /// Every step succeeded.
     Completed,
-    /// Every step that was done is compensated.
+    /// The saga aborted, and every executed step was undone by its compensation.
     Compensated,
 }
 
-/// Answer to the client of a saga.
+/// The orchestrator's response to the client that started a saga.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum SagaReply {
     /// The saga completed or was fully compensated.
     Ended(SagaOutcome),
@@ -131,7 +137,8 @@ pub enum SagaReply {
 }
 
 impl SagaOutcome {
-    /// Checks atomicity against the participants' records: every step must be in effect after `Completed`, and none after `Compensated`.
+    /// True if this outcome matches the participants' records, given as one item per step. After `Completed` every step must be in effect, and
+    /// after `Compensated` no step may be.
     pub fn agrees_with(self, steps: impl IntoIterator<Item = Option<Effect>>) -> bool {
         let mut done = steps
             .into_iter()

@@ -8,17 +8,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
 
-/// Settings of an orchestrator.
+/// The timeouts and retry limits of a saga [`Orchestrator`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct SagaSettings {
     /// Timeout of the first attempt. It doubles with each retry, and up to 50% jitter is added. Default: 1 s.
     pub timeout: Span,
     /// Maximum timeout, before jitter. Default: 30 s.
     pub longest: Span,
-    /// Attempts of an action before the saga is aborted, at least 1. Default: 5.
+    /// Maximum number of attempts of a step's action before the saga is aborted, at least 1. Default: 5.
     pub attempts: u32,
-    /// Maximum attempts of a compensation before the saga is abandoned to an operator. Default: unlimited, because giving up breaks
-    /// atomicity.
+    /// Maximum number of attempts of a compensation before the orchestrator gives up, leaving the saga partly applied. Default: `None`, for no
+    /// limit.
     pub compensations: Option<u32>,
 }
 
@@ -33,35 +33,36 @@ impl Default for SagaSettings {
     }
 }
 
-/// A record in the saga log. Repeating a saga's latest record has no effect.
+/// A record in the orchestrator's write-ahead log. Replaying a saga's latest record twice has no further effect.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Record<C> {
     /// The saga started. This is logged before its first command is sent.
     Begun {
-        /// The saga.
+        /// The saga ID.
         saga: u64,
-        /// Its steps.
+        /// The saga's steps, in execution order.
         steps: Arc<[Step<C>]>,
     },
-    /// All steps up to `step` succeeded. The final step completes the saga.
+    /// All steps up to and including `step` succeeded. If `step` is the last one, the saga has completed.
     Done {
-        /// The saga.
+        /// The saga ID.
         saga: u64,
-        /// The step.
+        /// Zero-based index of the last step that succeeded.
         step: u32,
     },
-    /// The saga is aborted.
+    /// The saga was aborted, and compensation starts.
     Aborted {
-        /// The saga.
+        /// The saga ID.
         saga: u64,
-        /// Steps `0..left` must be compensated. Zero ends the saga.
+        /// Number of steps to compensate: those with indices `0..left`. If it is zero, the saga has ended.
         left: u32,
     },
-    /// All steps from `step` on are compensated. Step 0 ends the saga.
+    /// Step `step` and all later executed steps have been compensated. If `step` is 0, the saga has ended.
     Compensated {
-        /// The saga.
+        /// The saga ID.
         saga: u64,
-        /// The step.
+        /// Zero-based index of the earliest step compensated so far.
         step: u32,
     },
 }
@@ -80,32 +81,34 @@ impl<C> Record<C> {
 /// Input of an orchestrator. `T` identifies a request.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Input<C, T> {
-    /// Starts a saga. For a known ID, the client receives the existing saga's outcome, and an abandoned saga resumes.
+    /// Starts a saga. If the ID is already known, the client receives that saga's outcome instead, and compensation resumes if it had run out
+    /// of attempts.
     Begin {
-        /// The request.
+        /// Identifier of the client request, repeated in the reply.
         request: T,
-        /// Number of the saga, chosen by the client.
+        /// The saga ID. The client chooses it, and reuses it when retrying.
         saga: u64,
-        /// Its steps, at least one.
+        /// The saga's steps in execution order; at least one.
         steps: Arc<[Step<C>]>,
     },
     /// A participant's reply arrives.
     Received(Report),
-    /// The timer of a saga expires.
+    /// The retry timer of the saga with this ID expires.
     TimedOut(u64),
-    /// A saga's overall deadline expires. It is aborted if it is still executing actions.
+    /// The overall deadline of the saga with this ID expires. The saga is aborted unless it is already compensating or has ended.
     Overdue(u64),
 }
 
-/// Output of an orchestrator.
+/// An action that a saga [`Orchestrator`] asks its caller to execute. `C` is the command type, `T` identifies a request,
+/// and timers are keyed by saga ID.
 pub type Output<C, T> = machine::Output<Order<C>, Record<C>, u64, T, SagaReply>;
 
-/// Phase of a saga.
+/// A saga's progress: executing actions, compensating, or ended.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Phase {
     /// Executing `step` and any steps parallel to it. All earlier steps have succeeded.
     Acting {
-        /// The step.
+        /// Zero-based index of the step being executed.
         step: u32,
     },
     /// Compensating step `left - 1` and any steps parallel to it. Earlier steps follow in reverse order.
@@ -117,10 +120,10 @@ pub enum Phase {
     Ended(SagaOutcome),
 }
 
-/// State of a saga.
+/// A saga's current phase, and whether the orchestrator has given up retrying a compensation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SagaState {
-    /// Phase; `None` if the saga is unknown.
+    /// The saga's current phase; `None` if the orchestrator does not know the saga ID.
     pub phase: Option<Phase>,
     /// True if the saga was abandoned because a compensation ran out of attempts.
     pub given_up: bool,
@@ -150,11 +153,33 @@ struct Saga<C, T> {
 /// COMPENSATING 0 <-- COMPENSATING 1 <-- ...        COMPENSATED when none is left
 /// ```
 ///
-/// Joined steps run in parallel, and their individual replies are not logged. After a crash every parallel step is sent again, which is
-/// safe because steps are idempotent.
+/// The numbers are step indices. Steps marked `joined` run in parallel, and their individual replies are not logged. After a crash every
+/// parallel step is sent again, which is safe because steps are idempotent.
 ///
 /// A saga whose compensation runs out of attempts is abandoned. It stays in its phase until a client retries it, a late reply arrives, or
 /// the orchestrator restarts.
+///
+/// # Example
+///
+/// A rejected payment cancels the reservation before it. `examples/saga.rs` resumes a saga after a crash.
+///
+/// ```
+/// use netsplit_machines::transactions::saga::{Input, Key, Orchestrator, Order, Output, Report, SagaSettings, Step};
+///
+/// let steps = [
+///     Step { participant: 0, action: "reserve", compensation: "cancel", joined: false },
+///     Step { participant: 1, action: "charge", compensation: "refund", joined: false },
+/// ];
+/// let key = |step| Key { saga: 7, step };
+/// let mut out = Vec::new();
+/// let mut orchestrator = Orchestrator::recover(SagaSettings::default(), &[], &mut out);
+/// orchestrator.step(Input::Begin { request: (), saga: 7, steps: steps.into() }, &mut out);
+/// orchestrator.step(Input::Received(Report::Acted(key(0))), &mut out);
+/// orchestrator.step(Input::Received(Report::Refused(key(1))), &mut out);
+///
+/// let message = Order::Compensate { key: key(0), command: "cancel" };
+/// assert!(out.contains(&Output::Send { to: 0, message }));
+/// ```
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Orchestrator<C, T> {
     settings: SagaSettings,
@@ -180,7 +205,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
         orchestrator
     }
 
-    /// Takes an input and appends the outputs.
+    /// Handles one input, and appends the resulting outputs to `out`.
     pub fn step(&mut self, input: Input<C, T>, out: &mut Vec<Output<C, T>>) {
         match input {
             Input::Begin {
@@ -194,12 +219,12 @@ impl<C: Clone, T> Orchestrator<C, T> {
         }
     }
 
-    /// Phase of each saga, by its number.
+    /// The ID and current phase of every known saga, in ID order.
     pub fn phases(&self) -> impl Iterator<Item = (u64, Phase)> + '_ {
         self.sagas.iter().map(|(id, saga)| (*id, saga.phase))
     }
 
-    /// State of a saga.
+    /// A saga's current phase, and whether the orchestrator has given up retrying a compensation.
     pub fn state(&self, saga: u64) -> SagaState {
         let saga = self.sagas.get(&saga);
         SagaState {
@@ -214,7 +239,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
         saga.is_some_and(|saga| saga.awaits(report))
     }
 
-    /// The steps of a saga.
+    /// The steps of the saga with ID `saga`, in execution order; `None` if the ID is unknown.
     pub fn steps(&self, saga: u64) -> Option<&[Step<C>]> {
         self.sagas.get(&saga).map(|saga| &*saga.steps)
     }

@@ -6,27 +6,28 @@ use super::{Key, Order, Report, Step};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Command on an account.
+/// A command for the built-in participant, which models a bank: a debit or a credit on one account.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Command {
-    /// Take money from the account.
+    /// Withdraws money from an account.
     Debit {
-        /// The account.
+        /// ID of the account to debit.
         account: u32,
-        /// Amount.
+        /// The amount to subtract from the balance.
         amount: u32,
     },
-    /// Put money on the account.
+    /// Deposits money into an account.
     Credit {
-        /// The account.
+        /// ID of the account to credit.
         account: u32,
-        /// Amount.
+        /// The amount to add to the balance.
         amount: u32,
     },
 }
 
 impl Command {
-    /// The inverse command.
+    /// The command that undoes this one: a credit for a debit, and vice versa.
     #[must_use]
     pub fn inverse(self) -> Self {
         match self {
@@ -35,7 +36,7 @@ impl Command {
         }
     }
 
-    /// A step with this command, compensated by its inverse.
+    /// Creates a saga step that runs this command on `participant`, with the inverse command as its compensation.
     pub fn at(self, participant: u32) -> Step<Self> {
         Step {
             participant,
@@ -45,7 +46,7 @@ impl Command {
         }
     }
 
-    /// The account and the signed change to its balance.
+    /// The command's effect as `(account ID, balance change)`. The change is negative for a debit.
     pub fn change(self) -> (u32, i64) {
         match self {
             Self::Debit { account, amount } => (account, -i64::from(amount)),
@@ -69,29 +70,31 @@ pub fn transfer(from: (u32, u32), to: (u32, u32), amount: u32) -> Arc<[Step<Comm
 
 /// The outcome that a participant has recorded for a step.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Effect {
-    /// The action was done.
+    /// The step's action was executed.
     Acted,
-    /// The action was not done and never will be.
+    /// The step's action was rejected, and will never be executed.
     Refused,
-    /// The action was compensated, or never done.
+    /// The step is compensated: its action was undone, or was never executed.
     Compensated,
 }
 
-/// Record that a participant persists.
+/// A saga participant's log record: the outcome of one command and its balance change.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Entry {
     /// The command's idempotency key.
     pub key: Key,
     /// The outcome of the step.
     pub effect: Effect,
-    /// The account.
+    /// ID of the account that the command targets.
     pub account: u32,
     /// The change to the balance; 0 if the command had no effect, as for a duplicate.
     pub change: i64,
 }
 
-/// Output of a participant, which has no timers and no clients.
+/// An action that a saga [`Participant`] asks its caller to execute: persist a record, or reply to the orchestrator.
 pub type ParticipantOutput = machine::Output<Report, Entry, (), (), ()>;
 
 /// A saga participant that holds account balances. It executes each command at most once, despite duplicates and reordering.
@@ -112,7 +115,7 @@ pub struct Participant {
 }
 
 impl Participant {
-    /// Starts a participant from its opening balances and its log.
+    /// Starts a participant by replaying `log`. `opened` lists its bank accounts as `(account ID, initial balance)` pairs.
     pub fn recover(opened: &[(u32, i64)], log: &[Entry]) -> Self {
         let mut participant = Self {
             balances: opened.iter().copied().collect(),
@@ -150,12 +153,12 @@ impl Participant {
         out.extend([ParticipantOutput::Persist(entry), send]);
     }
 
-    /// Balance of an account, if it exists.
+    /// The balance of the bank account with ID `account`; `None` if this participant has no such account.
     pub fn balance(&self, account: u32) -> Option<i64> {
         self.balances.get(&account).copied()
     }
 
-    /// Sum of all balances.
+    /// The sum of the balances of all bank accounts that this participant stores.
     pub fn total(&self) -> i64 {
         self.balances.values().sum()
     }

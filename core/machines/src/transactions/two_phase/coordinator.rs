@@ -9,28 +9,29 @@ use std::sync::Arc;
 
 /// Record of the coordinator's log.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum CoordinatorRecord<C> {
-    /// A transaction is committed.
+    /// The coordinator decided to commit the transaction.
     Committed {
-        /// The transaction.
+        /// The transaction ID.
         transaction: u64,
-        /// The coordinator incarnation that started the transaction.
+        /// The coordinator's incarnation number when it started the transaction. The number increases with each restart.
         life: u32,
-        /// The participant and command of each branch.
+        /// The transaction's branches, as `(participant, command)` pairs.
         parts: Arc<[(u32, C)]>,
     },
     /// All participants acknowledged the commit, or a 3PC transaction aborted.
     Ended {
-        /// The transaction.
+        /// The transaction ID.
         transaction: u64,
     },
     /// A 3PC transaction started.
     Begun {
-        /// The transaction.
+        /// The transaction ID.
         transaction: u64,
-        /// The coordinator incarnation that started the transaction.
+        /// The coordinator's incarnation number when it started the transaction. The number increases with each restart.
         life: u32,
-        /// The participant and command of each branch.
+        /// The transaction's branches, as `(participant, command)` pairs.
         parts: Arc<[(u32, C)]>,
     },
 }
@@ -38,29 +39,30 @@ pub enum CoordinatorRecord<C> {
 /// Input of a coordinator. `T` identifies a request.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum CoordinatorInput<C, T> {
-    /// A client begins a transaction. If it was begun before, the client gets its outcome.
+    /// A client starts a transaction. For a known ID, the client receives the existing transaction's outcome.
     Begin {
-        /// The request.
+        /// Identifier of the client request, repeated in the reply.
         request: T,
-        /// Number of the transaction, chosen by the client.
+        /// The transaction ID. The client chooses it, and reuses it when retrying.
         transaction: u64,
-        /// The participant and command of each branch. Must not be empty.
+        /// The transaction's branches, as `(participant, command)` pairs. Must not be empty.
         parts: Arc<[(u32, C)]>,
         /// The commit protocol.
         phases: Phases,
     },
     /// A participant's message arrives.
     Received {
-        /// The participant.
+        /// ID of the sending participant.
         from: u32,
-        /// The answer.
+        /// The participant's vote, acknowledgement or inquiry.
         answer: Answer,
     },
-    /// The timer of a transaction expires.
+    /// The timer of the transaction with this ID expires.
     TimedOut(u64),
 }
 
-/// Output of a coordinator.
+/// An action that a [`Coordinator`] asks its caller to execute. `C` is the command type, `T` identifies a request, and
+/// timers are keyed by transaction ID.
 pub type CoordinatorOutput<C, T> =
     machine::Output<Order<C>, CoordinatorRecord<C>, u64, T, Decision>;
 
@@ -68,7 +70,7 @@ pub type CoordinatorOutput<C, T> =
 ///
 /// ```text
 /// VOTING --all yes--> COMMITTING --all done--> ENDED
-///    |  a no, or no vote in time
+///    |  a participant votes no, or a vote times out
 ///    v
 /// ABORTED
 /// ```
@@ -134,7 +136,7 @@ impl<C: Clone, T> Coordinator<C, T> {
         }
     }
 
-    /// Takes an input and appends the outputs.
+    /// Handles one input, and appends the resulting outputs to `out`.
     pub fn step(&mut self, input: CoordinatorInput<C, T>, out: &mut Vec<CoordinatorOutput<C, T>>) {
         match input {
             CoordinatorInput::Begin {
@@ -148,7 +150,8 @@ impl<C: Clone, T> Coordinator<C, T> {
         }
     }
 
-    /// The incarnation that started a transaction, and the transaction's phase; `None` if it is unknown.
+    /// Returns `(incarnation, phase)` for a transaction, or `None` if its ID is unknown. The incarnation number identifies the coordinator run
+    /// that started the transaction.
     pub fn phase(&self, transaction: u64) -> Option<(u32, Phase)> {
         let own = self.transactions.get(&transaction)?;
         Some((own.life, own.phase))

@@ -111,8 +111,9 @@ pub enum Phases {
 
 /// The information that a participant needs to run the termination protocol with its peers.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Peers {
-    /// Number of branches in the transaction.
+    /// Number of branches in the transaction. A branch is one participant's part of it.
     pub parts: u32,
     /// True in 3PC, where participants may decide without the coordinator. Otherwise they only relay a known decision.
     pub decide: bool,
@@ -121,10 +122,12 @@ pub struct Peers {
 /// The ID of a transaction branch: one participant's part of a transaction.
 #[doc(alias = "BranchId")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Key {
     /// The transaction ID. The client chooses it, and reuses it when retrying.
     pub transaction: u64,
-    /// The coordinator incarnation. It distinguishes a retry from an attempt left undecided by a crash.
+    /// The coordinator's incarnation number, which increases with each restart. It distinguishes a retry from an attempt left undecided by a
+    /// crash.
     #[doc(alias = "incarnation")]
     pub life: u32,
     /// The branch index, starting at 0.
@@ -134,14 +137,15 @@ pub struct Key {
 /// A request from the coordinator to a participant. `C` is the participant's command type.
 #[doc(alias = "Request")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Order<C> {
     /// Asks the participant to prepare a command, and to vote on it.
     Prepare {
-        /// The branch.
+        /// ID of the transaction branch (this participant's part of the transaction).
         key: Key,
-        /// The command.
+        /// The command that the participant applies if the transaction commits.
         command: C,
-        /// Present if the participants may run a termination protocol.
+        /// The information needed to resolve the transaction with other participants if the coordinator fails; `None` in plain 2PC.
         peers: Option<Peers>,
     },
     /// Commits a prepared branch.
@@ -157,6 +161,7 @@ pub enum Order<C> {
 /// A participant's vote, acknowledgement or inquiry to the coordinator.
 #[doc(alias = "Vote")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Answer {
     /// A yes vote: the branch is durably prepared.
     Yes(Key),
@@ -171,7 +176,7 @@ pub enum Answer {
 }
 
 impl<C> Order<C> {
-    /// The branch that this message concerns.
+    /// ID of the transaction branch (one participant's part of the transaction) that this message concerns.
     pub fn key(&self) -> Key {
         match self {
             Self::Prepare { key, .. }
@@ -184,7 +189,7 @@ impl<C> Order<C> {
 }
 
 impl Answer {
-    /// The branch that this message concerns.
+    /// ID of the transaction branch (one participant's part of the transaction) that this message concerns.
     pub fn key(self) -> Key {
         match self {
             Self::Yes(key)
@@ -196,11 +201,12 @@ impl Answer {
     }
 }
 
-/// Decision on a transaction.
+/// The outcome of a distributed transaction: commit or abort.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Decision {
-    /// Every branch commits.
+    /// The transaction commits on every participant.
     Committed,
-    /// Every branch rolls back.
+    /// The transaction rolls back on every participant.
     Aborted,
 }

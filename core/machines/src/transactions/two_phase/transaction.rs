@@ -7,7 +7,7 @@ use super::{Decision, Key, Order, Patience, Peers, Phases};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// Phase of a transaction.
+/// The coordinator's progress through the commit protocol for one transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Phase {
     /// Waiting for votes.

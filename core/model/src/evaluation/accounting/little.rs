@@ -1,4 +1,4 @@
-//! Little's law, exactly: requests inside a node, summed over time, are the times that requests spent inside.
+//! Checks Little's law exactly: the time integral of the requests in a node equals the sum of their residence times.
 //!
 //! The left side is measured by watching the node, the right side by following each request. They must agree
 //! to the nanosecond, in every run. Source: Little 1961, "A proof for the queuing formula L = lambda W".

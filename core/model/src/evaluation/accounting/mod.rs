@@ -5,7 +5,7 @@ mod little;
 
 use netsplit_engine::observer::{Observer, VerdictDefinition, always};
 
-/// The books of every run.
+/// The accounting checks that apply to every run.
 pub(super) const ACCOUNTING: Observer = Observer {
     verdicts: &[
         VerdictDefinition {

@@ -1,5 +1,5 @@
-//! The error budget: how many requests an objective on availability lets fail, and how fast they do (Beyer et al. 2018, "The Site
-//! Reliability Workbook", chapter 5, "Alerting on SLOs").
+//! The error budget of an availability SLO, and its burn rate (Beyer et al. 2018, "The Site Reliability Workbook", chapter 5, "Alerting on
+//! SLOs").
 //!
 //! ```text
 //! availability >= 99 %   -> one request in 100 may fail
@@ -54,7 +54,7 @@ pub(in crate::evaluation) const ERROR_BUDGET: Observer = Observer {
     ..Observer::NONE
 };
 
-/// Share of the requests that the objective on availability lets fail, if there is one that lets any.
+/// The failure ratio that the availability SLO allows, if it is above zero.
 fn allowed(plan: &Plan) -> Option<f64> {
     plan.goals.iter().find_map(|(_, goal)| match goal {
         Goal::Metric {

@@ -1,4 +1,4 @@
-//! Requests, slots and attempts over time. A request counts when it ends: nothing is known of it before.
+//! Charts of requests, threads and attempts. A request is counted when it completes.
 
 use netsplit_base::summary::Line;
 use netsplit_base::time::{Instant, Span};
@@ -133,7 +133,7 @@ pub(super) fn availability(facts: &Facts<'_>) -> Vec<f64> {
     Course::of(facts.recording).shares(&ends.successes, &ends.all)
 }
 
-/// Offered when they arrive, successes and failures when they end.
+/// Rates of offered requests by arrival time, and of successes and failures by completion time.
 fn answers(facts: &Facts<'_>) -> Vec<Line> {
     let course = Course::of(facts.recording);
     let operations = facts.recording.operations.iter();
@@ -200,7 +200,7 @@ fn queues(facts: &Facts<'_>) -> Vec<Line> {
     )
 }
 
-/// Rates of messages on each route that is between machines, or on each that is not.
+/// Message rates of the routes between replicas, or of all other routes.
 fn routes(facts: &Facts<'_>, between_machines: bool) -> Vec<Line> {
     let course = Course::of(facts.recording);
     let routes = facts.plan.shape.topology.routes.iter();
@@ -224,7 +224,7 @@ fn routes(facts: &Facts<'_>, between_machines: bool) -> Vec<Line> {
     wanted.map(line).collect()
 }
 
-/// True if a route carries messages between machines, not calls.
+/// True if a route carries messages between replicas rather than calls.
 pub(in crate::evaluation) fn is_between_machines(plan: &Plan, route: usize) -> bool {
     let mut peers = plan.shape.peer_routes.iter().flatten();
     peers.any(|peers| usize::from(*peers) == route)

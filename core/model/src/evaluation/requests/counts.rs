@@ -5,17 +5,17 @@ use netsplit_engine::vocabulary::Outcome;
 
 /// Requests of the measured window.
 pub(super) struct Counts {
-    /// All of them.
+    /// All requests.
     pub(super) all: u64,
-    /// Those that ended.
+    /// Completed requests.
     pub(super) ended: u64,
-    /// Those that ended with an answer.
+    /// Successful requests, including fallbacks.
     successes: u64,
     /// Those that ended with a complete response: a success without a fallback, or a declined transaction.
     pub(super) full: u64,
-    /// Those that a fallback had a part in.
+    /// Requests that used a fallback.
     fallbacks: u64,
-    /// Those that are judged: all, but in a run that was cut short those that ended.
+    /// The denominator of ratios: all requests, or only the completed ones in a truncated run.
     judged: u64,
 }
 

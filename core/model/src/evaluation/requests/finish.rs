@@ -1,4 +1,4 @@
-//! Time at which users who send a limited number of requests are done.
+//! The completion time of a workload with a fixed number of requests.
 
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::Facts;
@@ -11,7 +11,7 @@ pub(super) fn is_known(plan: &Plan) -> bool {
     nodes.any(|node| all_requests(node).is_some())
 }
 
-/// Number of requests that all users of a client send together, if there is an end.
+/// The total number of requests of a client's users, if it is finite.
 fn all_requests(node: &NodeSettings) -> Option<u64> {
     match &node.workload.as_ref()?.load {
         Load::Closed {

@@ -1,4 +1,4 @@
-//! Latencies of the measured window: of all requests, which is what users waited, and of those that succeeded.
+//! Latencies in the measured window, for all requests and for successful ones.
 
 use netsplit_base::summary::Histogram;
 use netsplit_base::time::Span;
@@ -8,17 +8,17 @@ use netsplit_engine::recording::ClientRequest;
 
 use super::counts::Counts;
 
-/// Latencies of the measured window.
+/// The request latencies in the measurement window.
 pub struct Latencies {
-    /// Of all requests; one that has not ended has waited until now.
+    /// Latencies of all requests. An unfinished request counts with its age.
     pub(super) all: Spread,
-    /// Of those that ended with an answer.
+    /// Latencies of successful requests.
     pub(super) successes: Spread,
-    /// Distribution of the latencies of all.
+    /// The latency distribution of all requests.
     pub histogram: Histogram,
 }
 
-/// How latencies are spread.
+/// The mean and quantiles of a set of latencies.
 #[derive(Clone, Copy)]
 pub(super) struct Spread {
     /// Their mean, in seconds.
@@ -55,26 +55,26 @@ impl Spread {
         }
     }
 
-    /// A quantile by its place, in seconds.
+    /// The quantile at an index, in seconds.
     pub(super) fn quantile(&self, place: usize) -> Option<f64> {
         self.quantiles[place].map(Span::as_secs)
     }
 }
 
-/// The share that failed, in words, if it is more than one in a hundred.
+/// The failure ratio as text, if it exceeds 1 %.
 fn failed(facts: &Facts<'_>) -> Option<String> {
     const MANY: f64 = 0.01;
     let failed = facts.get::<Counts>().failed().filter(|share| *share > MANY);
     failed.map(|share| Unit::Share.print(share))
 }
 
-/// Says of a latency of all how many of them failed.
+/// The note that a latency metric includes failed requests.
 pub(super) fn of_failures(facts: &Facts<'_>) -> Option<String> {
     failed(facts)
         .map(|share| format!("This latency includes the {share} of requests that failed, using each request's time to failure."))
 }
 
-/// Says of a latency of successes how many it leaves out.
+/// The note that a latency metric excludes failed requests.
 pub(super) fn without_failures(facts: &Facts<'_>) -> Option<String> {
     failed(facts).map(|share| format!("This latency excludes the {share} of requests that failed."))
 }

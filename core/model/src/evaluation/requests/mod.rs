@@ -28,7 +28,7 @@ use netsplit_engine::observer::{Facts, MetricDefinition, Observer, Shown, always
 use super::totals;
 use counts::Counts;
 
-/// Requests of clients.
+/// The observer (metric, check and chart definitions) for client requests.
 pub const REQUESTS: Observer = Observer {
     metrics: &METRICS,
     charts: &charts::CHARTS,

@@ -1,4 +1,4 @@
-//! Requests of one type: the same numbers as of all.
+//! Metrics per request type.
 
 use netsplit_base::summary::{Line, Metric};
 use netsplit_engine::observer::{Facts, MetricDefinition};
@@ -8,13 +8,13 @@ use netsplit_engine::vocabulary::RequestKind;
 use super::charts::availability;
 use super::{METRICS, P95};
 
-/// Metrics that are also measured for each type of requests: availability, goodput, and the latencies p50, p99 and p95.
+/// The metrics that are also measured per request type: availability, goodput, and the latencies p50, p99 and p95.
 pub fn measured() -> &'static [MetricDefinition] {
     const MEASURED: [MetricDefinition; 5] = [METRICS[0], METRICS[1], METRICS[2], METRICS[3], P95];
     &MEASURED
 }
 
-/// The recording as if only requests of that type had been sent. Of what they caused nothing is kept.
+/// A recording with only the client requests of one type, and nothing that they caused.
 fn only(facts: &Facts<'_>, kind: RequestKind) -> Recording {
     let recording = facts.recording;
     let kinds = recording.kinds.iter().zip(&recording.operations);
@@ -29,13 +29,13 @@ fn only(facts: &Facts<'_>, kind: RequestKind) -> Recording {
     }
 }
 
-/// The scenario's types of requests, each with its name.
+/// The scenario's request types, each with its name.
 fn types<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (RequestKind, &'a str)> {
     let names = facts.plan.request_types.iter().map(String::as_str);
     (1..).map(RequestKind).zip(names)
 }
 
-/// The metrics of each type: `p99 of search`.
+/// Computes the metrics of each request type, such as `p99 of search`.
 pub fn metrics(facts: &Facts<'_>) -> Vec<Metric> {
     let of = |(kind, name)| {
         let recording = only(facts, kind);

@@ -160,20 +160,20 @@ impl Derived for Answers {
 }
 
 impl Answers {
-    /// Those that began in the measured window.
+    /// The reads that started in the measured window.
     fn measured(&self, facts: &Facts<'_>) -> impl Iterator<Item = &(Read, RequestKind)> {
         let (from, to) = facts.window();
         let all = self.0.iter();
         all.filter(move |(read, _)| (from..to).contains(&read.invoked))
     }
 
-    /// The share that was stale.
+    /// The fraction of reads that were stale.
     pub(super) fn stale(&self, facts: &Facts<'_>) -> Option<f64> {
         let measured: Vec<_> = self.measured(facts).map(|(read, _)| *read).collect();
         share(&measured)
     }
 
-    /// Cost of the stale ones, in dollars.
+    /// The cost of the stale reads, in dollars.
     pub(super) fn cost(&self, facts: &Facts<'_>) -> f64 {
         let costs = &facts.plan.stale_costs;
         let cost = |kind: &RequestKind| {

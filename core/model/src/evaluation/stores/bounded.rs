@@ -1,4 +1,4 @@
-//! Bounded staleness: nobody misses a write that was confirmed longer ago than a store promises, nor more versions of a key.
+//! Checks bounded staleness: no read lags by more than the store's limit, in time or in versions.
 //!
 //! ```text
 //! write 1   |------|
@@ -20,7 +20,7 @@ use super::staleness::{Read, is_read, reads};
 use super::{history, promises};
 use crate::stores::counted;
 
-/// Judged where a store promises a bound.
+/// The verdict for stores with a staleness bound.
 pub(super) const BOUNDED_STALENESS: VerdictDefinition = VerdictDefinition {
     id: "bounded-staleness",
     name: "Bounded staleness",
@@ -57,7 +57,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
     Judgement::checked(reads, "successful reads of a store", says.to_owned(), found)
 }
 
-/// The first read of a store that was further behind, and how many were.
+/// Evidence of reads beyond the staleness bound: the first one, and their number.
 fn first_late(
     facts: &Facts<'_>,
     store: usize,

@@ -1,23 +1,23 @@
 //! How old a write has to be for reads to see it, and how many versions behind reads are.
 //!
-//! Source: Bailis et al. 2012, "Probabilistically bounded staleness for practical partial quorums", sections 3.1 and 3.3: what a
-//! design promises there as a probability is measured here, read by read.
+//! Source: Bailis et al. 2012, "Probabilistically bounded staleness for practical partial quorums", sections 3.1 and 3.3. The probabilities
+//! that the paper predicts are measured here from each read.
 
 use netsplit_base::time::Span;
 use netsplit_engine::observer::{Derived, Facts};
 
 use super::staleness::{Read, Reads};
 
-/// The share of stale reads that "visible" leaves.
+/// The stale read ratio at which a write counts as visible.
 const STALE: f64 = 0.001;
 
-/// Points of the curve over ages: each stands for as many reads.
+/// Number of points on the age curve. Each covers about the same number of reads.
 const POINTS: usize = 40;
 
 /// Versions that the curve over versions goes back.
 const VERSIONS: u32 = 10;
 
-/// Ages of the newest writes that reads had to see, each with true for a stale read; the youngest first.
+/// For each read, the age of the latest acknowledged write and whether the read was stale, sorted by age.
 pub(super) struct Ages(Vec<(Span, bool)>);
 
 impl Derived for Ages {
@@ -36,7 +36,7 @@ impl Ages {
         Self(aged)
     }
 
-    /// The age from which on reads see the newest write they have to, all but one in a thousand; `None` if there is none.
+    /// The write age beyond which 99.9 % of reads are fresh, if there is one.
     pub(super) fn visible_after(&self) -> Option<Span> {
         let (mut stale, mut seen) = (0_u32, 0_u32);
         let mut visible = None;

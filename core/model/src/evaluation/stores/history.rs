@@ -102,7 +102,8 @@ pub(super) fn of_clients(facts: &Facts<'_>) -> Vec<StoreCall> {
     calls
 }
 
-/// The user of each call, numbered from 0 in the order of their first calls.
+/// For each entry of `calls`, the index of the simulated user that made the call. Users are numbered from 0, in order of first
+/// appearance.
 #[doc(hidden)]
 pub fn users_of(recording: &Recording, calls: &[StoreCall]) -> Vec<u32> {
     let mut numbers = BTreeMap::new();
@@ -158,7 +159,7 @@ pub(super) fn value(value: u32) -> Value {
     }
 }
 
-/// The outcome, as far as the caller knows it.
+/// Classifies a store call for the consistency checker: succeeded, definitely failed, or outcome unknown.
 #[doc(hidden)]
 pub fn completion(call: &StoreCall) -> Completion {
     match (call.outcome, call.kind) {

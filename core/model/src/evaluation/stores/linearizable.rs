@@ -1,4 +1,4 @@
-//! Is what callers saw of each store linearizable? Each call to a store is an operation, from its first attempt to its end.
+//! Checks each store's history for linearizability. Each call is one operation, from its first attempt to its end.
 
 use netsplit_base::summary::Holds;
 use netsplit_checker::history::Completion;
@@ -13,7 +13,7 @@ use super::history::{self, completion};
 pub(super) struct Judged(pub(super) Judgement, Option<usize>);
 
 impl Derived for Judged {
-    /// The worst result counts, and of equal ones the first. A store that nobody read shows nothing.
+    /// Takes the first of the worst results. Stores that were never read are skipped.
     fn of(facts: &Facts<'_>) -> Self {
         let traits = facts.plan.shape.traits.iter().enumerate();
         let stores = traits.filter(|(_, traits)| traits.is_store);
@@ -31,7 +31,8 @@ impl Derived for Judged {
     }
 }
 
-/// The operations of the store that decides the verdict `linearizable`; if no store was read, those of the first that was called.
+/// The history of the store that determined the result of the `linearizable` check. If no store was read, the history of the
+/// first store that was called.
 #[doc(hidden)]
 pub fn deciding_history(facts: &Facts<'_>) -> Option<Vec<StoreCall>> {
     let first_called = facts.recording.store_calls.first()?.store;

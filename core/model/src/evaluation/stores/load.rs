@@ -1,4 +1,4 @@
-//! Load of stores: the requests that they have to work on at once.
+//! Store load: the number of concurrent requests.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -7,7 +7,7 @@ use netsplit_base::time::Instant;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::recording::StoreCall;
 
-/// The most calls to one store that were under way at once.
+/// The peak number of concurrent calls to one store.
 pub(super) fn peak(facts: &Facts<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let traits = facts.plan.shape.traits.iter().enumerate();
@@ -21,8 +21,7 @@ pub(super) fn peak(facts: &Facts<'_>) -> Option<f64> {
     peaks.max().map(f64::from)
 }
 
-/// The most calls that were under way at once, of calls in the order in which they began. One that ends when another begins
-/// is over.
+/// The peak concurrency of calls sorted by start. A call that ends as another starts does not overlap it.
 fn at_once<'a>(calls: impl Iterator<Item = &'a StoreCall>) -> u32 {
     let mut ends: BinaryHeap<Reverse<Instant>> = BinaryHeap::new();
     let mut most = 0;

@@ -6,10 +6,10 @@ mod freshness;
 mod history;
 mod linearizable;
 mod load;
-mod ribbon;
 mod sessions;
 mod settled;
 mod staleness;
+mod timeline;
 
 #[doc(hidden)]
 pub use {
@@ -44,7 +44,7 @@ pub(super) const STORES: Observer = Observer {
         lines: stale,
     }],
     curves: &CURVES,
-    timelines: &[ribbon::RIBBON],
+    timelines: &[timeline::RIBBON],
     ..Observer::NONE
 };
 
@@ -175,19 +175,19 @@ const CURVES: [CurveDefinition; 2] = [
     },
 ];
 
-/// Promises of stores to those who read them, each with the index of the store's node.
+/// The read consistency level of each store, with its node index.
 fn promises(plan: &Plan) -> impl Iterator<Item = (usize, ReadPromise)> {
     let nodes = plan.settings[0].nodes.iter().enumerate();
     nodes.filter_map(|(node, settings)| Some((node, settings.machine.as_ref()?.read_promise())))
 }
 
-/// True if stores are to be linearizable, or something else is judged of them.
+/// True if an objective requires linearizability, or another store verdict applies.
 fn has_guarantees(plan: &Plan) -> bool {
     let mut others = VERDICTS.iter().skip(1);
     plan.wants("linearizable") || others.any(|verdict| (verdict.applies)(plan))
 }
 
-/// True if anything of a scenario is a store.
+/// True if the scenario has a store.
 fn has_stores(plan: &Plan) -> bool {
     plan.shape.traits.iter().any(|traits| traits.is_store)
 }
@@ -201,7 +201,7 @@ fn stale_reads(facts: &Facts<'_>) -> Option<f64> {
     staleness::share(facts.get::<Reads>().measured(facts))
 }
 
-/// Of the reads that ended in the window before each moment.
+/// The chart of the stale read ratio, by completion time.
 fn stale(facts: &Facts<'_>) -> Vec<Line> {
     let (course, reads) = (Course::of(facts.recording), facts.get::<Reads>());
     let ends = |stale_only: bool| {

@@ -16,7 +16,7 @@ use netsplit_engine::vocabulary::written_by;
 use super::answers::reads_have_values;
 use super::{history, promises};
 
-/// The most requests that evidence lists.
+/// The maximum number of requests that evidence lists.
 const MAX_EVIDENCE: usize = 20;
 
 /// A guarantee as a verdict.
@@ -108,7 +108,7 @@ const fn verdict<const INDEX: usize>() -> VerdictDefinition {
     }
 }
 
-/// The operations on which a run checks these guarantees, if it checks any.
+/// The history on which the session guarantees are checked; `None` if the run checks none.
 #[doc(hidden)]
 pub fn session_history(facts: &Facts<'_>) -> Option<Vec<StoreCall>> {
     let is_checked = CHECKS.iter().any(|check| check.applies(facts.plan));

@@ -1,4 +1,4 @@
-//! Time until writes of clients are in every store that they go to: work that is left for later takes its time.
+//! The time until a client's write has reached every store, including asynchronous writes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,7 +6,7 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::{Facts, quantiles};
 use netsplit_engine::vocabulary::{Outcome, RequestKind};
 
-/// Time from the confirmation of a write until it is done everywhere: the 99th percentile, in seconds.
+/// The p99 time from a write's acknowledgement until every store has it, in seconds.
 pub(super) fn p99(facts: &Facts<'_>) -> Option<f64> {
     let written = written(facts);
     let stores = stores(facts, &written);
@@ -28,7 +28,7 @@ pub(super) fn p99(facts: &Facts<'_>) -> Option<f64> {
     p99.map(Span::as_secs)
 }
 
-/// End of the last call that wrote for a request to a store, by both; `NEVER` if one has not ended.
+/// The end of the last write call, by request and store; `NEVER` if one is unfinished.
 fn written(facts: &Facts<'_>) -> BTreeMap<(u32, u16), Instant> {
     let mut written = BTreeMap::new();
     let calls = facts.recording.store_calls.iter();

@@ -1,4 +1,4 @@
-//! How fresh what stores return is, by real time.
+//! The staleness of store reads, in real-time order.
 //!
 //! ```text
 //! write 1   |------|
@@ -15,34 +15,34 @@ use netsplit_engine::vocabulary::{Outcome, Verb};
 
 use super::history;
 
-/// A successful read of a store, and how it compares with what had surely been written before it began.
+/// A successful read, compared with the writes acknowledged before it started.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Read {
     /// Start time.
     pub(super) invoked: Instant,
     /// End time.
     pub(super) completed: Instant,
-    /// Number of writes newer than the value that it returned, of those that it had to see, one after the other.
+    /// Number of acknowledged writes that are newer than the returned value.
     pub(super) behind: u32,
-    /// Time from the confirmation of the newest write that it had to see until the read; `None` if there was none.
+    /// The time since the latest write was acknowledged; `None` if there was no write.
     pub(super) age: Option<Span>,
-    /// The same of the first write that is newer than the value that it returned: for so long the value had been out of date.
+    /// How long the returned value had been out of date.
     pub(super) outdated: Span,
 }
 
 impl Read {
-    /// True if it returned less than had surely been written before it began.
+    /// True if the read missed a write that was acknowledged before it started.
     pub(super) fn is_stale(&self) -> bool {
         self.behind > 0
     }
 }
 
-/// The writes of a key that were confirmed by some moment.
+/// The writes of a key that were acknowledged by some moment.
 #[derive(Default)]
 struct Confirmed {
-    /// Times at which they began, in order, and at which they were confirmed.
+    /// The start and acknowledgement time of each write, sorted by start.
     writes: Vec<(Instant, Instant)>,
-    /// Time at which the one that began last was confirmed.
+    /// The acknowledgement time of the write that started last.
     newest: Instant,
 }
 
@@ -56,12 +56,12 @@ impl Confirmed {
         self.writes.insert(place, times);
     }
 
-    /// Number of those that had begun by a moment.
+    /// Number of writes that had started by `moment`.
     fn up_to(&self, moment: Instant) -> usize {
         self.writes.partition_point(|(began, _)| *began <= moment)
     }
 
-    /// The first confirmation of those that began last.
+    /// The earliest acknowledgement among the last `count` writes.
     fn first_of_last(&self, count: usize) -> Option<Instant> {
         let mut last = self.writes[self.writes.len() - count..].iter();
         let (_, mut first) = *last.next()?;
@@ -72,7 +72,7 @@ impl Confirmed {
         Some(first)
     }
 
-    /// A read that returned what was confirmed at a moment, or nothing; `None`: what cannot be ordered.
+    /// Measures a read's staleness. `returned` is the acknowledgement time of its value; `None` if that is unknown.
     fn judge(&self, read: &StoreCall, returned: Option<Instant>) -> Read {
         let behind = match (read.value, returned) {
             (0, _) => self.writes.len(),
@@ -106,7 +106,7 @@ impl Derived for Reads {
 }
 
 impl Reads {
-    /// Those that began in the measured window.
+    /// The reads that started in the measured window.
     pub(super) fn measured(&self, facts: &Facts<'_>) -> &[Read] {
         let (from, to) = facts.window();
         between(&self.0, from, to)
@@ -115,7 +115,7 @@ impl Reads {
 
 /// Every successful read of a store, in the order in which they began.
 ///
-/// Writes count as ordered where one was confirmed before the other began; which of two that overlap is the
+/// Writes count as ordered where one was acknowledged before the other began; which of two that overlap is the
 /// newer one cannot be known from outside, so neither makes a read of the other stale.
 pub(super) fn reads(calls: &[StoreCall]) -> Vec<Read> {
     dated_reads(calls, |_| None)
@@ -174,7 +174,8 @@ fn writes(call: &StoreCall) -> bool {
     }
 }
 
-/// Time at which the write of each value was confirmed, by store and value: the last of them, where a request has written it more than once.
+/// Time at which the write of each value was acknowledged, by store and value: the last of them, where a request has written it more than
+/// once.
 struct Confirmations(Vec<(u64, Instant)>);
 
 impl Confirmations {
@@ -210,12 +211,12 @@ pub(super) fn share(reads: &[Read]) -> Option<f64> {
     (!reads.is_empty()).then(|| stale as f64 / reads.len() as f64)
 }
 
-/// The longest time for which what a read returned had been out of date; `None` if there are no reads.
+/// The maximum staleness of these reads; `None` if there are none.
 pub(super) fn longest(reads: &[Read]) -> Option<Span> {
     reads.iter().map(|read| read.outdated).max()
 }
 
-/// The reads that began in a stretch of time, its end not included.
+/// The reads that started in a half-open time range.
 pub(super) fn between(reads: &[Read], from: Instant, to: Instant) -> &[Read] {
     let before = |moment| reads.partition_point(|read| read.invoked < moment);
     &reads[before(from)..before(to).max(before(from))]

@@ -28,37 +28,37 @@ pub(super) const FAMILY: Family = Family {
 /// The maximum number of messages in flight that a figure holds.
 const MAX_MESSAGES: usize = 40;
 
-/// The state of the consensus figure.
+/// The data of the consensus figure: the roles, terms, votes and logs of a cluster at one instant.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Consensus {
-    /// What is happening, and why.
+    /// The caption that explains the cluster's state at this instant.
     pub caption: Caption,
-    /// The processes of the store.
+    /// The cluster's members: one per process of the replicated store.
     pub members: Vec<Member>,
-    /// Messages in flight between them.
+    /// The messages in flight between members.
     pub messages: Vec<Message>,
     /// Pairs of members that a network partition separates.
     pub partitioned: Vec<(u32, u32)>,
-    /// The last election, or the last ballots of Paxos.
+    /// The events of the latest election or, for Paxos, of the latest ballots.
     pub timeline: Timeline,
-    /// True if the timeline explains this instant better than the logs do.
+    /// True if the figure should show the election timeline rather than the logs, as during or just after an election.
     pub is_voting: bool,
-    /// The index of the first entry in [`Member::log`]; 0 if the protocol has no leader's log.
+    /// The log index of the first entry in [`Member::log`]; 0 if the protocol has no leader-based log.
     pub first_index: u32,
     /// The log index to keep in view: the first conflict, or else the highest commit index.
     pub focus_index: u32,
 }
 
-/// A figure's explanation of an instant.
+/// The caption of a figure, which explains the state shown.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Caption {
     /// What is happening, in a few words.
     pub headline: String,
-    /// Why, in one or two sentences.
+    /// The explanation, in one or two sentences.
     pub reason: String,
-    /// Whether that is good.
+    /// The severity, which selects the colour.
     pub tone: Tone,
 }
 
@@ -66,30 +66,33 @@ pub struct Caption {
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Member {
-    /// Its name as the target of a fault.
+    /// The process name as used in fault targets, such as `db/1`.
     #[serde(default)]
     pub id: String,
-    /// Its label: `Database 1`.
+    /// The display label, such as `Database 1`.
     pub name: String,
-    /// Its role, or `down`.
+    /// The member's protocol role as display text, or `down`.
     pub role: String,
-    /// Its term or ballot.
+    /// The member's current term or ballot, as display text.
     pub term: String,
-    /// Good for a leader, busy for a candidate, bad while it is down.
+    /// The display style: `Good` for a leader, `Busy` for a candidate, `Bad` for a member that is down.
     pub tone: Tone,
-    /// True for a Paxos proposer without a vote.
+    /// True if the member is only a Paxos proposer, and not an acceptor.
     pub is_proposer: bool,
-    /// The fraction of its election timeout that is left. A timer that is reset before it fires counts down from the longest timeout.
+    /// The remaining fraction of the member's election timeout, from 0 to 1; `None` if no election timer is running.
+    ///
+    /// If the timer is later reset instead of firing, the fraction is relative to the maximum election timeout.
     pub timer: Option<f64>,
-    /// Its part in the timeline: `voted for Database 2`.
+    /// Display text for the member's action in the election, such as `voted for Database 2`.
     pub vote: String,
-    /// Entries from [`Consensus::first_index`] on: the term, and whether the entry is committed, pending or in conflict.
+    /// The log entries, starting at [`Consensus::first_index`]. Each is its term and a display style that marks it as
+    /// committed, pending or conflicting.
     pub log: Vec<(u32, Tone)>,
-    /// The last index of its log.
+    /// The index of the member's last log entry.
     pub last_index: u32,
-    /// Its commit index.
+    /// The member's commit index.
     pub commit_index: u32,
-    /// The last index of the latest snapshot that it has installed from a leader.
+    /// The last log index covered by the latest snapshot that the member installed from a leader, if any.
     pub snapshot_index: Option<u32>,
 }
 
@@ -97,41 +100,41 @@ pub struct Member {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Message {
-    /// The sender, among the members.
+    /// The sender's index in [`Consensus::members`].
     pub from: u32,
-    /// The receiver.
+    /// The receiver's index in [`Consensus::members`].
     pub to: u32,
-    /// The fraction of the way that it has travelled.
+    /// The message's progress from sender (0) to receiver (1).
     pub progress: f64,
-    /// Its name in the protocol.
+    /// The protocol's name for this message type.
     pub label: String,
-    /// Good for a vote, bad for a rejection.
+    /// The display style: `Good` for a granted vote, `Bad` for a rejection.
     pub tone: Tone,
 }
 
-/// The events of a vote, with one row per member.
+/// The events of an election or of Paxos ballots, with one row per cluster member.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Timeline {
-    /// What it shows, and its duration.
+    /// The timeline's subject and duration.
     pub title: String,
-    /// The events so far.
+    /// The events up to the instant shown.
     pub events: Vec<Event>,
 }
 
-/// A timeout, the start of a ballot, or a request that reached a member.
+/// An event on an election timeline: a timeout, the start of a ballot, or the arrival of a request at a member.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Event {
-    /// The member.
+    /// The index in [`Consensus::members`] of the member at which the event occurred.
     pub row: u32,
-    /// Its position in time, from 0 to 1.
+    /// The event's position on the time axis, from 0 to 1.
     pub x: f64,
-    /// The row and position of the event that caused it.
+    /// The `(row, x)` of the event that caused this one, if any.
     pub cause: Option<(u32, f64)>,
-    /// What happened.
+    /// A short description of the event.
     pub label: String,
-    /// Whether that is good.
+    /// The severity, which selects the colour.
     pub tone: Tone,
 }
 

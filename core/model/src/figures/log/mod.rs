@@ -34,37 +34,37 @@ const RATE_WINDOW: Span = Span::from_millis(1_000);
 /// A shorter backlog is ordinary queueing.
 const SIGNIFICANT_LAG: u32 = 5;
 
-/// The state of the log figure.
+/// The data of the event log figure: partitions, offsets and consumer lag at one instant.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Log {
-    /// The subscriptions. If there are too many, those in trouble are kept.
+    /// The subscriptions to draw. If there are too many, those with the most severe status are kept.
     pub subscriptions: Vec<Subscription>,
-    /// The number of subscriptions, including those left out.
+    /// The total number of subscriptions, including any omitted from `subscriptions`.
     pub total: u32,
-    /// The number of events that fill a partition. No lag exceeds it.
+    /// The drawing scale: the number of events that a full-length partition bar represents. No partition's lag exceeds it.
     pub scale: u32,
 }
 
-/// One topic and one subscriber, or an event store and one reader.
+/// A subscriber's progress through a topic, or a reader's progress through an event store.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Subscription {
     /// The name of the topic or event store.
     pub topic: String,
-    /// The cause of the lag, or its absence, in a few words.
+    /// A short status text that gives the cause of the consumer lag, or says that there is no lag.
     pub status: String,
     /// The severity of the status.
     pub tone: Tone,
-    /// The partitions. A queue has one. If there are too many, those with the most lag are kept.
+    /// The partitions to draw; a plain queue has a single partition. If there are too many to draw, those with the most lag are kept.
     pub partitions: Vec<Partition>,
-    /// The number of partitions, including those left out.
+    /// The total number of partitions, including any omitted from `partitions`.
     pub total_partitions: u32,
     /// The members of the consumer group, or one entry for a subscriber without a group.
     pub consumers: Vec<Consumer>,
-    /// The number of consumers, including those left out.
+    /// The total number of consumers, including any omitted from `consumers`.
     pub total_consumers: u32,
-    /// Totals so far that are not zero, such as `3 dead letters`, the most serious first.
+    /// The non-zero running totals as display text, such as `3 dead letters`, each with its severity. The most severe comes first.
     pub counters: Vec<(String, Tone)>,
 }
 
@@ -72,47 +72,47 @@ pub struct Subscription {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Partition {
-    /// Its number, from 1.
+    /// The partition number, starting at 1.
     pub number: u32,
     /// The committed offset: every earlier event is finished.
     pub offset: u32,
     /// The log end offset: the number of events so far.
     pub end: u32,
-    /// Events that are not finished.
+    /// The consumer lag: the number of events that the subscriber has not finished processing.
     pub lag: u32,
-    /// The part of the lag that has been delivered and is not acknowledged.
+    /// The number of events that have been delivered but not acknowledged. They are included in `lag`.
     pub in_flight: u32,
     /// The part of `in_flight` that has been delivered more than once.
     pub redelivered: u32,
-    /// Deliveries of the oldest unfinished event.
+    /// The number of delivery attempts of the oldest unfinished event.
     pub attempts: u32,
     /// Events produced per second.
     pub produce_rate: f64,
     /// Events consumed per second.
     pub consume_rate: f64,
-    /// The index of its consumer, if it is assigned.
+    /// The index of the consumer that the partition is assigned to; `None` if it is unassigned.
     pub owner: Option<u32>,
 }
 
-/// A member of a consumer group, or a whole subscriber.
+/// A member of a consumer group, or a subscribing node that has no consumer group.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Consumer {
-    /// Its name as the target of a fault.
+    /// The name of the consumer's process or node, as used in fault targets.
     #[serde(default)]
     pub id: String,
-    /// Its label.
+    /// The consumer's display label.
     pub name: String,
-    /// Its state, such as `down` or `idle`. Empty if the consume rate says it all.
+    /// The consumer's state, such as `down` or `idle`; empty if it is consuming normally.
     pub state: String,
     /// The severity of the state.
     pub tone: Tone,
-    /// Events consumed per second from the partitions that are assigned to it.
+    /// Events consumed per second from this consumer's assigned partitions.
     pub consume_rate: f64,
 }
 
 impl Log {
-    /// The `count` subscriptions with the most serious status, in their order.
+    /// The `count` subscriptions with the most severe status, in their original order.
     pub fn most_serious(&self, count: usize) -> Vec<&Subscription> {
         let ranks = self.subscriptions.iter().map(Subscription::severity);
         let kept = highest(ranks.collect(), count).into_iter();
@@ -121,7 +121,7 @@ impl Log {
 }
 
 impl Subscription {
-    /// The `count` partitions with the most lag and redeliveries, in their order. Ordinary queueing does not change the selection.
+    /// The `count` partitions with the most lag and redeliveries, in their original order. Small lags are ignored in the ranking.
     pub fn most_lagging(&self, count: usize) -> Vec<&Partition> {
         let rank = |one: &Partition| one.lag / SIGNIFICANT_LAG + one.attempts.saturating_sub(1);
         let ranks = self.partitions.iter().map(rank);

@@ -81,7 +81,7 @@ struct Fold<'a> {
     any_lost: bool,
 }
 
-/// The most attempts with one key that a message is compared with.
+/// The maximum number of attempts with one key that a message is compared with.
 const TWINS: usize = 32;
 
 const NEVER: Instant = Instant::NEVER;

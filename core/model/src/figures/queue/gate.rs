@@ -233,7 +233,7 @@ fn pools(moment: &Moment<'_>, settings: &Settings, route: usize, used: u32, size
     gate
 }
 
-/// The gate that a limiter node is. Of limits per key it shows the first key, which is the hottest.
+/// The gate of a limiter node. With per-key limits it shows the first key, which is the hottest.
 pub(super) fn limiter(
     moment: &Moment<'_>,
     settings: &Settings,

@@ -30,58 +30,61 @@ pub(super) const FAMILY: Family = Family {
     prepare: |plan, recording, subject| Box::new(source::Index::new(plan, recording, subject)),
 };
 
-/// The most dependencies that are shown.
+/// The maximum number of downstream nodes that the queue figure shows.
 pub const DEPENDENCIES: usize = 4;
 
-/// The state of the queue figure.
+/// The data of the queue figure: a node's queues and threads, its caller and its dependencies at one instant.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Queue {
     /// The node whose replicas are shown in detail.
     pub node: Stage,
-    /// Its busiest caller.
+    /// The busiest caller of `node`, if any.
     pub caller: Option<Stage>,
-    /// The mechanism between the caller and the node.
+    /// The admission control (such as a rate limiter or circuit breaker) or cache between `caller` and `node`, if any.
     pub gate: Option<Gate>,
-    /// The nodes that it calls.
+    /// The downstream nodes that `node` calls.
     pub dependencies: Vec<Stage>,
     /// The shortest timeout of the callers upstream, in seconds.
     pub timeout: Option<f64>,
-    /// True if that timeout is not the direct caller's.
+    /// True if `timeout` belongs to a node further upstream than the direct caller.
     #[serde(default)]
     pub is_upstream_timeout: bool,
     /// True if any request of the run has to queue at the node.
     pub has_queue: bool,
     /// The capacity of one replica's queue; `None` is unbounded.
     pub capacity: Option<u32>,
-    /// The current rate of attempts and retries, in words.
+    /// Display text for the current rate of attempts and retries.
     pub traffic: String,
-    /// The current failure ratio of attempts, in words. It is busy if every client request succeeded nevertheless.
+    /// Display text and style for the current ratio of failed attempts. The style is `Busy` instead of `Bad` if all client requests
+    /// succeeded despite those failures.
     pub failures: Option<(String, Tone)>,
-    /// The name of a [`Message::Retry`] on this call, such as `retry` or `hedge`; empty if the call makes one attempt.
+    /// The display label for [`Message::Retry`] messages, such as `retry` or `hedge`; empty if the caller makes only one attempt per
+    /// call.
     pub retry_label: String,
-    /// The failed attempts in each bin of `history` that have been retried.
+    /// For each time bin of `history`, the number of failed attempts that were retried.
     pub retried: Vec<u32>,
-    /// Attempts that succeeded and that failed, in each bin of the run so far.
+    /// The `(succeeded, failed)` attempt counts in each time bin, up to the instant shown.
     pub history: Vec<(u32, u32)>,
-    /// The number of bins in the whole run.
+    /// The number of time bins in the whole run.
     pub bins: u32,
 }
 
-/// A node on the path of a request.
+/// A node as drawn in the queue figure: the main node, its caller or one of its dependencies.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Stage {
-    /// Its name as the target of a fault.
+    /// The node's name, as used in fault targets.
     #[serde(default)]
     pub id: String,
-    /// Its label.
+    /// The node's display label.
     pub label: String,
     /// Threads per replica; `None` if it has no concurrency limit.
     pub threads: Option<u32>,
-    /// Its replicas.
+    /// The state of the node's replicas.
     pub replicas: Vec<Replica>,
-    /// For a dependency, the state of the gate in front of it, in words.
+    /// Status text for the admission control, such as a circuit breaker, on calls to this node. Used for the entries of
+    /// [`Queue::dependencies`].
     pub note: String,
 }
 
@@ -89,29 +92,30 @@ pub struct Stage {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Replica {
-    /// Its name as the target of a fault.
+    /// The process name as used in fault targets, such as `app/1`.
     #[serde(default)]
     pub id: String,
-    /// Its label.
+    /// The replica's display label.
     pub label: String,
-    /// The fault that affects it, in words; empty if it is healthy.
+    /// A description of the fault that affects the replica; empty if the replica is healthy.
     pub fault: String,
-    /// Bad if it is down or unreachable, busy if it is starting, paused or slow.
+    /// The display style: `Bad` if the replica is down or unreachable, `Busy` if it is starting, paused or slow.
     pub tone: Tone,
-    /// Requests in service.
+    /// Number of requests being served.
     pub busy: u32,
-    /// Of these, the requests that wait for each dependency.
+    /// For each downstream node, the number of requests being served that are blocked on a call to it.
     pub blocked: [u32; DEPENDENCIES],
-    /// Of the others, the requests whose caller has timed out.
+    /// Wasted work: the number of requests still being processed after their caller timed out, excluding those in `blocked`.
     pub wasted: u32,
-    /// Requests in the queue.
+    /// Number of requests in the queue.
     pub queued: u32,
-    /// Of these, the requests whose caller has timed out.
+    /// Number of queued requests whose caller has timed out.
     pub expired: u32,
-    /// Age in seconds and expiry of evenly spaced requests in the queue, oldest first; empty if the trace does not tell.
+    /// An evenly spaced sample of the queued requests as `(age in seconds, caller timed out)`, oldest first; empty if the trace lacks this data.
     pub ages: Vec<(f64, bool)>,
-    /// A sample of its requests and responses, each with the fraction of the way that it has travelled. They are slowed down to be
-    /// visible: a request ends its way when it really arrives, and a response begins its way when it really leaves.
+    /// A sample of the replica's requests and responses in flight, each with its progress from 0 to 1.
+    ///
+    /// Transit is slowed down to be visible. A request's arrival time and a response's send time are exact.
     pub messages: Vec<(Message, f64)>,
 }
 
@@ -121,7 +125,7 @@ pub struct Replica {
 pub enum Message {
     /// The first attempt of a call.
     Request,
-    /// A successful response, in time.
+    /// A successful response that arrived before the timeout.
     Success,
     /// An error, or a response after the timeout.
     Failure,
@@ -129,40 +133,40 @@ pub enum Message {
     Retry,
 }
 
-/// A mechanism that admits, rejects or absorbs requests.
+/// An admission control or cache in front of a node, such as a rate limiter, circuit breaker or connection pool.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Gate {
-    /// Its name: `Token bucket`.
+    /// The mechanism's display name, such as `Token bucket`.
     pub title: String,
-    /// Its state in a few words.
+    /// A short description of the mechanism's current state.
     pub status: String,
-    /// Its effect on requests in a few words; may be empty.
+    /// A short description of the mechanism's effect on requests; may be empty.
     pub effect: String,
-    /// Bad while it rejects requests.
+    /// The display style: `Bad` while the mechanism rejects requests.
     pub tone: Tone,
     /// The state to draw.
     pub state: GateState,
 }
 
-/// The state of a gate, by kind.
+/// The state of an admission control or cache, with one variant per kind of mechanism.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum GateState {
     /// A circuit breaker: closed (0), open (1) or half-open (2), and its progress towards the next state, from 0 to 1.
     Breaker(u8, f64),
-    /// Tokens or quota left, and the maximum.
+    /// A rate limiter: the remaining tokens or quota, and the maximum.
     Tokens(u32, u32),
-    /// Permits or connections: in use, idle, and the maximum.
+    /// A concurrency limit or connection pool, as the `(in use, idle, maximum)` number of permits or connections.
     Permits(u32, u32, u32),
-    /// The hottest keys of a cache, each with the fraction of its TTL that is left, and its state in words.
+    /// A cache's hottest entries, each as `(key, remaining fraction of the TTL, status text)`.
     Entries(Vec<(u32, f64, String)>),
-    /// The recording does not contain its level.
+    /// The recording does not contain the mechanism's state.
     Unknown,
 }
 
 impl Stage {
-    /// The sum of a count over its replicas.
+    /// The sum of `count` over this node's replicas.
     pub fn total(&self, count: fn(&Replica) -> u32) -> u32 {
         self.replicas.iter().map(count).sum()
     }

@@ -4,6 +4,7 @@ use netsplit_base::panel::Tone;
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
+use netsplit_engine::kernel::Effect;
 use netsplit_engine::observer::{Course, Moment};
 use netsplit_engine::plan::{Op, Plan, Settings};
 use netsplit_engine::recording::{Recording, RouteSeries};
@@ -18,10 +19,10 @@ use super::traffic::Traffic;
 use super::{DEPENDENCIES, Message, Queue, Replica, Stage, text};
 use crate::replay::narration::NOT_STARTED;
 
-/// The most replicas whose requests are shown one by one.
+/// The maximum number of replicas whose requests are shown one by one.
 const DETAILED: u32 = 8;
 
-/// The most ages per queue, and messages per replica.
+/// The maximum number of ages per queue, and messages per replica.
 const SAMPLES: usize = 120;
 
 /// A message is visible for this fraction of the run.
@@ -227,7 +228,9 @@ impl Index {
 fn is_unstarted(moment: &Moment<'_>, process: u32) -> bool {
     let faults = moment.plan.faults.iter().zip(&moment.state.active);
     let mut active = faults.filter(|(fault, active)| **active && fault.from == Instant::ZERO);
-    active.any(|(fault, _)| fault.label.contains(NOT_STARTED) && fault.processes.contains(&process))
+    active.any(|(fault, _)| {
+        matches!(fault.effect, Some(Effect::Crash)) && fault.processes.contains(&process)
+    })
 }
 
 fn replica(moment: &Moment<'_>, process: u32) -> Replica {

@@ -31,62 +31,63 @@ pub(super) const FAMILY: Family = Family {
     prepare,
 };
 
-/// The state of the replicas figure.
+/// The data of the replication figure: the versions, quorums and lag of a store's replicas at one instant.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Replicas {
-    /// The replication settings and their consequence.
+    /// A heading that states the replication settings and what they imply.
     pub heading: String,
-    /// The key whose values the replicas show.
+    /// The data key whose versions the figure shows on each replica.
     pub key: u32,
     /// The replicas, followed by any spares.
     pub replicas: Vec<Replica>,
-    /// Writes in flight: sender, receiver, and progress from 0 to 1.
+    /// The writes in flight, each as `(sender index, receiver index, progress from 0 to 1)`.
     pub messages: Vec<(u32, u32, f64)>,
     /// Pairs of replicas that a network partition separates, the lower index first.
     pub partitions: Vec<(u32, u32)>,
-    /// Rows below the replicas, the most important first.
+    /// The annotation rows drawn below the replicas, such as the read and write quorums, the most important first.
     pub lanes: Vec<Lane>,
     /// Replicas that belong to both the write quorum and the read quorum.
     pub overlap: Vec<u32>,
     /// The log of each replica; empty unless the store has a leader.
     pub logs: Vec<Log>,
-    /// The outcome of the example that is shown.
+    /// A caption that describes the outcome of the operations shown.
     pub caption: String,
-    /// Whether that outcome is good or bad.
+    /// The severity of `caption`, which selects its colour.
     pub tone: Tone,
 }
 
-/// One replica.
+/// The state of one replica in the replication figure.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Replica {
-    /// Its name as the target of a fault.
+    /// The process name as used in fault targets, such as `db/1`.
     #[serde(default)]
     pub id: String,
-    /// Its label.
+    /// The replica's display label.
     pub name: String,
-    /// Its zone, if the replicas span several.
+    /// The replica's availability zone; empty if all replicas are in the same zone.
     pub zone: String,
-    /// False while it is crashed or paused.
+    /// False while the replica is crashed or paused.
     pub is_up: bool,
-    /// Its role, or its versions of the key (several are siblings), each with a detail such as a vector clock.
+    /// `(text, detail)` pairs that show the replica's role or its versions of the key, with a detail such as a vector clock.
+    /// Multiple versions are concurrent siblings.
     pub values: Vec<(String, String)>,
-    /// Its lag or its failure, in a few words.
+    /// A short description of the replica's lag or failure.
     pub state: String,
-    /// Whether that state is good or bad.
+    /// The severity of `state`, which selects its colour.
     pub tone: Tone,
 }
 
-/// A row with at most one cell per replica: a quorum, two concurrent writes, or another key.
+/// An annotation row of the replication figure, with at most one cell per replica. It shows a quorum, two concurrent writes, or another key.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Lane {
-    /// A short name.
+    /// The row's short label.
     pub label: String,
-    /// A second line, for wide layouts.
+    /// A second line of the label, shown in wide layouts.
     pub detail: String,
-    /// Replica, text and tone of each cell.
+    /// The `(replica index, text, display style)` of each cell.
     pub cells: Vec<(u32, String, Tone)>,
 }
 
@@ -94,11 +95,11 @@ pub struct Lane {
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Log {
-    /// The index of its last entry.
+    /// The index of the replica's last log entry.
     pub length: u32,
-    /// The last index up to which it matches the leader's log.
+    /// The highest index up to which the replica's log matches the leader's.
     pub matched: u32,
-    /// Entries of the leader's log that it lacks.
+    /// The number of entries in the leader's log that the replica lacks.
     pub missing: u32,
 }
 

@@ -1,4 +1,4 @@
-//! The calls of one request and the tasks that they became, put together from its steps.
+//! Rebuilds the call tree of one request from its recorded steps.
 //!
 //! ```text
 //! call:   wait | attempt, in vain | wait | attempt      |
@@ -17,7 +17,8 @@ use netsplit_engine::vocabulary::{Outcome, Status};
 
 use super::Spent;
 
-/// A request. Its first call is the whole of it.
+/// The call tree of one request. The first call is the root.
+#[doc(alias = "CallTree")]
 #[derive(Clone, Debug, Default)]
 pub struct Journey {
     pub calls: Vec<Call>,
@@ -26,25 +27,25 @@ pub struct Journey {
     tasks_at: BTreeMap<TaskId, usize>,
 }
 
-/// A call, from its first attempt to its end.
+/// One remote call in a request's call tree, including all of its attempts and the waits between them.
 #[derive(Clone, Debug)]
 pub struct Call {
     pub route: u16,
-    /// True if a task of the request waited for it.
+    /// True if a handler of the request waited for this call; false for a background call.
     pub is_awaited: bool,
     /// The process of that task.
     caller: Option<u32>,
     pub from: Instant,
-    /// [`Instant::NEVER`] if it did not end.
+    /// The end time; [`Instant::NEVER`] if the call did not end.
     pub to: Instant,
     pub attempts: Vec<Attempt>,
-    /// Times between attempts, in their order.
+    /// The waits between attempts, in order.
     pub waits: Vec<Wait>,
-    /// The wait that it is in.
+    /// The start and category of the current wait.
     waits_now: Option<(Instant, Spent)>,
 }
 
-/// Time during which no attempt of a call was under way.
+/// A period in which a call had no attempt in flight.
 #[derive(Clone, Copy, Debug)]
 pub struct Wait {
     pub from: Instant,
@@ -52,33 +53,33 @@ pub struct Wait {
     pub spent: Spent,
 }
 
-/// An attempt of a call.
+/// One attempt of a remote call: the initial request, a retry or a hedge.
 #[derive(Clone, Copy, Debug)]
 pub struct Attempt {
     pub number: u16,
-    /// The process that it went to; none if a gate refused it.
+    /// The index of the target process; `None` if admission control, such as a circuit breaker, rejected the attempt.
     pub to: Option<u32>,
     pub sent: Instant,
-    /// [`Instant::NEVER`] if it did not end.
+    /// The end time; [`Instant::NEVER`] if the attempt did not end.
     pub over: Instant,
     pub outcome: Option<Outcome>,
-    /// The task that it became.
+    /// Index of the task that served the attempt.
     pub task: Option<usize>,
 }
 
-/// An attempt inside a process.
+/// The callee's handling of an attempt.
 #[derive(Clone, Debug)]
 pub struct Task {
     pub process: u32,
     /// The process that waits for it, unless that is a client.
     pub(super) caller: Option<u32>,
     pub entered: Instant,
-    /// When it got a slot; [`Instant::NEVER`] if it got none.
+    /// When the task got a thread; [`Instant::NEVER`] if it never did.
     pub begun: Instant,
-    /// [`Instant::NEVER`] if it was never answered.
+    /// When the task responded; [`Instant::NEVER`] if it never did.
     pub left: Instant,
     pub works: Vec<(Instant, Instant)>,
-    /// The calls that it waited for.
+    /// Indices of the calls that the task waited for.
     pub calls: Vec<usize>,
     // The remaining fields come from annotations.
     pub(super) mutates: bool,
@@ -87,7 +88,7 @@ pub struct Task {
     pub(super) is_deduplicated: bool,
 }
 
-/// The requests whose steps these are, by number, in a run that ended then.
+/// Builds the call tree of each request in `steps`, keyed by request number. `end` is the end of the run.
 pub fn journeys(shape: &Shape, steps: &[Step], end: Instant) -> BTreeMap<u32, Journey> {
     let mut journeys: BTreeMap<u32, Journey> = BTreeMap::new();
     for step in steps {
@@ -104,7 +105,8 @@ impl Journey {
         self.calls.iter().skip(1).filter(|call| !call.is_awaited)
     }
 
-    /// The time that a task spent queued, working, and waiting for anything but its calls.
+    /// The `(start, end, category)` intervals in which `task` was queued, processing or blocked within its process. Waits for
+    /// downstream calls are excluded.
     pub fn phases(&self, task: &Task) -> Vec<(Instant, Instant, Spent)> {
         let mut since = task.begun.min(task.left);
         let mut phases = vec![(task.entered, since, Spent::Queue)];
@@ -300,7 +302,7 @@ impl Call {
             .any(|other| other.number < attempt.number && attempt.sent < other.over)
     }
 
-    /// The attempt that decided its outcome: the last to end, or one that is still in flight.
+    /// The attempt that decided the call's outcome: the last to end, or one that is still in flight.
     pub fn decisive(&self) -> Option<&Attempt> {
         let attempts = self.attempts.iter();
         attempts
@@ -313,7 +315,7 @@ impl Call {
         self.to != Instant::NEVER && self.decisive().is_none_or(failed)
     }
 
-    /// From now on it waits for something else, or for nothing.
+    /// Ends the current wait, and starts one of category `next`, if given.
     fn wait_otherwise(&mut self, at: Instant, next: Option<Spent>) {
         if let Some((from, spent)) = self.waits_now
             && from < at
@@ -336,7 +338,7 @@ impl Call {
         }
     }
 
-    /// The attempt that its caller waited for at a moment: the one that ended the call then, or the last that was under way.
+    /// The attempt that the caller was waiting for at `at`: the one that ended the call, or else the latest in flight.
     pub fn awaited(&self, at: Instant) -> Option<&Attempt> {
         if at < self.to {
             return self.attempt_before(at);
@@ -348,13 +350,13 @@ impl Call {
         self.attempts.iter().rfind(ended)
     }
 
-    /// The wait in which it was just before a moment.
+    /// The wait in progress just before `moment`, if any.
     pub fn wait_before(&self, moment: Instant) -> Option<&Wait> {
         let mut waits = self.waits.iter();
         waits.find(|wait| wait.from < moment && moment <= wait.to)
     }
 
-    /// The last attempt that was under way just before a moment.
+    /// The latest attempt in flight just before `moment`.
     pub fn attempt_before(&self, moment: Instant) -> Option<&Attempt> {
         let mut attempts = self.attempts.iter();
         attempts.rfind(|attempt| attempt.sent < moment && moment <= attempt.over)
@@ -375,19 +377,20 @@ impl Attempt {
 }
 
 impl Task {
-    /// The piece of work that it did last before a moment.
+    /// The task's last work interval that started before the given time.
     pub fn last_work(&self, before: Instant) -> Option<(Instant, Instant)> {
         self.works.iter().copied().rfind(|(from, _)| *from < before)
     }
 
-    /// Of the calls that began before a moment, the one that ended last, then or earlier; else one that was still waited for.
+    /// Returns a downstream call of this task that was in flight at the time `before` or, if there was none, the call that ended most
+    /// recently before that time.
     pub fn last_call<'a>(&self, journey: &'a Journey, before: Instant) -> Option<&'a Call> {
         let calls = self.calls.iter().map(|place| &journey.calls[*place]);
         let began = calls.filter(|call| call.from < before);
         began.max_by_key(|call| (call.to.min(before), call.to <= before))
     }
 
-    /// The call that made it fail: the first to fail among those of its last step. `None` if it failed by itself.
+    /// The call that made this task fail: the first to fail in the task's last step. `None` if no call caused the failure.
     pub fn failed_call<'a>(&self, journey: &'a Journey) -> Option<&'a Call> {
         let calls = self.calls.iter().map(|place| &journey.calls[*place]);
         let began = calls.clone().next_back()?.from;
@@ -406,7 +409,7 @@ impl Task {
     }
 }
 
-/// Time during which a process did not run.
+/// An interval in which a process was down or paused.
 #[derive(Clone, Copy, Debug)]
 pub struct Outage {
     pub from: Instant,

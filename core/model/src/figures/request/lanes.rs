@@ -18,7 +18,7 @@ const MAX_LANES: usize = 40;
 const MAX_PARALLEL: usize = 3;
 /// More sequential rounds of calls to one node share a row.
 const MAX_ROUNDS: usize = 8;
-/// The most calls that the row of a group draws.
+/// The maximum number of calls that the row of a group draws.
 const MAX_STRANDS: usize = 100;
 /// An attempt below this ratio of the time axis is drawn as a single event.
 const BRIEF: f64 = 0.06;

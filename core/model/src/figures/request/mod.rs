@@ -43,48 +43,50 @@ const SELECTIONS: [(Selection, &str, &str); 4] = [
     (Selection::Typical, "typical", "Follow a typical request"),
 ];
 
-/// One request, or two on the same time axis.
+/// The data of the request figure: the trace waterfall of one request, or of two on the same time axis.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct RequestTrace {
-    /// What the request shows.
+    /// The explanation of the mechanism that the request illustrates.
     pub caption: Caption,
-    /// The numbers of the requests, from the top.
+    /// The ids of the requests shown, from top to bottom.
     pub requests: Vec<u32>,
-    /// The rows. Each request starts with a row of depth 0.
+    /// The rows of the waterfall. Each request starts with a row of depth 0.
     pub lanes: Vec<Lane>,
-    /// Number of rows that are left out.
+    /// The number of waterfall rows omitted from `lanes`.
     pub omitted: u32,
-    /// All examples of the run: an instant at which the figure shows it, in seconds, and a short description.
+    /// The example requests available for this run, as `(playback time in seconds, description)`. Seeking to an example's time shows
+    /// that request.
     pub examples: Vec<(f64, String)>,
-    /// Index of this example among them.
+    /// The index in `examples` of the example that is shown.
     pub position: u32,
 }
 
-/// A row: an attempt, a group of calls, a wait, or an event without duration.
+/// A row of a trace waterfall: an attempt, a group of calls, a wait, or an instantaneous event.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Lane {
-    /// Number of rows that it is nested in.
+    /// The nesting depth; 0 for the first row of a request.
     pub depth: u32,
-    /// The process or the kind of wait: `Database 2`, `backoff`.
+    /// The row's label: a process, such as `Database 2`, or a kind of wait, such as `backoff`.
     pub label: String,
-    /// The name and the label of its process or node, if it has one.
+    /// The `(name, display label)` of the row's process or node, if it has one.
     pub target: Option<(String, String)>,
     /// Start, in seconds.
     pub from: f64,
-    /// End for the caller, in seconds.
+    /// The end time as seen by the caller, in seconds.
     pub to: f64,
     /// What happened: `retry 1: timeout after 500 ms`.
     pub text: String,
-    /// Whether that is good.
+    /// The severity, which selects the colour.
     pub tone: Tone,
-    /// How the time was spent. Later segments cover earlier ones. Work can outlast the row if the caller gave up.
-    /// [`Spent::Rest`] is the time for which a lock was held.
+    /// The row's activities as `(start, end, category)`. Later segments are drawn over earlier ones.
+    ///
+    /// A segment can end after the row if the caller gave up. Here, [`Spent::Rest`] marks the time for which a lock was held.
     pub segments: Vec<(f64, f64, Spent)>,
-    /// The segments of each call, if the row is a group.
+    /// If the row represents a group of calls, the `(start, end, category)` segments of each call in the group.
     pub calls: Vec<Vec<(f64, f64, Spent)>>,
-    /// A figure with room for N rows shows those with a rank below N.
+    /// The row's display priority, where 0 is the highest. A figure with room for N rows shows those with a rank below N.
     pub rank: u32,
 }
 

@@ -10,7 +10,7 @@ use netsplit_machines::transactions::database::Abort;
 use super::examples::Finding;
 use crate::node_kinds::{Access, RaceKind, accesses};
 
-/// The most notes of one request.
+/// The maximum number of notes of one request.
 const MAX_NOTES: usize = 200;
 
 #[derive(Clone, Debug)]

@@ -1,46 +1,47 @@
-//! The ways in which a request spends time, and their names.
+//! The categories of a latency breakdown, and their labels.
 
 use netsplit_engine::plan::Shape;
 use serde::{Deserialize, Serialize};
 
-/// Ways in which a request spends time.
+/// A category in the latency breakdown of a request.
+#[doc(alias = "LatencyCategory")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Spent {
-    /// It waits for a slot of a process.
+    /// Queueing for a thread.
     Queue,
-    /// A process works on it.
+    /// Processing (service time) in a handler.
     Work,
-    /// A process has begun, and waits for its disk, for locks or for its replicas.
+    /// Waiting inside a process for its disk, locks or replicas.
     Inside,
-    /// Messages are on their way.
+    /// Network transit.
     Travel,
-    /// A gate lets it wait: a bulkhead, a pool of connections, a limit.
+    /// Waiting at a bulkhead, connection pool or rate limiter.
     Gate,
-    /// A caller waits before it tries again.
+    /// Backoff before a retry.
     Backoff,
-    /// An attempt is under way that another one follows, or that reaches nobody.
+    /// Time spent on a wasted attempt, such as one that had to be retried or that never reached a server.
     InVain,
-    /// A process stands still or is down.
+    /// Waiting for a paused or crashed process.
     Standstill,
-    /// Several ways, each of them small.
+    /// The sum of the categories that are too small to list.
     Rest,
 }
 
-/// Process or call that a stretch of time belongs to.
+/// The process or call to which a part of the latency is attributed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Place {
-    /// A process.
+    /// A process, identified by its index.
     Process(u32),
-    /// A call, by its route.
+    /// A call, identified by the index of its route (caller-to-callee edge).
     Call(u16),
 }
 
-/// Description of the parts that are too small to be listed.
+/// The label for the latency components that are too small to list individually.
 pub const REST: &str = "other";
 
 impl Spent {
-    /// Description of a request meanwhile, in a few words.
+    /// A short description of the request's activity: `queued for a thread`.
     #[doc(hidden)]
     pub fn does(self, place: Place, shape: &Shape) -> String {
         let words = match self {
@@ -57,7 +58,7 @@ impl Spent {
         words.to_owned()
     }
 
-    /// The same as a part of a latency, with the name of the place.
+    /// The label in a latency breakdown, including the location: `queueing for a thread at App`.
     #[doc(hidden)]
     pub fn says(self, place: Place, shape: &Shape) -> String {
         let (awaited, place) = (place.awaits(shape), place.name(shape));
@@ -76,7 +77,7 @@ impl Spent {
 }
 
 impl Place {
-    /// What a request waits for here while it neither works nor waits for a call.
+    /// Display text for the resources that a request waits for at this process or call during [`Spent::Inside`], such as `a lock`.
     pub fn awaits(self, shape: &Shape) -> &'static str {
         let node = match self {
             Self::Process(process) => shape.processes[process as usize].node,
@@ -91,7 +92,7 @@ impl Place {
         }
     }
 
-    /// The node that a process belongs to, named by its first one.
+    /// Maps a process to the first process of its node, so that times can be grouped by node.
     #[must_use]
     pub fn of_node(self, shape: &Shape) -> Self {
         match self {

@@ -18,25 +18,25 @@ pub(super) const FAMILY: Family = Family {
     prepare: |plan, recording, subject| Box::new(index::Index::new(plan, recording, subject.index)),
 };
 
-/// The state of the ring figure.
+/// The data of the sharding figure: the assignment of keys to shards, and the progress of rebalancing, at one instant.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Ring {
-    /// The placement strategy, in words.
+    /// A heading that names the sharding strategy, such as `Range partitioning`.
     pub heading: String,
     /// How the key space is laid out.
     pub layout: Layout,
-    /// All shards of the router, the unused ones included.
+    /// All shards behind the shard router, including unused ones.
     pub shards: Vec<Shard>,
-    /// The key space, in order. With modulo hashing, only its first keys.
+    /// The key ranges to draw, in ascending order of `start`. With modulo hashing, at most 48 keys are included.
     pub ranges: Vec<KeyRange>,
     /// The keys that the latest rebalancing moves, by old and new shard.
     pub flows: Vec<Flow>,
-    /// Keys that it has moved so far.
+    /// Number of keys that the rebalancing has moved so far.
     pub moved: u32,
-    /// Keys that it moves in all.
+    /// Total number of keys that the rebalancing moves.
     pub moving: u32,
-    /// Which keys move, and why.
+    /// A caption that explains which keys move between shards, and why.
     pub caption: String,
 }
 
@@ -44,51 +44,51 @@ pub struct Ring {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Layout {
-    /// A hash ring; positions are turns from the top.
+    /// A consistent hash ring. Positions are fractions of a full circle, measured from the top.
     #[default]
     Ring,
-    /// Contiguous ranges; positions are keys.
+    /// Range sharding. Positions in the figure are key numbers.
     Ranges,
-    /// Modulo hashing; positions are keys.
+    /// Modulo hashing. Positions in the figure are key numbers.
     Modulo,
 }
 
-/// One shard.
+/// The key counts and load of one shard.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Shard {
-    /// Its name as the target of a fault.
+    /// The shard's node name, as used in fault targets.
     #[serde(default)]
     pub id: String,
-    /// Its label.
+    /// The shard's display label.
     pub name: String,
-    /// Its keys before the latest rebalancing.
+    /// Number of keys on the shard before the latest rebalancing.
     pub before: u32,
-    /// Its keys at this instant.
+    /// Number of keys on the shard at the instant shown.
     pub keys: u32,
-    /// Its keys once the rebalancing ends.
+    /// Number of keys on the shard once the rebalancing ends.
     pub after: u32,
     /// Calls per second from the router.
     pub rate: f64,
-    /// The share of its threads that are busy.
+    /// The fraction of the shard's threads that are busy, from 0 to 1.
     pub utilisation: f64,
-    /// False if all its processes are down.
+    /// False if all of the shard's processes are down.
     pub is_up: bool,
 }
 
-/// Adjacent keys with the same old and new shard.
+/// A range of adjacent keys that all have the same shard before a rebalancing (`from`), and the same shard after it (`to`).
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct KeyRange {
-    /// The position of its start.
+    /// The start of the range, in the units that [`Layout`] defines.
     pub start: f64,
-    /// The position of its end.
+    /// The end of the range, in the units that [`Layout`] defines.
     pub end: f64,
-    /// Its shard before the latest rebalancing.
+    /// Index of the shard that owned the range before the latest rebalancing.
     pub from: u16,
-    /// Its shard afterwards.
+    /// Index of the shard that owns the range after the latest rebalancing.
     pub to: u16,
-    /// True if its keys have moved.
+    /// True if the range's keys have already migrated to the new shard.
     pub has_moved: bool,
 }
 
@@ -96,11 +96,11 @@ pub struct KeyRange {
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Flow {
-    /// The old shard.
+    /// Index of the shard that the keys move from.
     pub from: u16,
-    /// The new shard.
+    /// Index of the shard that the keys move to.
     pub to: u16,
-    /// The number of keys.
+    /// The number of keys that move.
     pub keys: u32,
 }
 

@@ -52,7 +52,7 @@ pub(super) struct Record {
     pub(super) changes: Vec<Change>,
     /// Empty unless it is featured.
     pub(super) messages: Vec<Message>,
-    /// The life of the coordinator that started it.
+    /// The incarnation of the coordinator that started it.
     life: u16,
     /// The steps that hold a lock, as a bit mask.
     locked: u32,

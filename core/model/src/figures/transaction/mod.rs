@@ -32,23 +32,25 @@ pub(super) const FAMILY: Family = Family {
 /// The number of recent transactions whose outcome is shown.
 const RECENT: usize = 40;
 
-/// The state of the transaction figure. Positions in time run from 0 to 1, and long waits are compressed.
+/// The data of the transaction figure: a sequence diagram of one distributed commit or saga. Positions on its time axis run
+/// from 0 to 1, and long waits are compressed.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Transaction {
-    /// What is happening, and why.
+    /// The caption that explains the transaction's state at this instant.
     pub caption: Caption,
-    /// The request that is shown, with its start and age.
+    /// A title that names the request shown, with its start time and age.
     pub title: String,
-    /// The coordinator, orchestrator or broker, and the participants.
+    /// One lane (lifeline) for the coordinator, orchestrator or broker, and one for each participant.
     pub lanes: Vec<Lane>,
-    /// The messages between them so far.
+    /// The messages exchanged between the lanes, up to the instant shown.
     pub arrows: Vec<Arrow>,
-    /// The position of this instant, while the transaction is open.
+    /// The position of the current instant on the time axis, from 0 to 1; `None` unless the transaction is in progress.
     pub now: Option<f64>,
-    /// The latest transactions, oldest first: good if committed, busy if open, plain if rolled back, bad if left inconsistent.
+    /// The outcomes of the latest transactions, oldest first: `Good` if committed, `Busy` if in progress, `Plain` if rolled
+    /// back, `Bad` if left inconsistent.
     pub recent: Vec<Tone>,
-    /// The words for good and plain outcomes.
+    /// The legend labels of committed and rolled-back transactions.
     pub outcomes: [String; 2],
 }
 
@@ -56,50 +58,50 @@ pub struct Transaction {
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Lane {
-    /// Its name as the target of a fault.
+    /// The name of the lane's process or node, as used in fault targets.
     #[serde(default)]
     pub id: String,
-    /// Its label.
+    /// The process's display label.
     pub name: String,
-    /// `down`, `paused` or `partitioned`; empty if it is healthy.
+    /// The process's fault status: `down`, `paused` or `partitioned`; empty if it is healthy.
     pub fault: String,
-    /// The locks that it holds for all transactions of this coordinator.
+    /// Number of locks that the process holds, across all transactions of this coordinator.
     pub locks: u32,
-    /// Its states in this transaction, in order.
+    /// The process's protocol states during this transaction, in time order.
     pub states: Vec<Period>,
-    /// The times in which it did not run.
+    /// The intervals in which the process was down or paused.
     pub outages: Vec<Period>,
 }
 
-/// A time range in one state.
+/// An interval that a process spent in one state.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Period {
-    /// Its start.
+    /// The start position on the figure's time axis, from 0 to 1.
     pub from: f64,
-    /// Its end.
+    /// The end position on the figure's time axis, from 0 to 1.
     pub to: f64,
-    /// The state.
+    /// The display name of the state.
     pub label: String,
-    /// Whether that is good.
+    /// The severity, which selects the colour.
     pub tone: Tone,
 }
 
-/// A message between two lanes.
+/// A message between two processes in the transaction's sequence diagram.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Arrow {
-    /// The sender's lane, and the time of sending.
+    /// The sender's lane index, and the send time as a position from 0 to 1 on the time axis.
     pub from: (u32, f64),
-    /// The receiver's lane, and the time of arrival.
+    /// The receiver's lane index, and the arrival time as a position from 0 to 1 on the time axis.
     pub to: (u32, f64),
-    /// The fraction of the way that it has travelled.
+    /// The message's progress from sender (0) to receiver (1).
     pub progress: f64,
-    /// True if it was lost.
+    /// True if the message was lost.
     pub is_lost: bool,
-    /// Its name in the protocol.
+    /// The protocol's name for this message type.
     pub label: String,
-    /// Good for a yes, bad for a no.
+    /// The display style: `Good` for a positive reply, `Bad` for a rejection.
     pub tone: Tone,
 }
 

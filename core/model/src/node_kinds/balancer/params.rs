@@ -22,7 +22,7 @@ node! {
     }
 }
 
-/// The relative weight of a pool. Each weight is a parameter, so that sliders and `set` faults can change it.
+/// The relative weight of a load balancer's backend pool. Each weight is a parameter, so that sliders and `set` faults can change it.
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Weight(pub f64);

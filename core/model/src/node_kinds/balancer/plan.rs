@@ -1,4 +1,4 @@
-//! A balancer in a plan: a service with one call and no limit of slots.
+//! Plans a load balancer as a service with one call and no concurrency limit.
 
 use netsplit_base::params::{Issues, Path};
 use netsplit_engine::plan::{NodeSettings, Traits};

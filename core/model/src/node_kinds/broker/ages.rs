@@ -1,4 +1,4 @@
-//! Events of topics that are kept for a time only, by their age.
+//! Tracks event ages for topics with a retention period.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -7,30 +7,30 @@ use netsplit_engine::vocabulary::{EventId, RequestKind};
 
 use super::plan::SubscriptionPlan;
 
-/// The least time until a look: a clock that runs at another rate may be a moment off.
+/// The minimum delay of a retention check, because a drifting clock may fire slightly early.
 const SOON: Span = Span(1_000);
 
-/// Events that will be too old one day.
+/// The events that are subject to retention, by topic.
 pub(super) struct Ages(BTreeMap<RequestKind, Topic>);
 
 /// The events of a topic.
 struct Topic {
-    /// Time for which they are kept.
+    /// The retention period.
     keeps: Span,
-    /// The number of each with the moment since which it is there, oldest first. Some are done.
+    /// The arrival time and number of each event, oldest first. Some may be finished.
     events: VecDeque<(Instant, u32)>,
-    /// True if somebody will look at it.
+    /// True if a retention check is scheduled.
     is_watched: bool,
 }
 
 impl Topic {
-    /// Takes the oldest events, as long as they are of that sort.
+    /// Removes the oldest events while `is_due` holds.
     fn take(&mut self, is_due: impl Fn(&(Instant, u32)) -> bool) -> Vec<u32> {
         let due = self.events.iter().take_while(|event| is_due(event)).count();
         self.events.drain(..due).map(|(_, event)| event).collect()
     }
 
-    /// Time until the oldest event is too old.
+    /// The time until the oldest event expires.
     fn next(&self, now: Instant) -> Option<Span> {
         let (since, _) = self.events.front()?;
         let left = self.keeps.0.saturating_sub((now - *since).0);
@@ -52,13 +52,14 @@ impl Ages {
         Self(kept.collect())
     }
 
-    /// True if an event is too old.
+    /// True if an event has outlived its retention period.
     pub(super) fn is_old(&self, event: EventId, since: Instant, now: Instant) -> bool {
         let topic = self.0.get(&event.topic());
         topic.is_some_and(|topic| now - since >= topic.keeps)
     }
 
-    /// An event is there. Returns the time until its topic is to be looked at, if nobody will. `is_open` tells of an event if it is not done.
+    /// Tracks an event. Returns the delay of a retention check to schedule, unless one is pending. `is_open` tests whether an event is
+    /// unfinished.
     pub(super) fn add(
         &mut self,
         event: EventId,
@@ -72,7 +73,7 @@ impl Ages {
         topic.next(now).filter(|_| !is_watched)
     }
 
-    /// Takes the events of a topic that are too old. Returns them, and the time until the next look, if there is to be one.
+    /// Removes and returns a topic's expired events, with the delay until the next check, if any.
     pub(super) fn take_old(
         &mut self,
         topic: RequestKind,

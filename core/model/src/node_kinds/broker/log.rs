@@ -1,4 +1,4 @@
-//! Where a broker keeps events until they are done: in memory, on its disk, or on those of several processes.
+//! A broker's storage for unfinished events: memory, a local disk or a replicated log.
 
 use std::collections::BTreeSet;
 
@@ -13,20 +13,20 @@ use netsplit_engine::vocabulary::{EventId, RequestKind};
 use super::plan::Settings;
 use super::replicated::ReplicatedLog;
 
-/// The luck of events that come with an acknowledgement is another one than that of the event that they follow from.
+/// Gives transactionally published events a different random key from the event that caused them.
 const ENCLOSED: Entity = Entity::named("enclosed");
 
-/// A disk is cleaned up once it has so many records, and then whenever it has twice as many as the last time left.
+/// The log is first compacted at this many records, then whenever it has doubled in size.
 const CLEAN: u64 = 10_000;
 
 /// A record of the log.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Record {
-    /// There is an event.
+    /// An event was published.
     Published(Published),
-    /// A subscription never needs an event again.
+    /// A subscription has finished with an event.
     Committed { subscription: usize, event: u32 },
-    /// The same, and there are those that its subscriber has published with the acknowledgement.
+    /// Like `Committed`, plus the events that the subscriber published in the same transaction.
     Handled {
         subscription: usize,
         enclosed: Enclosed,
@@ -34,13 +34,13 @@ pub(super) enum Record {
     },
 }
 
-/// An event, and how it came.
+/// A published event and its origin.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Published {
     pub(super) event: Request,
-    /// The call that has published it: a repetition has the same.
+    /// The publish call, which its retries share.
     pub(super) call: CallId,
-    /// The moment of the local clock since which it is there.
+    /// The arrival time, on the local clock.
     pub(super) since: Instant,
 }
 
@@ -56,7 +56,7 @@ pub(super) struct Enclosed {
 }
 
 impl Enclosed {
-    /// Each of them as it is delivered.
+    /// The delivery request of each event.
     pub(super) fn events(self) -> impl Iterator<Item = Request> {
         let topics = (0..).zip(self.topics.to_be_bytes());
         let topics = topics.filter(|(_, topic)| *topic != 0);
@@ -71,7 +71,7 @@ impl Enclosed {
     }
 }
 
-/// An event of that number, as it is delivered: a request of its own.
+/// Builds the delivery request of an event.
 pub(super) fn event(request: &Request, topic: RequestKind, number: u32) -> Request {
     Request {
         call: CallId::default(),
@@ -80,7 +80,7 @@ pub(super) fn event(request: &Request, topic: RequestKind, number: u32) -> Reque
 }
 
 impl Record {
-    /// The events that there are because of it.
+    /// The events that this record publishes.
     pub(super) fn published(&self) -> impl Iterator<Item = Request> + use<> {
         let (one, others) = match self {
             Self::Published(own) => (Some(own.event), None),
@@ -90,7 +90,7 @@ impl Record {
         one.into_iter().chain(others.into_iter().flatten())
     }
 
-    /// The moment since which these are there.
+    /// The arrival time of the record's events.
     pub(super) fn since(&self) -> Option<Instant> {
         match self {
             Self::Published(Published { since, .. }) | Self::Handled { since, .. } => Some(*since),
@@ -98,7 +98,7 @@ impl Record {
         }
     }
 
-    /// The call that has published an event, if that is what it says.
+    /// The publish call, for a `Published` record.
     pub(super) fn call(&self) -> Option<CallId> {
         match self {
             Self::Published(own) => Some(own.call),
@@ -106,7 +106,7 @@ impl Record {
         }
     }
 
-    /// The subscription and the event that it never needs again, if it says so.
+    /// The subscription and event whose consumption this record commits, if any.
     pub(super) fn committed(&self) -> Option<(usize, u32)> {
         match self {
             Self::Published(_) => None,
@@ -122,7 +122,7 @@ impl Record {
         }
     }
 
-    /// True if it is about an event of which that says that somebody may need it.
+    /// True if the record concerns an event for which `is_open` holds.
     fn is_needed(&self, is_open: impl Fn(u32) -> bool) -> bool {
         let committed = self.committed().map(|(_, event)| event);
         let published = self.published().map(|event| event.event_id().number());
@@ -132,29 +132,29 @@ impl Record {
 
 /// The log of a process.
 pub(super) enum Log {
-    /// It is nowhere: what waits is in memory alone.
+    /// No log: events are only in memory.
     Memory,
-    /// It is on the disk of the only process.
+    /// The local disk of an unreplicated broker.
     Disk(DiskLog),
-    /// It is on the disks of several processes, one of which leads.
+    /// A log replicated from a leader to followers.
     Replicated(Box<ReplicatedLog>),
 }
 
-/// A log on one disk. Publishers wait until that has their events; one that has asked before waits without another event.
+/// A log on one disk. Publishers wait for the sync; a duplicate publish waits without adding an event.
 pub(super) struct DiskLog {
     pub(super) disk: Disk<Record, (TaskId, Option<Request>)>,
-    /// Number of records at which it is cleaned up.
+    /// The number of records that triggers the next compaction.
     full: u64,
 }
 
 impl DiskLog {
-    /// Appends an event. Its publisher waits until it is durable, which it cannot be yet.
+    /// Appends an event. Its publisher waits for the next sync.
     pub(super) fn publish(&mut self, task: TaskId, published: Published) {
         self.disk.append(Record::Published(published));
         self.disk.wait((task, Some(published.event)));
     }
 
-    /// Drops what is about events that are done, if that is worth it. `is_open` tells of an event if some subscription needs it.
+    /// Compacts away finished events once the log is large enough. `is_open` tests whether an event is unfinished.
     pub(super) fn clean_up(&mut self, is_open: impl Fn(u32) -> bool) {
         if self.disk.records() < self.full {
             return;
@@ -184,7 +184,7 @@ impl Log {
         }
     }
 
-    /// A subscription never needs an event again.
+    /// Logs that a subscription has finished with an event.
     pub(super) fn forget(&mut self, subscription: usize, event: u32, run: &mut dyn Runtime) {
         let record = Record::Committed {
             subscription,
@@ -197,7 +197,7 @@ impl Log {
         }
     }
 
-    /// Writes what is new to the disk, unless that is at work.
+    /// Starts making new records durable, unless a sync is in progress.
     pub(super) fn begin_sync(&mut self, run: &mut dyn Runtime) {
         if let Self::Disk(log) = self {
             begin_sync(&mut log.disk, run);

@@ -1,4 +1,4 @@
-//! The processes of a subscriber that share out the partitions of a topic, as a broker hears of them.
+//! A broker's view of the membership of a consumer group.
 //!
 //! ```text
 //! worker/2 -- heartbeat --> listener --> group --> lanes of the subscription open and close
@@ -34,7 +34,7 @@ pub(super) type DeliveryId = (u32, u16);
 struct Consumer {
     /// Its restarts, as its heartbeats report them. Unknown to a broker that has just taken over.
     restarts: Option<u32>,
-    /// True from a restart until the session of its previous life expires.
+    /// True from a restart until its previous session expires.
     awaits_expiry: bool,
     /// True from a missed poll interval until it has finished its events.
     is_stalled: bool,
@@ -42,25 +42,25 @@ struct Consumer {
     in_flight: u32,
 }
 
-/// Something that a broker hears, or does not.
+/// An input of a consumer group.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Sign {
     /// The broker is up, for the first time or again.
     Up { first: bool },
-    /// A process is up, by its index, and has restarted so often.
+    /// A heartbeat from a process, with its restart count.
     Heard { process: u32, restarts: u32 },
     /// The poll interval of a delivery is over.
     PollDue(DeliveryId),
     /// A process leaves the group, by its index.
     Left(u32),
-    /// It is time to see who is silent.
+    /// A session timer has expired.
     Woken(Wake),
 }
 
-/// The consequences of a sign.
+/// The outputs of one step of a consumer group.
 #[derive(Debug, Default)]
 pub(super) struct Consequences {
-    /// Times until the listener is to be woken.
+    /// The session timers to start.
     pub(super) wakes: Vec<(Wake, Span)>,
     pub(super) changes: Vec<GroupChange>,
     /// The process that has missed its poll interval.
@@ -166,7 +166,7 @@ impl Members {
         }
     }
 
-    /// Starts a rebalance if a heartbeat comes from a new life of a member whose session is still open.
+    /// Starts a rebalance if a heartbeat shows that a member restarted while its session was open.
     fn check_restart(&mut self, member: u16, restarts: u32, changes: &mut Vec<GroupChange>) {
         let known = self.consumers[usize::from(member)]
             .restarts
@@ -246,7 +246,7 @@ impl Members {
         }
     }
 
-    /// Inputs that follow from a sign of life of a process: it asks for events, or for those that did not reach it.
+    /// The subscription inputs for a consumer's heartbeat: a poll, or a retry of deliveries that did not reach it.
     pub(super) fn asked(&self, process: u32) -> Vec<Input> {
         let member = self.member(process).into_iter();
         let partitions = member.flat_map(|member| self.group.partitions_of(member));
@@ -259,7 +259,7 @@ impl Members {
         partitions.map(ask).collect()
     }
 
-    /// Lanes that a subscription of a broker that is just up must not open by itself.
+    /// The inputs that close unassigned and short-polled partitions when a broker starts.
     pub(super) fn closed(&self, partitions: u32) -> Vec<Input> {
         let is_closed = |lane: &u32| self.plan.asks || self.owner(*lane).is_none();
         let closed = (0..partitions).filter(is_closed);

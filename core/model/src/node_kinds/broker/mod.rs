@@ -36,3 +36,11 @@ pub(crate) fn limits_poll_interval(node: &netsplit_engine::plan::NodeSettings) -
         groups.any(|group| group.max_poll_interval.is_some())
     })
 }
+
+/// True if a broker delivers to a consumer group on a route.
+pub(crate) fn feeds_group(node: &netsplit_engine::plan::NodeSettings, route: usize) -> bool {
+    node.machine_as::<plan::Settings>().is_some_and(|own| {
+        let mut all = own.subscriptions.iter();
+        all.any(|own| usize::from(own.route) == route && own.group.is_some())
+    })
+}

@@ -1,5 +1,4 @@
-//! Topics that can be run and are not what was meant: nobody publishes their events, these lead back to themselves or are dropped too soon, or
-//! there are too few partitions for all who share them out.
+//! Warnings about topics: no publisher, event cycles, too short a retention, or fewer partitions than consumers.
 
 use netsplit_base::params::Path;
 use netsplit_engine::plan::{Notice, STATUSES, lasts};
@@ -9,7 +8,7 @@ use crate::figures::log::counted;
 use crate::node_kinds::contract::Site;
 use crate::scenario::Step;
 
-/// Events to which one leads at least, if they never end. Shares are floats, so there is a little room.
+/// The amplification from which an event cycle never ends: 1, less a rounding tolerance.
 const ENDLESS: f64 = 0.999_999;
 
 impl Broker {
@@ -41,7 +40,7 @@ impl Broker {
         notices.collect()
     }
 
-    /// The topics by which events of one lead to others of the same at least as often as not, if they do, and to how many each leads.
+    /// Finds an endless event cycle through `topic`. Returns its topics and the number of events that each event causes.
     fn circle(&self, site: Site<'_>, topic: &str) -> Option<(Vec<String>, f64)> {
         let mut ways = vec![(vec![topic.to_owned()], 1.0)];
         let mut seen = Vec::new();
@@ -63,7 +62,7 @@ impl Broker {
     }
 }
 
-/// Says to how many others an event leads.
+/// Describes the amplification of an event cycle.
 fn leads(events: f64) -> String {
     if events < 1.05 {
         return "each event triggers another event".to_owned();
@@ -93,11 +92,11 @@ fn follow<'a>(site: Site<'a>, topic: &Topic, name: &str) -> Vec<(&'a str, f64)> 
     all
 }
 
-/// Shares of the events that get as far as a step of their handler.
+/// The probability that an event reaches a step of its handler.
 struct Reached {
-    /// Of those that no delivery fails for good.
+    /// The fraction of events without a permanent failure before the step.
     ever: f64,
-    /// Of the deliveries of these.
+    /// The probability that one delivery of such an event reaches the step.
     each: f64,
 }
 
@@ -126,7 +125,7 @@ impl Reached {
         }
     }
 
-    /// Share of the events that get there in one of their deliveries.
+    /// The fraction of events that reach the step in at least one delivery.
     fn share(&self, topic: &Topic) -> f64 {
         let deliveries = match topic.acknowledge {
             Acknowledge::Before => Some(1),
@@ -137,7 +136,7 @@ impl Reached {
     }
 }
 
-/// A topic without events.
+/// Warns about a topic without a publisher.
 fn silent(site: Site<'_>, name: &str, path: &Path) -> Option<Notice> {
     let is_silent = !site.is_published(name);
     is_silent.then(|| {
@@ -147,7 +146,7 @@ fn silent(site: Site<'_>, name: &str, path: &Path) -> Option<Notice> {
     })
 }
 
-/// Subscribers some of whose processes get no partition.
+/// Warns about a consumer group with more members than partitions.
 fn idle(site: Site<'_>, topic: &Topic, path: &Path) -> Option<Notice> {
     topic.group.as_ref()?;
     let partitions = topic.parallel;
@@ -165,7 +164,7 @@ fn idle(site: Site<'_>, topic: &Topic, path: &Path) -> Option<Notice> {
     })
 }
 
-/// Events that are dropped before a subscriber who fails can get them again.
+/// Warns if events expire before they can be redelivered.
 fn hasty(topic: &Topic, path: &Path) -> Option<Notice> {
     let retention = topic.retention?;
     let comes_again = topic.acknowledge == Acknowledge::After && topic.deliveries != Some(1);

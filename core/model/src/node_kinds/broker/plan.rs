@@ -1,4 +1,4 @@
-//! A broker in a plan.
+//! Validates and plans a broker.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -22,48 +22,48 @@ use crate::node_kinds::OPERATIONS;
 use crate::node_kinds::contract::{Hosting, NodeKind, Promise, Resolver, Site, Weakness};
 use crate::scenario::Call;
 
-/// The most topics and types of requests of a scenario together: a message tells them apart by a byte.
+/// The maximum number of topics and request types of a scenario together: a message tells them apart by a byte.
 const TOPICS: usize = 200;
 
-/// The live values of a broker.
+/// The resolved settings of a broker.
 #[derive(Clone, Debug)]
 pub(super) struct Settings {
     /// True if an event is confirmed only when the disk has it.
     pub(super) durable: bool,
-    /// True if what is published again is taken once.
+    /// True if retried publishes are deduplicated.
     pub(super) idempotent: bool,
     /// Replication of the log, if several processes keep it.
     pub(super) replicated: Option<InSyncSettings>,
-    /// The subscriptions, topic by topic; the place of each is the number of its background program.
+    /// The subscriptions, grouped by topic. Each index is also the number of a background program.
     pub(super) subscriptions: Vec<SubscriptionPlan>,
 }
 
-/// A topic on its way to one subscriber.
+/// One subscriber's subscription to a topic.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct SubscriptionPlan {
     pub(super) topic: RequestKind,
     /// The route to the subscriber.
     pub(super) route: u16,
     pub(super) settings: SubscriptionSettings,
-    /// Time for which events are kept, if not for ever.
+    /// The retention period; unlimited if `None`.
     pub(super) retention: Option<Span>,
-    /// The group in which the processes of the subscriber share out the partitions, if they do.
+    /// The subscriber's consumer group, if it has one.
     pub(super) group: Option<GroupPlan>,
 }
 
-/// The processes of a subscriber that share out the partitions of a topic.
+/// The settings of a consumer group.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct GroupPlan {
-    /// Index of the first of them.
+    /// Index of the first member's process.
     pub(super) first: u32,
-    /// Number of them.
+    /// Number of members.
     pub(super) members: u16,
     /// Number of those that exist at the start of the run.
     pub(super) initial: u16,
-    /// Time for which one may be silent.
+    /// The session timeout.
     pub(super) session: Span,
     pub(super) rebalance: Rebalance,
-    /// True if they get events only when they ask.
+    /// True for short polling.
     pub(super) asks: bool,
     /// True if a restart within the session causes no rebalance.
     pub(super) is_static: bool,
@@ -371,7 +371,7 @@ fn check_subscribers(site: Site<'_>, names: &[String], path: &Path, issues: &mut
     }
 }
 
-/// A group needs partitions, members that say that they are up, and calls that leave the choice of the process to it.
+/// Validates a consumer group: it needs a partitioned log, member heartbeats, and no call policy that picks the instance.
 fn check_group(site: Site<'_>, topic: &Topic, path: &Path, issues: &mut Issues) {
     if topic.delivery != Delivery::Log {
         issues.add(
@@ -411,7 +411,7 @@ impl MachineSettings for Settings {
         Box::new(BrokerDriver::new(self.clone(), number))
     }
 
-    /// For each subscriber a delivery there and back, and its work; two syncs, and as many for each further copy, with its messages.
+    /// Two events for the syncs, plus six for each additional replica.
     fn expected_events(&self) -> f64 {
         let others = self.replicated.map_or(0, |own| own.replicas - 1);
         2.0 + 6.0 * f64::from(others)

@@ -1,8 +1,8 @@
-//! The log of a broker on several processes, see [`netsplit_machines::replication::in_sync`]: what a process hears of it as a broker.
+//! Adapts a replicated log, [`netsplit_machines::replication::in_sync`], for a broker's driver.
 //!
 //! ```text
 //! leads --> told, told, ... --> gathered --> kept, kept, ... --> deposed
-//!           publishers know      what was there before is committed: it delivers
+//!           publishers know      earlier entries are committed: it delivers
 //! ```
 
 use std::collections::BTreeSet;
@@ -22,38 +22,38 @@ use netsplit_machines::replication::in_sync::{
 use super::log::{Enclosed, Published, Record, event};
 use super::plan::Settings;
 
-/// A copy of the log, and how far its broker has followed it.
+/// A replica of the log, and how far its broker has processed it.
 pub(super) struct ReplicatedLog {
     pub(super) replica: Replica<LogProcess>,
     /// The term in which it leads, as far as the broker knows.
     term: Option<u64>,
-    /// The last index that publishers know to be kept, as far as was observed.
+    /// The last index observed as acknowledged to its publisher.
     told: u64,
-    /// The last index that was handed to subscriptions; `None` until all that was there before is committed.
+    /// The last index passed to subscriptions; `None` until the entries of earlier terms are committed.
     delivered: Option<u64>,
 }
 
-/// Something that concerns the broker.
+/// A change of the log that the broker must handle.
 pub(super) enum News {
-    /// The process leads no more: what it delivers is for another one to deliver.
+    /// This process is no longer the leader, and must stop delivering.
     Deposed,
-    /// It leads.
+    /// This process has become the leader.
     Leads {
-        /// The last event that it has: there are no later ones any more.
+        /// The last event in its log. Any later event is lost.
         last: EventId,
-        /// Events that may not have come to an end.
+        /// The events that may be unfinished.
         open: Vec<Request>,
     },
-    /// The publisher of an event has been told that it is kept.
+    /// An event was acknowledged to its publisher.
     Told(Request),
-    /// All that was there before is committed.
+    /// The entries of earlier terms are committed, so delivery can resume from these records.
     Gathered(Vec<Record>),
     /// An event is committed.
     Kept(Request),
 }
 
 impl ReplicatedLog {
-    /// The log of the process of that number; `remembers`: it takes what is published again once.
+    /// Creates the log of process `number`. If `remembers` is true, it deduplicates retried publishes.
     pub(super) fn new(settings: InSyncSettings, remembers: bool, number: u32) -> Self {
         Self {
             replica: Replica::new(number, LogProcess::new(number, settings, remembers)),
@@ -63,7 +63,7 @@ impl ReplicatedLog {
         }
     }
 
-    /// The process that leads, as far as this one knows, by its number from 1; 0 if it knows none.
+    /// The number of the last known leader, from 1; 0 if it is unknown.
     pub(super) fn hint(&self) -> u32 {
         match &self.replica.protocol.machine {
             InSync::Replica(own) if own.election().term > 0 => own.election().leader + 1,
@@ -71,7 +71,7 @@ impl ReplicatedLog {
         }
     }
 
-    /// True if it leads, and all that was there before is committed.
+    /// True if this replica leads and has committed the entries of earlier terms.
     pub(super) fn delivers(&self) -> bool {
         self.delivered.is_some()
     }
@@ -85,19 +85,19 @@ impl ReplicatedLog {
         entries.map(|entry| entry.what).collect()
     }
 
-    /// The process is gone, and leads no more.
+    /// Crashes the replica, which ends its leadership.
     pub(super) fn crash(&mut self, run: &mut dyn Runtime) {
         self.replica.crash(run);
         (self.term, self.delivered) = (None, None);
     }
 
-    /// Appends what nobody waits for.
+    /// Appends a record that needs no acknowledgement.
     pub(super) fn append(&mut self, what: Record, run: &mut dyn Runtime) {
         let request = None;
         self.replica.step(Input::Append { request, what }, run);
     }
 
-    /// News since the last question.
+    /// The changes since the last call.
     pub(super) fn news(&mut self) -> Vec<News> {
         let InSync::Replica(log) = &self.replica.protocol.machine else {
             return Vec::new();
@@ -149,7 +149,7 @@ fn last_event(records: &[Record]) -> EventId {
     last.map_or(EventId(0), |event| event.event_id())
 }
 
-/// Events that no subscription is done with: perhaps nobody was told yet that they are kept.
+/// The events that no subscription has finished. They may not have been acknowledged yet.
 fn unfinished(records: &[Record]) -> Vec<Request> {
     let done = records.iter().filter_map(Record::committed);
     let done: BTreeSet<_> = done.map(|(_, event)| event).collect();
@@ -164,9 +164,9 @@ pub(super) struct LogProcess {
     number: u32,
     settings: InSyncSettings,
     timers: Timers<3>,
-    /// Events that it has numbered, of all lives.
+    /// The last event number that it assigned, across restarts.
     numbered: u32,
-    /// The calls that have published what its log has, if it remembers them.
+    /// The publish calls in its log, if the producer is idempotent.
     known: Option<Known>,
     /// Its role and term, and how many replicas are in sync, as they were observed last.
     noted: Option<(ReplicaRole, u32, u32)>,
@@ -394,7 +394,7 @@ impl Protocol for LogProcess {
         }
     }
 
-    /// Notes its role, and of a leader how many are in sync.
+    /// Observes the replica's role and, for a leader, the ISR size.
     fn observe_step(&mut self, run: &mut dyn Runtime) {
         let InSync::Replica(log) = &self.machine else {
             return;

@@ -1,4 +1,4 @@
-//! The process of a cache: what is asked of it, and what it writes behind.
+//! The driver of a cache: lookups, fills, invalidations and write-behind.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -22,7 +22,7 @@ pub(super) struct CacheDriver {
     cache: Cache<TaskId>,
     /// By key: the last write.
     unsaved: BTreeMap<u32, Unsaved>,
-    /// Purpose of each timer that runs, by its setting.
+    /// The purpose of each running timer, by generation.
     timers: BTreeMap<u32, Alarm>,
     /// Timers and draws so far.
     settings_so_far: u32,
@@ -39,7 +39,7 @@ struct Unsaved {
 
 #[derive(Clone, Copy)]
 enum Alarm {
-    /// Others have waited long enough for that load of a key.
+    /// The lease on a key's load has expired.
     Lease { key: u32, load: u32 },
     /// The last write of a key goes to the store.
     Save(u32),
@@ -58,7 +58,7 @@ impl CacheDriver {
         }
     }
 
-    /// A uniform number of its own.
+    /// Draws a uniform random number.
     fn luck(&mut self, run: &dyn Runtime) -> f64 {
         self.draws += 1;
         let key = DrawKey::ordinal(self.draws);
@@ -82,7 +82,7 @@ impl CacheDriver {
         run.wake_after(span, TimerKey { timer: 0, setting });
     }
 
-    /// Answers with the value of a key, or says that it has none; who may wait for somebody else's load is answered later.
+    /// Responds with a hit or a miss. A coalesced request gets its response later.
     fn recall(&mut self, task: TaskId, key: u32, run: &mut dyn Runtime) {
         let luck = self.luck(run);
         let unsaved = self.unsaved.get(&key).map(|own| own.request.written());
@@ -104,7 +104,7 @@ impl CacheDriver {
         }
     }
 
-    /// Those that waited in vain look the key up again.
+    /// Repeats the lookup for requests whose coalesced load did not complete.
     fn recall_all(&mut self, key: u32, waiting: Vec<TaskId>, run: &mut dyn Runtime) {
         for task in waiting {
             self.recall(task, key, run);
@@ -116,7 +116,7 @@ impl CacheDriver {
         self.recall_all(key, waiting, run);
     }
 
-    /// Keeps a value: one that its request has just written replaces what there is, another one was loaded.
+    /// Stores a value. A written value replaces the entry; a loaded one fills it.
     fn keep(&mut self, request: &Request, run: &mut dyn Runtime) {
         let (now, luck) = (run.local_now(), self.luck(run));
         let (key, value) = (request.key, request.value);
@@ -185,7 +185,7 @@ impl Driver for CacheDriver {
         self.report(run);
     }
 
-    /// The store has a write, or will be asked again.
+    /// Handles the result of a write-behind flush. A failed flush is retried.
     fn finished(
         &mut self,
         _: u16,
@@ -234,7 +234,7 @@ impl Driver for CacheDriver {
 
     fn synced(&mut self, _: &mut dyn Runtime) {}
 
-    /// Memory is gone, and with it all writes that had not left for the store.
+    /// Empties the cache, and records unsent write-behind writes as lost.
     fn crash(&mut self, run: &mut dyn Runtime) {
         for (key, unsaved) in std::mem::take(&mut self.unsaved) {
             if !unsaved.sent {

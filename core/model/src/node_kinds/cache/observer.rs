@@ -1,4 +1,4 @@
-//! Caches: how often they have what is asked for, and what a crash of theirs loses.
+//! Cache metrics: the hit ratio, and writes lost in a crash.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ use netsplit_engine::vocabulary::Observed;
 
 use super::plan::Settings;
 
-/// Caches.
+/// The observer of caches.
 pub(in crate::node_kinds) const CACHES: Observer = Observer {
     metrics: &[MetricDefinition {
         id: "hit_ratio",

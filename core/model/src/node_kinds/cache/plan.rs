@@ -1,4 +1,4 @@
-//! A cache in a plan.
+//! Validates and plans a cache.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -15,7 +15,7 @@ use super::driver::CacheDriver;
 use super::params::{Cache, WriteMode};
 use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
 
-/// The live values of a cache.
+/// The resolved settings of a cache.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) struct Settings {
     pub(super) cache: CacheSettings,
@@ -163,7 +163,7 @@ impl MachineSettings for Settings {
         Box::new(CacheDriver::new(self.clone(), number))
     }
 
-    /// It answers at once.
+    /// Zero, because the driver responds immediately.
     fn expected_events(&self) -> f64 {
         0.0
     }

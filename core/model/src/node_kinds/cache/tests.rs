@@ -113,7 +113,7 @@ fn who_waits_for_a_load_that_fails_loads_itself() {
     assert!((0.95..0.995).contains(&availability), "{availability}");
 }
 
-/// A cache before the store, which writes in that way.
+/// A cache in front of the store, with this write policy.
 fn before(write: &str, faults: &Value) -> Run {
     let cache = json!({ "kind": "cache", "store": "db", "write": write, "delay": "500ms" });
     let mix = json!({ "reads": "50%", "keys": 100 });

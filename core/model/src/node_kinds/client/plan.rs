@@ -1,4 +1,4 @@
-//! A client in a plan.
+//! Validates and plans a client.
 
 use netsplit_base::params::{Issue, Issues, Money, Path, Rate, unknown};
 use netsplit_engine::plan::{
@@ -11,7 +11,7 @@ use super::params::Client;
 use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
 use crate::scenario::{Arrivals, Deed, Mix, Open, Workload};
 
-/// The most operations of a journey.
+/// The maximum number of operations of a journey.
 const JOURNEY: usize = 1000;
 
 impl NodeKind for Client {
@@ -82,7 +82,7 @@ impl NodeKind for Client {
     }
 }
 
-/// Reports types that are not there, and types none of which is ever sent.
+/// Reports unknown request types, and a mix whose weights are all zero.
 fn check_types(sent: &[String], site: Site<'_>, path: &Path, issues: &mut Issues) {
     let path = path.child("mix").child("requests");
     let types = &site.scenario.requests;

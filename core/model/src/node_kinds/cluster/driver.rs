@@ -1,4 +1,4 @@
-//! A process of a cluster: its detector, and whom it takes for the leader.
+//! The driver of a cluster member: its failure detector and its view of the leader.
 
 use netsplit_base::luck::{DrawKey, Purpose};
 use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
@@ -11,12 +11,12 @@ use netsplit_machines::detection::{
 
 use super::plan::Settings;
 
-/// A detector that takes other settings in the middle of a run.
+/// A failure detector that can be reconfigured during a run.
 pub(super) trait Watch: Detector<Message: Worded> {
     fn configure(&mut self, settings: &Settings);
 }
 
-/// A message that has a word in the trace.
+/// A message with a kind for the trace.
 pub(super) trait Worded {
     fn kind(&self) -> MessageKind;
 }
@@ -54,14 +54,14 @@ pub(super) struct ClusterDriver<D> {
     size: u32,
     /// Index of the first of them among all processes.
     first: u32,
-    /// Crashes so far.
+    /// The incarnation: the number of crashes so far.
     life: u32,
-    /// Steps and messages so far, of all lives.
+    /// Steps and messages so far, across restarts.
     steps: u64,
     sent: u32,
 }
 
-/// Bits of a timer that say its reason; those above say in which life it was set.
+/// Number of low bits of a timer number that hold its purpose. The higher bits hold the incarnation.
 const REASON: u32 = 16;
 
 impl<D: Watch> ClusterDriver<D> {
@@ -105,7 +105,7 @@ impl<D: Watch> ClusterDriver<D> {
         }
     }
 
-    /// The first process that it does not think to have failed; itself, if all before it have.
+    /// The lowest-numbered member that this process does not consider failed.
     fn leader(&self) -> u32 {
         let mut before = 0..self.own;
         let up = before.find(|other| self.detector.opinion(*other) != Opinion::Failed);
@@ -162,7 +162,7 @@ impl<D: Watch> Driver for ClusterDriver<D> {
 
     fn synced(&mut self, _: &mut dyn Runtime) {}
 
-    /// Its timers run on, but are void from now on: who is down says nothing.
+    /// Starts a new incarnation, which invalidates the running timers.
     fn crash(&mut self, run: &mut dyn Runtime) {
         self.life += 1;
         self.observe(self.own, Opinion::Failed, run);

@@ -1,4 +1,4 @@
-//! A cluster in a plan.
+//! Validates and plans a cluster.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use super::driver::{ClusterDriver, Watch};
 use super::params::{Cluster, Detector};
 use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
 
-/// The live values of a cluster.
+/// The resolved settings of a cluster.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) struct Settings {
     /// Index of its first process.
@@ -189,7 +189,7 @@ impl MachineSettings for Settings {
         }
     }
 
-    /// It answers at once. What the processes say to each other does not depend on requests.
+    /// Zero: the driver responds immediately, and detector traffic is independent of requests.
     fn expected_events(&self) -> f64 {
         0.0
     }

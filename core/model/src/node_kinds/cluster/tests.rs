@@ -1,4 +1,4 @@
-//! Clusters: crashes are noticed, pauses raise false alarms, and somebody leads.
+//! Clusters: crash detection, false positives from pauses, and leadership.
 
 use serde_json::{Value, json};
 

@@ -6,7 +6,7 @@ use netsplit_machines::transactions::database::{Expression, Formula};
 use super::params::{Condition, Database, Statement};
 use crate::scenario::Replication;
 
-/// The most columns, transactions, rules, and statements of a transaction.
+/// The maximum number of columns, transactions, rules, and statements of a transaction.
 const MOST: usize = 100;
 
 pub(super) fn check(database: &Database, path: &Path, issues: &mut Issues) {
@@ -130,7 +130,7 @@ fn check_names(database: &Database, names: &[String], path: &Path, issues: &mut 
     }
 }
 
-/// Reports names that are no columns, and numbers that do not fit. Returns the value in a row as it is at the start.
+/// Reports unknown columns and integer overflow. Returns the expression's value in the initial row.
 fn check_expression(
     database: &Database,
     expression: &Expression,

@@ -39,3 +39,9 @@ pub(crate) fn has_coordinators(node: &NodeSettings) -> bool {
     node.machine_as::<settings::Settings>()
         .is_some_and(|own| !own.coordinators.is_empty())
 }
+
+/// True for a database with transactions, which lock rows.
+pub(crate) fn locks_rows(node: &NodeSettings) -> bool {
+    node.machine_as::<settings::Settings>()
+        .is_some_and(|own| !own.transactions.is_empty())
+}

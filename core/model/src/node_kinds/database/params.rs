@@ -86,7 +86,7 @@ choices! {
 /// A statement of a transaction.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Statement {
-    /// Reads columns. Other columns are read on first use.
+    /// Reads the named columns. A column that is not read explicitly is read when a statement first uses it.
     Read(Vec<String>),
     /// Rolls back the transaction unless the condition is true.
     Require(Condition),
@@ -133,11 +133,11 @@ one_entry! {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Condition(pub Expression);
 
-/// A sum over the columns of a row.
+/// An arithmetic expression over the columns of a row, such as `stock - 1`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Sum(pub Expression);
 
-/// Makes a type of expressions a field, read from text.
+/// Implements `Field` for an expression type that is parsed from text.
 macro_rules! expression {
     ($type:ident, $read:path, $example:literal) => {
         impl Field for $type {

@@ -1,4 +1,4 @@
-//! A database in a plan: a store, plus the options that need a write-ahead log.
+//! Plans a database: a store, plus the options that need a write-ahead log.
 
 use std::sync::Arc;
 
@@ -23,7 +23,7 @@ impl Database {
         !matches!(self.replication, Replication::Single(_))
     }
 
-    /// The store that it is without its other options.
+    /// The equivalent key-value store, without the database's other options.
     fn store(&self) -> Store {
         Store {
             replication: self.replication.clone(),

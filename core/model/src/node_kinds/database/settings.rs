@@ -1,4 +1,4 @@
-//! The live values of a database.
+//! The resolved settings of a database.
 
 use std::any::Any;
 use std::collections::BTreeSet;
@@ -22,7 +22,7 @@ use crate::scenario::Replication;
 use crate::stores;
 use crate::stores::{Durability, Idempotency};
 
-/// The live values of a database.
+/// The resolved settings of a database.
 #[derive(Clone, Debug)]
 pub(super) struct Settings {
     /// Index of its node.
@@ -37,7 +37,7 @@ pub(super) struct Settings {
     /// A row at the start.
     pub(super) start: Vec<i64>,
     pub(super) rows: u32,
-    /// By the numbers that callers name them by.
+    /// The statements of each transaction, by index.
     pub(super) transactions: Vec<Vec<Planned>>,
     pub(super) rules: Vec<Formula>,
     /// Conditions that rows should meet at the end.
@@ -116,7 +116,7 @@ pub(super) struct Planned {
 }
 
 impl Settings {
-    /// Every name is a column, or the scenario would have been refused.
+    /// Resolves a database's parameters. Column names have already been validated.
     pub(super) fn new(
         resolver: &Resolver<'_>,
         node: &Database,

@@ -212,7 +212,7 @@ fn what_a_database_does_not_have_is_refused_where_it_is_wanted() {
     ]);
 }
 
-/// Each value at its path is refused at a place that ends so, with a problem that says so.
+/// Asserts that each value at its path is rejected with this path suffix and message.
 fn refuses(cases: &[(String, Value, &str, &str)]) {
     for (path, value, place, says) in cases {
         let issues = plan(&couples(&[(path, value.clone())]))

@@ -1,4 +1,4 @@
-//! The process of an event store: events in, to the disk and into the state; snapshots, and replay after a restart.
+//! The driver of an event store: it logs and applies events, takes snapshots, and replays after a restart.
 
 use std::collections::BTreeMap;
 
@@ -15,39 +15,39 @@ use netsplit_machines::events::{Appended, EntityEvent, EventStore, Expected, Sou
 
 use super::plan::Settings;
 
-/// The most that an event adds to a balance.
+/// The maximum amount that an event adds to a balance.
 const MOST: u32 = 100;
 
-/// A projection asks for events.
+/// A projection's poll request.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Question {
-    /// The conversation of the two.
+    /// The conversation between the projection and its event store.
     pub(super) conversation: u64,
-    /// Events that it has seen.
+    /// The projection's offset in the log.
     pub(super) after: u32,
-    /// The most that it wants.
+    /// The maximum batch size.
     pub(super) most: u32,
 }
 
 /// Events for a projection.
 #[derive(Clone, Debug)]
 pub(super) struct Batch {
-    /// Events before them.
+    /// The offset of the first event in the batch.
     pub(super) after: u32,
     pub(super) events: Vec<EntityEvent>,
-    /// Events in all.
+    /// The length of the log.
     pub(super) all: u32,
 }
 
-/// The machine, its disk, and what it is at beside events.
+/// An event store's state machine, its disk, and its snapshot or replay stage.
 pub(super) struct EventStoreDriver {
     settings: Settings,
     machine: EventStore,
     disk: Disk<EntityEvent, Waiting>,
     stage: Stage,
-    /// Settings of its timer so far.
+    /// The generation of its timer.
     timers: u32,
-    /// Versions of its code so far.
+    /// The current code version.
     code: u32,
     /// The balance of each entity as it was observed last.
     observed: BTreeMap<u32, i32>,
@@ -59,14 +59,14 @@ enum Stage {
     Open,
     /// The disk has a snapshot to write first.
     Saves,
-    /// It reads what the disk has, and serves no request. Projections read the log, which needs no state.
+    /// It replays its log and serves no requests. Projections can still poll the log.
     Replays { events: u32, took: Span },
 }
 
 /// An entry that waits for the disk.
 #[derive(Clone, Copy)]
 enum Waiting {
-    /// An event, and who waits for it.
+    /// An event and the task that waits for it.
     Event(TaskId, EntityEvent),
     /// An answer that follows from events that may not be durable.
     Answer(TaskId, Outcome),
@@ -111,7 +111,7 @@ impl EventStoreDriver {
         }
     }
 
-    /// Answers by what the log has of an entity, which a crash must not undo.
+    /// Responds once the entity's events are durable, so that a crash cannot invalidate the response.
     fn answer(&mut self, task: TaskId, entity: u32, outcome: Outcome, run: &mut dyn Runtime) {
         let now = if self.machine.is_ahead(entity) {
             self.disk.wait(Waiting::Answer(task, outcome))
@@ -130,7 +130,7 @@ impl EventStoreDriver {
         }
     }
 
-    /// Number of times that the code counts an event.
+    /// How often an event is applied: twice if the injected bug affects it.
     fn times(&self, event: &EntityEvent, run: &dyn Runtime) -> i32 {
         let key = DrawKey::ordinal(u64::from(event.id));
         let draw = run.lasting_draw(Purpose::Error, key);
@@ -138,7 +138,7 @@ impl EventStoreDriver {
         if is_twice { 2 } else { 1 }
     }
 
-    /// An event is durable.
+    /// Applies an event that has become durable.
     fn apply(&mut self, event: EntityEvent, run: &mut dyn Runtime) {
         let times = self.times(&event, run);
         let balance = self.machine.apply(event, times).balance;
@@ -152,7 +152,7 @@ impl EventStoreDriver {
         }));
     }
 
-    /// Enough events have come since the last snapshot: the disk writes another one, and nothing else meanwhile.
+    /// Starts a snapshot if one is due. It blocks other disk writes.
     fn begin_snapshot(&mut self, run: &mut dyn Runtime) {
         let since = self.to_replay();
         let is_due = |after: u32| since >= u64::from(after);
@@ -162,7 +162,7 @@ impl EventStoreDriver {
         }
     }
 
-    /// Something begins that takes so long.
+    /// Enters a stage that lasts for `takes`.
     fn enter(&mut self, stage: Stage, takes: Span, run: &mut dyn Runtime) {
         self.stage = stage;
         self.timers += 1;
@@ -196,7 +196,7 @@ impl EventStoreDriver {
 }
 
 impl Driver for EventStoreDriver {
-    /// The last snapshot, then every event since: the more there are, the longer it takes.
+    /// Loads the last snapshot and replays the later events, which takes time for each.
     fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
         if !self.settings.trusts_any {
             self.machine.distrust(self.code);

@@ -1,4 +1,4 @@
-//! The process of a projection: it follows the events of its event store, and answers reads by what it has seen.
+//! The driver of a projection: it applies its event store's events and serves reads from the result.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,13 +27,13 @@ pub(super) struct ProjectionDriver {
     batch: Vec<EntityEvent>,
     checkpoint: Option<Checkpoint>,
     readiness: Readiness,
-    /// Time at which it began to read all events anew, if it does.
+    /// The start of the rebuild in progress, if any.
     since: Option<Instant>,
     /// Reads that wait for an event, by its number.
     waiting: BTreeMap<u32, Vec<(TaskId, u32)>>,
-    /// True if a question is not answered yet.
+    /// True while a poll is in flight.
     asks: bool,
-    /// Settings of its timer so far.
+    /// The generation of its timer.
     timers: u32,
 }
 
@@ -49,9 +49,9 @@ struct Checkpoint {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Readiness {
     Ready,
-    /// It begins anew, and does not know how many events there are.
+    /// It is rebuilding, and does not know the log's length yet.
     Begins,
-    /// It has to see so many events first.
+    /// It is rebuilding, and must reach this offset.
     Until(u32),
 }
 
@@ -79,7 +79,7 @@ impl ProjectionDriver {
         name << 32 | u64::from(NO_REQUEST)
     }
 
-    /// Lets the reader act, and does what it says. `events` are those that have just come.
+    /// Passes an input to the log reader and executes its output. `events` is the batch just received.
     fn step(&mut self, input: ReaderInput, events: Vec<EntityEvent>, run: &mut dyn Runtime) {
         match self.reader.step(input) {
             None => {}
@@ -126,7 +126,7 @@ impl ProjectionDriver {
         }
     }
 
-    /// Asks for events, and again after a while if no answer comes.
+    /// Polls the event store, and starts the timeout for another poll.
     fn ask(&mut self, after: u32, run: &mut dyn Runtime) {
         self.end_question(Outcome::Timeout, run);
         self.asks = true;
@@ -169,7 +169,7 @@ impl ProjectionDriver {
         times.fold(Span::ZERO, |sum, time| sum + time)
     }
 
-    /// It shows what it has worked through, all at once.
+    /// Makes the applied batch visible, atomically.
     fn show(&mut self, run: &mut dyn Runtime) {
         let batch = std::mem::take(&mut self.batch);
         for event in &batch {
@@ -213,7 +213,7 @@ impl Driver for ProjectionDriver {
         self.report(run);
     }
 
-    /// A read may say which event it has to see.
+    /// Serves a read, which waits for the event in its session token, if any.
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
         if request.verb.mutates() {
             run.reply(task, Outcome::BadRequest, 0);
@@ -230,7 +230,7 @@ impl Driver for ProjectionDriver {
         }
     }
 
-    /// Everything is shown anew.
+    /// Rebuilds the projection.
     fn flush(&mut self) {
         self.begin_anew();
     }

@@ -1,4 +1,4 @@
-//! Event stores and projections in a plan.
+//! Validates and plans event stores and projections.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -16,7 +16,7 @@ use super::params::{EventStore, Keeps, Projection, Trusts};
 use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
 use crate::scenario::Kind;
 
-/// The live values of an event store.
+/// The resolved settings of an event store.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) struct Settings {
     /// Events between snapshots; `None` is no snapshot.
@@ -25,13 +25,13 @@ pub(super) struct Settings {
     pub(super) save: Span,
     /// Time to replay one event.
     pub(super) replay: Span,
-    /// Share of the events that count twice.
+    /// The fraction of events that count twice.
     pub(super) bug: f64,
     /// True if it begins with a snapshot of any version of its code.
     pub(super) trusts_any: bool,
 }
 
-/// The live values of a projection.
+/// The resolved settings of a projection.
 #[derive(Clone, Debug)]
 pub(super) struct ProjectionSettings {
     /// Index of its node.
@@ -42,9 +42,9 @@ pub(super) struct ProjectionSettings {
     pub(super) batch: u32,
     pub(super) timeout: Span,
     pub(super) apply: Sampler,
-    /// True if a crash takes what it shows.
+    /// True if its state is only in memory.
     pub(super) forgets: bool,
-    /// Moment at which it saves what it shows.
+    /// The time at which it saves its checkpoint.
     pub(super) checkpoint: Option<Instant>,
 }
 
@@ -197,7 +197,7 @@ impl MachineSettings for ProjectionSettings {
         Box::new(ProjectionDriver::new(self.clone(), number))
     }
 
-    /// None: it answers at once.
+    /// Zero, because the driver responds immediately.
     fn expected_events(&self) -> f64 {
         0.0
     }

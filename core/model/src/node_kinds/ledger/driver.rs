@@ -1,4 +1,4 @@
-//! The process of a ledger: events in, changes on disk, events out.
+//! The driver of a ledger: it consumes events, logs the changes and publishes the resulting events.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,28 +15,28 @@ use netsplit_machines::events::{Change, Ledger, Meaning, Rule};
 
 use super::plan::Settings;
 
-/// A ledger with its disk, and the events that tell of its changes.
+/// A ledger with its disk and its outbox.
 pub(super) struct LedgerDriver {
     settings: Arc<Settings>,
     ledger: Ledger,
     relay: Relay,
     disk: Disk<Record, Waiting>,
-    /// Events to be told so far, of all lives.
+    /// Number of outgoing events so far, across restarts.
     told: u32,
 }
 
 /// A record on the disk.
 #[derive(Clone)]
 enum Record {
-    /// An event was heard. `told` are those that tell of what changed.
+    /// An event was consumed. `told` holds the resulting outgoing events.
     Heard {
         request: Request,
         willing: bool,
-        /// Those of that time: another rule must not change what was done.
+        /// The settings at that time, so that a replay gives the same result after a rule change.
         settings: Arc<Settings>,
         told: Vec<(u32, Outgoing)>,
     },
-    /// An event was told.
+    /// An outgoing event was published.
     Relayed(u32),
 }
 
@@ -59,7 +59,7 @@ impl LedgerDriver {
         }
     }
 
-    /// Lets the machine hear an event.
+    /// Passes an event to the state machine and returns the changes.
     fn hear(
         &mut self,
         request: &Request,
@@ -82,7 +82,7 @@ impl LedgerDriver {
         self.ledger.hear(request.request, event, willing, rule, all)
     }
 
-    /// The events that tell of changes.
+    /// The outgoing events for these changes.
     fn tell(&mut self, request: &Request, changes: &[Change]) -> Vec<(u32, Outgoing)> {
         let told = &self.settings.told;
         let program = |change: &Change| told.iter().position(|told| told == change);
@@ -129,7 +129,7 @@ impl LedgerDriver {
 }
 
 impl Driver for LedgerDriver {
-    /// All that was heard is heard again, and what was not told is told.
+    /// Replays the consumed events and resumes publishing the outbox.
     fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
         for topic in &self.settings.subscribed {
             run.sequences().follow(self.settings.node, topic.0);
@@ -179,7 +179,7 @@ impl Driver for LedgerDriver {
         self.report(run);
     }
 
-    /// The relay has told an event, or has not.
+    /// Handles the result of a publish attempt.
     fn finished(&mut self, _: u16, _: &Request, outcome: Outcome, _: u32, run: &mut dyn Runtime) {
         let told = self.relay.finished(outcome, self.settings.poll, run);
         self.forget(told, run);

@@ -1,4 +1,4 @@
-//! Orders: whether all ledgers agree on each in the end, and what was taken on the way for orders that came to nothing.
+//! Checks that all ledgers end up agreeing on each order, and counts reservations for orders that failed.
 
 mod money;
 
@@ -22,7 +22,7 @@ use netsplit_machines::events::Change;
 use super::plan::Settings;
 use crate::node_kinds::broker::is_pending;
 
-/// Orders, as ledgers have them.
+/// The observer of orders at ledgers.
 pub(in crate::node_kinds) const ORDERS: Observer = Observer {
     metrics: &[
         MetricDefinition {
@@ -92,7 +92,7 @@ pub(in crate::node_kinds) fn has_ledgers(plan: &Plan) -> bool {
     ledgers(plan).nth(1).is_some()
 }
 
-/// An order, as one ledger has it.
+/// The state of an order at one ledger.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 struct Share {
     taken: u32,
@@ -117,7 +117,7 @@ impl Share {
     }
 }
 
-/// An order, ledger by ledger.
+/// The state of an order at every ledger.
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct Order(Vec<Share>);
 

@@ -1,4 +1,4 @@
-//! A ledger in a plan.
+//! Validates and plans a ledger.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -15,10 +15,10 @@ use super::params::{Effect, Ledger, Rule, Tells};
 use super::states::{States, check_name};
 use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
 
-/// The live values of a ledger.
+/// The resolved settings of a ledger.
 #[derive(Clone, Debug)]
 pub(crate) struct Settings {
-    /// The topic of each meaning.
+    /// The topic of each event type of the state machine.
     pub(super) topics: Vec<RequestKind>,
     /// Those of them that it subscribes to.
     pub(super) subscribed: Vec<RequestKind>,
@@ -28,16 +28,16 @@ pub(crate) struct Settings {
     pub(super) states: Vec<String>,
     pub(super) transitions: Vec<Transition>,
     pub(super) rule: events::Rule,
-    /// Share of the orders for which there is nothing to take.
+    /// The fraction of orders that the ledger rejects.
     pub(super) refuse: f64,
-    /// Changes that are told, in the order of their background programs.
+    /// The changes that are published, in the order of their background programs.
     pub(super) told: Vec<Change>,
-    /// Pause of the relay.
+    /// The polling interval of the outbox relay.
     pub(super) poll: Span,
 }
 
 impl Tells {
-    /// The changes that are told, each with its topic.
+    /// The changes that are published, each with its topic.
     fn topics(&self) -> impl Iterator<Item = (Change, &str)> {
         let all = [
             (Change::Taken, &self.taken),
@@ -59,7 +59,7 @@ impl Ledger {
         all.map(|(topic, effect)| (topic.as_str(), effect))
     }
 
-    /// The step that it leaves out for want of an event of the short form.
+    /// Describes the consequence if the shorthand topic with this effect never gets an event.
     fn without(&self, effect: Effect) -> Option<&'static str> {
         match effect {
             Effect::Take => Some("the ledger never makes a reservation"),
@@ -69,7 +69,7 @@ impl Ledger {
         }
     }
 
-    /// Orders are described in one of two forms.
+    /// Checks that the ledger uses either explicit states or the shorthand, not both.
     fn check_orders(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
         let declares = !self.states.is_empty() || !self.transitions.is_empty();
         if declares && self.usual().next().is_some() {
@@ -129,7 +129,7 @@ impl NodeKind for Ledger {
         tells.map(|(_, topic)| topic).collect()
     }
 
-    /// Events that never come, and what it does not do for want of them.
+    /// Warns about topics from which the ledger never receives an event.
     fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
         let missing = |topic: &str, so: &str, path: &Path| {
             let problem = format!("this ledger receives no {topic} events, so {so}");
@@ -210,7 +210,7 @@ impl MachineSettings for Settings {
         Box::new(LedgerDriver::new(self.clone()))
     }
 
-    /// Two syncs and a look, less where events share them.
+    /// At most two syncs and a poll.
     fn expected_events(&self) -> f64 {
         3.0
     }

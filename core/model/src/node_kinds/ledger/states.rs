@@ -1,4 +1,4 @@
-//! The state machine of a ledger's orders: from names to numbers, and what can be wrong with it.
+//! Validates the state machine of a ledger's orders, and resolves its names to indices.
 
 use netsplit_base::params::{Issues, Path, listed, shorten, unknown};
 use netsplit_machines::events;
@@ -6,25 +6,25 @@ use netsplit_machines::events;
 use super::params::{Effect, Ledger, Rule, Transition};
 use crate::node_kinds::contract::Site;
 
-/// The most states: a guard has a bit for each.
+/// The maximum number of states: a guard has a bit for each.
 const STATES: usize = 32;
 
-/// The most transitions.
+/// The maximum number of transitions.
 const TRANSITIONS: usize = 100;
 
-/// States of the usual order, for which `takes`, `confirms` and `returns` are short.
+/// The states of the default state machine, which `takes`, `confirms` and `returns` define.
 const USUAL: [&str; 5] = ["new", "created", "confirmed", "settled", "cancelled"];
 
 /// A state machine in numbers, with the names that they stand for.
 pub(super) struct States<'a> {
     pub(super) names: Vec<&'a str>,
-    /// The topic of each meaning.
+    /// The topic of each event type of the state machine.
     pub(super) topics: Vec<&'a str>,
     pub(super) transitions: Vec<events::Transition>,
 }
 
 impl<'a> States<'a> {
-    /// The machine of a ledger whose names are checked.
+    /// Builds the state machine of a ledger whose names have been validated.
     pub(super) fn of(ledger: &'a Ledger) -> Self {
         let mut own = Self {
             names: names(&ledger.states),

@@ -1,4 +1,4 @@
-//! The process of a limiter: it says yes, no, or yes a little later.
+//! The driver of a rate limit service: it admits, delays or rejects requests.
 
 use std::collections::BTreeMap;
 
@@ -11,11 +11,11 @@ use netsplit_machines::resilience::{Grant, RateLimiter};
 
 use super::plan::Settings;
 
-/// The limits, by key if each has its own, and those who wait for their turn.
+/// The rate limiters, per key if configured, and the delayed requests.
 pub(super) struct LimiterDriver {
     settings: Settings,
     limits: BTreeMap<u32, RateLimiter>,
-    /// By the setting of their timers.
+    /// The delayed requests, by timer generation.
     waiting: BTreeMap<u32, TaskId>,
     timers: u32,
 }
@@ -75,7 +75,7 @@ impl Driver for LimiterDriver {
 
     fn synced(&mut self, _: &mut dyn Runtime) {}
 
-    /// Counts are in memory: all begin anew.
+    /// Resets all counters, which are only in memory.
     fn crash(&mut self, _: &mut dyn Runtime) {
         self.limits.clear();
         self.waiting.clear();

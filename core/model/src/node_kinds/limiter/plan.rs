@@ -1,4 +1,4 @@
-//! A limiter in a plan.
+//! Validates and plans a rate limit service.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -13,7 +13,7 @@ use super::params::Limiter;
 use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
 use crate::policies::limiter;
 
-/// The live values of a limiter.
+/// The resolved settings of a limiter.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Settings {
     pub(super) limit: RateSettings,
@@ -75,7 +75,7 @@ impl MachineSettings for Settings {
         Box::new(LimiterDriver::new(*self))
     }
 
-    /// It answers at once, or wakes once.
+    /// Zero: the rare timer of a delayed request is ignored.
     fn expected_events(&self) -> f64 {
         0.0
     }

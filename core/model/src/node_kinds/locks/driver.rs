@@ -1,9 +1,9 @@
-//! The process of a lock service: who gets a lock, who waits, and whose lease is over.
+//! The driver of a lock service: grants, waiters and lease expiry.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::time::Instant;
-use netsplit_engine::driver::replicated_log::{self, ReplicatedLog, Turn};
+use netsplit_engine::driver::replicated_log::{self, Cursor, ReplicatedLog, Turn};
 use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
 use netsplit_engine::letters::Letter;
 use netsplit_engine::packet::{Packet, Request};
@@ -19,12 +19,21 @@ pub(super) struct LocksDriver {
     leases: Leases<Asker>,
     /// The leases that run, by their tokens, which name their timers.
     running: BTreeMap<u32, Lease>,
-    /// Crashes so far.
+    /// The incarnation: the number of crashes so far.
     life: u32,
     /// `None` for a single instance. A grant waits in the log until it is committed.
     log: Option<Box<ReplicatedLog<Entry, Grant<Asker>>>>,
     /// Requests for a lock that have no response yet.
     pending: BTreeSet<TaskId>,
+    cursor: Cursor,
+    checkpoint: Checkpoint,
+}
+
+/// The state of the replicated log up to the cursor.
+#[derive(Default)]
+struct Checkpoint {
+    last_token: u32,
+    leases: BTreeMap<u32, Lease>,
 }
 
 /// An entry of the replicated log.
@@ -34,7 +43,7 @@ enum Entry {
     Ended { token: u32 },
 }
 
-/// A lease that runs.
+/// An active lease.
 #[derive(Clone, Copy)]
 struct Lease {
     key: u32,
@@ -46,15 +55,15 @@ struct Lease {
 #[derive(Clone, Copy)]
 struct Asker {
     task: TaskId,
-    /// The client's request that it is for.
+    /// The client request that caused it.
     request: u32,
     since: Instant,
 }
 
-/// The timer of a lease, set by its token.
+/// The lease expiry timer. Its generation is the fencing token.
 const LEASE: u32 = replicated_log::TIMERS;
 
-/// The timer after which locks are granted again, set by the number of the life.
+/// The timer that ends the wait after a restart. Its generation is the incarnation.
 const OPENING: u32 = LEASE + 1;
 
 impl LocksDriver {
@@ -66,6 +75,8 @@ impl LocksDriver {
             life: 0,
             log: (replicas > 1).then(|| Box::new(ReplicatedLog::new(number, replicas))),
             pending: BTreeSet::new(),
+            cursor: Cursor::default(),
+            checkpoint: Checkpoint::default(),
         }
     }
 
@@ -116,7 +127,11 @@ impl LocksDriver {
 
     /// Follows changes of leadership, and starts the leases whose grants are committed.
     fn follow_log(&mut self, run: &mut dyn Runtime) {
-        while let Some(turn) = self.log.as_mut().and_then(|log| log.turn()) {
+        while let Some(turn) = self
+            .log
+            .as_mut()
+            .and_then(|log| log.turn_from(&mut self.cursor))
+        {
             match turn {
                 Turn::Serves(_, entries) => self.take_over(&entries, run),
                 Turn::Deposed => self.step_down(run),
@@ -130,20 +145,24 @@ impl LocksDriver {
 
     /// Restores the held locks. Their remaining time is unknown, so each gets a full lease.
     fn take_over(&mut self, entries: &[Entry], run: &mut dyn Runtime) {
-        let mut last_token = 0;
+        if self.cursor.is_rewound {
+            self.checkpoint = Checkpoint::default();
+        }
+        let Checkpoint { last_token, leases } = &mut self.checkpoint;
         for entry in entries {
             match *entry {
                 Entry::Granted { token, lease } => {
-                    last_token = token;
-                    self.running.insert(token, lease);
+                    *last_token = token;
+                    leases.insert(token, lease);
                 }
                 Entry::Ended { token } => {
-                    self.running.remove(&token);
+                    leases.remove(&token);
                 }
             }
         }
+        self.running.clone_from(leases);
         let held = self.running.iter().map(|(token, own)| (own.key, *token));
-        self.leases = Leases::restored(last_token, held);
+        self.leases = Leases::restored(*last_token, held);
         for token in self.running.keys() {
             self.start_timer(LEASE, *token, run);
         }
@@ -174,7 +193,7 @@ fn observe(lease: Lease, change: LeaseChange, run: &mut dyn Runtime) {
 }
 
 impl Driver for LocksDriver {
-    /// Leases of its last life may still run.
+    /// A restarted single instance waits one lease period, because earlier leases may still be active.
     fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
         self.life = life;
         if let Some(log) = &mut self.log {
@@ -185,7 +204,7 @@ impl Driver for LocksDriver {
         self.report(run);
     }
 
-    /// A request without a token wants the lock of its key; one with a token gives it back.
+    /// A request without a token acquires its key's lock; a request with a token releases it.
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
         if let Some(log) = self.log.as_ref().filter(|log| !log.serves()) {
             return run.reply(task, Outcome::NotLeader, log.hint());
@@ -248,6 +267,7 @@ impl Driver for LocksDriver {
     fn lose_disk(&mut self) {
         if let Some(log) = &mut self.log {
             log.replica.lose_disk();
+            self.cursor = Cursor::default();
         }
     }
 

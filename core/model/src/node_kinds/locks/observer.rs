@@ -1,4 +1,4 @@
-//! Locks: how long they are waited for, which owners do not give them back, and who writes without having them any more.
+//! Lock metrics and verdicts: wait times, expired leases and writes by former owners.
 
 use netsplit_base::summary::{Better, Evidence};
 use netsplit_base::time::Span;
@@ -13,7 +13,7 @@ use netsplit_engine::vocabulary::{LeaseChange, Observed};
 
 use super::plan::Settings;
 
-/// Lock services.
+/// The observer of lock services.
 pub(in crate::node_kinds) const LOCKS: Observer = Observer {
     metrics: &METRICS,
     verdicts: &[VerdictDefinition {

@@ -1,4 +1,4 @@
-//! A lock service in a plan.
+//! Validates and plans a lock service.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use super::params::Locks;
 use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
 use crate::scenario::defaults;
 
-/// The live values of a lock service.
+/// The resolved settings of a lock service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Settings {
     /// Time after which a lock expires if its owner does not give it back.

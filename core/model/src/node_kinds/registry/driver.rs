@@ -1,4 +1,4 @@
-//! The process of a registry: who is listed.
+//! The driver of a service registry.
 
 use std::convert::Infallible;
 use std::ops::Range;
@@ -14,19 +14,19 @@ use netsplit_machines::traffic::InstanceSet;
 
 use super::plan::Settings;
 
-/// The list.
+/// The driver of a service registry.
 pub(super) struct RegistryDriver {
     /// The processes of each service that registers here, with the index of its node.
     services: Vec<(u32, Range<u32>)>,
-    /// All these processes.
+    /// All processes that register here.
     processes: Vec<u32>,
-    /// It listens for the heartbeats of all of them, by their places in that list.
+    /// The heartbeat monitor, indexed like `processes`.
     listener: Listener<FixedTimeout>,
-    /// Crashes so far.
+    /// The incarnation: the number of crashes so far.
     life: u32,
 }
 
-/// Bits of a timer that say its reason; those above say in which life it was set.
+/// Number of low bits of a timer number that hold its purpose. The higher bits hold the incarnation.
 const REASON: u32 = 16;
 
 impl RegistryDriver {
@@ -90,7 +90,7 @@ impl RegistryDriver {
 }
 
 impl Driver for RegistryDriver {
-    /// The list is on disk. Every process on it has its whole time to live again.
+    /// Registrations survive a crash, and their TTLs restart.
     fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
         self.life = life;
         let mut doing = Vec::new();
@@ -135,7 +135,7 @@ impl Driver for RegistryDriver {
 
     fn synced(&mut self, _: &mut dyn Runtime) {}
 
-    /// Its timers run on, but are void from now on: who is down drops nobody.
+    /// Starts a new incarnation, which invalidates the running timers.
     fn crash(&mut self, _: &mut dyn Runtime) {
         self.life += 1;
     }

@@ -1,4 +1,4 @@
-//! Registries: how long they list who is down, and what that costs their callers.
+//! Registry metrics: how long dead instances stay listed, and the requests sent to them.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ use netsplit_machines::detection::Opinion;
 
 use super::plan::Settings;
 
-/// Registries.
+/// The observer of service registries.
 pub(in crate::node_kinds) const REGISTRIES: Observer = Observer {
     metrics: &METRICS,
     timelines: &[TimelineDefinition {
@@ -94,7 +94,7 @@ struct Crash {
     over: Option<Instant>,
 }
 
-/// How a process is, and what its registry says.
+/// Whether a process is up, and whether it is listed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 struct State {
     is_down: bool,

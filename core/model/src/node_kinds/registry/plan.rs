@@ -1,4 +1,4 @@
-//! A registry in a plan.
+//! Validates and plans a service registry.
 
 use std::any::Any;
 use std::ops::Range;
@@ -13,7 +13,7 @@ use super::driver::RegistryDriver;
 use super::params::Registry;
 use crate::node_kinds::contract::{Hosting, NodeKind, Resolver};
 
-/// The live values of a registry.
+/// The resolved settings of a registry.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Settings {
     /// Time for which a process is listed after its last heartbeat.
@@ -76,7 +76,7 @@ impl MachineSettings for Settings {
         Box::new(RegistryDriver::new(self))
     }
 
-    /// It answers at once.
+    /// Zero, because the driver responds immediately.
     fn expected_events(&self) -> f64 {
         0.0
     }

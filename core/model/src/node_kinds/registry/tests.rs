@@ -1,4 +1,4 @@
-//! Registries in whole runs: who is down is called until it is off all lists.
+//! Registries in whole runs: a dead instance gets calls until it has left every list.
 
 use serde_json::{Value, json};
 
@@ -80,7 +80,7 @@ fn without_a_registry_old_lists_hold() {
     assert!((value(&both, "forgotten") - 30.0).abs() < 0.1);
 }
 
-/// The registry is back before anybody's time is over, and asks for no more than one that was never away.
+/// The registry restarts before any TTL expires, so no instance is dropped.
 #[test]
 fn a_list_survives_a_crash_of_its_registry() {
     let mut second = crash("registry", "2s");

@@ -22,14 +22,14 @@ use super::settings::RouterSettings;
 use super::timer::Timer;
 use super::transfers::Transfers;
 
-/// A router, its directory, and the calls that it has under way.
+/// A router, its directory, and the calls that it has in flight.
 pub(super) struct RouterDriver {
     settings: RouterSettings,
     directory: Directory<Visit>,
     pairs: Pairs<Passed>,
-    /// Writes of transactions that wait to be made again, by the setting of their timers.
+    /// Failed transaction writes that await a retry, by timer generation.
     failed: BTreeMap<u32, Visit>,
-    /// The place of each key, as the disk has it.
+    /// The durable shard assignment of each key.
     noted: Vec<u16>,
     disk: Disk<Note, Note>,
     transfers: Transfers,
@@ -39,16 +39,16 @@ pub(super) struct RouterDriver {
     queries: BTreeMap<TaskId, Query>,
     /// Calls so far.
     numbers: u32,
-    /// Settings of its timer so far; `runs` while it is set.
+    /// The generation of the migration timer; `runs` is true while it is set.
     timer: u32,
     runs: bool,
-    /// True if other settings hold since keys were placed last.
+    /// True if the settings have changed since the last placement.
     is_outdated: bool,
     salt: u64,
     replicas: Replicas,
 }
 
-/// A request that passes through.
+/// A request that is being forwarded.
 #[derive(Clone, Copy)]
 struct Passed {
     task: TaskId,
@@ -56,11 +56,11 @@ struct Passed {
     key: u32,
     value: u32,
     reach: Reach,
-    /// Its number at the locks, if it shares one.
+    /// Its ticket in the lock table, if it holds a shared lock.
     ticket: Option<u32>,
 }
 
-/// Something that goes to the shard of a key.
+/// An operation to route to a key's shard.
 #[derive(Clone, Copy)]
 enum Visit {
     Request(Passed),
@@ -79,17 +79,17 @@ enum Note {
 /// Purpose of a call.
 #[derive(Clone, Copy)]
 enum Aim {
-    /// To answer a request.
+    /// Forwards a request.
     Pass(Passed),
     /// To read or write a key of a transaction.
     Part(Part, Errand),
-    /// To answer a query together with others; `has_key` for the shard that has its key.
+    /// Part of a scatter-gather query; `has_key` is true at the shard that owns the request's key.
     Query { task: TaskId, has_key: bool },
-    /// To read a key that moves.
+    /// Reads a migrating key from its old shard.
     Read(Move),
-    /// To read what this value will replace at its new shard.
+    /// Reads the value that a migration will replace at the new shard.
     Look(Move, u32),
-    /// To write it at its new shard.
+    /// Writes a migrating key to its new shard.
     Write(Move),
 }
 
@@ -161,7 +161,7 @@ impl RouterDriver {
         }
     }
 
-    /// Calls a shard, which gives the errand its number and its route.
+    /// Calls a shard, filling in the call's number and route.
     fn call(&mut self, shard: u16, aim: Aim, errand: Errand, run: &mut dyn Runtime) {
         self.numbers += 1;
         self.calls.insert(self.numbers, aim);
@@ -284,7 +284,7 @@ impl RouterDriver {
         self.start_moving(Span::ZERO, run);
     }
 
-    /// Keys should be where the settings say.
+    /// Computes the target placement from the settings.
     fn place(&mut self, run: &mut dyn Runtime) {
         if !self.replicas.coordinates() {
             return;
@@ -304,14 +304,14 @@ impl RouterDriver {
         self.report(run);
     }
 
-    /// Notes that every key is where it should be, if that is so.
+    /// Records the end of a rebalancing if no key is misplaced.
     fn settle(&self, run: &mut dyn Runtime) {
         if self.directory.misplaced() == 0 {
             run.observe(Observed::Settled);
         }
     }
 
-    /// Lets the next key move after a while, if one must.
+    /// Schedules the next key migration, if one is needed.
     fn start_moving(&mut self, least: Span, run: &mut dyn Runtime) {
         if self.directory.is_unsettled() && !self.runs {
             self.runs = true;
@@ -336,7 +336,7 @@ fn passed_on(outcome: Outcome) -> Outcome {
 }
 
 impl Driver for RouterDriver {
-    /// Takes the places of keys from its disk; at first all are where they should be.
+    /// Restores the routing table from disk, or computes the initial placement.
     fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
         self.salt = RouterSettings::salt(|purpose, key| run.shared_draw(purpose, key));
         if self.noted.is_empty() {
@@ -419,7 +419,7 @@ impl Driver for RouterDriver {
         self.report(run);
     }
 
-    /// The disk has noted the new places of copied keys, or decisions: they hold from now on.
+    /// Applies the migrations and commit decisions that have become durable.
     fn synced(&mut self, run: &mut dyn Runtime) {
         self.disk.end_sync();
         while let Some(note) = self.disk.next_ready() {
@@ -481,7 +481,7 @@ impl Passed {
         }
     }
 
-    /// The call that passes it on.
+    /// The outbound call that forwards this request.
     fn errand(self) -> Errand {
         Errand {
             number: 0,

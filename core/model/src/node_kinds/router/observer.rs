@@ -1,7 +1,7 @@
 //! Router metrics and verdicts: key and load distribution, migrations and data placement.
 
+mod guarantees;
 mod pairs;
-mod promises;
 mod table;
 
 use std::collections::BTreeSet;
@@ -20,10 +20,10 @@ use netsplit_engine::vocabulary::{Observed, Verb};
 use super::settings::RouterSettings;
 use crate::stores::counted;
 
-/// Routers.
+/// The observer of shard routers.
 pub(in crate::node_kinds) const ROUTERS: Observer = Observer {
     metrics: &METRICS,
-    verdicts: &promises::VERDICTS,
+    verdicts: &guarantees::VERDICTS,
     charts: &[ChartDefinition {
         id: "shards",
         title: "Calls per shard",
@@ -130,7 +130,7 @@ impl Derived for Copies {
     }
 }
 
-/// The calls to a shard, but for those that copy a key.
+/// The calls to a shard, excluding migration writes.
 fn wanted_calls<'a>(facts: &Facts<'a>, shard: usize) -> impl Iterator<Item = &'a StoreCall> {
     let copies = facts.get::<Copies>();
     let calls = facts.calls_of(shard).into_iter();
@@ -158,7 +158,7 @@ fn by_mean(counts: impl Iterator<Item = u32>) -> Option<f64> {
     Some(f64::from(*most) / mean)
 }
 
-/// Of several routers the worst.
+/// The size of the largest shard as a multiple of the mean, for the most unbalanced router.
 fn largest(facts: &Facts<'_>) -> Option<f64> {
     let of_router = |(node, own): (&NodeShape, &RouterSettings)| {
         let mut counts = vec![0; own.routes.len()];
@@ -200,7 +200,7 @@ fn moved(facts: &Facts<'_>) -> Option<f64> {
     share(moved, all)
 }
 
-/// Time in which some key was not where it should be; of several routers the longest.
+/// The total rebalancing time of the slowest router.
 fn unsettled(facts: &Facts<'_>) -> Span {
     let of_router = |(node, _): (&NodeShape, &RouterSettings)| {
         let (mut since, mut sum) = (None, Span::ZERO);

@@ -1,4 +1,4 @@
-//! A router in a plan.
+//! Validates and plans a router.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
 use crate::scenario::Deed;
 use crate::stores::counted;
 
-/// The most shards of a router.
+/// The maximum number of shards of a router.
 const SHARDS: usize = 50;
 
 impl NodeKind for Router {
@@ -267,7 +267,7 @@ impl Router {
     }
 }
 
-/// Reports types that are not there.
+/// Reports unknown request types.
 fn check_types(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issues) {
     let types = &site.scenario.requests;
     for name in names.iter().filter(|name| !types.contains_key(*name)) {
@@ -278,7 +278,7 @@ fn check_types(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issue
     }
 }
 
-/// Reports types that write: what is asked of all shards must not change them.
+/// Reports request types that write, since scatter-gather supports only reads.
 fn check_reads(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issues) {
     let types = &site.scenario.requests;
     let writes = |name: &&String| types.get(*name).is_some_and(|one| one.does != Deed::Read);

@@ -1,4 +1,4 @@
-//! The live values of a router.
+//! The resolved settings of a router.
 
 use std::any::Any;
 
@@ -13,16 +13,16 @@ use netsplit_machines::traffic::Placement;
 use super::driver::RouterDriver;
 use super::params::{Division, Router};
 
-/// The live values of a router.
+/// The resolved settings of a router.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct RouterSettings {
     /// The route to each shard.
     pub(crate) routes: Vec<u16>,
-    /// Places in that list of those that get keys.
+    /// The indices of the active shards.
     pub(crate) in_use: Vec<u16>,
     /// Number of keys.
     pub(crate) keys: u32,
-    /// Time between two keys that begin to move.
+    /// The interval between the starts of two key migrations.
     pub(super) gap: Span,
     /// Time to send the data of one key.
     pub(super) transfer: Span,
@@ -60,7 +60,7 @@ impl RouterSettings {
         }
     }
 
-    /// The key that goes with another in transactions, if there are any and that one exists.
+    /// The second key of a transaction on `key`; `None` without transactions or if `key` is out of range.
     pub(super) fn second_key(&self, key: u32) -> Option<u32> {
         let distance = self.distance.filter(|_| key < self.keys)?;
         Some((key + distance) % self.keys)
@@ -112,7 +112,7 @@ impl MachineSettings for RouterSettings {
         Box::new(RouterDriver::new(self.clone(), number, replicas))
     }
 
-    /// None of its own: it passes requests on.
+    /// Zero, because a router only forwards requests.
     fn expected_events(&self) -> f64 {
         0.0
     }

@@ -233,7 +233,7 @@ fn transfers_go_on_after_a_crash_or_a_pause() {
     }
 }
 
-/// The ring belongs to the router, not to the moment at which it starts again.
+/// The hash ring does not depend on when the router restarts.
 #[test]
 fn other_luck_moves_no_key() {
     let restart = json!([{ "fault": "restart", "at": "3s", "target": "router", "boot": "100ms" }]);

@@ -1,4 +1,4 @@
-//! The data of keys on its way between shards. All share one bandwidth, so one is sent after the other.
+//! Data transfers between shards. They share one bandwidth limit, so they run one at a time.
 
 use std::collections::VecDeque;
 
@@ -13,7 +13,7 @@ use super::timer::Timer;
 pub(super) struct Transfers {
     /// Each with its value. The first is being sent.
     queue: VecDeque<(Move, u32)>,
-    /// Transfers that have begun, of all lives.
+    /// Transfers that have begun, across restarts.
     begun: u32,
 }
 
@@ -25,7 +25,7 @@ impl Transfers {
         }
     }
 
-    /// The key that has arrived, if that is what a timer says.
+    /// The key whose transfer this timer completes, if any.
     pub(super) fn arrived(
         &mut self,
         key: TimerKey,

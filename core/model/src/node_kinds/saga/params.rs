@@ -1,4 +1,4 @@
-//! Sagas in a diagram: orchestrators, the participants that they order about, and the steps in between.
+//! Parameters of saga orchestrators, participants and steps.
 
 use netsplit_base::luck::Distribution;
 use netsplit_base::params::{Share, choices, declare, one_entry};
@@ -144,20 +144,20 @@ choices! {
 }
 
 impl Protocol {
-    /// True if participants talk to each other.
+    /// True if participants exchange messages directly with each other in this protocol.
     pub fn has_peers(self) -> bool {
         matches!(self, Self::ThreePhase | Self::Cooperative)
     }
 }
 
-/// One step of a saga. Debit and credit are the compensation of each other.
+/// One step of a saga, such as the debit or credit of a money transfer. A debit is compensated by a credit, and vice versa.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum SagaStep {
-    /// Takes the amount from an account of this participant.
+    /// Debits the transfer amount from an account at the named participant.
     Debit(String),
-    /// Gives the amount to an account of this participant.
+    /// Credits the transfer amount to an account at the named participant.
     Credit(String),
-    /// Has something done at this participant that moves no money, such as a reservation. Its compensation undoes that.
+    /// Runs a non-monetary action, such as a reservation, at the named participant. Compensation undoes the action.
     Action(String),
     /// Calls a service.
     Call(ServiceStep),
@@ -175,7 +175,7 @@ impl SagaStep {
         }
     }
 
-    /// Its effect on the account.
+    /// The step's role in the money transfer that the saga models: a debit, a credit, or neither.
     pub fn moves(&self) -> Moves {
         match self {
             Self::Debit(_) => Moves::Debit,

@@ -1,4 +1,4 @@
-//! Both sides of a saga in a plan.
+//! Validates and plans saga orchestrators and participants.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -15,13 +15,13 @@ use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
 use crate::node_kinds::two_phase::{self, CoordinatorSettings};
 use crate::scenario::{Kind, Scenario};
 
-/// The most steps of a saga.
+/// The maximum number of steps of a saga.
 const STEPS: usize = 20;
 
 /// Why calls to participants have no policies.
 const REPEATS: &str = "an orchestrator retries commands using its own timeout and attempts";
 
-/// Why calls between participants have none.
+/// Why calls between participants have no policies.
 const SETTLES: &str = "participants run the termination protocol using the coordinator's timeout";
 
 impl NodeKind for Orchestrator {
@@ -206,7 +206,7 @@ impl NodeKind for Participant {
 }
 
 impl Orchestrator {
-    /// All whom it may order from.
+    /// All nodes that may receive its commands.
     fn participants(&self) -> impl Iterator<Item = &str> {
         let named = self.steps.iter().map(SagaStep::participant);
         named.chain(self.shards.iter().map(String::as_str))
@@ -312,7 +312,7 @@ impl Orchestrator {
         }
     }
 
-    /// A participant keeps its promises by one protocol: two would not see each other's locks.
+    /// Checks that a participant serves only one protocol, since two would not see each other's locks.
     fn check_protocol(&self, site: Site<'_>, participant: &str, path: &Path, issues: &mut Issues) {
         let others = orchestrators(site.scenario, participant);
         let mut others = others.filter(|(_, other)| other.protocol != self.protocol);
@@ -327,7 +327,7 @@ impl Orchestrator {
     }
 }
 
-/// Those that a participant may have to settle a transaction with. One route joins two of them, from the one whose name comes first.
+/// A participant's peers in the termination protocol. Each pair shares one route, from the name that sorts first.
 fn peers(site: Site<'_>) -> impl Iterator<Item = &str> {
     let all = orchestrators(site.scenario, site.name);
     let settles = all.filter(|(_, own)| own.protocol.has_peers());
@@ -344,7 +344,7 @@ fn check_call(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
     }
 }
 
-/// Whoever else called the store of a participant would write over its log.
+/// Reports other callers of a participant's store, which would overwrite its log.
 fn check_unshared(site: Site<'_>, store: &str, path: &Path, issues: &mut Issues) {
     if let Some(other) = site.callers_of(store).find(|name| *name != site.name) {
         let (found, other) = (shorten(store), shorten(other));
@@ -355,7 +355,7 @@ fn check_unshared(site: Site<'_>, store: &str, path: &Path, issues: &mut Issues)
     }
 }
 
-/// The orchestrators that order from a participant, by name.
+/// The orchestrators that send commands to a participant, with their names.
 fn orchestrators<'a>(
     scenario: &'a Scenario,
     participant: &'a str,

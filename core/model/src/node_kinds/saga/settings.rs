@@ -1,4 +1,4 @@
-//! Resolves the parameters of both sides of a saga to their live values.
+//! Resolves the parameters of saga orchestrators and participants to their settings.
 
 use netsplit_engine::protocols::saga::{OrchestratorSettings, OrderPlan, ParticipantSettings};
 use netsplit_machines::transactions::saga;

@@ -1,4 +1,4 @@
-//! Sagas in whole runs: every moment of a crash, clients that ask again, and what is left when somebody gives up.
+//! Sagas in whole runs: crashes at every instant, client retries, and abandoned sagas.
 
 use std::sync::Arc;
 
@@ -16,7 +16,7 @@ use crate::scenario::Document;
 
 const VERDICTS: [&str; 3] = ["all-or-compensated", "money-conserved", "nothing-stuck"];
 
-/// Transfers from A to B, so many a second; every wait is of fixed length.
+/// Transfers from A to B at this rate, with constant delays.
 fn transfers(rate: &str, changes: &[(&str, Value)]) -> Run {
     let participant = json!({ "kind": "participant", "accounts": 3, "balance": 10_000, "work": "3ms", "fsync": "2ms" });
     let mut document = Document::from_value(json!({

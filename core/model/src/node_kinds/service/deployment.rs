@@ -145,6 +145,42 @@ impl Extension for RolloutPercentages {
     }
 }
 
+declare! {
+    /// When a rollout replaces a terminating replica.
+    pub(crate) struct ReplacementPolicy {
+        /// Counts terminating replicas towards `max_surge`. With a surge of 0, a new replica then starts only after the old replica
+        /// has exited, as in a Kubernetes `StatefulSet`.
+        wait_for_exit: bool = false, @fixed;
+    }
+}
+
+impl Extension for ReplacementPolicy {
+    const OWNER: &'static [&'static str] = RolloutPercentages::OWNER;
+
+    /// Checks the strategy. [`RolloutPolicy::settings`] passes the value to the engine.
+    fn apply(
+        self,
+        owner: &str,
+        scenario: &Scenario,
+        _: &Shape,
+        _: &mut Settings,
+    ) -> Result<(), Issues> {
+        let name = owner.split('.').nth(1).unwrap_or_default();
+        let mut issues = Issues::default();
+        if let Kind::Service(service) = &scenario.nodes[name].kind
+            && service
+                .rollout
+                .as_ref()
+                .is_some_and(|own| own.strategy == RolloutStrategy::BlueGreen)
+        {
+            let problem =
+                "`wait_for_exit` needs the strategy rolling, canary or recreate; found blue-green";
+            issues.add(&Path::root().child(owner).child("wait_for_exit"), problem);
+        }
+        issues.or(())
+    }
+}
+
 choices! {
     /// A deployment strategy.
     pub enum RolloutStrategy {
@@ -233,8 +269,11 @@ impl RolloutPolicy {
             RolloutStrategy::Canary => traffic::Strategy::Canary(self.canary.unwrap_or(1)),
         });
         (settings.max_surge, settings.max_unavailable) = (self.max_surge, self.max_unavailable);
-        let percentages: RolloutPercentages =
-            scenario.extension(&format!("nodes.{service}.rollout"));
+        let owner = format!("nodes.{service}.rollout");
+        settings.waits_for_exit = scenario
+            .extension::<ReplacementPolicy>(&owner)
+            .wait_for_exit;
+        let percentages: RolloutPercentages = scenario.extension(&owner);
         for (ratio, given) in [
             (&mut settings.surge_ratio, percentages.max_surge),
             (&mut settings.unavailable_ratio, percentages.max_unavailable),

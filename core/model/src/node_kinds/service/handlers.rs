@@ -1,4 +1,4 @@
-//! Checks of handlers: steps without end, calls that lead nowhere, writes without a read before them.
+//! Validates handlers: size limits, unknown callees, and compare-and-set without a preceding read.
 
 use std::cell::LazyCell;
 
@@ -13,16 +13,16 @@ use crate::node_kinds::contract::Site;
 use crate::planner::endpoints;
 use crate::scenario::Step;
 
-/// The most steps of a handler, and calls of a step.
+/// The maximum number of steps of a handler, and calls of a step.
 const STEPS: usize = 1000;
 
-/// The most events that go with one acknowledgement.
+/// The maximum number of events that go with one acknowledgement.
 const ENCLOSED: usize = 4;
 
 /// The deepest that steps may be nested.
 const DEPTH: usize = 16;
 
-/// The most steps that one request may execute in a handler, with loops unrolled.
+/// The maximum number of steps that one request may execute in a handler, with loops unrolled.
 const EXECUTIONS: u64 = 10_000;
 
 /// True if this step itself, not one within it, calls that node.
@@ -104,7 +104,7 @@ pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Not
     unused.map(notice).collect()
 }
 
-/// Events go with the acknowledgement of another one: there must be one, from the same broker, and it has room for a few.
+/// Validates transactional publishes: the handler must consume an event from the same broker, and may publish only a few.
 fn check_transactional(
     site: Site<'_>,
     operation: &str,
@@ -148,8 +148,8 @@ fn check_length(found: usize, what: &str, path: &Path, issues: &mut Issues) {
     }
 }
 
-/// Reports calls that lead nowhere, reads of what is no store, and writes of what was not read or cannot be compared.
-/// `before` is the step before the first one.
+/// Reports unknown callees, reads of nodes that are not stores, and invalid compare-and-set steps. `before` is the step before the first
+/// one.
 fn check_steps<'a>(
     site: Site<'_>,
     steps: &'a [Step],
@@ -278,7 +278,7 @@ fn executions(steps: &[Step], is_repeated: bool) -> u64 {
     each.fold(0, u64::saturating_add)
 }
 
-/// Reports statuses that are none, and shares that are more than all together.
+/// Reports unknown statuses, and probabilities that add up to more than 100 %.
 fn check_failures(shares: &BTreeMap<String, Share>, path: &Path, issues: &mut Issues) {
     for status in shares.keys() {
         if !STATUSES.iter().any(|(known, _)| known == status) {

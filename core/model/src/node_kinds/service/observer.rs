@@ -1,4 +1,4 @@
-//! Starts of processes: how long they took, who serves, and who was restarted again and again.
+//! Startup metrics: startup time, ready replicas and crash loops.
 
 use netsplit_base::summary::{Better, Evidence};
 use netsplit_base::time::{Instant, Span};
@@ -11,7 +11,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{CrashCause, HealthChange, Observed, StartupChange};
 
-/// Processes that are asked whether they are ready.
+/// The observer of process startups.
 pub(in crate::node_kinds) const STARTS: Observer = Observer {
     metrics: &METRICS,
     verdicts: &[VerdictDefinition {
@@ -93,7 +93,7 @@ const METRICS: [MetricDefinition; 4] = [
     },
 ];
 
-/// How a process came up, with all that it took.
+/// One startup of a process, including its restarts.
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct Start {
     process: u32,
@@ -121,7 +121,7 @@ impl Derived for Starts {
     }
 }
 
-/// Puts together what was noted of each process.
+/// Groups the startup observations of each process into startups.
 fn starts(processes: usize, noted: impl Iterator<Item = (u32, Instant, StartupChange)>) -> Starts {
     let mut made = Starts::default();
     let mut serves = vec![false; processes];

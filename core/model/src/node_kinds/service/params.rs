@@ -8,11 +8,11 @@ use netsplit_base::time::Span;
 
 pub use super::cpu::Cpu;
 pub use super::crashes::OutOfMemory;
-pub(crate) use super::deployment::RolloutPercentages;
 pub use super::deployment::{
     Autoscale, RolloutAnalysis, RolloutPolicy, RolloutStrategy, ScalingBehavior, ScalingLimits,
     ScalingSelect, Shutdown,
 };
+pub(crate) use super::deployment::{ReplacementPolicy, RolloutPercentages};
 use crate::node_kinds::shared::node;
 use crate::scenario::{Probe, Step};
 

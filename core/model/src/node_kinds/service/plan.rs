@@ -1,4 +1,4 @@
-//! A service in a plan.
+//! Validates and plans a service.
 
 use crate::node_kinds::compile::compile;
 use std::collections::BTreeMap;
@@ -44,7 +44,7 @@ impl Service {
         }
     }
 
-    /// How its work slows down, if it does.
+    /// The contention and warm-up model, if either is configured.
     fn pace(&self) -> Option<Pace> {
         let (strain, new) = (self.strain.as_ref(), self.warm_up.as_ref());
         (strain.is_some() || new.is_some()).then(|| Pace {
@@ -55,7 +55,7 @@ impl Service {
         })
     }
 
-    /// The steps for an operation of that name: its own, or those for any.
+    /// The handler of an operation, or else the handler `any`.
     fn steps(&self, operation: &str) -> &[Step] {
         let own = self.handlers.get(operation);
         own.or_else(|| self.handlers.get("any"))

@@ -1,4 +1,4 @@
-//! Registration: each process of a service tells a registry, or the broker of its group, that it is up, again and again.
+//! Registration: each replica of a service sends heartbeats to a registry, or to the broker of its consumer group.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use super::params::Registers;
 use crate::node_kinds::contract::{Resolver, Site};
 use crate::scenario::Kind;
 
-/// The live values of a service that registers.
+/// The resolved settings of a service that registers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Registration {
     /// The route to the registry.
@@ -30,7 +30,7 @@ struct Registration {
     joins_group: bool,
 }
 
-/// Reports a registry that is none.
+/// Reports a target that is neither a registry nor a broker with consumer groups.
 pub(super) fn check(own: &Registers, site: Site<'_>, path: &Path, issues: &mut Issues) {
     if !site
         .traits_of(&own.at)
@@ -62,7 +62,7 @@ pub(super) fn notice(own: &Registers, site: Site<'_>, path: &Path) -> Option<Not
     (every >= session).then(|| Notice::new(&path, problem, fix))
 }
 
-/// Machine of the processes of a service, if they register.
+/// The settings of the heartbeat driver, if the service registers.
 pub(super) fn machine(
     own: Option<&Registers>,
     resolver: &Resolver<'_>,
@@ -81,7 +81,7 @@ struct Registrant {
     settings: Registration,
     /// Its index.
     process: u32,
-    /// Crashes so far.
+    /// The incarnation: the number of crashes so far.
     life: u32,
     beats: u32,
     /// True from its deregistration until it stops.
@@ -89,7 +89,7 @@ struct Registrant {
 }
 
 impl Registrant {
-    /// Wakes it within this time.
+    /// Schedules the next heartbeat between `min` and `max` from now.
     fn wake(&self, min: Span, max: Span, run: &mut dyn Runtime) {
         let key = TimerKey {
             timer: self.life,
@@ -113,7 +113,7 @@ impl Registrant {
         run.call_with(&errand, payload, 0);
     }
 
-    /// It is up again, or gone: nobody knows that better.
+    /// Records the process's actual state, to compare with the registry's.
     fn observe(&self, opinion: Opinion, run: &mut dyn Runtime) {
         let of = self.process;
         run.observe(Observed::Thinks { of, opinion });
@@ -121,7 +121,8 @@ impl Registrant {
 }
 
 impl Driver for Registrant {
-    /// At first it is listed already, and goes on at a moment of its own. After a restart it waits until it is ready.
+    /// At the start of the run the process is already listed, and heartbeats start at a random phase. After a restart they wait for
+    /// readiness.
     fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
         self.life = life;
         if life == 0 {
@@ -167,7 +168,7 @@ impl Driver for Registrant {
 
     fn synced(&mut self, _: &mut dyn Runtime) {}
 
-    /// Its timer runs on, but is void from now on: who is down says nothing.
+    /// Starts a new incarnation, which invalidates the running timers.
     fn crash(&mut self, run: &mut dyn Runtime) {
         self.life += 1;
         self.has_left = false;
@@ -198,7 +199,7 @@ impl MachineSettings for Registration {
         })
     }
 
-    /// No request has to do with it.
+    /// Zero, because heartbeats are independent of requests.
     fn expected_events(&self) -> f64 {
         0.0
     }

@@ -1,4 +1,4 @@
-//! A store in a plan.
+//! Validates and plans a store.
 
 use netsplit_base::luck::Distribution;
 use netsplit_base::params::{Issues, Path};
@@ -137,7 +137,7 @@ impl NodeKind for Store {
         mode.check_zones(&self.zones, &path, issues);
     }
 
-    /// Writes that wait for longer than the run never get to the other replicas.
+    /// Warns if the replication lag is longer than the run.
     fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
         let duration = site.scenario.duration;
         let lag = stores::of(&self.replication).lag();

@@ -1,4 +1,4 @@
-//! Rows and events: whether each row has the event that tells of it, and each event its row.
+//! Checks for dual-write anomalies: rows without an event, and events without a row.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ use super::event_counts::EventCounts;
 use super::outbox_delay;
 use crate::node_kinds::database::nodes_with_rows;
 
-/// Rows and the events that tell of them.
+/// The observer that compares rows with their events.
 pub(in crate::node_kinds) const ROWS: Observer = Observer {
     metrics: &[
         MetricDefinition {
@@ -67,7 +67,7 @@ pub(in crate::node_kinds) const ROWS: Observer = Observer {
     ..Observer::NONE
 };
 
-/// True if there are rows, and events that may tell of them.
+/// True if the scenario has both observed rows and topics.
 fn has_both(plan: &Plan) -> bool {
     nodes_with_rows(plan).next().is_some() && !plan.shape.topics.is_empty()
 }

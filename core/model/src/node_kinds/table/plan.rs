@@ -1,4 +1,4 @@
-//! A table in a plan.
+//! Validates and plans a table.
 
 use netsplit_base::params::{Issues, Path};
 use netsplit_engine::plan::{NodeSettings, Traits};

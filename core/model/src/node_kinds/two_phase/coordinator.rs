@@ -1,4 +1,4 @@
-//! The process of a coordinator: requests in, orders out.
+//! The driver of a 2PC coordinator: it turns requests into commands to participants.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -10,7 +10,7 @@ use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::PreparedTransaction;
 use netsplit_engine::protocols::saga::alarms::Alarms;
 use netsplit_engine::protocols::saga::commands::Unanswered;
-use netsplit_engine::protocols::saga::log::{LogEvent, TransactionLog};
+use netsplit_engine::protocols::saga::log::{Archive, LogEvent, TransactionLog};
 use netsplit_engine::vocabulary::{CommitmentChange, MessageKind, Observed, Outcome, ReportName};
 use netsplit_machines::transactions::saga::Command;
 use netsplit_machines::transactions::two_phase::{
@@ -29,6 +29,9 @@ pub(super) struct CoordinatorDriver {
     /// Its number among the processes of the coordinator.
     number: u32,
     log: TransactionLog<CoordinatorRecord<Command>, Done>,
+    archive: Archive<CoordinatorRecord<Command>>,
+    /// The incarnation or term in which it last recovered.
+    life: u32,
     timers: Alarms<u64>,
     /// Requests that it has taken and not answered.
     requests: BTreeSet<TaskId>,
@@ -38,7 +41,7 @@ pub(super) struct CoordinatorDriver {
     directories: BTreeMap<u16, Vec<u16>>,
 }
 
-/// Tells which shard has each part of a transaction that has just begun.
+/// Records the shard of each branch of a new transaction.
 fn observe_routes(transaction: u64, parts: &[(u32, Command)], run: &mut dyn Runtime) {
     for (part, (route, _)) in (0..).zip(parts) {
         let route = *route as u16;
@@ -76,13 +79,15 @@ fn to_database(order: Order<Command>, transaction: u32) -> Order<PreparedTransac
 }
 
 impl CoordinatorDriver {
-    /// The process of that number.
+    /// Creates the driver of process `number`.
     pub(super) fn new(settings: CoordinatorSettings, number: u32) -> Self {
         let log = TransactionLog::new(number, settings.copies);
         let timer = log.first_free_timer();
         Self {
             number,
+            life: 0,
             log,
+            archive: Archive::default(),
             requests: BTreeSet::new(),
             machine: Coordinator::recover(settings.patience, 0, &[], &mut Vec::new()),
             settings,
@@ -93,7 +98,7 @@ impl CoordinatorDriver {
         }
     }
 
-    /// Lets the machine act on what concerns a transaction, and does what it says.
+    /// Passes an input for a transaction to the state machine and executes its outputs.
     fn step(
         &mut self,
         transaction: u64,
@@ -102,6 +107,14 @@ impl CoordinatorDriver {
     ) {
         let before = self.machine.phase(transaction);
         let mut doing = Vec::new();
+        if before.is_none()
+            && let Some(records) = self.archive.get(transaction)
+        {
+            // A transaction that has ended only repeats its decision.
+            Coordinator::recover(self.settings.patience, self.life, &records, &mut doing)
+                .step(input, &mut doing);
+            return self.perform(doing, None, run);
+        }
         self.machine.configure(self.settings.patience);
         self.machine.step(input, &mut doing);
         let after = self.machine.phase(transaction);
@@ -117,7 +130,7 @@ impl CoordinatorDriver {
         self.perform(doing, news, run);
     }
 
-    /// A transaction is in another phase: what others should know of it.
+    /// The observation for a transaction's new phase, if any.
     fn news(
         &mut self,
         transaction: u64,
@@ -142,7 +155,7 @@ impl CoordinatorDriver {
         })
     }
 
-    /// Notes whether a transaction is under way.
+    /// Notes whether a transaction is in flight.
     fn count(&mut self, transaction: u64, phase: Phase) {
         match phase {
             Phase::Voting | Phase::PreCommitting | Phase::Committing | Phase::Asking => {
@@ -207,12 +220,18 @@ impl CoordinatorDriver {
     }
 }
 
-/// Its life, here or on another process.
+/// Recovery and failover.
 impl CoordinatorDriver {
-    /// Transactions that its log has as committed go on; all others were aborted.
-    fn go_on(&mut self, life: u32, log: &[CoordinatorRecord<Command>], run: &mut dyn Runtime) {
+    /// Resumes the transactions in the log. All others are presumed aborted.
+    fn go_on(&mut self, life: u32, new: Vec<CoordinatorRecord<Command>>, run: &mut dyn Runtime) {
+        let log = self.archive.catch_up(new, |record| match record {
+            CoordinatorRecord::Begun { transaction, .. }
+            | CoordinatorRecord::Committed { transaction, .. }
+            | CoordinatorRecord::Ended { transaction } => *transaction,
+        });
+        self.life = life;
         let mut doing = Vec::new();
-        self.machine = Coordinator::recover(self.settings.patience, life, log, &mut doing);
+        self.machine = Coordinator::recover(self.settings.patience, life, &log, &mut doing);
         let phases: Vec<_> = self.machine.phases().collect();
         for (transaction, _, phase) in phases {
             self.count(transaction, phase);
@@ -225,14 +244,15 @@ impl CoordinatorDriver {
                 });
             }
         }
+        self.archive.unfinished.clone_from(&self.under_way);
         self.perform(doing, None, run);
     }
 
     /// Acts on leadership changes, and on outputs whose records are durable.
     fn follow_log(&mut self, run: &mut dyn Runtime) {
-        while let Some(event) = self.log.next_event(run) {
+        while let Some(event) = self.log.next_event_from(&mut self.archive.cursor, run) {
             match event {
-                LogEvent::Leading(life, records) => self.go_on(life, &records, run),
+                LogEvent::Leading(life, records) => self.go_on(life, records, run),
                 LogEvent::Deposed => self.step_down(run),
                 LogEvent::Durable(fact) => run.observe(fact),
                 LogEvent::Ready(output) => self.perform_one(&output, run),
@@ -240,7 +260,7 @@ impl CoordinatorDriver {
         }
     }
 
-    /// Another process is the coordinator. Nobody here knows what will become of what was under way.
+    /// Fails the open requests after losing leadership. Their outcomes are unknown.
     fn step_down(&mut self, run: &mut dyn Runtime) {
         for request in std::mem::take(&mut self.requests) {
             run.reply(request, Outcome::Deposed, 0);
@@ -268,7 +288,7 @@ impl Driver for CoordinatorDriver {
         self.follow_log(run);
     }
 
-    /// A request that changes something asks for a transaction, a read for how many are under way.
+    /// A write starts a transaction; a read returns the number of open transactions.
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
         if let Some(leader) = self.log.redirect() {
             return run.reply(task, Outcome::NotLeader, leader);
@@ -283,7 +303,8 @@ impl Driver for CoordinatorDriver {
         let transaction = u64::from(self.settings.node) << 32 | u64::from(request.request);
         run.begin_conversation(transaction, request.fortune, request.traced);
         self.requests.insert(task);
-        let is_new = self.machine.phase(transaction).is_none();
+        let is_new =
+            self.machine.phase(transaction).is_none() && self.archive.get(transaction).is_none();
         let begin = CoordinatorInput::Begin {
             request: task,
             transaction,
@@ -297,7 +318,7 @@ impl Driver for CoordinatorDriver {
         self.follow_log(run);
     }
 
-    /// A participant answers or asks, or another process of the coordinator says something.
+    /// Handles a message from a participant, or from another replica of the log.
     fn receive(&mut self, from: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
         let Some(answer) = run.letters().open::<Answer>(letter) else {
             self.log.receive(from, packet, letter, run);
@@ -344,6 +365,7 @@ impl Driver for CoordinatorDriver {
 
     fn lose_disk(&mut self) {
         self.log.lose_disk();
+        self.archive = Archive::default();
     }
 
     fn records(&self) -> u64 {

@@ -1,4 +1,4 @@
-//! The process of a participant: orders in, work, disk, answers out; and what participants say to each other.
+//! The driver of a 2PC participant: it executes and logs commands, replies, and exchanges messages with its peers.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -26,16 +26,16 @@ use super::settings::ParticipantSettings;
 /// The timers of parts in doubt. Timer 0 ends a piece of work.
 const DOUBT: u32 = 1;
 
-/// A participant, its disk, and the orders that it works on.
+/// A participant, its disk, and its commands in progress.
 pub(super) struct ParticipantDriver {
     settings: ParticipantSettings,
     machine: Participant,
     disk: Disk<BranchRecord, Waiting<ParticipantOutput>>,
     /// Its log, if that is in a store.
     stored: Option<StoredLog>,
-    /// True while it reads that log, and so does not know what it has promised.
+    /// True while recovery reads the log from the remote store.
     is_reading: bool,
-    /// For each part that is in doubt: it asks again when that runs out.
+    /// The inquiry timers of the branches in doubt.
     doubts: Alarms<Key>,
     working: InService<(Sender, Order<Command>)>,
     /// Messages from one part of a transaction to another one at the same participant.
@@ -71,7 +71,7 @@ impl ParticipantDriver {
         }
     }
 
-    /// Its accounts are as they were opened, and then as the log says; what it has promised is locked again.
+    /// Rebuilds the accounts from the log, and locks the prepared branches again.
     fn replay(&mut self, run: &mut dyn Runtime) {
         let opened = self.settings.base.opened();
         let mut doing = Vec::new();
@@ -87,7 +87,7 @@ impl ParticipantDriver {
         self.hear_itself(run);
     }
 
-    /// Begins to make records durable, if there are any and that is not under way.
+    /// Starts making new records durable, unless a sync is in progress.
     fn sync(&mut self, run: &mut dyn Runtime) {
         if self.disk.begin_sync() {
             match &mut self.stored {
@@ -100,7 +100,7 @@ impl ParticipantDriver {
         }
     }
 
-    /// Its own work on an order is done. That of its service follows, if it has one.
+    /// Continues a command after its service time, by calling the participant's service if it has one.
     fn worked(&mut self, number: u32, run: &mut dyn Runtime) {
         match (self.settings.service, self.working.get(number)) {
             (Some(route), Some((_, Order::Prepare { key, command, .. }))) => {
@@ -119,7 +119,7 @@ impl ParticipantDriver {
         }
     }
 
-    /// All work on an order has ended; `able` unless it has failed. Work that was lost in a crash has no vote.
+    /// Votes on a finished command; `able` is false if its work failed. A command lost in a crash gets no vote.
     fn vote(&mut self, number: u32, able: bool, run: &mut dyn Runtime) {
         if let Some((from, order)) = self.working.finish(number, run) {
             self.take(from, order, able, run);
@@ -216,12 +216,12 @@ impl Driver for ParticipantDriver {
         }
     }
 
-    /// It takes orders, not requests.
+    /// Fails the request: a participant accepts only commands.
     fn act(&mut self, task: TaskId, _: &Request, run: &mut dyn Runtime) {
         run.reply(task, Outcome::Error, 0);
     }
 
-    /// An order, or what another participant says. A promise takes work, the rest does not.
+    /// Handles a command or a peer message. Only a prepare takes service time.
     fn receive(&mut self, process: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
         if self.is_reading {
             return run.letters().discard(letter);
@@ -246,7 +246,7 @@ impl Driver for ParticipantDriver {
         }
     }
 
-    /// A part has been in doubt for long, the store is to be called again, or the work on an order is done.
+    /// Handles an inquiry timer, a store retry or the end of a service time.
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         if key.timer == DOUBT {
             if let Some(key) = self.doubts.ran_out(key) {
@@ -272,7 +272,7 @@ impl Driver for ParticipantDriver {
         }
     }
 
-    /// The effects that waited for the disk take place.
+    /// Executes the outputs that waited for the sync.
     fn synced(&mut self, run: &mut dyn Runtime) {
         self.disk.end_sync();
         while let Some(output) = next_output(&mut self.disk, run) {
@@ -282,7 +282,7 @@ impl Driver for ParticipantDriver {
         self.hear_itself(run);
     }
 
-    /// The orders that it worked on are gone; its disk keeps what it has.
+    /// Drops the commands in progress and the unsynced records.
     fn crash(&mut self, run: &mut dyn Runtime) {
         self.disk.crash();
         self.stored.iter_mut().for_each(StoredLog::crash);

@@ -1,4 +1,4 @@
-//! The live values of both sides.
+//! The resolved settings of 2PC coordinators and participants.
 
 use std::any::Any;
 use std::collections::BTreeMap;
@@ -20,15 +20,15 @@ use crate::node_kinds::saga::params::{Orchestrator, Participant, Protocol, SagaS
 use crate::node_kinds::saga::settings::{order_plan, participant};
 use crate::node_kinds::saga::{self, OrderPlan};
 
-/// The live values of a coordinator.
+/// The resolved settings of a coordinator.
 #[derive(Clone, Debug)]
 pub(crate) struct CoordinatorSettings {
-    /// Index of its node: the upper half of the numbers of its transactions.
+    /// Index of its node, which forms the upper 32 bits of its transaction ids.
     pub(super) node: u16,
     pub(super) patience: Patience,
-    /// Phases of a transaction.
+    /// The protocol variant.
     pub(crate) phases: Phases,
-    /// Parts of a transaction.
+    /// The branches of each transaction.
     pub(crate) parts: Vec<OrderPlan>,
     /// For each part at a database, the index of its named transaction.
     pub(super) transactions: Vec<Option<u32>>,
@@ -36,25 +36,24 @@ pub(crate) struct CoordinatorSettings {
     pub(super) shards: Vec<OrderPlan>,
     /// The shard routers that its steps name.
     pub(super) routers: Vec<Routing>,
-    /// Amount that each part takes or gives.
+    /// The amount that each branch debits or credits.
     pub(super) amount: u32,
     /// Processes that keep its log.
     pub(super) copies: u32,
 }
 
-/// The live values of a participant.
+/// The resolved settings of a participant.
 #[derive(Clone, Debug)]
 pub(in crate::node_kinds) struct ParticipantSettings {
     pub(super) patience: Patience,
     /// Accounts, refusals and service time, as in a saga.
     pub(super) base: saga::ParticipantSettings,
-    /// The route to the service that it calls before a promise.
+    /// The route to the service that it calls before voting.
     pub(super) service: Option<u16>,
     /// The route to the store that has its log.
     pub(super) store: Option<u16>,
     pub(super) coordinators: Coordinators,
-    /// For each coordinator whose transactions participants may settle among themselves, by its node: the way to who has each part. `None` is
-    /// the participant itself.
+    /// For the termination protocol, by coordinator node: the address of each branch's participant. `None` is this participant.
     pub(super) peers: BTreeMap<u16, Vec<Option<Way>>>,
 }
 
@@ -145,7 +144,7 @@ impl CoordinatorSettings {
     }
 }
 
-/// The way from one participant to another. One route joins the two, whoever of them it begins at.
+/// The address from one participant to another, over the one route that joins them in either direction.
 fn way(shape: &Shape, from: u16, to: &str) -> Option<Way> {
     let name = &shape.topology.nodes[from as usize].name;
     let there = shape.route(from, to);
@@ -158,7 +157,7 @@ fn way(shape: &Shape, from: u16, to: &str) -> Option<Way> {
 }
 
 impl ParticipantSettings {
-    /// It asks for decisions as patiently as its coordinator asks for promises. `coordinators` are all that order from it, by name.
+    /// Resolves a participant's settings, with its coordinator's timeouts. `coordinators` lists all that send it commands.
     pub(in crate::node_kinds) fn new(
         resolver: &Resolver<'_>,
         node: &Participant,
@@ -211,7 +210,7 @@ impl MachineSettings for ParticipantSettings {
         Box::new(ParticipantDriver::new(self.clone()))
     }
 
-    /// None: it takes orders, which their coordinator counts.
+    /// Zero, because the coordinator's estimate includes its commands.
     fn expected_events(&self) -> f64 {
         0.0
     }
@@ -221,7 +220,7 @@ impl MachineSettings for ParticipantSettings {
     }
 }
 
-/// The values of the coordinator that a process is, at the start of the run.
+/// The initial settings of a process, if it is a coordinator.
 pub(super) fn coordinator(plan: &Plan, process: u32) -> Option<&CoordinatorSettings> {
     let node = plan.shape.processes[process as usize].node;
     plan.settings[0].nodes[node as usize].machine_as()

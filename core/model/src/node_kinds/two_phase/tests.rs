@@ -9,7 +9,7 @@ use crate::runner::measured::{check, holds, value};
 use crate::runner::{Run, run};
 use crate::scenario::Document;
 
-/// Transfers from A to B, so many a second; every wait is of fixed length.
+/// Transfers from A to B at this rate, with constant delays.
 fn transfers(rate: &str, changes: &[(&str, Value)]) -> Result<Run, String> {
     let participant = json!({ "kind": "participant", "accounts": 3, "balance": 10_000, "work": "3ms", "fsync": "2ms" });
     let mut document = Document::from_value(json!({
@@ -200,7 +200,7 @@ fn participants_have_no_policies_between_them() {
     );
 }
 
-/// A coordinator of three processes: whoever leads crashes at that moment, and does not come back.
+/// A coordinator with three replicas, whose leader crashes permanently at time `at`.
 fn replaced(at: &str, rate: &str) -> Run {
     let crash = json!([{ "fault": "crash", "at": at, "target": "leader:transfer" }]);
     let retry = json!({ "timeout": "1s", "retry": { "attempts": 20, "backoff": "exponential", "base": "50ms", "cap": "200ms" } });

@@ -14,7 +14,7 @@ use netsplit_machines::resilience::{BreakerSettings, Slow, Trial, Trip, Window};
 use crate::scenario::Call;
 use params::{Breaker, Counted};
 
-/// The breaker of a call, if it has one that works.
+/// The circuit breaker of a call, if it is enabled.
 pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
     let own = call.breaker.as_ref().filter(|own| own.enabled)?;
     Some(Arc::new(settings(own)))
@@ -26,7 +26,7 @@ pub(crate) fn counts_calls(call: &Call) -> bool {
     own.is_some_and(|own| own.counts == Counted::Calls)
 }
 
-/// Reports a share of slow calls where nothing says which are slow.
+/// Reports a slow call rate threshold without a slow call threshold.
 pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
     let rate = call.breaker.as_ref().map(|own| (own.slow, &own.rate));
     if let Some((None, Some(rate))) = rate

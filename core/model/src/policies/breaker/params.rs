@@ -6,7 +6,7 @@ use netsplit_base::time::Span;
 declare! {
     /// A circuit breaker stops calls to a failing dependency, and probes it periodically until it recovers.
     pub struct Breaker {
-        /// Enables the circuit breaker. Whether the circuit breaker is enabled; a disabled breaker lets every call through.
+        /// Enables the circuit breaker. A disabled breaker lets every call through.
         enabled: bool = true;
         /// Failure threshold: the number of consecutive failures that opens the breaker. If `rate` is set, the circuit breaker ignores the consecutive failure threshold (`failures`).
         failures: u32 = 5, in 1.0..=1000.0;

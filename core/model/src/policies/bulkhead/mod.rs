@@ -15,7 +15,7 @@ use netsplit_machines::resilience::{Bulkhead, BulkheadSettings, Entry};
 use crate::scenario::Call;
 pub(crate) use per_instance::InstanceLimits;
 
-/// The live values of a bulkhead.
+/// The resolved settings of a bulkhead.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Settings(pub(crate) BulkheadSettings);
 

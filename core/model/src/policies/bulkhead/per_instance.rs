@@ -44,22 +44,32 @@ impl Extension for InstanceLimits {
         let Some(route) = route_settings(owner, shape, settings) else {
             return Ok(());
         };
-        let problem = if self.instance_permits.is_empty() {
-            "expected at least one limit for a `sticky` bulkhead, found none"
-        } else if route.has_pool {
-            "expected a call without `connections` or `reconnect`, found a connection pool; limit each instance with `connections.size` and `connections.per_instance`"
-        } else {
-            if let Some(&total) = route.gate_as() {
-                route.gates[BULKHEAD] = Some(Arc::new(Limits {
-                    total,
-                    instances: self,
-                }));
-                route.binds = true;
-            }
-            return Ok(());
-        };
-        let (path, problem) = (format!("{owner}.instance_permits"), problem.to_owned());
-        Err(Issue { path, problem }.into())
+        if self.instance_permits.is_empty() {
+            let path = format!("{owner}.instance_permits");
+            let problem =
+                "expected at least one limit for a `sticky` bulkhead, found none".to_owned();
+            return Err(Issue { path, problem }.into());
+        }
+        if let Some(&total) = route.gate_as() {
+            route.gates[BULKHEAD] = Some(Arc::new(Limits {
+                total,
+                instances: self,
+            }));
+            route.binds = true;
+        }
+        Ok(())
+    }
+}
+
+impl InstanceLimits {
+    /// True if the call of that name limits each instance.
+    pub(crate) fn are_set(scenario: &Scenario, name: &str) -> bool {
+        let limits = || scenario.extension::<Self>(&format!("calls.{name}.bulkhead"));
+        scenario
+            .calls
+            .get(name)
+            .is_some_and(|call| call.bulkhead.is_some())
+            && !limits().instance_permits.is_empty()
     }
 }
 

@@ -260,17 +260,6 @@ impl PoolGate {
         }
     }
 
-    /// The instances that `reconnect` skips. While none is connected, attempts wait for those that have not failed yet.
-    fn broken(&self) -> Vec<u32> {
-        if self.settings.reconnect.is_none() {
-            return Vec::new();
-        }
-        let any_ready = self.pools.iter().any(Pool::is_ready);
-        let pools = self.pools.iter();
-        let broken = pools.filter(|pool| pool.is_broken || any_ready && !pool.is_ready());
-        broken.filter_map(|pool| pool.instance).collect()
-    }
-
     /// Leases or opens a connection of the shared pool to one instance. Only a retry or hedge evicts an idle connection for it.
     fn prefer(&mut self, callee: u32, call: CallId, run: &mut dyn Caller) -> Option<Admission> {
         let (pool, open) = (&mut self.pools[0].connections, &self.open);
@@ -477,6 +466,17 @@ impl Gate for PoolGate {
             && (is_shared
                 || !run.needs_primary()
                 || run.primary().is_none_or(|own| own == lease.callee))
+    }
+
+    /// The instances that `reconnect` skips. While none is connected, attempts wait for those that have not failed yet.
+    fn broken(&self) -> Vec<u32> {
+        if self.settings.reconnect.is_none() {
+            return Vec::new();
+        }
+        let any_ready = self.pools.iter().any(Pool::is_ready);
+        let pools = self.pools.iter();
+        let broken = pools.filter(|pool| pool.is_broken || any_ready && !pool.is_ready());
+        broken.filter_map(|pool| pool.instance).collect()
     }
 
     fn disconnected(&mut self, connection: CallId, run: &mut dyn Caller) {

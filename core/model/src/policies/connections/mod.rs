@@ -17,10 +17,10 @@ use netsplit_engine::gate::{Gate, GateSettings};
 use netsplit_engine::plan::RouteSettings;
 use netsplit_machines::resilience::{ConnectBackoff, ConnectionSettings};
 
-use crate::scenario::{Balance, Call, RetryHost, defaults};
+use crate::scenario::{Balance, Call, RetryHost, Scenario, defaults};
 use params::{Connections, Tls};
 
-/// The live values of a pool.
+/// The resolved settings of a pool.
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "independent flags")]
 pub(crate) struct Settings {
@@ -45,14 +45,33 @@ pub(crate) fn imply(call: &mut Call, is_addressed: bool) {
             ..defaults()
         });
     }
-    let picks_instances = matches!(call.retry.host, RetryHost::Same | RetryHost::Untried)
-        || call.backups > 0
-        || call.eject.as_ref().is_some_and(|own| own.half_open);
+    let is_split = is_addressed || picks_instances(call).is_some();
     if let Some(own) = &mut call.connections {
-        own.per_instance |= picks_instances;
-        own.per_instance |=
-            is_addressed || call.reconnect.is_some() || call.balance == Balance::ConsistentHash;
+        own.per_instance |= is_split;
     }
+}
+
+/// The policy of a call that needs a pool per instance, if there is one.
+pub(crate) fn picks_instances(call: &Call) -> Option<&'static str> {
+    let policies = [
+        (call.reconnect.is_some(), "`reconnect`"),
+        (
+            call.balance == Balance::ConsistentHash,
+            "consistent hashing",
+        ),
+        (
+            matches!(call.retry.host, RetryHost::Same | RetryHost::Untried),
+            "`retry.host`",
+        ),
+        (call.backups > 0, "`backups`"),
+        (
+            call.eject.as_ref().is_some_and(|own| own.half_open),
+            "`outlier_detection.half_open`",
+        ),
+    ];
+    policies
+        .into_iter()
+        .find_map(|(is_set, name)| is_set.then_some(name))
 }
 
 /// The pool of a call, if it has one.
@@ -81,13 +100,21 @@ pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
 }
 
 /// Gives a call one pool for the DNS name of its callee's primary, unless it asks for a pool per instance. Follower reads keep theirs.
-pub(crate) fn share_behind_dns(call: Option<&Call>, mut route: RouteSettings) -> RouteSettings {
-    let pool = call.and_then(|call| call.connections.as_ref());
+pub(crate) fn share_behind_dns(
+    scenario: &Scenario,
+    name: &str,
+    mut route: RouteSettings,
+) -> RouteSettings {
+    let pool = scenario
+        .calls
+        .get(name)
+        .and_then(|call| call.connections.as_ref());
     if route.has_primary
         && route.dns_ttl.is_some()
         && pool.is_some_and(|own| !own.per_instance)
         && let Some(&own) = route.gate_as::<Settings>()
         && own.reconnect.is_none()
+        && !super::InstanceLimits::are_set(scenario, name)
     {
         route.pools_per_instance = route.spreads_reads;
         let [.., gate] = &mut route.gates;
@@ -118,7 +145,7 @@ pub(crate) fn round_trips(call: &Call) -> u16 {
     }
 }
 
-/// Reports what contradicts the pool of a call.
+/// Reports inconsistent connection pool settings.
 pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
     if let Some(own) = call.reconnect.as_ref().filter(|own| own.cap < own.base) {
         let problem = format!(

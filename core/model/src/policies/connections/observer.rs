@@ -11,7 +11,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{ConnectionChange, EndpointChange, Observed};
 
-/// Pools of connections.
+/// The observer of connection pools.
 pub(in crate::policies) const CONNECTIONS: Observer = Observer {
     metrics: &METRICS,
     charts: &[ChartDefinition {

@@ -18,7 +18,7 @@ use netsplit_machines::resilience::{
 use crate::scenario::{Adaptive, Call, LeakyBucket, Limit, Throttle, TokenBucket, Window};
 pub(crate) use per_user::UserLimit;
 
-/// The live values of a limit.
+/// The resolved settings of a limit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Settings {
     Rate(RateSettings),
@@ -32,7 +32,7 @@ pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
     Some(Arc::new(Settings::of(limit)))
 }
 
-/// Reports bounds that exclude each other.
+/// Reports a minimum limit above the maximum.
 pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
     if let Some(Limit::Aimd(own) | Limit::Gradient(own)) = &call.limit
         && own.min > own.max
@@ -45,7 +45,7 @@ pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
     }
 }
 
-/// The settings of a limit that needs to know nothing but the time, if it is one.
+/// The settings of a rate limit; `None` for adaptive limits and throttles.
 pub fn by_rate(limit: &Limit) -> Option<RateSettings> {
     match Settings::of(limit) {
         Settings::Rate(settings) => Some(settings),
@@ -119,12 +119,12 @@ impl GateSettings for Settings {
 /// The limit that decides which calls of a process pass.
 enum LimitGate {
     Rate(RateLimiter),
-    /// With the moment at which each call that passed began.
+    /// An adaptive limit, with the start time of each admitted call.
     Adaptive(AdaptiveLimit, Notes<Instant>),
     Throttle(AdaptiveThrottle),
 }
 
-/// A ticket that says nothing.
+/// The ticket of limits that keep no per-attempt state.
 const PASSED: Ticket = Ticket(0);
 
 impl LimitGate {

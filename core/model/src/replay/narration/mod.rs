@@ -13,7 +13,7 @@ use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 
-/// The id of the narration among a summary's state timelines.
+/// The id of the state timeline that holds the narration (generated descriptions of notable events) in a run's summary.
 pub const ID: &str = "narration";
 
 /// The state of a process that a crash at time zero holds down.
@@ -63,7 +63,7 @@ impl Event {
     }
 }
 
-/// Adds the narration to the summary of a run. [`events`] and [`cues`] read it.
+/// Adds the narration (generated descriptions of notable events) to a run's summary. Read it with [`events`] and [`cues`].
 pub fn add(summary: &mut Summary, plan: &Plan, recording: &Recording) {
     let facts = Facts::new(plan, recording);
     // Of the events at one instant, the first in this order is narrated.
@@ -88,12 +88,12 @@ pub fn add(summary: &mut Summary, plan: &Plan, recording: &Recording) {
     });
 }
 
-/// The narrated events, in order of time.
+/// The event descriptions that [`add`] stored in `summary`, in time order.
 pub fn events(summary: &Summary) -> &[StateTimelineSpan] {
     row(summary, 0)
 }
 
-/// The most notable events, in order of time. A cue with a duration plays in slow motion.
+/// The most notable events, for marking on the playback timeline, in time order. An event with a duration plays in slow motion.
 pub fn cues(summary: &Summary) -> &[StateTimelineSpan] {
     row(summary, 1)
 }

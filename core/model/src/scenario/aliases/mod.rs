@@ -18,9 +18,10 @@ pub(super) use paths::{normalize_paths, normalize_targets};
 pub(super) use schema::{annotate, expand};
 use table::{KEYS, Key, LISTS, OPTIONS, SINGLE};
 
-/// The canonical spelling of `key` in the object at the canonical path `parent`; `key` itself if it is no alias there.
+/// Resolves `key` to its canonical spelling if it is an alias, and otherwise returns it unchanged. `parent` is the canonical path of
+/// the object that contains the key.
 ///
-/// `scenario` may have aliases or be invalid. It only supplies tags such as a node's `kind`.
+/// `scenario` is used only to look up tags, such as a node's `kind`, so it may contain aliases or be invalid.
 pub fn canonical_key<'a>(scenario: &Value, parent: &[&str], key: &'a str) -> &'a str {
     Context::of(scenario).key(parent, key)
 }
@@ -30,7 +31,8 @@ pub fn canonical_path(scenario: &Value, path: &str) -> String {
     Context::of(scenario).path(path)
 }
 
-/// A canonical path as it is spelled in `source`, the JSON that a user wrote. Keys that `source` lacks are unchanged.
+/// Rewrites a canonical dotted path with the key aliases used in `source`, the JSON that the user wrote. Keys that `source` lacks are
+/// unchanged.
 pub fn source_path(source: &Value, path: &str) -> String {
     let parts: Vec<_> = path.split('.').collect();
     let (mut spelled, mut here) = (parts.clone(), source);

@@ -24,19 +24,20 @@ const PRESENTATION: [(&str, &str); 8] = [
     ("nodes.*", "place"),
 ];
 
-/// Tells a form which fields to disable. [`Document::check_solution`] enforces the rules.
+/// The settings that are read-only in a challenge (graded design exercise). The UI uses this to disable form fields;
+/// [`Document::check_solution`] enforces the rules.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Locks {
     /// Patterns of the editable settings, and names of the editable controls.
     settings: Vec<String>,
     /// Patterns below which every setting is editable.
     groups: Vec<String>,
-    /// True if the challenge opens in the workspace.
+    /// True if the challenge opens in the playground's workspace (the design editor).
     pub in_workspace: bool,
 }
 
 impl Locks {
-    /// The locks of a challenge; `None` for another scenario.
+    /// The locked (read-only) settings of a challenge; `None` if the scenario is not a challenge.
     pub fn of(document: &Document) -> Option<Self> {
         let challenge = document.challenge()?;
         let mut locks = Self {
@@ -59,7 +60,7 @@ impl Locks {
         Some(locks)
     }
 
-    /// True if the control with this name, or the setting at this path, is locked.
+    /// True if a solution may not change `name`, which is a control's name or a setting's dotted path.
     pub fn is_locked(&self, name: &str) -> bool {
         !self.settings.iter().any(|own| matches(own, name))
             && !self.groups.iter().any(|own| contains(own, name))
@@ -83,7 +84,8 @@ impl Document {
         changes.or(()).and(limits.or(()))
     }
 
-    /// The part that a challenge and all its solutions have in common; `None` if this is not a valid challenge.
+    /// The part of a challenge's (design exercise's) JSON that solutions must leave unchanged; `None` if the scenario is not a valid
+    /// challenge.
     #[doc(hidden)]
     pub fn locked_part(&self) -> Option<Value> {
         locked_part(self, &self.challenge()?.editable, None).ok()

@@ -6,7 +6,9 @@ use netsplit_base::params::{Field, Issues, Kind, Object, Param, Path, declared};
 use serde_json::{Map, Value, json};
 
 use super::{EXTENSIONS, owners, storage};
-use crate::scenario::{Call, Scenario, VERSION, challenge, pattern, positions, unknown_keys};
+use crate::scenario::{
+    Call, Scenario, VERSION, challenge, pattern, positions, recorded, unknown_keys,
+};
 
 impl Scenario {
     pub(super) fn released_fields(&self) -> Value {
@@ -36,6 +38,7 @@ impl Field for Scenario {
         let scenario = Self::read_fields(&mut object, issues);
         positions::check(&mut object, &value["nodes"], path, issues);
         challenge::check(&mut object, value, scenario.as_ref(), path, issues);
+        recorded::check(&mut object, issues);
         object.close(issues);
         unknown_keys::explain(value, issues);
         let mut scenario = scenario?;
@@ -76,6 +79,7 @@ impl Field for Scenario {
     fn schema() -> Value {
         let mut schema = Self::declared_schema();
         positions::describe(&mut schema);
+        recorded::describe(&mut schema);
         challenge::describe(&mut schema);
         for extension in EXTENSIONS {
             let own = extension.schema();
@@ -132,7 +136,8 @@ impl Field for Scenario {
 }
 
 impl Call {
-    /// Reads a call outside a scenario. Also returns the paths of the extension keys that it sets, which a `Call` cannot hold.
+    /// Parses call policies from JSON that is not part of a scenario. Also returns the paths of any extension keys: valid
+    /// settings for which `Call` has no field.
     #[doc(hidden)]
     pub fn read_extended(value: &Value, issues: &mut Issues) -> Option<(Self, Vec<String>)> {
         let relative = |path: &str| path.trim_start_matches("calls.call.").to_owned();

@@ -35,6 +35,7 @@ const EXTENSIONS: &[&dyn Registered] = &[
     &PhantomData::<LagTarget>,
     &PhantomData::<StartupProbeSwitch>,
     &PhantomData::<RolloutPercentages>,
+    &PhantomData::<crate::node_kinds::ReplacementPolicy>,
     #[cfg(test)]
     &PhantomData::<tests::PoolKeys>,
     #[cfg(test)]

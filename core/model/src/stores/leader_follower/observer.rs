@@ -52,12 +52,12 @@ fn is_there(plan: &Plan) -> bool {
     stores(plan).next().is_some()
 }
 
-/// An entry that the leader has carried out, and a follower later or not at all.
+/// The replication lag of one entry at one follower.
 #[derive(Clone, Copy)]
 struct Lag {
-    /// Time at which the leader did.
+    /// When the leader applied the entry.
     led: Instant,
-    /// Time at which the follower did, or the end of the run.
+    /// When the follower applied it, or the end of the run.
     followed: Instant,
 }
 
@@ -89,15 +89,15 @@ struct Group {
     first: u32,
     /// The present leader.
     leader: Option<usize>,
-    /// Times at which the leader carried out each entry, by index from 1.
+    /// The time at which the leader applied each entry, by index from 1.
     led: Vec<Instant>,
     followers: Vec<Follower>,
 }
 
-/// A replica, as it was seen up to now.
+/// The latest observed state of a replica.
 #[derive(Clone, Copy, Default)]
 struct Follower {
-    /// The last index that it has carried out.
+    /// The last applied index.
     applied: u32,
     /// The term that it follows or leads.
     term: u32,
@@ -162,7 +162,7 @@ impl Group {
         }
     }
 
-    /// The entries after one index up to another that the leader carried out after a moment, and a follower now.
+    /// The lags of the entries after `from` up to `to` that a follower applies now, if the leader applied them after `since`.
     fn between(&self, from: u32, to: u32, since: Instant, now: Instant) -> Vec<Lag> {
         let to = self.led.len().min(to as usize);
         let entries = self.led.get(from as usize..to).unwrap_or_default();
@@ -174,7 +174,7 @@ impl Group {
         recent.map(lag).collect()
     }
 
-    /// Adds the entries that followers have not carried out when the run ends.
+    /// Adds the entries that followers have not applied when the run ends.
     fn end(&self, end: Instant, lags: &mut Vec<Lag>) {
         let followers = self.followers.iter().enumerate();
         for (_, own) in followers.filter(|(replica, _)| Some(*replica) != self.leader) {
@@ -183,7 +183,7 @@ impl Group {
     }
 }
 
-/// The longest lag of the entries that followers carried out in the window before each moment.
+/// The maximum lag of the entries that followers applied in each window.
 fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let (course, lags) = (Course::of(facts.recording), facts.get::<Lags>());
     let mut longest = vec![None; course.bins()];

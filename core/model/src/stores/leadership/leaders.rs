@@ -11,21 +11,21 @@ use netsplit_engine::plan::{Change, Plan};
 use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{GroupMembers, Observed, ReplicaRole};
 
-use super::words::term_of;
+use super::log_lines::term_of;
 
-/// A replica, as it was seen up to now.
+/// The latest observed state of a replica.
 #[derive(Clone, Copy)]
 struct Replica {
-    /// How it stands, and in which term; `None` while it is down.
+    /// Its role and term; `None` while it is down.
     role: Option<(ReplicaRole, u32)>,
     since: Instant,
 }
 
-/// The stretches of the measured window in which a store had no leader that could act.
+/// The periods of the measured window in which a store had no leader that could act.
 pub(super) struct Leaderless {
     /// Start of the window.
     from: Instant,
-    /// In order, with something between each two.
+    /// The periods, sorted and not adjacent.
     stretches: Vec<(Instant, Instant)>,
 }
 
@@ -46,7 +46,7 @@ impl Leaderless {
     }
 }
 
-/// Stretches in which each store was without a leader that could act.
+/// Periods in which each store was without a leader that could act.
 struct AllLeaderless(Vec<Leaderless>);
 
 impl Derived for AllLeaderless {
@@ -59,7 +59,7 @@ impl Derived for AllLeaderless {
     }
 }
 
-/// The longest such time of any store, in seconds; `None` if there is none.
+/// The maximum of `time` over all stores, in seconds; `None` without a store.
 pub(super) fn longest(facts: &Facts<'_>, time: fn(&Leaderless) -> Span) -> Option<f64> {
     let groups = facts.get::<AllLeaderless>();
     groups.0.iter().map(time).max().map(Span::as_secs)
@@ -83,7 +83,7 @@ pub(super) fn terms(facts: &Facts<'_>) -> Option<f64> {
     groups.map(begun).reduce(|sum, more| sum + more)
 }
 
-/// A group in the course of a run, and which of its replicas can talk to which.
+/// The roles and connectivity of a replica group during a run.
 struct Course<'a> {
     plan: &'a Plan,
     recording: &'a Recording,
@@ -91,7 +91,7 @@ struct Course<'a> {
     leadership: Leadership,
     active: Vec<bool>,
     roles: Vec<Option<(ReplicaRole, u32)>>,
-    /// The members that each replica goes by: their majority decides.
+    /// Each replica's view of the membership.
     members: Vec<GroupMembers>,
     /// For each two replicas, true if messages pass from the first to the second.
     passes: Vec<bool>,
@@ -186,7 +186,7 @@ impl<'a> Course<'a> {
     }
 }
 
-/// The stretches of the measured window in which a group was not led.
+/// The periods of the measured window in which a group was not led.
 fn without_leader(
     facts: &Facts<'_>,
     group: &NodeShape,
@@ -225,7 +225,7 @@ fn without_leader(
     stretches
 }
 
-/// Adds a stretch to those before it; one that follows at once makes the last longer.
+/// Appends a time range, merging it with the previous one if they are adjacent.
 fn extend(stretches: &mut Vec<(Instant, Instant)>, from: Instant, to: Instant) {
     match stretches.last_mut() {
         _ if from == to => {}
@@ -289,7 +289,7 @@ fn rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
 }
 
 impl Replica {
-    /// How an observation leaves the replica, if it is about how that stands.
+    /// The replica's state after an observation; `None` if the observation does not affect its role.
     fn after(observation: &Observation) -> Option<Self> {
         let role = match observation.what {
             Observed::Became { role, term } => Some((role, term)),
@@ -302,7 +302,7 @@ impl Replica {
         })
     }
 
-    /// How it stood until now, if that is worth showing.
+    /// The timeline span of the current role; `None` for a follower.
     fn span(&self, now: Instant, word: &str) -> Option<StateTimelineSpan> {
         let (says, tone) = match self.role {
             Some((ReplicaRole::Follower, _)) => return None,

@@ -1,7 +1,6 @@
-//! The logs of the replicas of a store under each other, at one moment.
+//! A table of the replicas' logs at one instant.
 //!
-//! Logs grow at their ends, so the few entries that are shown were observed not long before the moment: they
-//! are found backwards from it, without a copy of the log for each keyframe.
+//! It shows only the tail of each log, which is found by scanning the observations backwards. Keyframes therefore need no copy of the logs.
 
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use netsplit_base::time::Instant;
@@ -11,14 +10,14 @@ use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{Observed, Status};
 
 use super::LogEntry;
+use super::log_lines::term_of;
 use super::replica_log::{ReplicaLog, ReplicaLogs};
-use super::words::term_of;
 use crate::figures::consensus::Consensus;
 
-/// So many indices are shown.
+/// The maximum number of indices shown.
 const COLUMNS: u32 = 14;
 
-/// So many of them at most come after the last one that any replica knows to be committed.
+/// The maximum number of indices shown after the highest commit index.
 const OPEN: u32 = 6;
 
 /// The replicas of a store, and where in a recording they were observed.
@@ -26,11 +25,11 @@ const OPEN: u32 = 6;
 pub(crate) struct Group {
     /// The first process of the store.
     first: u32,
-    /// Its word for the time of a leader.
+    /// The store's name for a leadership epoch: `term` or `ballot`.
     term: &'static str,
     /// For each replica the places of its observations.
     places: Vec<Vec<u32>>,
-    /// Committed entries, by index from 1: the first that any replica carried out there.
+    /// Committed entries, by index from 1: the first that any replica applied there.
     committed: Vec<Committed>,
 }
 
@@ -52,7 +51,7 @@ struct Tail {
 struct Head {
     /// The last index of its log.
     last: u32,
-    /// The last index that it has carried out.
+    /// The last applied index.
     applied: u32,
 }
 
@@ -199,7 +198,7 @@ impl Group {
         })
     }
 
-    /// The first index to show: such that the end is in view, but rather what conflicts, if anything does.
+    /// The first index to show, so that the first conflict, or else the end of the log, is in view.
     fn first_column(&self, recording: &Recording, heads: &[Head], at: Instant) -> u32 {
         let applied = heads.iter().map(|head| head.applied).max().unwrap_or(0);
         let last = heads.iter().map(|head| head.last).max().unwrap_or(0);

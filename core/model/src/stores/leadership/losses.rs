@@ -1,4 +1,4 @@
-//! Writes that a leader has confirmed and its successors do not have.
+//! Acknowledged writes that were lost in a leader change.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -112,7 +112,7 @@ fn masked(
     losses.collect()
 }
 
-/// Each is gone from the moment on at which somebody leads who does not have it.
+/// Dates each loss by the first leader that lacks the write.
 fn since_when(facts: &Facts<'_>, store: &NodeShape, mut lost: Vec<&StoreCall>) -> Vec<Loss> {
     let mut replicas = ReplicaLogs::of(store);
     let mut losses = Vec::new();

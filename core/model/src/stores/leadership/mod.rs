@@ -3,21 +3,21 @@
 //! A replica's log is rebuilt from the records that it persists, which are never sampled. The checkers therefore see what a crash lost
 //! without inspecting the state machine.
 
+mod guarantees;
 mod invariants;
 mod leaders;
+mod log_lines;
 mod logs;
 mod losses;
-mod promises;
 mod replica_log;
 #[cfg(test)]
 mod tests;
-mod words;
 
+pub(super) use guarantees::judge;
 pub(super) use invariants::InvariantChecker;
 pub(crate) use logs::Group;
 pub(crate) use losses::final_log;
 pub use netsplit_engine::protocols::LogEntry;
-pub(super) use promises::judge;
 pub use replica_log::{ReplicaLog, ReplicaLogs};
 
 use netsplit_base::summary::Better;
@@ -32,7 +32,7 @@ use leaders::{Leaderless, longest};
 /// Stores with a leader.
 pub(super) const LEADERSHIP: Observer = Observer {
     metrics: &METRICS,
-    verdicts: &promises::VERDICTS,
+    verdicts: &guarantees::VERDICTS,
     timelines: &[TimelineDefinition {
         applies: has_leader,
         find: leaders::timelines,
@@ -42,8 +42,8 @@ pub(super) const LEADERSHIP: Observer = Observer {
         find: losses::find,
     }],
     tables: &[logs::of],
-    tells: &[words::tell],
-    marks: &[words::mark],
+    tells: &[log_lines::tell],
+    marks: &[log_lines::mark],
     ..Observer::NONE
 };
 

@@ -1,23 +1,24 @@
-//! The logs of replicas, folded from what was observed of them.
+//! The logs of replicas, rebuilt from observations.
 
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::protocols::LogEntry;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, ReplicaRole};
 
-/// A replica as its observations up to some moment tell.
+/// A replica's log and role, rebuilt from the events (observations) recorded during a run.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct ReplicaLog {
-    /// Its entries; the first has index 1.
+    /// The log entries; the first has index 1.
     pub entries: Vec<LogEntry>,
-    /// The last index that it has carried out.
+    /// The last applied index.
     pub applied: u32,
-    /// Its role, and in which term; `None` while it is down.
+    /// The replica's role and term; `None` while it is down.
     pub role: Option<(ReplicaRole, u32)>,
 }
 
 impl ReplicaLog {
-    /// Goes on by what was observed next, unless the logs of others are needed for it: see [`ReplicaLogs`].
+    /// Updates the log and role from the next recorded event. To also handle snapshot installation, which needs the other replicas'
+    /// logs, use [`ReplicaLogs`].
     #[doc(hidden)]
     pub fn take(&mut self, what: &Observed) {
         match *what {
@@ -35,18 +36,18 @@ impl ReplicaLog {
         }
     }
 
-    /// The last index.
+    /// The index of the last log entry, which equals the number of entries.
     pub fn length(&self) -> u32 {
         self.entries.len() as u32
     }
 
-    /// The entry at an index, from 1.
+    /// The log entry at the 1-based `index`, if there is one.
     pub fn get(&self, index: u32) -> Option<LogEntry> {
         self.entries.get((index as usize).checked_sub(1)?).copied()
     }
 }
 
-/// The logs of a store's replicas, observation by observation.
+/// The logs of all replicas of a store, rebuilt from observations.
 pub struct ReplicaLogs {
     /// Its first process.
     first: u32,
@@ -54,12 +55,12 @@ pub struct ReplicaLogs {
 }
 
 impl ReplicaLogs {
-    /// Empty logs of the replicas of a store.
+    /// Creates an empty log for each replica of `store`.
     pub fn of(store: &NodeShape) -> Self {
         Self::new(store.first, store.members())
     }
 
-    /// Empty logs of so many processes from the first on.
+    /// Creates empty logs for `replicas` processes, starting at process `first`.
     pub fn new(first: u32, replicas: u32) -> Self {
         Self {
             first,
@@ -72,7 +73,7 @@ impl ReplicaLogs {
         &self.logs
     }
 
-    /// Goes on by what was observed next. Returns the replica that it is about, if it is one of these.
+    /// Applies the next recorded event. Returns the index of the affected replica, or `None` if the event is not from one of this store's replicas.
     pub fn take(&mut self, seen: &Observation) -> Option<usize> {
         let replica = seen.process.wrapping_sub(self.first) as usize;
         self.logs.get_mut(replica)?.take(&seen.what);
@@ -82,7 +83,7 @@ impl ReplicaLogs {
         Some(replica)
     }
 
-    /// A state stands for entries that the replica never got: another one has them. Where nobody does, they are unknown.
+    /// Fills in the entries that a snapshot covers from another replica's log. If no replica has them, they stay unknown.
     fn install(&mut self, replica: usize, index: u32, term: u32) {
         let known = self.logs[replica].entries.len();
         let leads_there = |log: &&ReplicaLog| log.get(index).is_some_and(|last| last.term == term);

@@ -67,7 +67,7 @@ choices! {
 }
 
 impl Data {
-    /// The resolutions that fit it.
+    /// The conflict resolution strategies that this data type supports.
     pub(super) fn resolutions(self) -> [Conflicts; 3] {
         match self {
             Self::Register => [

@@ -1,4 +1,4 @@
-//! Replicas that all take writes, in whole systems: what conflicts cost, and how replicas find together again.
+//! Multi-leader stores in whole systems: conflicts and convergence.
 
 use netsplit_base::summary::Holds;
 use netsplit_base::time::Instant;

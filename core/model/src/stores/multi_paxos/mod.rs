@@ -44,7 +44,7 @@ impl StoreMode for MultiPaxos {
         ]
     }
 
-    /// Each call is a session in the log.
+    /// Each call is a client session in the log, so its retries are deduplicated.
     fn remembers_requests(&self) -> bool {
         true
     }
@@ -53,7 +53,7 @@ impl StoreMode for MultiPaxos {
         self.reads == Reads::Causal
     }
 
-    /// Quorums of other sizes make use of an even number.
+    /// An even replica count is not a weakness with flexible quorums.
     fn weaknesses(&self) -> Vec<Weakness> {
         let stale = (self.reads == Reads::Causal).then(|| {
             let why = "causal reads reflect a client's own session, but can miss recent writes by other clients";
@@ -65,7 +65,7 @@ impl StoreMode for MultiPaxos {
         stale.into_iter().chain(even).collect()
     }
 
-    /// More replicas than there are never answer, and quorums that do not meet decide two things.
+    /// Reports quorums that exceed the replica count or do not intersect.
     fn check(&self, path: &Path, issues: &mut Issues) {
         let replicas = self.replicas;
         let (election, commit) = self.quorums();

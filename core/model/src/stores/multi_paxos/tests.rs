@@ -1,4 +1,4 @@
-//! Groups in whole systems: what Multi-Paxos promises is kept, with any quorums that meet, and what they cost beside Raft.
+//! Multi-Paxos in whole systems: safety with any intersecting quorums, and cost compared with Raft.
 
 use netsplit_base::summary::Holds;
 use serde_json::{Value, json};

@@ -41,7 +41,7 @@ impl StoreMode for Paxos {
         ]
     }
 
-    /// Each call is a session in the log.
+    /// Each call is a client session in the log, so its retries are deduplicated.
     fn remembers_requests(&self) -> bool {
         true
     }

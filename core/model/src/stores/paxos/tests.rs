@@ -1,4 +1,4 @@
-//! Stores in whole systems: what is observed of them is enough to see what Paxos promises kept, and broken.
+//! Paxos in whole systems: the observations suffice to confirm safety and to detect violations.
 
 use std::sync::Arc;
 

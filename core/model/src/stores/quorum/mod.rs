@@ -61,7 +61,7 @@ impl StoreMode for Quorum {
         )
     }
 
-    /// More replicas than there are never answer.
+    /// Reports quorums that exceed the replica count.
     fn check(&self, path: &Path, issues: &mut Issues) {
         let replicas = self.replicas;
         for (name, found) in [("write", self.write), ("read", self.read)] {
@@ -168,7 +168,7 @@ impl Quorum {
         })
     }
 
-    /// Overlap is not enough while a write is under way, or where clocks differ (Attiya, Bar-Noy and Dolev 1995).
+    /// Overlap is not enough while a write is in flight, or where clocks differ (Attiya, Bar-Noy and Dolev 1995).
     fn races(&self) -> Option<Weakness> {
         (!self.write_back || !self.read_before_write).then(|| {
             let why = "during a write, one read can return the new value and a later read the old value; clock skew can also reorder writes";

@@ -1,8 +1,8 @@
-//! Members of a group, as each of its replicas knows them, and whether two majorities may decide without each other.
+//! Checks that the replicas' views of the membership never allow two disjoint majorities.
 //!
 //! ```text
 //! 1 2 3  ->  1 2 3 4 5 at once     1 and 2 have not heard of it: a majority of the old three
-//!                                  3, 4 and 5 have: a majority of the new five, and nobody is in both
+//!                                  3, 4 and 5 have: a majority of the new five, and no replica is in both
 //! ```
 //!
 //! Source: Ongaro and Ousterhout 2014, section 6 and figure 10.
@@ -19,7 +19,7 @@ use netsplit_machines::consensus::raft::Parameters;
 
 use super::groups;
 
-/// The groups whose members are not simply all replicas from beginning to end.
+/// The groups whose membership is not all replicas throughout the run.
 pub(super) fn changing(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
     groups(plan).filter(|group| {
         let node = plan.shape.processes[group.first as usize].node as usize;
@@ -33,19 +33,19 @@ pub(super) fn changing(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
     })
 }
 
-/// True if there is such a group.
+/// True if any group has a partial or changing membership.
 pub(super) fn is_there(plan: &Plan) -> bool {
     changing(plan).next().is_some()
 }
 
-/// A time in which two sets of replicas could each decide, and nobody was in both.
+/// A period with two disjoint quorums.
 #[derive(Clone, Debug)]
 struct Split {
     from: Instant,
     to: Instant,
     /// The first process of the group.
     first: u32,
-    /// The members that each side goes by, and the replicas of the side.
+    /// For each side, its view of the membership and its replicas.
     sides: [(GroupMembers, u16); 2],
 }
 
@@ -59,7 +59,7 @@ impl Derived for Splits {
     }
 }
 
-/// The members that each replica goes by, in the course of a run.
+/// Each replica's view of the membership.
 struct Known(Vec<GroupMembers>);
 
 impl Known {
@@ -68,7 +68,7 @@ impl Known {
         Self(vec![GroupMembers::first(replicas); replicas as usize])
     }
 
-    /// Takes an observation. Returns true if it changes who decides.
+    /// Applies an observation. Returns true if it changes the voting members.
     fn take(&mut self, group: &NodeShape, seen: &Observation) -> bool {
         let Observed::Configured(members) = seen.what else {
             return false;
@@ -77,7 +77,7 @@ impl Known {
         std::mem::replace(known, members).voters() != members.voters()
     }
 
-    /// The lists of members that enough replicas go by to decide, with these replicas.
+    /// Each view of the membership that a quorum shares, with the replicas that hold it.
     fn deciding(&self) -> Vec<(GroupMembers, u16)> {
         let mut sides: Vec<(GroupMembers, u16)> = Vec::new();
         for (replica, members) in self.0.iter().enumerate() {
@@ -207,7 +207,7 @@ fn rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
     rows
 }
 
-/// The members that a replica went by for a while.
+/// The timeline span of one replica's view of the membership.
 fn span(
     members: GroupMembers,
     replica: usize,

@@ -50,7 +50,7 @@ impl StoreMode for Raft {
         ]
     }
 
-    /// Each call is a session in the log.
+    /// Each call is a client session in the log, so its retries are deduplicated.
     fn remembers_requests(&self) -> bool {
         true
     }
@@ -133,7 +133,7 @@ impl StoreMode for Raft {
     }
 }
 
-/// The stores of a plan that Raft groups keep.
+/// The stores that Raft replicates.
 fn groups(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
     plan.nodes_with::<Parameters>().map(|(node, _)| node)
 }

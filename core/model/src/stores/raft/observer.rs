@@ -1,5 +1,4 @@
-//! Observations of Raft groups alone: that logs which share an entry share all before it, and that two majorities share a
-//! replica, whoever joins and leaves.
+//! Raft-specific verdicts: log matching, and quorum overlap during membership changes.
 
 use netsplit_base::summary::Better;
 use netsplit_base::unit::Unit;
@@ -13,7 +12,7 @@ use netsplit_machines::consensus::raft::Parameters;
 use super::{groups, majorities};
 use crate::stores::leadership::{InvariantChecker, judge};
 
-/// Raft groups.
+/// The observer of Raft groups.
 pub(in crate::stores) const RAFT: Observer = Observer {
     metrics: &[
         MetricDefinition {

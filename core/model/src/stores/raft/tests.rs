@@ -1,4 +1,4 @@
-//! Groups in whole systems: what is observed of them is enough to see what Raft promises kept, and broken.
+//! Raft in whole systems: the observations suffice to confirm safety and to detect violations.
 
 mod lease;
 mod members;

@@ -58,7 +58,7 @@ impl SingleDriver {
         }
     }
 
-    /// Lets the machine act, and does what it says.
+    /// Passes an input to the state machine and executes its outputs.
     fn step(&mut self, input: Input<TaskId>, run: &mut dyn Runtime) {
         let write = match input {
             Input::Write { record, .. } | Input::CompareAndSet { record, .. } => Some(record),
@@ -143,7 +143,7 @@ impl Driver for SingleDriver {
 
     fn timer(&mut self, _: TimerKey, _: &mut dyn Runtime) {}
 
-    /// Replies that waited for the disk leave.
+    /// Sends the replies that waited for the sync.
     fn synced(&mut self, run: &mut dyn Runtime) {
         let records = self.disk.end_sync();
         self.step(Input::Synced { records }, run);

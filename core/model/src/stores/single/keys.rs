@@ -13,7 +13,7 @@ use super::params::{self, Idempotency};
 pub(crate) struct Keys<K> {
     settings: Idempotency,
     known: IdempotencyKeys<K, TaskId, Outcome>,
-    /// Every write that was confirmed and not lost. The store does not know this; it is there to count what the keys let through.
+    /// Every write that was acknowledged and not lost. The store does not know this; it is there to count what the keys let through.
     confirmed: BTreeSet<K>,
 }
 
@@ -26,7 +26,7 @@ impl<K: Ord + Copy> Keys<K> {
         }
     }
 
-    /// True if a write is to be carried out; any other is answered, now or later.
+    /// True if a write must be executed. A duplicate gets its response now or later instead.
     pub(crate) fn admits(&mut self, task: TaskId, key: K, run: &mut dyn Runtime) -> bool {
         let overlap = match self.settings.overlap {
             params::Overlap::Wait => Overlap::Wait,
@@ -43,7 +43,7 @@ impl<K: Ord + Copy> Keys<K> {
         false
     }
 
-    /// A write that was carried out has its outcome, and a log position for the session (0 if none).
+    /// Stores the outcome of an executed write, with its session position (0 if none).
     pub(crate) fn finish(
         &mut self,
         key: K,
@@ -74,19 +74,24 @@ impl<K: Ord + Copy> Keys<K> {
         }
     }
 
-    /// Recovery has found a write that committed at this local time.
-    pub(crate) fn restore(&mut self, key: K, at: Instant) {
+    /// Checks the retry of a write that committed at the local time `at`, before recovery. Responds and returns false if its key is valid.
+    pub(crate) fn admits_recovered(
+        &mut self,
+        task: TaskId,
+        key: K,
+        at: Instant,
+        run: &mut dyn Runtime,
+    ) -> bool {
         self.confirmed.insert(key);
-        if self.settings.durable {
-            let until = Some(at + self.settings.lasts);
-            self.known
-                .finish(key, self.response(Outcome::Success), until);
+        let is_known = self.settings.durable && run.local_now() < at + self.settings.lasts;
+        if is_known {
+            run.reply(task, self.response(Outcome::Success), 0);
+            run.note_deduplicated(task);
         }
+        !is_known
     }
 
-    /// The process is gone; its disk has this log.
-    // Not inlined, so that the page loads it later.
-    #[inline(never)]
+    /// Drops the keys that do not survive a crash. `log` holds the durable writes.
     pub(super) fn crash(&mut self, log: &[K]) {
         let log: BTreeSet<_> = log.iter().collect();
         self.confirmed.retain(|record| log.contains(record));

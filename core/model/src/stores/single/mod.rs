@@ -15,12 +15,12 @@ use crate::stores::StoreMode;
 use driver::SingleDriver;
 use params::{Durability, Idempotency, Single};
 
-/// The live values of the mode.
+/// The resolved settings of an unreplicated store.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct SingleSettings {
-    /// True if a write is confirmed only when the disk has it.
+    /// True if a write is acknowledged only after it is on disk.
     pub durable: bool,
-    /// Its idempotency keys, if it has any.
+    /// The idempotency key settings, if enabled.
     pub idempotency: Option<Idempotency>,
 }
 

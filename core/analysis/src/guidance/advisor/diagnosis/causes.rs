@@ -3,6 +3,7 @@
 use netsplit_base::summary::{Holds, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_engine::vocabulary::Outcome;
+use netsplit_model::assumptions::Assumptions;
 use netsplit_model::node_kinds::contract::Promise;
 use netsplit_model::scenario::Document;
 use serde_json::Value;
@@ -10,8 +11,10 @@ use serde_json::Value;
 use super::check::Check;
 use super::symptoms::{FailedAttempts, Symptoms, queueing_time};
 use crate::experiment::drop_leftovers;
+use crate::guidance::advisor::apply_rules;
+use crate::guidance::advisor::resources::Resource;
 use crate::guidance::advisor::system::{System, readable};
-use crate::guidance::simulator::{Sample, Simulator};
+use crate::guidance::simulator::{Run, Sample, Simulator};
 
 /// The most causes of one kind.
 const MAX_PER_KIND: usize = 3;
@@ -202,14 +205,16 @@ fn most_expensive(system: &System<'_>) -> Option<String> {
     let nodes = system.nodes();
     let prices = nodes.map(|(_, node, kind)| (&node.name, kind.monthly_cost()));
     let (name, price) = prices.max_by(|one, other| one.1.total_cmp(&other.1))?;
+    let prices = Assumptions::of(&system.plan).prices.as_ref();
+    let mark = prices.map_or("", |_| " (placeholder prices)");
     Some(format!(
-        "{name} is the most expensive node, at {} a month",
+        "{name} is the most expensive node, at {} a month{mark}",
         Unit::Dollars.print(price)
     ))
 }
 
 /// Failed attempts, saturated nodes, and the slowest node if time is the problem.
-fn load(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String> {
+fn load(system: &System<'_>, check: &Check, run: &Run) -> Vec<String> {
     let symptoms = Symptoms::of(system, run);
     let roots = symptoms.failed.iter().filter(|one| !one.is_propagated);
     let roots: Vec<_> = roots.take(MAX_PER_KIND).collect();
@@ -219,7 +224,20 @@ fn load(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String> {
     let is_slow =
         !has(None) && (is_about_time || roots.is_empty() || !symptoms.saturated.is_empty());
     let saturated = symptoms.saturated.iter().take(MAX_PER_KIND);
-    let mut causes: Vec<_> = saturated.map(|node| saturation(run, *node)).collect();
+    let mut causes = deployment(system, run);
+    causes.extend(
+        symptoms
+            .pools
+            .iter()
+            .map(|pool| format!("{} is saturated", pool.resource.name(system))),
+    );
+    causes.extend(saturated.map(|node| {
+        let assumed = Resource::Threads(*node).assumed(system);
+        saturation(run, *node)
+            + &assumed
+                .map(|path| format!(" (`{path}` is assumed)"))
+                .unwrap_or_default()
+    }));
     causes.extend(roots.iter().map(|one| attempts(system, run, one)));
     let backlog = run.metric("backlog").and_then(|metric| metric.value);
     let is_about_events = ["event_", "chain_", "backlog", "drained"]
@@ -242,6 +260,22 @@ fn load(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String> {
     causes
 }
 
+/// Deployment mistakes that the run has exposed.
+fn deployment(system: &System<'_>, run: &Run) -> Vec<String> {
+    let mut advice = apply_rules(system);
+    advice.retain(|one| match one.rule {
+        "deep-readiness" => {
+            run.value("availability") < 1.0
+                && system
+                    .hit_by_faults()
+                    .any(|node| one.trouble["target"] == system.node(node).name)
+        }
+        "connection-limit" => run.value("connections_refused") > 0.0,
+        _ => false,
+    });
+    advice.into_iter().map(|one| one.problem).collect()
+}
+
 fn saturation(run: &Summary, node: u16) -> String {
     let load = &run.nodes[node as usize];
     let busy = load.utilisation.unwrap_or(0.0);
@@ -259,8 +293,15 @@ fn attempts(system: &System<'_>, run: &Summary, failed: &FailedAttempts) -> Stri
     let call = system.call(failed.route);
     let all = run.routes[failed.route as usize].attempts;
     let [count, all] = [failed.count, all].map(|count| Unit::Count.print(count as f64));
+    let lacks = |field: &str, policy: &str| {
+        if system.document.is_assumed(&call.path(field)) {
+            format!(", and the model assumes no {policy}")
+        } else {
+            format!(", and the call has no {policy}")
+        }
+    };
     let ending = match (failed.outcome, call.longest_attempt()) {
-        (None, _) => "got no response, and the call has no timeout".to_owned(),
+        (None, _) => format!("got no response{}", lacks("timeout", "timeout")),
         (Some(Outcome::Timeout), Some(limit)) => {
             format!("timed out after {}", readable(limit))
         }
@@ -270,9 +311,9 @@ fn attempts(system: &System<'_>, run: &Summary, failed: &FailedAttempts) -> Stri
         .outcome
         .is_some_and(|outcome| call.settings.retried.contain(outcome));
     let retries = if is_retryable && call.settings.retry.attempts == 1 {
-        ", and the call has no retries"
+        lacks("retry.attempts", "retries")
     } else {
-        ""
+        String::new()
     };
     format!(
         "{count} of {all} attempts on {} {ending}{retries}",

@@ -49,6 +49,15 @@ impl Check {
         found
     }
 
+    /// Stands for harm that breaks no SLO.
+    pub(super) fn unstated() -> Self {
+        Self {
+            name: String::new(),
+            objective: None,
+            goal: Goal::Verdict("contained".to_owned()),
+        }
+    }
+
     /// The id of its metric or verdict.
     pub(super) fn id(&self) -> &str {
         let (Goal::Metric { id, .. } | Goal::Verdict(id)) = &self.goal;

@@ -8,37 +8,40 @@ mod symptoms;
 
 use netsplit_base::params::Issues;
 use netsplit_base::summary::Holds;
+use netsplit_model::assumptions::is_unconfirmed_pass;
 use netsplit_model::scenario::Document;
 use serde_json::Value;
 
+use super::resources::Resource;
 use super::system::System;
 use super::{Advice, Change};
 use crate::guidance::assessment::{Assessment, Rating, assess};
-use crate::guidance::simulator::{Sample, Simulator};
+use crate::guidance::simulator::{Run, Sample, Simulator};
 use check::Check;
 use search::Search;
 
-/// An objective or verdict that failed, or was inconclusive, on at least one seed.
+/// The diagnosis of an SLO or built-in correctness check that failed, or was inconclusive, on at least one seed.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Failure {
-    /// `slo-failed`, `verdict-failed` or `inconclusive`.
+    /// The lint rule under which the failure is reported: `slo-failed`, `verdict-failed` or `inconclusive`.
     pub rule: &'static str,
-    /// `objectives.N` for an objective, `verdicts.ID` for another verdict.
+    /// The check's dotted path: `objectives.<index>` for an SLO, or `verdicts.<id>` for a built-in check that is not listed as an SLO.
     pub path: String,
-    /// The objective as written, or the id of the verdict.
+    /// The SLO as written in the scenario, or the id of the built-in check.
     pub check: String,
-    /// `No` if it failed on any seed, else `Undecided`.
+    /// [`Holds::No`] if the check failed on any seed; otherwise [`Holds::Undecided`] (inconclusive).
     pub holds: Holds,
-    /// How often it did not pass, and what was measured.
+    /// A message that says on how many seeds the check did not pass, and what was measured.
     pub problem: String,
-    /// The causes, from the first run in which it did not pass.
+    /// Descriptions of the failure's causes, taken from one run in which the check did not pass.
     pub causes: Vec<String>,
-    /// A change with which it passes on every seed.
+    /// A fix that makes the check pass on every seed; `None` if no such fix was found.
+    #[doc(alias = "fix")]
     pub cure: Option<Assessment>,
-    /// Without a cure, the change that came closest, if any helped.
+    /// The best partial fix, if no complete fix was found and some change still gave a net improvement.
     pub mitigation: Option<Assessment>,
-    /// Without a cure, a sentence that says so.
+    /// A message that explains why no complete fix is offered; `None` if [`Self::cure`] holds a fix.
     pub no_cure: Option<String>,
 }
 
@@ -64,10 +67,12 @@ impl Failure {
     }
 }
 
-/// Runs a scenario and explains every check that does not pass, objectives first. Without seeds nothing runs, and the list is empty.
+/// Simulates a scenario, and searches for the causes of and a fix for each SLO or built-in check that does not pass.
+///
+/// SLOs are listed first. The list is empty if `simulator` has zero seeds.
 ///
 /// # Errors
-/// Everything that is wrong with the scenario.
+/// Every validation error in the scenario.
 pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Failure>, Issues> {
     let baseline = simulator.sample(document)?;
     let system = System::new(document)?;
@@ -78,6 +83,15 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
             continue;
         };
         let mut failure = check.failure(&baseline, seed);
+        let objectives = &baseline.runs[seed as usize - 1].objectives;
+        if check
+            .objective
+            .is_some_and(|index| is_unconfirmed_pass(&objectives[index]))
+        {
+            failure.no_cure = Some("Supply the assumed values to decide this SLO".to_owned());
+            failures.push(failure);
+            continue;
+        }
         if failure.holds == Holds::No || check.objective.is_some() {
             failure.causes = causes::causes(&system, &check, &baseline, seed, simulator);
         }
@@ -109,4 +123,60 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
         failures.push(failure);
     }
     Ok(failures)
+}
+
+/// The harm that a stress test found.
+pub(in crate::guidance) struct Incident<'a> {
+    pub(in crate::guidance) title: &'a str,
+    /// The SLOs that it breaks.
+    pub(in crate::guidance) broken: &'a [String],
+    pub(in crate::guidance) bottleneck: Option<Resource>,
+    /// The distance of a run from doing no harm.
+    pub(in crate::guidance) gap: &'a dyn Fn(&Run) -> f64,
+}
+
+/// The best change for the incident in a sample, and whether it ends the harm on every seed.
+pub(in crate::guidance) fn remedy(
+    sample: &Sample,
+    incident: &Incident<'_>,
+    simulator: &Simulator<'_>,
+) -> Option<(Assessment, bool)> {
+    let seed = sample.runs.first()?.seed;
+    let mut checks = Check::not_passed(sample).into_iter();
+    let check = checks
+        .find(|own| incident.broken.contains(&own.name))
+        .unwrap_or_else(Check::unstated);
+    let mut failure = check.failure(sample, seed);
+    if check.objective.is_none() {
+        (failure.rule, failure.path, failure.problem) =
+            ("harm", String::new(), incident.title.to_owned());
+    }
+    let found = Search::new(&check, sample, &failure, simulator)
+        .for_incident(incident)
+        .run(&[]);
+    let steps = found.steps?;
+    let mut fix = assess(
+        &sample.document,
+        &failure.advice(steps.change, steps.lab),
+        simulator,
+    );
+    // The rating sees only totals, in which a rare endpoint or a backlog may weigh less than the cost of the fix.
+    if fix.rating == Rating::Harmful {
+        if !found.passes {
+            return None;
+        }
+        fix.rating = Rating::TradeOff;
+    }
+    if let Some((_, difference)) = fix.trials.first_mut().filter(|_| found.passes) {
+        if difference.better.is_empty() {
+            difference.better.push("the harm ends".to_owned());
+        }
+        if fix.rating == Rating::TradeOff && !difference.worse.is_empty() {
+            fix.warning = Some(format!(
+                "it is a trade-off: {}",
+                difference.worse.join(", ")
+            ));
+        }
+    }
+    Some((fix, found.passes))
 }

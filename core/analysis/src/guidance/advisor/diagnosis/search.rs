@@ -6,15 +6,16 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
+use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::node_kinds;
 use netsplit_model::scenario::Document;
 
-use super::Failure;
 use super::check::Check;
 use super::cures::{self, Cure};
+use super::{Failure, Incident};
 use crate::guidance::advisor::system::System;
-use crate::guidance::effect::{Effect, Harm};
-use crate::guidance::simulator::{Sample, Simulator};
+use crate::guidance::effect::{Effect, Harm, is_latency};
+use crate::guidance::simulator::{Run, Sample, Simulator};
 
 /// The most changes that are combined.
 const MAX_STEPS: usize = 5;
@@ -29,12 +30,25 @@ const PROGRESS: f64 = 0.9;
 const MIN_KEPT: f64 = 0.9;
 const MIN_KEPT_FOR_DATA: f64 = 0.5;
 
+/// The availability that a cure for latency may lose, and the ratio of requests that it may fail fast.
+const MAX_LOST_FOR_LATENCY: f64 = 0.001;
+const MAX_FAILED_FAST: f64 = 0.01;
+
+/// For an incident: the part of the gap below which a step is taken without trying the other candidates.
+const CLEAR_PROGRESS: f64 = 0.7;
+
+/// For an incident: the runs that the search may take, unless they are fewer events than `MIN_EVENTS`.
+const MAX_RUNS: f64 = 12.0;
+const MIN_EVENTS: f64 = 5e5;
+
 /// The search for one check.
 pub(super) struct Search<'a> {
     check: &'a Check,
     baseline: &'a Sample,
     failure: &'a Failure,
     simulator: &'a Simulator<'a>,
+    /// If set, the search ends its harm, and the check only selects the candidates.
+    incident: Option<&'a Incident<'a>>,
     /// The simulator's event count at which the search stops.
     deadline: f64,
     /// The designs that were tried, as text.
@@ -81,15 +95,61 @@ impl<'a> Search<'a> {
             baseline,
             failure,
             simulator,
+            incident: None,
             deadline: simulator.events() + part * simulator.budget(),
             tried: BTreeSet::new(),
         }
     }
 
+    /// Searches for the first change that ends the harm of an incident.
+    pub(super) fn for_incident(self, incident: &'a Incident<'a>) -> Self {
+        let events = (MAX_RUNS * self.baseline.runs[0].events as f64).max(MIN_EVENTS);
+        Self {
+            incident: Some(incident),
+            deadline: self.simulator.events() + events.min(self.simulator.budget()),
+            ..self
+        }
+    }
+
+    fn gap(&self, run: &Run) -> f64 {
+        self.incident
+            .map_or_else(|| self.check.gap(run), |own| (own.gap)(run))
+    }
+
+    fn first_miss(&self, sample: &Sample) -> Option<u32> {
+        if self.incident.is_none() {
+            return self.check.first_miss(sample);
+        }
+        Some(sample.runs.iter().find(|run| self.gap(run) > 0.0)?.seed)
+    }
+
+    /// The candidates for the next step. The first step for a bottleneck must relieve it.
+    fn candidates(&self, system: &System<'_>, current: &Sample, is_first: bool) -> Vec<Cure> {
+        let run = &current.runs[0];
+        let Some(incident) = self.incident else {
+            return cures::candidates(system, self.check, run, self.check.time_limit(run), false);
+        };
+        let mut all = incident
+            .bottleneck
+            .map_or_else(Vec::new, |own| cures::relief(system, own));
+        if all.is_empty() || !is_first {
+            let limit = Check::not_passed(current)
+                .iter()
+                .find_map(|own| own.time_limit(run));
+            all.splice(
+                0..0,
+                cures::candidates(system, self.check, run, limit, true),
+            );
+        }
+        all
+    }
+
     /// Looks for a cure that loses no requests or data, then for one that does. `known` cures of other checks are tried first.
     pub(super) fn run(mut self, known: &[Cure]) -> Found {
-        let (mut steps, mut passes) = self.climb(known, Harm::Overhead);
-        if !passes {
+        // The gap of an incident already counts lost requests and data.
+        let tolerated = self.incident.map_or(Harm::Overhead, |_| Harm::Loss);
+        let (mut steps, mut passes) = self.climb(known, tolerated);
+        if !passes && tolerated < Harm::Loss {
             let (lossy, lossy_passes) = self.climb(known, Harm::Loss);
             if lossy_passes || steps.is_empty() {
                 (steps, passes) = (lossy, lossy_passes);
@@ -113,7 +173,7 @@ impl<'a> Search<'a> {
     /// The changes that come closest without doing more than the tolerated harm, and whether they pass on all seeds.
     fn climb(&mut self, known: &[Cure], tolerated: Harm) -> (Vec<Cure>, bool) {
         let mut steps = Vec::new();
-        let Some(mut seed) = self.check.first_miss(self.baseline) else {
+        let Some(mut seed) = self.first_miss(self.baseline) else {
             return (steps, false);
         };
         let mut current = self.baseline.on_seed(seed);
@@ -126,23 +186,23 @@ impl<'a> Search<'a> {
             } else {
                 Vec::new()
             };
-            candidates.extend(cures::candidates(&system, self.check, &current.runs[0]));
+            candidates.extend(self.candidates(&system, &current, steps.is_empty()));
             let paths: Vec<_> = candidates
                 .into_iter()
                 .map(|cure| cure.after(&steps))
                 .collect();
-            let gap = self.check.gap(&current.runs[0]);
+            let gap = self.gap(&current.runs[0]);
             let Some((path, probe)) = self.best(&paths, seed, gap, tolerated) else {
                 break;
             };
             (steps, current) = (path, probe);
-            if self.check.gap(&current.runs[0]) > 0.0 {
+            if self.gap(&current.runs[0]) > 0.0 {
                 continue;
             }
             let Ok(sample) = self.simulator.sample(&current.document) else {
                 break;
             };
-            let Some(next) = self.check.first_miss(&sample) else {
+            let Some(next) = self.first_miss(&sample) else {
                 return (steps, true);
             };
             (seed, current) = (next, sample.on_seed(next));
@@ -160,7 +220,10 @@ impl<'a> Search<'a> {
     ) -> Option<(Vec<Cure>, Sample)> {
         let before = self.baseline.on_seed(seed);
         let mut best: Option<((f64, Harm), &Vec<Cure>, Sample)> = None;
-        for batch in paths.chunks(BATCH) {
+        let (size, enough) = self
+            .incident
+            .map_or((BATCH, 0.0), |_| (1, CLEAR_PROGRESS * gap));
+        for batch in paths.chunks(size) {
             let designs = batch
                 .iter()
                 .filter_map(|path| Some((path, self.design(path)?)));
@@ -169,7 +232,7 @@ impl<'a> Search<'a> {
             for (path, probe) in probes.filter_map(|(path, probe)| Some((path, probe?))) {
                 self.tried.insert(probe.document.text());
                 let score = (
-                    self.check.gap(&probe.runs[0]),
+                    self.gap(&probe.runs[0]),
                     Effect::of(&before, &probe, &[]).harm,
                 );
                 let is_progress = score.0 < PROGRESS * gap
@@ -183,7 +246,7 @@ impl<'a> Search<'a> {
                     best = Some((score, path, probe));
                 }
             }
-            if self.is_exhausted() || best.as_ref().is_some_and(|((gap, _), ..)| *gap == 0.0) {
+            if self.is_exhausted() || best.as_ref().is_some_and(|((gap, _), ..)| *gap <= enough) {
                 break;
             }
         }
@@ -192,26 +255,34 @@ impl<'a> Search<'a> {
 
     /// A design that fails its requests has low latency and no anomalies. That is no cure.
     fn passes_by_refusing(&self, before: &Sample, after: &Sample) -> bool {
-        let availability = |sample: &Sample| {
-            let metric = sample.runs[0].metric("availability");
-            metric.and_then(|metric| metric.value).unwrap_or(0.0)
-        };
+        let (old, new) = (&before.runs[0], &after.runs[0]);
+        let [was, is] = [old, new].map(|run| run.value("availability"));
+        let is_for_latency = is_latency(self.check.id());
+        if (is_for_latency || self.incident.is_some()) && is < was - MAX_LOST_FOR_LATENCY {
+            return true;
+        }
+        // Requests that failed slowly before must not just fail sooner.
+        let still_fails = 1.0 - is > MAX_FAILED_FAST.max(PROGRESS * (1.0 - was));
+        if is_for_latency && still_fails && given_up(new) > 0 {
+            return true;
+        }
         let kept = if self.check.is_about_data() {
             MIN_KEPT_FOR_DATA
         } else {
             MIN_KEPT
         };
-        availability(after) < kept * availability(before)
+        is < kept * was
     }
 
     /// Drops the steps that later ones made unnecessary.
     fn prune(&self, steps: &mut Vec<Cure>) {
         let harm = |steps: &[Cure]| {
             let sample = self.simulator.sample(&self.design(steps)?).ok()?;
-            let passes = self.check.first_miss(&sample).is_none();
+            let passes = self.first_miss(&sample).is_none();
             passes.then(|| Effect::of(self.baseline, &sample, &[]).harm)
         };
-        for index in (0..steps.len().saturating_sub(1)).rev() {
+        let kept = usize::from(self.incident.is_some());
+        for index in (kept..steps.len().saturating_sub(1)).rev() {
             let mut fewer = steps.clone();
             fewer.remove(index);
             if harm(&fewer).is_some_and(|own| Some(own) <= harm(steps)) {
@@ -239,4 +310,19 @@ fn missing_guarantees(document: &Document) -> Option<usize> {
             .map(|node| node_kinds::of(node).weaknesses().len())
             .sum(),
     )
+}
+
+/// The attempts that a timeout or a limit ended.
+fn given_up(run: &Run) -> u64 {
+    let outcomes = [
+        Outcome::Timeout,
+        Outcome::Rejected,
+        Outcome::BreakerOpen,
+        Outcome::BulkheadFull,
+    ];
+    let counts = run
+        .routes
+        .iter()
+        .flat_map(|route| outcomes.map(|outcome| route.outcomes.get(outcome as usize)));
+    counts.flatten().sum()
 }

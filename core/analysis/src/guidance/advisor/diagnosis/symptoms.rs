@@ -3,7 +3,9 @@
 use netsplit_base::summary::{NodeSummary, Summary};
 use netsplit_engine::vocabulary::Outcome;
 
+use crate::guidance::advisor::resources::{Resource, Usage, usages};
 use crate::guidance::advisor::system::{Call, System};
+use crate::guidance::simulator::Run;
 
 /// Utilisation from which a node counts as saturated.
 const SATURATED: f64 = 0.9;
@@ -25,7 +27,9 @@ pub(super) struct FailedAttempts {
 pub(super) struct Symptoms {
     /// Root failures first, then by descending count.
     pub(super) failed: Vec<FailedAttempts>,
-    /// Saturated nodes, the busiest first.
+    /// Saturated connection pools whose callee is not saturated.
+    pub(super) pools: Vec<Usage>,
+    /// Saturated nodes, the busiest first, but callees before the callers that wait for them.
     pub(super) saturated: Vec<u16>,
     /// The node in which a request spends the most time outside queues and callees, with that time in seconds. For a client it is the time
     /// on the network and between attempts.
@@ -33,7 +37,7 @@ pub(super) struct Symptoms {
 }
 
 impl Symptoms {
-    pub(super) fn of(system: &System<'_>, run: &Summary) -> Self {
+    pub(super) fn of(system: &System<'_>, run: &Run) -> Self {
         let failed = failed_attempts(system, run);
         let rejects = |node: u16| {
             let mut rejected = failed
@@ -51,11 +55,31 @@ impl Symptoms {
         });
         let mut saturated: Vec<_> = saturated.map(|(node, _)| node).collect();
         let busy = |node: &u16| run.nodes[*node as usize].utilisation.unwrap_or(0.0);
-        saturated.sort_by(|one, other| busy(other).total_cmp(&busy(one)));
+        let waits = |node: &u16| {
+            let mut calls = system.calls().filter(|call| call.from == *node);
+            calls.any(|call| {
+                system
+                    .downstream(&call)
+                    .any(|own| busy(&own.to) >= SATURATED)
+            })
+        };
+        saturated.sort_by(|one, other| {
+            waits(one)
+                .cmp(&waits(other))
+                .then(busy(other).total_cmp(&busy(one)))
+        });
+        let mut pools = usages(system, run);
+        pools.retain(|own| match own.resource {
+            Resource::Connections(route) => {
+                own.mean >= SATURATED && !saturated.contains(&system.call(route).to)
+            }
+            _ => false,
+        });
         let times = nodes().filter_map(|(node, _)| Some((node, own_time(system, run, node)?)));
         Self {
             slowest: times.max_by(|one, other| one.1.total_cmp(&other.1)),
             failed,
+            pools,
             saturated,
         }
     }

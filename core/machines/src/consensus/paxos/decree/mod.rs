@@ -4,15 +4,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// A ballot (proposal number). It includes the proposer's index, so two proposers never use the same ballot.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Ballot {
-    /// The round number. Real ballots start at 1.
+    /// The round number, starting at 1. Round 0 is a sentinel for "no ballot yet".
     pub round: u64,
     /// The proposer's index, which breaks ties between equal rounds.
     pub proposer: u32,
 }
 
 impl Ballot {
-    /// The ballot of `proposer` in the next round.
+    /// Returns the ballot that has the next round number and belongs to `proposer`.
     #[must_use]
     pub const fn next(self, proposer: u32) -> Self {
         Self {
@@ -24,17 +25,18 @@ impl Ballot {
 
 /// A value, and the ballot in which it was accepted.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Accepted<V> {
-    /// The ballot.
+    /// The ballot in which the value was accepted.
     pub ballot: Ballot,
-    /// The value.
+    /// The accepted value.
     pub value: V,
 }
 
 /// One instance of single-decree Paxos: a replica's acceptor and proposer state for choosing one value.
 ///
 /// ```text
-/// stand        pick a ballot above every known ballot; request promises
+/// start        pick a ballot above every known ballot; request promises
 /// prepare      above the promised ballot: promise, and report the last accepted value
 /// promised     by a quorum: propose the accepted value with the highest ballot, or a new value if there is none
 /// accept       not below the promised ballot: accept
@@ -88,8 +90,10 @@ impl<V> Decree<V> {
 }
 
 impl<V: Clone> Decree<V> {
-    /// Phase 1a: starts a ballot above both the current ballot and `heard`. Persist the ballot before sending it, or it could be reused
-    /// after a crash.
+    /// Phase 1a: starts and returns a new ballot for proposer `me`, above both the current ballot and `heard`, the highest ballot seen from a
+    /// peer.
+    ///
+    /// Persist the ballot before sending it, or it could be reused after a crash.
     #[doc(alias = "campaign")]
     pub fn stand(&mut self, me: u32, heard: Ballot) -> Ballot {
         self.ballot = self.ballot.max(heard).next(me);

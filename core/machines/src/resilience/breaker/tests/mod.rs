@@ -1,5 +1,6 @@
 //! Cases recorded from three libraries, a table of transitions, a golden dialogue, and properties.
 
+mod probe_timeout;
 mod recorded;
 
 use netsplit_base::luck::{Draw, DrawKey, Entity, Luck, Purpose, Seed};

@@ -13,14 +13,15 @@ use termination::{Claim, Stance};
 
 /// A transaction branch: one participant's part of a transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Branch {
-    /// Its key.
+    /// ID of the transaction branch (this participant's part of the transaction).
     pub key: Key,
-    /// Its coordinator.
+    /// ID of the transaction's coordinator.
     pub coordinator: u32,
-    /// The command.
+    /// The command that the participant applies if the transaction commits.
     pub command: Command,
-    /// Present if the participants may run a termination protocol.
+    /// The information needed to resolve the transaction with other participants if the coordinator fails; `None` in plain 2PC.
     pub peers: Option<Peers>,
 }
 
@@ -34,6 +35,7 @@ impl Branch {
 /// The state of a transaction branch.
 #[doc(alias = "BranchState")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Turn {
     /// The participant voted yes, and is in doubt until it learns the decision.
     Prepared,
@@ -45,43 +47,45 @@ pub enum Turn {
     PreCommitted,
 }
 
-/// Record that a participant persists.
+/// A participant's log record: a state change of one transaction branch.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct BranchRecord {
-    /// The branch.
+    /// The transaction branch whose state changed.
     pub branch: Branch,
-    /// Its new state.
+    /// The branch's new state.
     pub turn: Turn,
 }
 
-/// Input of a participant.
+/// An input to a two- or three-phase commit [`Participant`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum ParticipantInput {
     /// A request from the coordinator arrives.
     Received {
-        /// The coordinator.
+        /// ID of the sending coordinator.
         from: u32,
-        /// The request.
+        /// The coordinator's request, such as prepare, commit or abort.
         order: Order<Command>,
         /// False to vote no for a business reason, such as a blocked customer.
         willing: bool,
     },
     /// A termination protocol message from another participant arrives.
     Heard(PeerMessage),
-    /// The timer of an in-doubt branch expires.
+    /// The participant timed out waiting for the commit or abort decision on this prepared transaction branch.
     TimedOut(Key),
 }
 
-/// Message of a participant.
+/// A message that a participant sends to the coordinator or to another participant.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ParticipantMessage {
-    /// To a coordinator.
+    /// A vote, acknowledgement or inquiry, sent to the coordinator.
     Answer(Answer),
-    /// To another participant, addressed by its branch index.
+    /// A termination protocol message to another participant, addressed by its branch index.
     Peer(PeerMessage),
 }
 
-/// Output of a participant, which has no clients.
+/// An action that a [`Participant`] asks its caller to execute: send a message, persist a record, or set or cancel a branch's timer.
 pub type ParticipantOutput = machine::Output<ParticipantMessage, BranchRecord, Key, (), ()>;
 
 /// A prepared, in-doubt branch.
@@ -118,7 +122,7 @@ struct Lock {
     waiting: VecDeque<(Branch, bool)>,
 }
 
-/// A 2PC participant: it holds accounts, each locked by one transaction from prepare to the decision.
+/// A 2PC participant that models a bank. A transaction debits or credits an account, which stays locked from prepare until commit or abort.
 ///
 /// ```text
 ///                    account is free           decision
@@ -149,7 +153,9 @@ pub struct Participant {
 }
 
 impl Participant {
-    /// Starts a participant from its opening balances and its log, and requests the decision for every in-doubt branch.
+    /// Starts a participant by replaying `log`, and requests the decision for every transaction that is prepared but undecided (in doubt).
+    ///
+    /// `opened` lists the participant's bank accounts as `(account ID, initial balance)` pairs.
     pub fn recover(
         patience: Patience,
         opened: &[(u32, i64)],
@@ -172,7 +178,7 @@ impl Participant {
         participant
     }
 
-    /// Takes an input and appends the outputs.
+    /// Handles one input, and appends the resulting outputs to `out`.
     pub fn step(&mut self, input: ParticipantInput, out: &mut Vec<ParticipantOutput>) {
         match input {
             ParticipantInput::Received {
@@ -208,17 +214,17 @@ impl Participant {
         self.patience = patience;
     }
 
-    /// Balance of an account, if it exists.
+    /// The balance of the bank account with ID `account`; `None` if this participant has no such account.
     pub fn balance(&self, account: u32) -> Option<i64> {
         self.balances.get(&account).copied()
     }
 
-    /// Sum of all balances.
+    /// The sum of the balances of all bank accounts that this participant stores.
     pub fn total(&self) -> i64 {
         self.total
     }
 
-    /// The prepared branches whose decision is not known here.
+    /// IDs of the in-doubt transaction branches: this participant has voted yes on them, but has not learned the decision.
     pub fn in_doubt(&self) -> impl ExactSizeIterator<Item = Key> + '_ {
         self.prepared.keys().copied()
     }

@@ -11,12 +11,13 @@ use crate::transactions::two_phase::{Answer, Decision, Key, Patience};
 
 /// Message between two participants of a transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct PeerMessage {
-    /// The receiver's branch.
+    /// ID of the receiving participant's transaction branch.
     pub key: Key,
     /// The sender's branch index.
     pub from: u32,
-    /// Its content.
+    /// The termination protocol request or response.
     pub word: PeerWord,
 }
 
@@ -37,15 +38,16 @@ pub struct PeerMessage {
 /// wins.
 #[doc(alias = "termination")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum PeerWord {
-    /// A backup coordinator's request to adopt its state before it decides.
+    /// A backup coordinator asks the receiver to adopt the backup's state (prepared or pre-committed) before the decision is made.
     Follow {
-        /// The backup's ballot. The higher round wins, and the lower branch index breaks ties.
+        /// The backup coordinator's election round. Among competing backups the higher round wins, and the lower branch index breaks ties.
         round: u32,
-        /// True if the backup is pre-committed.
+        /// True if the backup coordinator is pre-committed, meaning that it knows that all participants voted yes.
         ready: bool,
     },
-    /// Acknowledges `Follow`.
+    /// Acknowledges `Follow`: the sender has adopted the backup coordinator's state.
     Follows,
     /// Announces the decision.
     Decided(Decision),
@@ -88,7 +90,9 @@ impl Stance {
 }
 
 impl Participant {
-    /// The recorded decision for a branch, if any. Aborts are recorded only for prepared branches that have peers.
+    /// The commit or abort decision that this participant has recorded for the transaction branch `key`, if any.
+    ///
+    /// An abort is recorded only if the branch was prepared under cooperative termination or 3PC, where other participants may ask for it.
     pub fn decision(&self, key: Key) -> Option<Decision> {
         if self.is_done(key) {
             Some(Decision::Committed)

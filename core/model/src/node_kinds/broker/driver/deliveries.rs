@@ -1,4 +1,4 @@
-//! Events on their way to those who subscribe, and who of a group gets which.
+//! Delivers events to subscribers and to the members of consumer groups.
 
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::driver::{Driver, Runtime, TaskId};
@@ -13,7 +13,7 @@ use crate::node_kinds::broker::members::Sign;
 use crate::node_kinds::broker::plan::SubscriptionPlan;
 
 impl BrokerDriver {
-    /// The broker has an event for good, as far as it keeps any, and has told so: its subscribers get it.
+    /// Records a stored event as published and passes it to its subscriptions.
     pub(super) fn announce(&mut self, event: &Request, run: &mut dyn Runtime) {
         observe_published(event, run);
         self.hand_out(event, run);
@@ -34,7 +34,7 @@ impl BrokerDriver {
         }
     }
 
-    /// A subscription needs an event: it is work beside the slots until its end.
+    /// Retains an event for one subscription. It counts as load until it is finished.
     pub(super) fn keep(&mut self, event: &Request, run: &mut dyn Runtime) {
         let id = event.event_id();
         run.sequences().accept(id.topic().0, event.request, id.0);
@@ -49,7 +49,7 @@ impl BrokerDriver {
         run.entered();
     }
 
-    /// Lets a subscription act, and does what it says.
+    /// Passes an input to a subscription and executes its outputs.
     pub(super) fn step(&mut self, place: usize, input: Input, run: &mut dyn Runtime) {
         self.steps(place, [input], run);
     }
@@ -108,7 +108,7 @@ impl BrokerDriver {
         }
     }
 
-    /// A subscription needs an event no more.
+    /// Releases one subscription's reference to an event.
     pub(super) fn end(&mut self, event: u32, change: EventChange, run: &mut dyn Runtime) {
         let Some(kept) = self.events.get_mut(&event) else {
             return;
@@ -122,7 +122,7 @@ impl BrokerDriver {
         }
     }
 
-    /// Notes since when an event is there, if its topic keeps none for ever.
+    /// Tracks an event's age if its topic has a retention period.
     pub(super) fn note_age(&mut self, event: EventId, since: Instant, run: &mut dyn Runtime) {
         let (events, now) = (&self.events, run.local_now());
         let is_open = |event| events.contains_key(&event);
@@ -149,9 +149,9 @@ impl BrokerDriver {
     }
 }
 
-/// Groups of processes that share out partitions.
+/// Consumer groups.
 impl BrokerDriver {
-    /// Something is heard of the members of a group, or nothing for too long.
+    /// Handles a heartbeat, a timeout or another input of a consumer group.
     pub(super) fn hear(&mut self, place: usize, sign: Sign, run: &mut dyn Runtime) {
         let Some(group) = self.groups.get_mut(&place) else {
             return;
@@ -181,7 +181,7 @@ impl BrokerDriver {
         self.steps(place, inputs, run);
     }
 
-    /// Only those that have an owner may deliver.
+    /// Starts the consumer groups. Only assigned partitions may deliver.
     pub(super) fn gather_groups(&mut self, first: bool, run: &mut dyn Runtime) {
         let places: Vec<_> = self.groups.keys().copied().collect();
         for place in places {
@@ -226,10 +226,10 @@ impl BrokerDriver {
     }
 }
 
-/// Transactions from read to write.
+/// Transactional consume-and-produce.
 impl BrokerDriver {
-    /// Takes the events that a subscriber has published with its acknowledgement of another one. No crash comes in between: on one disk they
-    /// stand before it, and the same sync makes all of them durable; in a log on several disks they are one entry with it.
+    /// Stores the events that a subscriber published with an acknowledgement, atomically: in one sync on a local disk, or in one entry of a
+    /// replicated log.
     pub(super) fn take_enclosed(
         &mut self,
         subscription: usize,

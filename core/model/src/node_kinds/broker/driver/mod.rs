@@ -23,39 +23,39 @@ use super::plan::{Settings, SubscriptionPlan};
 pub(super) struct BrokerDriver {
     settings: Settings,
     subscriptions: Vec<Subscription>,
-    /// The members of each subscription whose subscriber shares out the partitions.
+    /// The consumer group of each subscription that has one.
     groups: BTreeMap<usize, Members>,
-    /// Places of the subscriptions to each topic.
+    /// The index range of each topic's subscriptions.
     topics: BTreeMap<RequestKind, Range<usize>>,
     /// Events by number, as long as any subscription needs them.
     events: BTreeMap<u32, Kept>,
-    /// Events that will be too old.
+    /// The events that are subject to retention.
     ages: Ages,
     log: Log,
-    /// Calls that have published an event, if a repetition is to be known. A replicated log has its own.
+    /// The publish calls seen so far, for the idempotent producer. A replicated log keeps its own set.
     known: BTreeSet<CallId>,
-    /// The purpose of each timer of its own, by its setting.
+    /// The purpose of each running timer, by generation.
     alarms: BTreeMap<u32, Alarm>,
     timers: u32,
-    /// Events so far, of all lives: a number names one event, whatever was lost.
+    /// The last event number. It survives restarts, so numbers are never reused.
     numbered: u32,
-    /// Events that subscriptions need, each counted for every one that does.
+    /// Number of unfinished events, counted once per subscription.
     backlog: u64,
 }
 
-/// Number of its own timers, beyond those of a replicated log.
+/// The driver's own timer number, after those of a replicated log.
 const OWN_TIMER: u32 = 3;
 
-/// The purpose of a timer. Subscriptions are known by their places.
+/// The purpose of a timer. A `usize` is the index of a subscription.
 #[derive(Clone, Copy)]
 enum Alarm {
-    /// The pause of an event is over.
+    /// The redelivery delay of an event has passed.
     Waited(usize, u32),
-    /// Somebody of a group may be silent for too long.
+    /// A consumer's session may have timed out.
     Silent(usize, Wake),
     /// The poll interval of a delivery is over.
     PollDue(usize, DeliveryId),
-    /// Events of a topic are too old.
+    /// A topic's retention check is due.
     Old(RequestKind),
 }
 
@@ -70,7 +70,7 @@ struct Kept {
 }
 
 impl BrokerDriver {
-    /// The process of that number.
+    /// Creates the driver of process `number`.
     pub(super) fn new(settings: Settings, number: u32) -> Self {
         let mut topics: BTreeMap<_, Range<usize>> = BTreeMap::new();
         for (place, own) in settings.subscriptions.iter().enumerate() {
@@ -92,7 +92,7 @@ impl BrokerDriver {
         }
     }
 
-    /// A publisher has an event for the only process of the broker.
+    /// Handles a publish request at an unreplicated broker.
     fn take(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
         if self.settings.idempotent && !self.known.insert(request.call) {
             return self.confirm(task, run);
@@ -114,7 +114,7 @@ impl BrokerDriver {
         }
     }
 
-    /// A publisher asks again for what there is: it hears so as soon as that is durable.
+    /// Acknowledges a duplicate publish once the original is durable.
     fn confirm(&mut self, task: TaskId, run: &mut dyn Runtime) {
         let is_kept = match &mut self.log {
             Log::Disk(log) => log.disk.wait((task, None)).is_some(),
@@ -125,7 +125,7 @@ impl BrokerDriver {
         }
     }
 
-    /// The disk has more events: their publishers hear so, and subscribers get them.
+    /// Acknowledges and delivers the events that a sync has made durable.
     fn end_sync(&mut self, run: &mut dyn Runtime) {
         let Log::Disk(log) = &mut self.log else {
             return;
@@ -156,7 +156,7 @@ impl BrokerDriver {
         places.find(|place| self.settings.subscriptions[*place].route == route)
     }
 
-    /// Notes what a timer is for. Returns its setting.
+    /// Registers the purpose of a timer and returns its generation.
     fn note_alarm(&mut self, alarm: Alarm) -> u32 {
         self.timers += 1;
         self.alarms.insert(self.timers, alarm);
@@ -169,7 +169,7 @@ impl BrokerDriver {
     }
 }
 
-/// The setting of a timer that is none of the log's.
+/// The key of one of the driver's own timers.
 fn own_timer(setting: u32) -> TimerKey {
     TimerKey {
         timer: OWN_TIMER,
@@ -217,7 +217,7 @@ impl Driver for BrokerDriver {
         }
     }
 
-    /// An event is published; anything else is the heartbeat of the process that is its key.
+    /// Handles a publish request, or a heartbeat whose key identifies the consumer.
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
         if request.verb != Verb::Event {
             return self.take_heartbeat(task, request, run);

@@ -1,4 +1,4 @@
-//! The log of a broker after a restart or an election, and what is lost with a process.
+//! Recovers a broker's log after a restart or an election, and records lost events.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +14,7 @@ use crate::node_kinds::broker::members::Members;
 use crate::node_kinds::broker::replicated::News;
 
 impl BrokerDriver {
-    /// Events that are in the log and were not committed are delivered, some of them again.
+    /// Resumes from a log: delivers every event whose consumption is not committed, possibly again.
     pub(super) fn go_on(&mut self, records: &[Record], first: bool, run: &mut dyn Runtime) {
         self.gather_groups(first, run);
         if self.settings.idempotent {
@@ -43,7 +43,7 @@ impl BrokerDriver {
         self.report(run);
     }
 
-    /// Events of a log that subscriptions need, each with the moment since which it is there.
+    /// The unfinished events of a log by subscription, each with its arrival time.
     pub(super) fn open(&self, records: &[Record]) -> BTreeMap<(u32, usize), (Request, Instant)> {
         let mut open = BTreeMap::new();
         for record in records {
@@ -61,7 +61,7 @@ impl BrokerDriver {
         open
     }
 
-    /// Does what follows from what has happened to a replicated log, until nothing more does.
+    /// Handles the changes of the replicated log until there are no more.
     pub(super) fn follow_log(&mut self, run: &mut dyn Runtime) {
         while let Log::Replicated(log) = &mut self.log {
             let news = log.news();
@@ -98,8 +98,7 @@ impl BrokerDriver {
         }
     }
 
-    /// Notes which events nobody will deliver any more, after a crash: those that were in memory alone, and those that were committed before
-    /// the work and are under way.
+    /// Records the events lost in a crash: those held only in memory, and at-most-once deliveries in flight.
     pub(super) fn drop_forgotten(&mut self, run: &mut dyn Runtime) {
         let records = match &self.log {
             Log::Memory => None,
@@ -125,7 +124,7 @@ impl BrokerDriver {
         }
     }
 
-    /// Forgets what it was to deliver.
+    /// Drops all volatile delivery state.
     pub(super) fn clear(&mut self, run: &mut dyn Runtime) {
         self.subscriptions = subscriptions(&self.settings.subscriptions);
         for since in self.under_way() {

@@ -1,4 +1,4 @@
-//! All events that follow from a request: how long they take together, and whether there are more of them than there should be.
+//! Event chains: the total duration of the events that a request causes, and whether it causes too many.
 
 use std::collections::BTreeMap;
 
@@ -85,7 +85,7 @@ fn chains(facts: &Facts<'_>) -> Vec<Span> {
     spans.collect()
 }
 
-/// Requests with more events of a topic than their handlers publish. Topics whose events follow from others are left to the verdict on these.
+/// Counts the requests with more events in a topic than their handlers publish. Derived topics have their own verdict.
 fn published_twice(facts: &Facts<'_>) -> usize {
     let (plan, journeys) = (facts.plan, facts.get::<Journeys>());
     let ((from, to), operations) = (facts.window(), &facts.recording.operations);

@@ -1,4 +1,4 @@
-//! Groups: who has which partition, for how long nobody has one, and what waits in it.
+//! Consumer group metrics: partition assignment, time without an owner, and lag per partition.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +19,7 @@ use super::journeys::{Journey, Journeys};
 use super::{longest_backlog, waiting};
 use crate::node_kinds::broker::plan::{Settings, SubscriptionPlan};
 
-/// The most partitions of one subscriber that are drawn.
+/// The maximum number of partitions of one subscriber that are drawn.
 const DRAWN: u32 = 12;
 
 pub(super) const METRICS: [MetricDefinition; 3] = [
@@ -101,12 +101,12 @@ pub(super) fn has_groups(plan: &Plan) -> bool {
 /// A partition of a topic for one subscriber, by the route to it.
 type Place = (RequestKind, u16, u16);
 
-/// A partition as people name it: `orders 3`, from 1.
+/// A partition's display name: `orders 3`, from 1.
 fn name(plan: &Plan, (topic, _, partition): Place) -> String {
     format!("{} {}", plan.shape.topic_name(topic), partition + 1)
 }
 
-/// The journeys of each partition that has owners.
+/// The deliveries in each partition of a consumer group.
 fn by_partition(facts: &Facts<'_>) -> BTreeMap<Place, Vec<Journey>> {
     let parallel = groups(facts.plan).map(|own| ((own.topic, own.route), own.settings.parallel));
     let parallel: BTreeMap<_, _> = parallel.collect();
@@ -312,7 +312,7 @@ fn shown(plan: &Plan, span: &Owned) -> StateTimelineSpan {
     }
 }
 
-/// Tells the log of rebalances.
+/// The log line for a rebalance.
 pub(super) fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
     let Observed::Group {
         topic,

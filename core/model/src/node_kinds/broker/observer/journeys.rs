@@ -1,4 +1,4 @@
-//! Journeys of events to their subscribers, folded from the actions of the broker and of the subscribers.
+//! The delivery history of each event, rebuilt from the observations of brokers and subscribers.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,11 +12,11 @@ use netsplit_machines::events::EventChange;
 use super::backlog::{self, Pending};
 use crate::node_kinds::broker::plan::Settings;
 
-/// The way of an event to one subscriber.
+/// The delivery history of one event to one subscriber.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Journey {
     pub(super) event: EventId,
-    /// The client's request that brought it about.
+    /// The client request that caused the event.
     pub(super) request: u32,
     /// Its key.
     pub(super) key: u32,
@@ -26,22 +26,22 @@ pub(super) struct Journey {
     /// Time of the first delivery.
     pub(super) delivered: Option<Instant>,
     pub(super) deliveries: u32,
-    /// Times at which the subscriber had carried out its handler to the end, for the first and for the second time.
+    /// The first and second time that the subscriber finished handling the event.
     pub(super) handled: [Option<Instant>; 2],
-    /// How the broker was done with it, and when.
+    /// How and when the broker finished with the event.
     pub(super) end: Option<(EventChange, Instant)>,
 }
 
 /// Fate of an event at one subscriber.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Fate {
-    /// It was carried out, once or more often.
+    /// The event was handled at least once.
     Handled,
-    /// It was put aside after too many deliveries.
+    /// The event was moved to the dead-letter queue.
     Dead,
-    /// It is nowhere any more, from this moment on.
+    /// The event was lost at this time.
     Lost(Instant),
-    /// It is still to come.
+    /// The event is still pending.
     Waits,
 }
 
@@ -67,7 +67,7 @@ impl Journey {
     }
 }
 
-/// Every event on its way to every subscriber, in the order in which they were published.
+/// The delivery history of every event to every subscriber, in publication order.
 pub(super) struct Journeys(pub(super) Vec<Journey>);
 
 impl Derived for Journeys {
@@ -184,8 +184,7 @@ impl Fold<'_> {
         }
     }
 
-    /// Another process of a broker leads, and its last event is this one: later ones of the broker are nowhere any more. Numbers of events
-    /// rise along a log, so they are the last that were published.
+    /// After a failover, marks the broker's events after `last` as lost. Event numbers increase along the log.
     fn lose_after(&mut self, seen: &Observation, last: EventId) {
         let node = self.shape.processes[seen.process as usize].node;
         for own in self.journeys.iter_mut().rev() {
@@ -201,7 +200,7 @@ impl Fold<'_> {
         }
     }
 
-    /// Notes a publication. The next leader repeats those that may never have been told.
+    /// Records a publication. Duplicates, which a new leader may report, are ignored.
     fn publish(&mut self, published: Instant, event: EventId, request: u32, key: u32) {
         if self.places.contains_key(&event) {
             return;

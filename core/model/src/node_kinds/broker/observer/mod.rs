@@ -4,8 +4,8 @@ mod backlog;
 mod chains;
 mod figure;
 mod groups;
+mod guarantees;
 mod journeys;
-mod promises;
 mod replicas;
 mod transforms;
 
@@ -28,10 +28,10 @@ pub(crate) use figure::index_log;
 pub(in crate::node_kinds) use journeys::is_pending;
 use journeys::{Fate, Journey, Journeys};
 
-/// Events.
+/// The observer of event delivery.
 pub(in crate::node_kinds) const EVENTS: Observer = Observer {
     metrics: &METRICS,
-    verdicts: &promises::VERDICTS,
+    verdicts: &guarantees::VERDICTS,
     charts: &[ChartDefinition {
         id: "backlog",
         title: "Consumer lag",
@@ -43,7 +43,7 @@ pub(in crate::node_kinds) const EVENTS: Observer = Observer {
     ..Observer::NONE
 };
 
-/// Groups of processes that share out the partitions of a topic.
+/// The observer of consumer groups.
 pub(in crate::node_kinds) const GROUPS: Observer = Observer {
     metrics: &groups::METRICS,
     charts: &[groups::CHART],
@@ -52,14 +52,14 @@ pub(in crate::node_kinds) const GROUPS: Observer = Observer {
     ..Observer::NONE
 };
 
-/// Events that lead to others.
+/// The observer of handlers that consume and publish events.
 pub(in crate::node_kinds) const TRANSFORMS: Observer = Observer {
     metrics: &chains::METRICS,
     verdicts: &[transforms::VERDICT],
     ..Observer::NONE
 };
 
-/// Copies of a broker's log.
+/// The observer of broker replication.
 pub(in crate::node_kinds) const REPLICAS: Observer = Observer {
     metrics: &replicas::METRICS,
     ..Observer::NONE
@@ -204,7 +204,7 @@ fn sorted(moments: impl Iterator<Item = Instant>) -> Vec<Instant> {
     moments
 }
 
-/// The most events that waited at once.
+/// The peak backlog.
 fn longest_backlog(journeys: &[Journey]) -> u64 {
     let ends = sorted(journeys.iter().filter_map(Journey::over));
     let (mut gone, mut most) = (0, 0);
@@ -242,7 +242,7 @@ fn drained(facts: &Facts<'_>) -> Option<f64> {
     first.map(Span::as_secs)
 }
 
-/// Events of these that wait at each moment.
+/// The number of these events that are pending at each sample point.
 fn waiting(facts: &Facts<'_>, journeys: &[Journey]) -> Vec<f64> {
     let course = Course::of(facts.recording);
     let mut changes = vec![0; course.bins()];
@@ -255,7 +255,7 @@ fn waiting(facts: &Facts<'_>, journeys: &[Journey]) -> Vec<f64> {
     levels(0, &changes)
 }
 
-/// Events that wait at each moment: all, and those of each subscriber if there are several.
+/// The backlog over time: in total, and per subscriber if there are several.
 fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let (course, all) = (Course::of(facts.recording), facts.get::<Journeys>());
     let brokers = facts.plan.nodes_with::<Settings>();
@@ -287,7 +287,7 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
     std::iter::once(all).chain(each).collect()
 }
 
-/// Tells the log of events that go wrong.
+/// The log line for a delivery problem.
 fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
     let Observed::Event { event, change } = seen.what else {
         return None;

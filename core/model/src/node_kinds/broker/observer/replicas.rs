@@ -1,4 +1,4 @@
-//! Copies of the log: how many are in sync, and how long one that fails holds up the others.
+//! In-sync replicas (ISR): their number, and how long a failed replica stalls the log.
 
 use netsplit_base::summary::Better;
 use netsplit_base::time::Instant;
@@ -45,7 +45,7 @@ fn has_replicas(plan: &Plan) -> bool {
     brokers.any(|(_, settings)| settings.replicated.is_some())
 }
 
-/// Every number of replicas in sync that a leader noted.
+/// Every observed ISR size.
 fn sizes<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, u32)> + use<'a> {
     let all = facts.recording.observations.iter();
     all.filter_map(|seen| match seen.what {

@@ -1,7 +1,7 @@
-//! Promise of a chain of events from read to write: what a subscriber handles leads to what it publishes, once, whatever crashes.
+//! Checks exactly-once processing: each consumed event produces its output events once, despite crashes.
 //!
-//! Judged by what is in the log for good, beside what each handler should have published: a subscriber that handles an event twice may still
-//! have told of it once. A subscriber that publishes nothing, such as the last of a chain, must process each event once.
+//! The check compares the durable log with the events that each handler should have published, so a subscriber may handle an event twice
+//! and still pass. A subscriber that publishes nothing must process each event once.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,7 @@ use netsplit_engine::plan::{Op, Plan};
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 
 use super::journeys::{Fate, Journey, Journeys, is_pending};
-use super::{backlog, promises};
+use super::{backlog, guarantees};
 use crate::node_kinds::broker::plan::{Settings, SubscriptionPlan};
 
 pub(super) const VERDICT: VerdictDefinition = VerdictDefinition {
@@ -120,9 +120,12 @@ fn check_sinks<'a>(facts: &Facts<'_>, all: impl Iterator<Item = &'a Journey> + C
     let first = repeated.chain(lost).min_by_key(|(_, at, _)| *at);
     let violation = first.map(|(own, at, what)| {
         let shape = &facts.plan.shape;
-        let (event, to) = (promises::name(shape, own), promises::subscriber(shape, own));
+        let (event, to) = (
+            guarantees::name(shape, own),
+            guarantees::subscriber(shape, own),
+        );
         let says = format!("Event {event} for {to} {what} at {:.3} s.", at.as_secs());
-        promises::evidence(shape, own, at, vec![own.request], says)
+        guarantees::evidence(shape, own, at, vec![own.request], says)
     });
     Judgement::checked(handled, "processed events", says, violation)
 }

@@ -1,4 +1,4 @@
-//! Groups: one owner for each partition, and what it costs to find another.
+//! Consumer groups: one owner per partition, and the cost of a rebalance.
 
 use netsplit_engine::vocabulary::Observed;
 use serde_json::{Value, json};

@@ -10,7 +10,7 @@ use crate::runner::measured::{holds, value};
 use crate::runner::{self, Run};
 use crate::scenario::Document;
 
-/// Orders are published by a service, and handled by another that a topic says more about.
+/// One service publishes orders and another consumes them. `topic` overrides the topic's settings.
 fn system(topic: &Value, keeps: &str, faults: &Value) -> Document {
     let mut jobs = json!({ "to": ["worker"], "pause": "100ms" });
     for (name, value) in topic.as_object().into_iter().flatten() {

@@ -1,4 +1,4 @@
-//! A broker on several processes: what its promises are worth when the leader crashes.
+//! The guarantees of a replicated broker when its leader crashes.
 
 use serde_json::{Value, json};
 
@@ -7,7 +7,7 @@ use crate::runner::measured::{holds, value};
 use crate::runner::{self, Run};
 use crate::scenario::Document;
 
-/// The system of the other tests with three copies of the log. The shop asks again when a leader is gone.
+/// The system of the other tests with three replicas. The shop retries after a leader failure.
 fn replicated(replicated: &Value, faults: &Value) -> Document {
     let mut own = json!({ "lag": "2s", "heartbeat": "100ms", "timeout": "500ms" });
     for (name, value) in replicated.as_object().into_iter().flatten() {
@@ -32,7 +32,7 @@ fn run(document: &Document, seed: u32) -> Run {
     run
 }
 
-/// The leader crashes twice, and whoever leads in between crashes too.
+/// Successive crashes of the current leader.
 fn leaders_crash() -> Value {
     json!([
         { "fault": "crash", "at": "5s", "lasts": "3s", "target": "leader:events" },

@@ -109,7 +109,7 @@ fn a_leader_that_crashes_takes_both_or_neither_with_it() {
     }
 }
 
-/// An answer that comes after the event went to somebody else is worth nothing, nor are the events in it.
+/// An acknowledgement that arrives after a redelivery is ignored, and so are the events in it.
 #[test]
 fn who_is_too_slow_publishes_nothing() {
     let slow =

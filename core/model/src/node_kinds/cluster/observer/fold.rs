@@ -1,4 +1,4 @@
-//! Crashes of the processes of a cluster, and the others' opinions of them.
+//! The actual crashes in a cluster, and what each failure detector reported.
 
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
@@ -13,30 +13,30 @@ use super::Settings;
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Crash {
     pub(super) at: Instant,
-    /// Time at which the first other process thought that it had failed.
+    /// The time of the first detection.
     pub(super) noticed: Option<Instant>,
-    /// Time at which all others that were up thought so.
+    /// The time by which all live members had detected the crash.
     pub(super) known: Option<Instant>,
     /// Time at which the process was back.
     pub(super) over: Option<Instant>,
 }
 
-/// How a process is, and what the others think.
+/// A member's actual state, combined with the detectors' view of it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum State {
-    /// It is up, and nobody doubts it.
+    /// Up and not suspected.
     Well,
-    /// It is up, and somebody suspects it.
+    /// Up, but suspected by some member.
     Suspected,
-    /// It is up, and somebody thinks that it has failed.
+    /// Up, but declared failed by some member: a false positive.
     Mistaken,
-    /// It is down, and nobody knows.
+    /// Down and not yet detected.
     Unnoticed,
-    /// It is down, and somebody knows.
+    /// Down and detected.
     Noticed,
 }
 
-/// A moment at which two led at once.
+/// An instant with two leaders (split brain).
 #[derive(Clone, Copy, Debug)]
 pub(super) struct TwoLeaders {
     pub(super) at: Instant,
@@ -44,7 +44,7 @@ pub(super) struct TwoLeaders {
     pub(super) leaders: [u32; 2],
 }
 
-/// The course of one cluster.
+/// The failure detection history of one cluster.
 pub(super) struct Course {
     size: usize,
     /// By watching process, then by the one that it watches.
@@ -53,9 +53,9 @@ pub(super) struct Course {
     /// Number of processes that are up.
     up: u32,
     pub(super) crashes: Vec<Crash>,
-    /// Times at which a process that was up was first thought to have failed.
+    /// The times of false positives.
     pub(super) alarms: Vec<Instant>,
-    /// Times at which a process began to doubt another one that was up.
+    /// The times at which a live member came under suspicion.
     pub(super) suspicions: Vec<Instant>,
     /// Changes of state, each with the process.
     pub(super) states: Vec<(Instant, u32, State)>,
@@ -72,7 +72,7 @@ struct Member {
     state: State,
 }
 
-/// The course of each cluster.
+/// The history of each cluster.
 pub(super) struct Courses(pub(super) Vec<Course>);
 
 impl Derived for Courses {
@@ -193,7 +193,7 @@ impl Course {
         before
     }
 
-    /// Looks how a process is now, and what the others think.
+    /// Updates a member's state and detection times.
     fn look(&mut self, at: Instant, of: u32) {
         let member = &mut self.members[of as usize];
         if let Some(crash) = member.crash {

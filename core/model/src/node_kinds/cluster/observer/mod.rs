@@ -18,7 +18,7 @@ use netsplit_engine::vocabulary::{Observed, ReportName};
 use super::plan::Settings;
 use fold::{Courses, Crash, State};
 
-/// Clusters.
+/// The observer of clusters.
 pub(in crate::node_kinds) const CLUSTERS: Observer = Observer {
     metrics: &METRICS,
     verdicts: &[VerdictDefinition {
@@ -111,7 +111,7 @@ fn has_clusters(plan: &Plan) -> bool {
     plan.nodes_with::<Settings>().next().is_some()
 }
 
-/// The crashes of the measured window that were noticed, or not over.
+/// The crashes in the measured window that were detected or have not ended.
 fn crashes(facts: &Facts<'_>) -> Vec<Crash> {
     let (from, to) = facts.window();
     let courses = facts.get::<Courses>();
@@ -195,7 +195,7 @@ fn one_leader(facts: &Facts<'_>) -> Judgement {
     )
 }
 
-/// Lines for the processes that are down, and for those that somebody thinks to have failed.
+/// Chart lines for the members that are down, and for those declared failed.
 fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let course = Course::of(facts.recording);
     let courses = facts.get::<Courses>();
@@ -223,7 +223,7 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
     ]
 }
 
-/// How each process was, and what the others thought: a row for each about whom there is something to show.
+/// State timelines of the members that were ever down or suspected.
 fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     let clusters = facts.plan.nodes_with::<Settings>().enumerate();
     let of = |(place, (node, _)): (usize, (&netsplit_base::topology::NodeShape, _))| {
@@ -282,7 +282,7 @@ fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
     }
 }
 
-/// Marks the processes that take themselves for the leader.
+/// Marks the members that consider themselves the leader.
 fn mark(moment: &Moment<'_>, process: u32) -> Option<Mark> {
     let own = moment.plan.shape.processes[process as usize].replica;
     let leader = moment.report(process, ReportName::Leader)?;

@@ -1,4 +1,4 @@
-//! Opinions within a cluster: a table of its processes at a moment.
+//! A table of each cluster member's view of the others at one instant.
 
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use netsplit_base::time::Instant;
@@ -15,7 +15,7 @@ use super::Settings;
 struct Opinions {
     first: u32,
     size: u32,
-    /// Moment, who thinks so, and of whom.
+    /// The time, the observing member, the observed member and the new opinion.
     changes: Vec<(Instant, u32, u32, Opinion)>,
 }
 

@@ -98,7 +98,13 @@ impl DatabaseDriver {
     }
 
     pub(super) fn stored(&mut self, lsn: Lsn, request: Request, run: &mut dyn Runtime) {
-        if let Some(keys) = &mut self.keys {
+        if let Some(keys) = &mut self.keys
+            && self
+                .log
+                .wal()
+                .value(self.recovered.head, request.key)
+                .is_none()
+        {
             keys.insert(request.key);
         }
         self.relay_event(lsn, request, run);

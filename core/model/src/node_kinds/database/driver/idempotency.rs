@@ -5,7 +5,7 @@ use netsplit_engine::packet::Request;
 use netsplit_engine::payload::Payload;
 use netsplit_engine::vocabulary::{NO_REQUEST, Outcome, written_by};
 
-use super::wal::Committed;
+use super::wal::Subject;
 use super::{DatabaseDriver, Query};
 
 /// All attempts of a write have the same key, value, transaction and saga step.
@@ -20,7 +20,7 @@ pub(super) struct IdempotencyKey {
 
 impl IdempotencyKey {
     /// Reads have none, nor do transactions without a client request.
-    fn of(request: &Request, run: &dyn Runtime) -> Option<Self> {
+    pub(super) fn of(request: &Request, run: &dyn Runtime) -> Option<Self> {
         let (value, transaction) = match request.payload() {
             Payload::Transaction(_) if request.request == NO_REQUEST => return None,
             Payload::Transaction(order) => (written_by(request.request), Some(order.transaction)),
@@ -46,7 +46,10 @@ impl DatabaseDriver {
             return true;
         };
         run.note_seen(query.task, self.log.position());
-        keys.admits(query.task, key, run)
+        let wal = self.log.wal();
+        let earlier = wal.find(self.recovered.head, Subject::Idempotency(key));
+        earlier.is_none_or(|own| keys.admits_recovered(query.task, key, own.at, run))
+            && keys.admits(query.task, key, run)
     }
 
     pub(super) fn store_response(
@@ -59,14 +62,6 @@ impl DatabaseDriver {
             && let Some(key) = IdempotencyKey::of(request, run)
         {
             keys.finish(key, request.request, (outcome, self.log.position()), run);
-        }
-    }
-
-    pub(super) fn restore_idempotency_key(&mut self, committed: &Committed, run: &dyn Runtime) {
-        let key =
-            IdempotencyKey::of(&committed.request, run).filter(|_| committed.branch.is_none());
-        if let (Some(keys), Some(key)) = (&mut self.idempotency, key) {
-            keys.restore(key, committed.at);
         }
     }
 }

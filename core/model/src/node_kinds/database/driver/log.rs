@@ -10,10 +10,10 @@ use netsplit_engine::vocabulary::Observed;
 
 use super::Query;
 use super::replication::Replication;
-use super::wal::{Lsn, Record, Wal};
+use super::wal::{Checkpoint, Lsn, Record, Wal};
 use crate::node_kinds::database::settings::{Settings, Storage};
 
-/// News from the log.
+/// A change of the log that the driver must handle.
 pub(super) enum LogEvent {
     /// This process is now the primary, and its log ends here.
     Promoted(Lsn),
@@ -62,6 +62,10 @@ impl Log {
 
     pub(super) fn wal(&self) -> Ref<'_, Wal> {
         self.wal.borrow()
+    }
+
+    pub(super) fn checkpoint(&self, head: Lsn, run: &dyn Runtime) -> Checkpoint {
+        self.wal.borrow_mut().checkpoint(head, run)
     }
 
     pub(super) fn mark_published(&self, lsn: Lsn) {

@@ -30,7 +30,7 @@ use idempotency::IdempotencyKey;
 use log::{Log, LogEvent};
 use transactions::Running;
 use two_phase::Branches;
-use wal::{Lsn, Record};
+use wal::{Checkpoint, Lsn};
 
 /// Timer numbers. The outbox relay uses 0.
 mod timers {
@@ -62,6 +62,8 @@ impl Query {
 pub(super) struct DatabaseDriver {
     settings: Settings,
     log: Log,
+    /// The log at the promotion. The tables below hold only later changes, and entries that were looked up since.
+    recovered: Checkpoint,
     /// False for the failover monitor.
     is_replica: bool,
     /// True if a crash or failover can undo a commit that was observed.
@@ -94,6 +96,7 @@ impl DatabaseDriver {
     pub(super) fn new(settings: Settings, number: u32, processes: u32) -> Self {
         Self {
             log: Log::new(&settings, number, processes),
+            recovered: Checkpoint::default(),
             is_replica: number < settings.replicas,
             can_lose_commits: !matches!(settings.storage, Storage::Disk),
             completions: VecDeque::new(),
@@ -152,7 +155,7 @@ impl DatabaseDriver {
                 self.begin_wait(transaction, run);
             }
             match self.log.poll(run) {
-                Some(LogEvent::Promoted(head)) => self.replay(head, run),
+                Some(LogEvent::Promoted(head)) => self.promote(head, run),
                 Some(LogEvent::Demoted) => {
                     self.fail_completions(run);
                     self.roll_back_open(run);
@@ -172,32 +175,15 @@ impl DatabaseDriver {
         }
     }
 
-    /// Rebuilds the primary's state from its log.
-    fn replay(&mut self, head: Lsn, run: &mut dyn Runtime) {
-        let log = self.log.wal().log(head);
-        let mut writes = Vec::new();
-        for (_, record) in &log {
-            let Record::Committed(own) = &**record else {
-                continue;
-            };
-            if !own.writes.is_empty() {
-                writes.push(&own.writes);
-                self.commits.push(own.commit);
-            }
-            let (request, token) = (&own.request, transactions::token(&own.request));
-            if token > 0 {
-                self.fence.pass(request.key, token, request.request);
-            }
-            if let Some(keys) = &mut self.keys {
-                keys.insert(request.key);
-            }
-            self.restore_idempotency_key(own, run);
-        }
-        let start = self.settings.start.clone();
-        self.database = Database::recover(self.settings.isolation, start, writes);
-        self.recover_branches(&log, run);
+    /// Resumes the prepared transactions and the outbox of a log.
+    fn promote(&mut self, head: Lsn, run: &mut dyn Runtime) {
+        self.recovered = self.log.checkpoint(head, run);
+        self.database =
+            Database::recover(self.settings.isolation, self.settings.start.clone(), &[]);
+        self.recover_branches(run);
         if self.settings.outbox.is_some() {
-            for (lsn, request) in outbox::unpublished(&log) {
+            let events = self.log.wal().unpublished(head);
+            for (lsn, request) in events {
                 self.relay_event(lsn, request, run);
             }
         }
@@ -208,6 +194,7 @@ impl DatabaseDriver {
         let settings = &self.settings;
         self.database = Database::recover(settings.isolation, settings.start.clone(), &[]);
         self.idempotency = settings.idempotency.clone().map(Keys::new);
+        self.recovered = Checkpoint::default();
         self.completions.clear();
         self.keys.iter_mut().for_each(BTreeSet::clear);
         self.commits.clear();
@@ -231,7 +218,7 @@ impl DatabaseDriver {
 
     fn report_rows(&self, run: &mut dyn Runtime) {
         if let Some(keys) = &self.keys {
-            run.report(&[(ReportName::Keys, keys.len() as u64)]);
+            run.report(&[(ReportName::Keys, self.recovered.keys + keys.len() as u64)]);
         }
         if self.is_replica && self.settings.outbox.is_some() {
             run.report(&[(ReportName::Backlog, self.relay.waiting())]);

@@ -1,7 +1,6 @@
 //! Option `outbox`: every commit record is also an event. The primary relays acknowledged events in order, and logs its progress, so
 //! the next primary continues from there.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use netsplit_base::time::Span;
@@ -11,19 +10,6 @@ use netsplit_engine::vocabulary::Outcome;
 
 use super::DatabaseDriver;
 use super::wal::{Lsn, Record};
-
-/// The events of a log that it does not mark as published.
-pub(super) fn unpublished(log: &[(Lsn, Rc<Record>)]) -> BTreeMap<Lsn, Request> {
-    let mut events = BTreeMap::new();
-    for (lsn, record) in log {
-        match &**record {
-            Record::Committed(own) if own.changes_data() => events.extend([(*lsn, own.request)]),
-            Record::Relayed(last) => events = events.split_off(&Lsn(last.0 + 1)),
-            Record::Committed(_) | Record::Prepared(_) | Record::RolledBack(_) => {}
-        }
-    }
-    events
-}
 
 impl DatabaseDriver {
     pub(super) fn relay_event(&mut self, lsn: Lsn, request: Request, run: &mut dyn Runtime) {
@@ -67,8 +53,8 @@ impl DatabaseDriver {
             return Vec::new();
         }
         let wal = self.log.wal();
-        let mut events = unpublished(&wal.log(self.log.surviving()));
-        events.retain(|lsn, _| !wal.is_published(*lsn));
-        events.values().map(|request| request.request).collect()
+        let mut events = wal.unpublished(self.log.surviving());
+        events.retain(|(lsn, _)| !wal.is_published(*lsn));
+        events.iter().map(|(_, request)| request.request).collect()
     }
 }

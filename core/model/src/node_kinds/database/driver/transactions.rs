@@ -16,7 +16,7 @@ use netsplit_machines::transactions::database::{
 use netsplit_machines::transactions::two_phase::Key;
 
 use super::commit::Completion;
-use super::wal::{Committed, Lsn};
+use super::wal::{Committed, Lsn, Subject};
 use super::{DatabaseDriver, Query, timers};
 
 /// A transaction in progress.
@@ -89,6 +89,7 @@ impl DatabaseDriver {
     ) -> u32 {
         self.begun += 1;
         let transaction = self.begun;
+        self.load_row(request.key);
         let mut standby = standby.map(|head| Box::new((head, self.snapshot(head, request.key))));
         let database = standby
             .as_mut()
@@ -114,6 +115,23 @@ impl DatabaseDriver {
         };
         self.running.insert(transaction, running);
         transaction
+    }
+
+    /// Loads the row and the fencing token that a key had at the promotion.
+    pub(super) fn load_row(&mut self, key: u32) {
+        let head = self.recovered.head;
+        if head == Lsn::default() {
+            return;
+        }
+        let wal = self.log.wal();
+        for item in self.row(key) {
+            if let Some(version) = wal.item(head, item) {
+                self.database.load(item, version.value);
+            }
+        }
+        if let Some(Committed { request, .. }) = wal.find(head, Subject::Fence(key)) {
+            self.fence.pass(key, token(request), request.request);
+        }
     }
 
     /// A database with the row of a key as of a head.
@@ -279,13 +297,20 @@ impl DatabaseDriver {
     /// Replaces the machine's commit numbers with those of observers. Where acknowledged commits can be lost, the machine reuses
     /// its numbers, so a commit is known by its LSN.
     pub(super) fn identify(&mut self, mut commit: Commit) -> Commit {
-        for (_, number) in &mut commit.reads {
+        let wal = self.log.wal();
+        for (item, number) in &mut commit.reads {
+            let recovered = || {
+                wal.item(self.recovered.head, *item)
+                    .map_or(0, |own| own.commit)
+            };
             let index = (*number as usize).checked_sub(1);
-            *number = index.map_or(0, |index| self.commits[index]);
+            *number = index.map_or_else(recovered, |index| self.commits[index]);
         }
         if commit.number > 0 {
             if self.can_lose_commits {
-                commit.number = self.log.wal().next().0;
+                commit.number = wal.next().0;
+            } else {
+                commit.number += self.recovered.commits;
             }
             self.commits.push(commit.number);
         }

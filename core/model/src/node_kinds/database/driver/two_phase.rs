@@ -25,13 +25,13 @@ use netsplit_machines::transactions::two_phase::{Answer, Key, Order, Turn};
 
 use super::commit::Completion;
 use super::transactions::{Owner, observations};
-use super::wal::{Committed, Lsn, Prepared, Record};
+use super::wal::{Committed, Prepared, Record, Subject};
 use super::{DatabaseDriver, timers};
 use crate::node_kinds::two_phase::branch::reached;
 
 /// The primary's parts of distributed transactions.
 pub(super) struct Branches {
-    /// Those that execute their statements.
+    /// The branches that are executing their statements.
     executing: BTreeMap<Key, Executing>,
     in_doubt: BTreeMap<Key, InDoubt>,
     /// The inquiry timers of the branches in doubt.
@@ -133,7 +133,7 @@ impl DatabaseDriver {
             return self
                 .when_acknowledged(Completion::Answer(coordinator, Answer::Yes(branch)), run);
         }
-        if branches.executing.contains_key(&branch) || branches.committed.contains(&branch) {
+        if branches.executing.contains_key(&branch) || self.has_committed(branch) {
             return;
         }
         let request = Request {
@@ -236,7 +236,7 @@ impl DatabaseDriver {
     /// A branch that a failover has lost gets no answer: it cannot commit.
     fn commit_branch(&mut self, branch: Key, coordinator: Sender, run: &mut dyn Runtime) {
         let done = Completion::Answer(coordinator, Answer::Done(branch));
-        if self.branches.committed.contains(&branch) {
+        if self.has_committed(branch) {
             return self.when_acknowledged(done, run);
         }
         let Some(own) = self.branches.decide(branch) else {
@@ -279,26 +279,21 @@ impl DatabaseDriver {
         }
     }
 
-    /// Restores the branches of a log, after its commits.
-    pub(super) fn recover_branches(&mut self, log: &[(Lsn, Rc<Record>)], run: &mut dyn Runtime) {
-        let mut undecided = BTreeMap::new();
-        for (_, record) in log {
-            match &**record {
-                Record::Prepared(own) => undecided.extend([(own.branch, own)]),
-                Record::Committed(Committed {
-                    branch: Some(branch),
-                    ..
-                }) => {
-                    undecided.remove(branch);
-                    self.branches.committed.insert(*branch);
-                }
-                Record::RolledBack(branch) => {
-                    undecided.remove(branch);
-                }
-                Record::Committed(_) | Record::Relayed(_) => {}
-            }
-        }
-        for prepared in undecided.into_values() {
+    fn has_committed(&self, branch: Key) -> bool {
+        let wal = self.log.wal();
+        self.branches.committed.contains(&branch)
+            || wal
+                .find(self.recovered.head, Subject::Branch(branch))
+                .is_some()
+    }
+
+    /// Restores the branches that were in doubt at the promotion.
+    pub(super) fn recover_branches(&mut self, run: &mut dyn Runtime) {
+        for record in std::mem::take(&mut self.recovered.in_doubt).into_values() {
+            let Record::Prepared(prepared) = &*record else {
+                continue;
+            };
+            self.load_row(prepared.request.key);
             self.begun += 1;
             self.database.restore_prepared(self.begun, &prepared.vote);
             // If the failover lost its commit, observers learn that it is in doubt again.

@@ -9,6 +9,9 @@
 //! therefore exchange only LSNs, and the simulation stores each record once. A replica may read only the records up to its own head.
 //! Each new primary starts a timeline at its head, as in PostgreSQL.
 
+mod checkpoint;
+mod timelines;
+
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -22,6 +25,8 @@ use netsplit_machines::transactions::database::{Commit, Version};
 use netsplit_machines::transactions::two_phase::Key;
 
 use crate::node_kinds::two_phase::branch::lost;
+pub(super) use checkpoint::{Checkpoint, Subject};
+use timelines::Timelines;
 
 /// A log sequence number. The default is the empty log.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
@@ -81,6 +86,8 @@ struct Entry {
     status: Status,
     /// True once a broker has acknowledged its outbox event. The relay itself knows only its last checkpoint.
     is_published: bool,
+    /// Set if a primary has started from this record.
+    checkpoint: Option<Box<Checkpoint>>,
 }
 
 /// What observers know of a record.
@@ -96,8 +103,11 @@ enum Status {
 #[derive(Default)]
 pub(super) struct Wal {
     entries: Vec<Entry>,
-    /// The head at which each timeline starts.
-    timelines: Vec<Lsn>,
+    timelines: Timelines,
+    /// The commits that decide each subject. Only a promotion extends this index.
+    subjects: BTreeMap<Subject, Vec<(Lsn, ())>>,
+    /// The number of records that `subjects` covers.
+    indexed: u32,
     /// Versions by key.
     values: BTreeMap<u32, Vec<(Lsn, u32)>>,
     /// Versions by item, which is a column of a row.
@@ -142,7 +152,8 @@ impl Wal {
     pub(super) fn fork(&mut self, head: Lsn, run: &mut dyn Runtime) -> usize {
         self.expose(head, run);
         run.note_timeline(self.timelines.len() as u32);
-        self.timelines.push(head);
+        self.timelines
+            .push(head, self.entry(head).map(|own| own.timeline));
         self.acknowledged = head;
         for entry in &mut self.entries[head.0 as usize..] {
             if matches!(entry.status, Status::Exposed) {
@@ -179,6 +190,7 @@ impl Wal {
             timeline,
             status: Status::Hidden(observations),
             is_published: false,
+            checkpoint: None,
         });
         lsn
     }
@@ -214,42 +226,47 @@ impl Wal {
         std::iter::successors(at(head), move |(_, entry)| at(entry.previous))
     }
 
-    /// The log that ends at a head, oldest record first.
-    pub(super) fn log(&self, head: Lsn) -> Vec<(Lsn, Rc<Record>)> {
-        let records = self.backwards(head);
-        let mut log: Vec<_> = records
-            .map(|(lsn, entry)| (lsn, Rc::clone(&entry.record)))
-            .collect();
-        log.reverse();
-        log
-    }
-
-    /// True if a record is in the log that ends at a head.
-    fn contains(&self, mut head: Lsn, lsn: Lsn) -> bool {
-        let timeline = self.entry(lsn).map(|entry| entry.timeline);
-        while let Some(entry) = self.entry(head).filter(|_| head >= lsn) {
-            if Some(entry.timeline) == timeline {
-                return true;
+    /// The events of a log that it does not mark as published, oldest first.
+    pub(super) fn unpublished(&self, head: Lsn) -> Vec<(Lsn, Request)> {
+        let (mut events, mut relayed) = (Vec::new(), Lsn::default());
+        for (lsn, entry) in self.backwards(head) {
+            match &*entry.record {
+                _ if lsn <= relayed => break,
+                Record::Committed(own) if own.changes_data() => events.push((lsn, own.request)),
+                Record::Relayed(last) => relayed = relayed.max(*last),
+                Record::Committed(_) | Record::Prepared(_) | Record::RolledBack(_) => {}
             }
-            head = self.timelines[entry.timeline];
         }
-        false
+        events.reverse();
+        events
     }
 
-    fn latest<T: Copy>(&self, head: Lsn, versions: &[(Lsn, T)]) -> Option<T> {
+    /// True if the log that ends at a head has a record that is no newer than the head.
+    fn contains(&self, head: Lsn, lsn: Lsn) -> bool {
+        self.entry(head)
+            .zip(self.entry(lsn))
+            .is_some_and(|(last, own)| {
+                last.timeline == own.timeline
+                    || self.timelines.fork_point(last.timeline, own.timeline) >= lsn
+            })
+    }
+
+    fn latest<T: Copy>(&self, head: Lsn, versions: &[(Lsn, T)]) -> Option<(Lsn, T)> {
         let older = &versions[..versions.partition_point(|(lsn, _)| *lsn <= head)];
-        let found = older.iter().rfind(|(lsn, _)| self.contains(head, *lsn));
-        found.map(|(_, version)| *version)
+        older
+            .iter()
+            .rfind(|(lsn, _)| self.contains(head, *lsn))
+            .copied()
     }
 
     /// The value of a key as of a head.
     pub(super) fn value(&self, head: Lsn, key: u32) -> Option<u32> {
-        self.latest(head, self.values.get(&key)?)
+        Some(self.latest(head, self.values.get(&key)?)?.1)
     }
 
     /// The version of an item as of a head; `None` if it has its initial value.
     pub(super) fn item(&self, head: Lsn, item: u32) -> Option<Version> {
-        self.latest(head, self.items.get(&item)?)
+        Some(self.latest(head, self.items.get(&item)?)?.1)
     }
 }
 

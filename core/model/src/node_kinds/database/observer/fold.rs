@@ -1,4 +1,4 @@
-//! Transactions of a run, put together from what was observed of them.
+//! The transactions of a run, rebuilt from observations.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +16,7 @@ pub(super) struct Ended {
     pub(super) at: Instant,
     /// The process of its database.
     pub(super) process: u32,
-    /// The client's request that it was for.
+    /// The client request that caused it.
     pub(super) request: u32,
     /// Items that it read, and the commits that had written them.
     pub(super) reads: Vec<(u32, u32)>,
@@ -49,7 +49,7 @@ impl Ended {
 pub(super) struct Transactions(pub(super) Vec<Vec<Ended>>);
 
 impl Transactions {
-    /// Those of all databases.
+    /// The ended transactions of all databases.
     pub(super) fn ended(&self) -> impl Iterator<Item = &Ended> {
         self.0.iter().flatten()
     }

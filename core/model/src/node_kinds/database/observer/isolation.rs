@@ -1,4 +1,4 @@
-//! Could the transactions have run one after the other? If not, a small circle of dependencies shows it.
+//! Checks serializability. The evidence of a violation is a short dependency cycle.
 
 use std::collections::BTreeMap;
 
@@ -25,7 +25,7 @@ impl Derived for Reports {
 }
 
 impl Reports {
-    /// The transactions that are on circles.
+    /// The transactions that are part of a dependency cycle.
     pub(super) fn entangled<'a>(&self, all: &'a Transactions) -> impl Iterator<Item = &'a Ended> {
         let each = self.0.iter().zip(&all.0);
         each.flat_map(|(report, ended)| {
@@ -35,7 +35,7 @@ impl Reports {
     }
 }
 
-/// Transactions as the checker wants them, with the same places. Commits were numbered by the database in their order.
+/// Converts transactions to the checker's history, keeping their indices. Commit numbers give the version order.
 fn history(ended: &[Ended]) -> History {
     let mut writers = BTreeMap::new();
     let mut versions: BTreeMap<_, Vec<_>> = BTreeMap::new();
@@ -134,7 +134,7 @@ mod tests {
 
     const COLUMNS: [&str; 3] = ["a", "b", "c"];
 
-    /// Small numbers in no order.
+    /// A generator of small pseudorandom numbers.
     struct Dice(u64);
 
     impl Dice {
@@ -155,7 +155,7 @@ mod tests {
         Statement::Write(vec![(column, Formula::new(sum, &COLUMNS).unwrap())])
     }
 
-    /// A transaction that is carried out, and where it is.
+    /// A running transaction and its position.
     struct Own {
         number: u32,
         execution: Execution,
@@ -163,7 +163,7 @@ mod tests {
         waits: bool,
     }
 
-    /// Carries out a statement of one of the transactions, or its commit. Returns how it ended, if it did.
+    /// Executes a transaction's next statement or its commit. Returns the result if the transaction has ended.
     fn go_on(database: &mut Database, own: &mut Own) -> Option<Result<Commit, Abort>> {
         let Some(statement) = own.statements.last() else {
             return Some(database.commit(own.number));
@@ -179,7 +179,7 @@ mod tests {
         None
     }
 
-    /// Six transactions of one row, four of them at once, that go on in no order.
+    /// Six randomly interleaved transactions on one row, at most four at a time.
     fn ended(isolation: Isolation, dice: &mut Dice) -> Vec<Ended> {
         let log: [Vec<(u32, i64)>; 0] = [];
         let mut database = Database::recover(isolation, vec![0; 3], &log);

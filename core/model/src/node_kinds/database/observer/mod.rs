@@ -3,10 +3,10 @@
 mod final_state;
 mod fold;
 mod isolation;
+mod log_lines;
 pub(super) mod races;
 mod rules;
 mod table;
-mod words;
 
 use netsplit_base::summary::{Better, Line};
 use netsplit_base::unit::Unit;
@@ -21,7 +21,7 @@ pub(in crate::node_kinds) use fold::surviving_commits;
 use fold::{Ended, Transactions};
 use isolation::Reports;
 
-/// Databases.
+/// The observer of databases.
 pub(in crate::node_kinds) const DATABASES: Observer = Observer {
     metrics: &METRICS,
     verdicts: &[
@@ -65,7 +65,7 @@ pub(in crate::node_kinds) const DATABASES: Observer = Observer {
         },
     }],
     tables: &[table::of],
-    tells: &[words::tell],
+    tells: &[log_lines::tell],
     ..Observer::NONE
 };
 

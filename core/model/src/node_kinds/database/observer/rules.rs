@@ -10,7 +10,7 @@ use netsplit_machines::transactions::database::Formula;
 use super::fold::{Ended, Transactions};
 use super::{Settings, transactional};
 
-/// A condition that does not hold, and the commit that left it so.
+/// A violated invariant, and the commit that violated it.
 pub(super) struct Breach<'a> {
     settings: &'a Settings,
     pub(super) ended: &'a Ended,
@@ -75,7 +75,7 @@ pub(super) fn breaches<'a>(settings: &'a Settings, ended: &'a [Ended]) -> Vec<Br
     broken.collect()
 }
 
-/// After every commit.
+/// Checks the invariants after every commit.
 pub(super) fn always(facts: &Facts<'_>) -> Judgement {
     let all = facts.get::<Transactions>();
     let databases = || {

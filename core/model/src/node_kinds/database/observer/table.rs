@@ -1,4 +1,4 @@
-//! The rows of a database at a moment, those that were written last on top.
+//! A table of a database's rows at one instant, most recently written first.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,7 @@ use netsplit_engine::vocabulary::{Observed, TransactionChange};
 
 use super::Settings;
 
-/// So many rows are shown.
+/// The maximum number of rows shown.
 const ROWS: usize = 12;
 
 /// Writes to a database.

@@ -1,4 +1,4 @@
-//! Entities of event stores: whether the state of each is what its events come to, and what a restart costs.
+//! Checks that each entity's state matches its events, and measures replay after a restart.
 
 use std::collections::BTreeMap;
 
@@ -135,13 +135,13 @@ fn replays<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (u32, Span)> + use<'a>
     })
 }
 
-/// An entity: what its events come to, and what its event store says.
+/// An entity's expected balance from its events, and the balance that its store reports.
 #[derive(Clone, Debug, Default)]
 struct Account {
     events: u32,
     sum: i32,
     balance: i32,
-    /// Moments at which the two parted or met, in turn, and the event that was applied then, if one was.
+    /// The times at which the two balances diverged and converged, alternately, each with the event that caused it, if any.
     turns: Vec<(Instant, Option<u32>)>,
 }
 
@@ -268,7 +268,7 @@ pub(super) fn wrong_balances(facts: &Facts<'_>, node: usize) -> Vec<(Instant, i6
     parted.chain(own.met.iter().map(|at| (*at, -1))).collect()
 }
 
-/// A number of all event stores together, at each moment.
+/// Chart lines for a value of the event stores over time.
 fn lines(facts: &Facts<'_>, value: impl Fn(&History, Instant) -> f64) -> Vec<Line> {
     let (course, histories) = (Course::of(facts.recording), facts.get::<Histories>());
     let bin = facts.recording.bin.0;
@@ -351,7 +351,7 @@ fn evidence(facts: &Facts<'_>, own: &History) -> Option<Evidence> {
     })
 }
 
-/// A replay is worth a line of the log.
+/// The log line for a replay.
 fn tell(_: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
     match seen.what {
         Observed::Source(SourceChange::Replayed { events, took }) => Some((

@@ -1,4 +1,4 @@
-//! Projections: how long after an event they show it, and whether they show all.
+//! Projection lag and completeness.
 
 use netsplit_base::summary::{Better, Evidence, Line};
 use netsplit_base::time::{Instant, Span};
@@ -100,7 +100,7 @@ struct Follower {
     process: u32,
     /// The route to the event store.
     route: u16,
-    /// Place of the event store in [`Views::appended`].
+    /// Index of the event store in [`Views::appended`].
     store: usize,
     /// Time at which it first showed each event.
     shown: Vec<Instant>,
@@ -204,7 +204,7 @@ fn most_behind(facts: &Facts<'_>) -> Option<f64> {
     most.map(f64::from)
 }
 
-/// Events that the process does not show that is furthest behind, at each moment.
+/// The lag of the slowest projection instance over time, in events.
 fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let (course, views) = (Course::of(facts.recording), facts.get::<Views>());
     let bin = facts.recording.bin.0;

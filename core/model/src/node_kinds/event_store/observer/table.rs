@@ -1,4 +1,4 @@
-//! The entities of an event store at a moment, each with its events in a row: how its balance came about.
+//! A table of an event store's entities at one instant, each with the events behind its balance.
 
 use std::collections::BTreeMap;
 
@@ -12,10 +12,10 @@ use netsplit_machines::events::SourceChange;
 
 use crate::node_kinds::event_store::plan::Settings;
 
-/// So many entities are shown.
+/// The maximum number of entities shown.
 const ENTITIES: usize = 12;
 
-/// So many events of each.
+/// The maximum number of events shown per entity.
 const EVENTS: usize = 8;
 
 /// Balances of an event store, as they changed.
@@ -23,7 +23,7 @@ const EVENTS: usize = 8;
 struct Balances {
     /// By time.
     changes: Vec<Change>,
-    /// Places in `changes` by entity.
+    /// Indices in `changes` by entity.
     places: BTreeMap<u32, Vec<u32>>,
 }
 

@@ -6,7 +6,7 @@ use netsplit_machines::events::Effect;
 
 use super::{Order, Orders, Settings};
 
-/// The most units that a ledger takes for an order on any legal path through its states.
+/// The maximum number of units that a ledger takes for an order on any legal path through its states.
 fn price(ledger: &Settings) -> u32 {
     let mut max_in: Vec<Option<u32>> = vec![None; ledger.states.len()];
     max_in[0] = Some(0);

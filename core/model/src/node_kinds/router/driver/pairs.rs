@@ -1,4 +1,5 @@
-//! Transactions of a router, see [`netsplit_machines::transactions::pairs`]. Each of their calls asks the directory anew, so a key may move between them.
+//! Cross-shard transactions, see [`netsplit_machines::transactions::pairs`]. Each call looks up its shard again, so a key may migrate
+//! between calls.
 
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{Errand, Reach, Runtime, begin_sync};
@@ -8,7 +9,7 @@ use netsplit_machines::transactions::pairs::{Output, Pair, Pairs, Part, Record, 
 
 use super::{Aim, Note, Passed, RouterDriver, Timer, Visit};
 
-/// Time after which a write of a transaction that has failed is made again.
+/// The retry delay for a failed transaction write.
 const PAUSE: Span = Span::from_millis(100);
 
 impl RouterDriver {

@@ -1,4 +1,4 @@
-//! The promise of transactions on two keys: once one is committed nobody finds an older value at either key, and until then nobody finds its own.
+//! Checks the atomicity of two-key transactions: no read sees their values before the commit, or older values after it.
 
 use std::collections::{BTreeMap, BTreeSet};
 

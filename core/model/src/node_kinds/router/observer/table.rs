@@ -1,4 +1,4 @@
-//! The shards of a router under each other: how many keys each has, and how many are to come or to go.
+//! A table of a router's shards, with their current, incoming and outgoing keys.
 
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use netsplit_base::unit::Unit;
@@ -25,7 +25,7 @@ pub(super) fn of(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTa
     }))
 }
 
-/// Keys of a shard: those that it has, and those that it is to have.
+/// A shard's current and target key counts.
 #[derive(Clone, Copy, Default)]
 struct Keys {
     has: i64,

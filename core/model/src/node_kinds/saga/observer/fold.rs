@@ -1,5 +1,4 @@
-//! Sagas as the disks know them at a moment: how far the log of the orchestrator says they are, and what the
-//! disks of the participants say became of their orders.
+//! The durable state of sagas at one instant, from the logs of the orchestrator and the participants.
 
 use std::collections::BTreeMap;
 
@@ -12,47 +11,47 @@ use netsplit_machines::transactions::saga::{Effect, Phase, SagaOutcome};
 use crate::node_kinds::saga::OrderPlan;
 use crate::node_kinds::saga::params::Moves;
 
-/// A saga at a moment.
+/// The durable state of a saga at one instant.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Saga {
-    /// Its number.
+    /// The saga's id.
     pub number: u64,
-    /// The process of its orchestrator.
+    /// The process index of the saga's orchestrator.
     pub process: u32,
     /// Start time.
     pub begun: Instant,
-    /// Its phase.
+    /// The phase that the orchestrator has logged.
     pub phase: Phase,
-    /// Time of its last progress, or at which it was given up.
+    /// The time of the saga's last progress, or of its abandonment.
     pub progress: Instant,
-    /// Given up by its orchestrator in the middle of its compensations.
+    /// True if the orchestrator abandoned the saga before its compensations finished.
     pub given_up: bool,
-    /// True if its steps are ordered at once.
+    /// True if all steps run in parallel.
     pub at_once: bool,
-    /// Its steps.
+    /// The state of each step.
     pub steps: Vec<SagaStep>,
 }
 
-/// A step of a saga at a moment.
+/// The durable state of a saga step at one instant.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SagaStep {
-    /// The process that it is ordered from.
+    /// The index of the process that executes the step.
     pub participant: u32,
-    /// Its effect on the account.
+    /// The step's role in the money transfer that the saga models: a debit, a credit, or neither.
     pub moves: Moves,
-    /// Its effect and when it came about, if it did.
+    /// The step's effect and its time, if it has had one.
     pub effect: Option<(Effect, Instant)>,
-    /// Dollars that its account has got so far.
+    /// The net amount, in dollars, by which this step has so far changed the balance of the participant's bank account.
     pub moved: i64,
 }
 
 impl Saga {
-    /// The request of a client that it is for.
+    /// The id of the client request that started the saga.
     pub fn request(&self) -> u32 {
         self.number as u32
     }
 
-    /// How it ended, if it has.
+    /// The outcome; `None` if the saga has not ended.
     pub fn outcome(&self) -> Option<SagaOutcome> {
         match self.phase {
             Phase::Ended(outcome) => Some(outcome),
@@ -60,17 +59,18 @@ impl Saga {
         }
     }
 
-    /// True if its orchestrator still works on it, or will when it is up again.
+    /// True if the saga has neither ended nor been abandoned.
     pub fn is_under_way(&self) -> bool {
         self.outcome().is_none() && !self.given_up
     }
 
-    /// Dollars that all accounts together have got of it: less than nothing while money is on its way.
+    /// The sum of the saga's credits minus its debits so far, in dollars. A saga models a money transfer, so the sum is negative while
+    /// money is in transit.
     pub fn moved(&self) -> i64 {
         self.steps.iter().map(|step| step.moved).sum()
     }
 
-    /// True if the order for a step is under way, as far as the disks say.
+    /// True if the saga is waiting for the action or compensation of the step with index `step`, according to its durable state.
     pub fn awaits(&self, step: u32) -> bool {
         let effect = self.steps.get(step as usize).map(|step| step.effect);
         let effect = effect.flatten().map(|(effect, _)| effect);
@@ -85,7 +85,7 @@ impl Saga {
         }
     }
 
-    /// The first step whose order is under way.
+    /// The index of the first step whose action or compensation the saga is waiting for, if any.
     pub fn waits_for(&self) -> Option<u32> {
         (0..self.steps.len() as u32).find(|step| self.awaits(*step))
     }
@@ -133,7 +133,7 @@ impl Saga {
     }
 }
 
-/// Every saga that had begun at a moment, by its number.
+/// Every saga that had started by `until`, ordered by id.
 pub fn sagas(plan: &Plan, recording: &Recording, until: Instant) -> Vec<Saga> {
     let mut sagas = BTreeMap::new();
     let observations = &recording.observations;

@@ -2,10 +2,10 @@
 
 mod effects;
 mod fold;
-mod promises;
+mod guarantees;
+mod log_lines;
 mod reachability;
 mod table;
-mod words;
 
 pub use fold::{Saga, SagaStep, sagas};
 pub(in crate::node_kinds) use reachability::separated;
@@ -21,12 +21,12 @@ use netsplit_engine::observer::{
 use netsplit_engine::plan::Plan;
 use netsplit_machines::transactions::saga::SagaOutcome;
 
-/// Sagas.
+/// The observer (metric, check and chart definitions) for sagas.
 pub const SAGAS: Observer = Observer {
     metrics: &METRICS,
-    verdicts: &promises::VERDICTS,
+    verdicts: &guarantees::VERDICTS,
     tables: &[table::of],
-    tells: &[words::tell],
+    tells: &[log_lines::tell],
     ..Observer::NONE
 };
 
@@ -67,7 +67,7 @@ impl Derived for All {
 }
 
 impl All {
-    /// Those that began in the measured window and have ended.
+    /// The sagas that started in the measured window and have ended.
     fn ended(&self, facts: &Facts<'_>) -> impl Iterator<Item = &Saga> {
         let (from, to) = facts.window();
         let ended = self.0.iter().filter(|saga| saga.outcome().is_some());

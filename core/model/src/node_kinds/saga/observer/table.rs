@@ -1,4 +1,4 @@
-//! The sagas of an orchestrator under each other, a cell for each step.
+//! A table of an orchestrator's sagas, with a cell for each step.
 
 use std::cmp::Reverse;
 
@@ -11,7 +11,7 @@ use netsplit_machines::transactions::saga::{Effect, Phase, SagaOutcome};
 
 use super::{Saga, SagaStep, sagas};
 
-/// So many sagas are shown.
+/// The maximum number of sagas shown.
 const ROWS: usize = 10;
 
 /// The sagas of an orchestrator.
@@ -118,7 +118,7 @@ fn end(saga: &Saga) -> Cell {
     }
 }
 
-/// Sagas under way, the oldest first, then those that ended last.
+/// Sagas in flight, the oldest first, then those that ended last.
 fn shown(sagas: Vec<Saga>) -> Vec<Saga> {
     let (ended, mut shown): (Vec<_>, Vec<_>) =
         sagas.into_iter().partition(|saga| saga.outcome().is_some());

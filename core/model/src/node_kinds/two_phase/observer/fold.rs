@@ -1,4 +1,4 @@
-//! Transactions as the disks know them at a moment.
+//! The durable state of distributed transactions at one instant.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,7 @@ use netsplit_machines::transactions::two_phase::{Decision, Turn};
 use super::coordinator;
 use crate::node_kinds::saga::OrderPlan;
 
-/// A transaction at a moment: what a coordinator that has crashed left undecided and began again is another one.
+/// A transaction at one instant. A retry after a coordinator crash counts as a separate transaction.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Transaction {
     /// Its number.
@@ -27,23 +27,23 @@ pub(super) struct Transaction {
     pub(super) earlier: Vec<Doubt>,
 }
 
-/// A part of a transaction at a moment.
+/// A transaction branch at one instant.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Part {
     /// The process of its participant.
     pub(super) participant: u32,
-    /// Time of the promise.
+    /// The time of its yes vote.
     pub(super) promised: Option<Instant>,
-    /// Time since which it knows that everybody has promised.
+    /// The time of its pre-commit.
     pub(super) ready: Option<Instant>,
     /// Its outcome after that, and the time of it.
     pub(super) end: Option<(Turn, Instant)>,
-    /// Time since which its participant knows nothing of it, although it had promised.
+    /// The time at which its participant lost the prepared branch.
     pub(super) lost: Option<Instant>,
 }
 
 impl Part {
-    /// A part of which its participant knows nothing.
+    /// A branch that has not been prepared.
     fn at(participant: u32) -> Self {
         Self {
             participant,
@@ -54,7 +54,7 @@ impl Part {
         }
     }
 
-    /// Its time in doubt, which lasts until then if it has no outcome.
+    /// Its period in doubt, which ends at `until` if it has no outcome.
     fn doubt(&self, until: Instant) -> Option<Doubt> {
         Some(Doubt {
             since: self.promised?,
@@ -63,16 +63,16 @@ impl Part {
     }
 }
 
-/// A time between promise and decision.
+/// An in-doubt period: from a yes vote to the decision.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Doubt {
     pub(super) since: Instant,
-    /// [`Instant::NEVER`] if it lasts.
+    /// The end; [`Instant::NEVER`] if the branch is still in doubt.
     pub(super) until: Instant,
 }
 
 impl Transaction {
-    /// The request of a client that it is for.
+    /// The client request that started the transaction.
     pub(super) fn request(&self) -> u32 {
         self.number as u32
     }
@@ -84,7 +84,7 @@ impl Transaction {
         doubts.chain(self.earlier.iter().copied())
     }
 
-    /// True if that has become of some part.
+    /// True if any branch ended in this state.
     pub(super) fn has(&self, turn: Turn) -> bool {
         let mut ends = self.parts.iter().filter_map(|part| part.end);
         ends.any(|(end, _)| end == turn)
@@ -140,7 +140,7 @@ impl Transaction {
     }
 }
 
-/// Every transaction that had begun at a moment, by its number and the life of its coordinator.
+/// Every transaction that had started by `until`, ordered by id and coordinator incarnation.
 pub(super) fn transactions(plan: &Plan, recording: &Recording, until: Instant) -> Vec<Transaction> {
     let mut all: BTreeMap<(u64, u16), Transaction> = BTreeMap::new();
     let observations = &recording.observations;

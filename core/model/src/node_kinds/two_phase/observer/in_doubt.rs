@@ -7,7 +7,7 @@ use netsplit_engine::observer::{Facts, Judgement};
 use netsplit_machines::transactions::two_phase::Patience;
 
 use super::fold::Transaction;
-use super::promises::{evidence, label};
+use super::guarantees::{evidence, label};
 use super::{All, coordinator};
 use crate::node_kinds::saga::observer::separated;
 

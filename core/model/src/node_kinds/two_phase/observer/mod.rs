@@ -1,9 +1,9 @@
 //! Atomic commit metrics and verdicts: outcomes, time in doubt and atomicity.
 
 mod fold;
+mod guarantees;
 mod in_doubt;
 mod money;
-mod promises;
 mod table;
 
 pub(in crate::node_kinds) use in_doubt::requests_in_doubt;
@@ -24,10 +24,10 @@ use netsplit_machines::transactions::two_phase::Decision;
 
 use super::settings::{CoordinatorSettings, coordinator};
 
-/// Transactions.
+/// The observer of atomic commit.
 pub(in crate::node_kinds) const TRANSACTIONS: Observer = Observer {
     metrics: &METRICS,
-    verdicts: &promises::VERDICTS,
+    verdicts: &guarantees::VERDICTS,
     charts: &[ChartDefinition {
         id: "in_doubt",
         title: "Locks held in doubt",
@@ -197,7 +197,7 @@ fn cross_shard(facts: &Facts<'_>) -> Option<f64> {
     share(across.count() as u64, measured.count() as u64)
 }
 
-/// Messages of the transactions that have ended, by what each of them counts as.
+/// The messages of ended transactions, divided by the sum of `counts` over those transactions.
 fn messages(facts: &Facts<'_>, counts: fn(&CoordinatorSettings) -> u64) -> Option<f64> {
     let ended = facts
         .recording
@@ -240,7 +240,7 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
     vec![Line::new("in doubt", in_doubt.collect())]
 }
 
-/// Turns of a transaction, as lines of the log; the rest is told by messages.
+/// The log line for a coordinator's decision.
 fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Commitment {
         transaction,

@@ -6,7 +6,7 @@ use netsplit_engine::protocols::saga::{Moves, OrderPlan};
 use netsplit_machines::transactions::two_phase::{Decision, Turn};
 
 use super::fold::{Part, Transaction};
-use super::promises::evidence;
+use super::guarantees::evidence;
 use super::{All, CoordinatorSettings, coordinator};
 
 fn moves_money(coordinator: &CoordinatorSettings) -> bool {

@@ -1,4 +1,4 @@
-//! The transactions of a coordinator under each other, a cell for each part.
+//! A table of a coordinator's transactions, with a cell for each branch.
 
 use std::cmp::Reverse;
 
@@ -13,7 +13,7 @@ use netsplit_machines::transactions::two_phase::{Decision, Turn};
 use super::coordinator;
 use super::fold::{Part, Transaction, transactions};
 
-/// So many transactions are shown.
+/// The maximum number of transactions shown.
 const ROWS: usize = 10;
 
 /// The transactions of a coordinator.

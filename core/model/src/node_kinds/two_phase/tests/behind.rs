@@ -1,4 +1,4 @@
-//! Participants that stand on stores and services.
+//! Participants backed by stores and services.
 
 use serde_json::{Value, json};
 

@@ -10,7 +10,7 @@ use netsplit_engine::plan::{Plan, RoutePlan};
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{BreakerState, Observed};
 
-/// Breakers of callers.
+/// The observer of circuit breakers.
 pub(crate) const BREAKERS: Observer = Observer {
     verdicts: &[VerdictDefinition {
         id: "breaker-legal",

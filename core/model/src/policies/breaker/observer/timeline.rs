@@ -10,10 +10,10 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{BreakerState, Observed};
 
-/// The most rows of a band.
+/// The maximum number of rows of a band.
 const ROWS: usize = 24;
 
-/// The most spans of a row.
+/// The maximum number of spans of a row.
 const SPANS: usize = 200;
 
 /// Changes of state of one breaker, each with its moment.

@@ -11,41 +11,41 @@ use netsplit_engine::vocabulary::{Observed, ReplicaRole};
 
 use super::{LogEntry, ReplicaLogs};
 
-/// The findings on a promise.
+/// The result of checking one safety property.
 pub(in crate::stores) struct Finding {
-    /// The first breach.
+    /// The first violation.
     pub(super) broken: Option<Breach>,
-    /// The extent of the check in one sentence, where there is no breach.
+    /// The extent of the check in one sentence, where there is no violation.
     pub(super) says: String,
     /// The number of cases that were examined, and their name.
     pub(super) cases: (usize, &'static str),
 }
 
-/// How a promise was broken.
+/// A violation of a safety property.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Breach {
     /// Time at which it was broken.
     pub(super) at: Instant,
     /// The processes that show it.
     pub(super) processes: Vec<u32>,
-    /// The kind of breach.
+    /// The kind of violation.
     pub(super) how: How,
 }
 
-/// Kind of a breach.
+/// Kind of a violation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum How {
-    /// Two lead one term.
+    /// Two replicas lead the same term.
     TwoLeaders { term: u32 },
-    /// Two have an entry of one term at one index, but not the same, or not after the same.
+    /// Two logs share an index and term, but differ in that entry or before it.
     Mismatch { index: u32, term: u32 },
-    /// One leads without what was committed.
+    /// A leader lacks a committed entry.
     Incomplete {
         term: u32,
         index: u32,
         missing: LogEntry,
     },
-    /// One carries out another entry than was carried out.
+    /// Two replicas apply different entries at one index.
     Differs {
         index: u32,
         first: LogEntry,
@@ -56,9 +56,9 @@ pub(super) enum How {
 /// An entry that was committed.
 struct Committed {
     entry: LogEntry,
-    /// The process that carried it out first.
+    /// The process that applied it first.
     by: u32,
-    /// A term by which that was known: of the process that carried it out first, or of one before.
+    /// A term by which the entry is known to have been committed.
     known_in: u32,
 }
 
@@ -90,7 +90,7 @@ pub(in crate::stores) struct InvariantChecker {
 }
 
 impl InvariantChecker {
-    /// Watches a group of so many replicas from the first process on.
+    /// Checks the observations of `replicas` processes, starting at process `first`.
     pub(super) fn of<'a>(
         first: u32,
         replicas: u32,
@@ -161,7 +161,7 @@ impl InvariantChecker {
         }
     }
 
-    /// Goes on comparing a replica's log with what was committed, from where that ended last.
+    /// Extends the prefix of a replica's log that is known to match the committed entries.
     fn agree(&mut self, replica: usize) {
         let agreed = &mut self.agreed[replica];
         let rest = self.committed.iter().skip(*agreed as usize);
@@ -282,7 +282,7 @@ fn counted(count: usize, one: &str, many: &str) -> String {
 }
 
 impl How {
-    /// Describes the breach, given the names of the processes.
+    /// Describes the violation, given the names of the processes.
     pub(super) fn says(&self, names: &[&str]) -> String {
         let (one, other) = (names[0], names[1]);
         match self {

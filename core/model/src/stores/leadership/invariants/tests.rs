@@ -1,4 +1,4 @@
-//! Each promise is broken by hand, and kept by real runs under faults.
+//! Each safety property is violated by a constructed history, and holds in real runs under faults.
 
 use netsplit_base::time::Instant;
 use netsplit_engine::recording::Observation;
@@ -162,7 +162,7 @@ fn another_entry_carried_out_breaks_state_machine_safety() {
     assert_eq!(after_two_committed(&missing), [false, false, false, true]);
 }
 
-/// Whoever carried out first, and whoever carried out something else.
+/// The evidence names the replica that applied the entry first, and the one that applied a different entry.
 #[test]
 fn a_breach_points_at_the_processes_that_show_it() {
     let other = [(2, appended(1, 2, 9)), (2, applied(1))];

@@ -1,9 +1,9 @@
 //! Multi-leader metrics and verdicts: conflicts, lost writes and convergence.
 
-mod promises;
+mod guarantees;
+mod log_lines;
 mod table;
 mod updates;
-mod words;
 mod writes;
 
 use netsplit_base::summary::{Better, Line};
@@ -29,13 +29,13 @@ pub(in crate::stores) const MULTI_LEADER: Observer = Observer {
             id: "converges",
             name: "Replica convergence",
             applies: is_there,
-            check: promises::check_convergence,
+            check: guarantees::check_convergence,
         },
         VerdictDefinition {
             id: "causal",
             name: "Causal order",
             applies: |plan| is_there(plan) && (is_causal(plan) || plan.wants("causal")),
-            check: promises::check_order,
+            check: guarantees::check_order,
         },
         VerdictDefinition {
             id: "updates-kept",
@@ -56,7 +56,7 @@ pub(in crate::stores) const MULTI_LEADER: Observer = Observer {
         find: losses,
     }],
     tables: &[table::of],
-    tells: &[words::tell],
+    tells: &[log_lines::tell],
     ..Observer::NONE
 };
 
@@ -162,7 +162,7 @@ fn is_causal(plan: &Plan) -> bool {
     stores(plan).any(|(_, settings)| settings.causal)
 }
 
-/// Writes of the measured window that conflict, all of them, and those that conflict and were found to.
+/// The numbers of conflicting writes, all writes and detected conflicts in the measured window.
 fn conflicts(facts: &Facts<'_>) -> (u64, u64, u64) {
     let (from, to) = facts.window();
     let (mut conflicting, mut all, mut found) = (0, 0, 0);
@@ -205,7 +205,7 @@ fn healed(plan: &Plan) -> Option<Instant> {
         .max()
 }
 
-/// Time from then until every replica had all that was written before.
+/// The time from the end of the last fault until every replica had all earlier writes.
 fn convergence(facts: &Facts<'_>) -> Option<Span> {
     let healed = healed(facts.plan)?;
     let writes = facts.get::<AllWrites>();
@@ -234,7 +234,7 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
     vec![Line::new("keys", keys)]
 }
 
-/// Writes of registers that were confirmed and gave way to others whose writers had not seen them.
+/// Acknowledged register writes that lost to a concurrent write.
 fn losses(facts: &Facts<'_>) -> Vec<Loss> {
     let writes = facts.get::<AllWrites>();
     writes

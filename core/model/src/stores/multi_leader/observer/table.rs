@@ -1,4 +1,4 @@
-//! The values that count at each replica of a store, at one moment: a row a replica, a column a key.
+//! A table of the current values at one instant, with a row per replica and a column per key.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,13 +11,13 @@ use netsplit_machines::replication::multi_leader::{Data, ITEMS, MultiLeaderSetti
 
 use super::updates::letter;
 
-/// So many keys are shown, those that were written last.
+/// The number of most recently written keys to show.
 const KEYS: usize = 8;
 
-/// So many observations before the moment are looked at: enough for the few keys that are shown.
+/// The number of recent observations to scan, which is enough for the columns shown.
 const LOOKED_AT: usize = 4096;
 
-/// So many values of a key are spelled out.
+/// The maximum number of siblings listed for a key.
 const SPELLED: usize = 2;
 
 /// Values of the keys that were written last, by key and replica; the value merged last comes first. A counter or a set has its
@@ -58,7 +58,7 @@ impl NodeTable for Store {
 }
 
 impl Store {
-    /// Backwards from the moment: what was merged counts unless it was replaced later.
+    /// Scans backwards for the merged values that have not been replaced since.
     fn values(&self, moment: &Moment<'_>) -> Values {
         let shape = &moment.plan.shape.topology.nodes[self.node as usize];
         let observations = &moment.recording.observations;

@@ -1,8 +1,7 @@
-//! Does a counter or a set hold what its updates come to?
+//! Checks that each replicated counter or set matches its updates.
 //!
-//! A counter must count every increment that its replica has. A set must have an item if there is an addition that no removal had seen,
-//! and lack it otherwise. A replica is judged only while it has all that the writers of its updates had seen: until then their contents
-//! may tell of more than it knows.
+//! A counter must include every increment that its replica has received. A set must contain an item exactly if some addition was not
+//! observed by any removal. A replica is checked only once it has all causal dependencies of its updates.
 //!
 //! Source: Burckhardt et al. 2014, "Replicated data types: specification, verification, optimality", section 3.
 
@@ -13,15 +12,15 @@ use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Derived, Facts, Judgement};
 use netsplit_machines::replication::multi_leader::{ITEMS, Update, Vector};
 
-use super::promises::request;
+use super::guarantees::request;
 use super::writes::{AllWrites, Applied, Made, Writes};
 
 /// Updates that merges have undone, in all stores.
 #[derive(Default)]
 pub(super) struct Undone {
-    /// Increments and additions.
+    /// Number of lost increments and additions.
     pub(super) lost: u32,
-    /// Removals.
+    /// Number of undone removals (resurrected items).
     pub(super) back: u32,
     first: Option<Evidence>,
     /// Replicas that still lack a dependency of an update from the measured window, so that it was never checked there.
@@ -75,7 +74,7 @@ pub(super) fn letter(item: u8) -> char {
 /// A difference between a content and its updates.
 #[derive(Clone, Copy)]
 enum Wrong {
-    /// The counter has had so many increments.
+    /// The counter should have this value.
     Count(u32),
     /// An item is missing that this write has added.
     Gone(u8, u32),
@@ -86,7 +85,7 @@ enum Wrong {
 /// The updates of a store up to some moment.
 #[derive(Default)]
 struct Audit {
-    /// By replica: the writes that it has, and those that their writers had.
+    /// By replica: the version vector of its writes, and that of their dependencies.
     replicas: BTreeMap<u32, (Vector, Vector)>,
     /// By replica: the time since which it has lacked a causal dependency.
     incomplete: BTreeMap<u32, Instant>,

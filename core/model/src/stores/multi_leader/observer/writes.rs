@@ -1,11 +1,11 @@
-//! All writes of a store, folded from what was observed of its replicas: who had seen what, and what became of each.
+//! The causal history and the fate of each write, rebuilt from the replicas' observations.
 //!
 //! ```text
 //! replica 0   written 5   merged 5 ........................ merged 6, replaces 5
-//! replica 1        written 6   merged 6 .... merged 5: 6 counts instead          5 is lost: nobody who wrote had seen it
+//! replica 1        written 6   merged 6 .... merged 5: 6 wins                    5 is lost: no later write observed it
 //! ```
 //!
-//! Nothing here asks the replicas for their version vectors: what a writer had seen is what its replica had merged.
+//! The replicas' version vectors are not consulted: a write depends on the writes that its replica had merged.
 
 use std::collections::BTreeMap;
 
@@ -27,20 +27,20 @@ pub(super) struct Made {
     turn: u32,
     /// Writes that its replica had merged by then.
     pub(super) had: Vector,
-    /// Replicas where it counts.
+    /// Number of replicas at which it is a current value.
     counts: u32,
-    /// Time from which it counts nowhere, if it once did or should have.
+    /// The time since which it is a current value at no replica.
     gone: Instant,
-    /// True if somebody wrote the key where it was shown.
+    /// True if a later write of the key observed it.
     was_seen: bool,
-    /// True if it counted beside another value.
+    /// True if it was ever a sibling of another value.
     pub(super) was_beside: bool,
     /// True if a crash took it away before it was on disk.
     vanished: bool,
 }
 
 impl Made {
-    /// Time from which it counts nowhere although nobody who wrote the key later had seen it.
+    /// The time at which it was lost: discarded everywhere without any later write having observed it.
     pub(super) fn lost(&self) -> Option<Instant> {
         let is_lost = self.counts == 0 && !self.was_seen && self.gone != Instant::NEVER;
         is_lost.then_some(self.gone)
@@ -59,7 +59,7 @@ const NOT_YET: Merged = Merged {
     at: Instant::NEVER,
 };
 
-/// A write that a replica shows although it lacks another one which the writer's replica had shown.
+/// A causal order violation: a replica exposes a write without one of its dependencies.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Disorder {
     pub(super) at: Instant,
@@ -70,7 +70,7 @@ pub(super) struct Disorder {
     pub(super) missing: u32,
 }
 
-/// An update of a counter or a set, carried out at a replica.
+/// An update of a counter or a set, applied at a replica.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Applied {
     pub(super) at: Instant,
@@ -145,15 +145,16 @@ impl Writes {
         (0..self.members).find(|replica| self.merged_at(write, *replica).at == Instant::NEVER)
     }
 
-    /// The writes that count, which is all but those that a crash took away before they were on disk.
+    /// All writes except those lost in a crash before they were durable.
     pub(super) fn durable(&self) -> impl Iterator<Item = (u32, &Made)> {
         let all = (0..).zip(&self.made);
         all.filter(|(_, own)| !own.vanished)
     }
 
-    /// A write of the same key by another replica, if neither replica had the other's when it took its own.
+    /// A concurrent write of the same key at another replica, if any.
     ///
-    /// Writes that the other replica took before it had this one begin with those that this one had by then; the rest conflict.
+    /// Of the writes that the other replica accepted before it received this one, a prefix was known to this write. The rest conflict with
+    /// it.
     pub(super) fn rival(&self, write: u32) -> Option<u32> {
         let own = &self.made[write as usize];
         let others = (0..self.members).filter(|other| *other != own.dot.replica);
@@ -180,9 +181,9 @@ impl Writes {
 struct Shown {
     /// Writes that are shown, or will be as soon as they are on disk, and that no later writer has seen.
     unseen: Vec<u32>,
-    /// Number of these that count.
+    /// Number of current values.
     counts: u32,
-    /// The one that counts alone.
+    /// The current value's write, if there are no siblings.
     alone: Option<u32>,
 }
 
@@ -191,11 +192,11 @@ struct Shown {
 struct Spread {
     /// Replicas that have yet to merge a write, over all writes.
     missing: u32,
-    /// Writes that count at some replicas and not at others.
+    /// Number of writes that are current at only some replicas.
     partial: u32,
 }
 
-/// The observations of a store up to some turn.
+/// The state accumulated from a store's observations so far.
 struct Fold {
     writes: Writes,
     /// Indices of writes by replica and number.
@@ -204,7 +205,7 @@ struct Fold {
     has: Vec<Vector>,
     shown: BTreeMap<(u32, u32), Shown>,
     spread: BTreeMap<u32, Spread>,
-    /// Keys of which a write counts only at some replicas.
+    /// Number of keys whose values differ between replicas.
     differing: u32,
     /// The write that was merged last.
     last: Option<u32>,
@@ -357,7 +358,7 @@ impl Fold {
         self.count(at, write, -1);
     }
 
-    /// A write counts at one replica more or less.
+    /// Adjusts the number of replicas at which a write is current.
     fn count(&mut self, at: Instant, write: u32, change: i32) {
         let members = self.writes.members;
         let own = &mut self.writes.made[write as usize];
@@ -375,7 +376,7 @@ impl Fold {
         }
     }
 
-    /// A replica merges a write: had it merged all that the writer's replica had?
+    /// Checks that a replica has merged a write's dependencies before the write.
     fn check_order(&mut self, at: Instant, here: u32, write: u32, had: &Vector) {
         let has = &self.has[here as usize];
         if has.includes(had) {

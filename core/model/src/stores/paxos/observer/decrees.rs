@@ -1,4 +1,4 @@
-//! The decrees of a store, folded from what was observed of its processes: who proposed when, what was chosen, and the first breach.
+//! The Paxos instances of a store, rebuilt from observations: proposals, chosen values and the first safety violation.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,7 +16,7 @@ pub(super) struct Chosen {
     pub(super) by: Vec<u32>,
 }
 
-/// A decree from outside.
+/// The global view of one Paxos instance (a decree).
 #[derive(Clone, Default, Debug)]
 pub(super) struct Decree {
     /// Start of each of its ballots. A duel has thousands.
@@ -26,23 +26,23 @@ pub(super) struct Decree {
     pub(super) chosen: Option<Chosen>,
 }
 
-/// How a promise was broken.
+/// The kind of a safety violation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum How {
     /// Another value was chosen before.
     Changed { first: Chosen },
-    /// Nobody had proposed it.
+    /// The value was never proposed.
     Invented,
     /// A process believes that it was chosen, and it was not.
     Believed { chosen: Option<Chosen> },
 }
 
-/// The first breach of a promise.
+/// The first safety violation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Breach {
     pub(super) at: Instant,
     pub(super) decree: u32,
-    /// The value that should not be.
+    /// The offending value.
     pub(super) value: DecreeValue,
     /// The processes that have it.
     pub(super) processes: Vec<u32>,
@@ -76,7 +76,7 @@ impl Decree {
         open.map(|(ballot, _)| *ballot)
     }
 
-    /// True if more than one proposer stood before its value was chosen.
+    /// True if several proposers competed before the value was chosen.
     pub(super) fn is_contested(&self) -> bool {
         let proposers: BTreeSet<_> = self.open_ballots().map(BallotId::proposer).collect();
         proposers.len() > 1
@@ -90,7 +90,7 @@ impl Decree {
 }
 
 impl Decrees {
-    /// Of a store with so many acceptors, from the first process on.
+    /// Creates the history of a store with `acceptors` acceptors, starting at process `first`.
     pub(crate) fn new(first: u32, acceptors: u32) -> Self {
         Self {
             first,
@@ -100,7 +100,7 @@ impl Decrees {
         }
     }
 
-    /// All that anybody has taken part in.
+    /// All Paxos instances observed so far.
     pub(super) fn all(&self) -> impl Iterator<Item = &Decree> {
         self.all.iter()
     }
@@ -116,7 +116,7 @@ impl Decrees {
         (chosen.at <= at).then_some(chosen.ballot)
     }
 
-    /// Goes on by what was observed next.
+    /// Applies the next observation.
     pub(crate) fn take(&mut self, seen: &Observation) {
         let Observed::Decree {
             decree,

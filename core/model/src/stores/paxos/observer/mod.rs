@@ -1,9 +1,9 @@
 //! Paxos metrics and verdicts: ballots, duelling proposers and agreement.
 
 mod decrees;
-mod promises;
+mod guarantees;
+mod log_lines;
 mod table;
-mod words;
 
 use netsplit_base::summary::Better;
 use netsplit_base::time::Span;
@@ -18,17 +18,17 @@ use netsplit_machines::consensus::paxos::Parameters;
 use decrees::Decree;
 pub(crate) use decrees::Decrees;
 
-/// Stores without a leader that agree all the same.
+/// The observer of leaderless Paxos stores.
 pub(in crate::stores) const PAXOS: Observer = Observer {
     metrics: &METRICS,
     verdicts: &[VerdictDefinition {
         id: "one-value",
         name: "Paxos agreement",
         applies: is_there,
-        check: promises::one_value,
+        check: guarantees::one_value,
     }],
     tables: &[table::of],
-    tells: &[words::tell],
+    tells: &[log_lines::tell],
     ..Observer::NONE
 };
 

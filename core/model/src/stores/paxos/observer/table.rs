@@ -1,4 +1,4 @@
-//! The latest decrees of a store at one moment: a row a process, a column a decree, a cell what it has promised or accepted.
+//! A table of promises and accepted values at one instant, with a row per process and a column per recent log entry.
 
 use std::collections::BTreeMap;
 
@@ -10,12 +10,12 @@ use netsplit_engine::vocabulary::{BallotId, DecreeChange, DecreeValue, Observed}
 use netsplit_machines::consensus::paxos::Parameters;
 
 use super::decrees::Decrees;
-use super::words::{ballot_says, value_says};
+use super::log_lines::{ballot_says, value_says};
 
-/// So many decrees are shown, the latest.
+/// The number of most recent log entries to show.
 const DECREES: u32 = 8;
 
-/// So many observations before the moment are looked at: enough for the few decrees that are shown.
+/// The number of recent observations to scan, which is enough for the columns shown.
 const LOOKED_AT: usize = 4096;
 
 #[derive(Debug)]
@@ -32,7 +32,7 @@ struct Part {
     knows: bool,
 }
 
-/// The decrees of a node, if it is a store that agrees entry by entry.
+/// The state table of a node, if it is a leaderless Paxos store.
 pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
     let settings = plan.settings[0].nodes.get(node as usize)?;
     let acceptors = settings.machine_as::<Parameters>()?.acceptors;

@@ -1,6 +1,6 @@
-//! Probability of a fresh read by the age of the last write, as a model expects it of the links and disks of a store.
+//! Predicts the probability of a fresh read by the age of the last write, from a store's link and disk latencies.
 //!
-//! The model knows nothing of faults, of repairs, and of writes that follow on each other: what a run does better or worse is their doing.
+//! The model ignores faults, repair and overlapping writes, which explain any difference from the measured curve.
 
 use netsplit_base::luck::{Draw, DrawKey, Entity, Luck, Purpose, Sampler, Seed};
 use netsplit_base::time::Span;
@@ -12,13 +12,13 @@ use netsplit_engine::plan::{NodeSettings, Op, Plan};
 use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::replication::quorum::{QuorumSettings, Trip, fresh_after};
 
-/// Pairs of a write and a read that are tried.
+/// Number of Monte Carlo trials, each a write followed by a read.
 const PAIRS: u64 = 1_000;
 
-/// Draws that each of them may take: two coordinators, two ways of the caller, and eleven for each of nine replicas are 103.
+/// Draws reserved per trial. It needs at most 103: two coordinators, two client latencies, and eleven for each of nine replicas.
 const DRAWS: u64 = 128;
 
-/// The luck of all of them.
+/// The entity that keys the model's random draws.
 const LUCK: Entity = Entity::named("expected");
 
 /// The model beside the curve of fresh reads, where one store has quorums.
@@ -35,7 +35,7 @@ pub(super) const FRESHNESS: ExpectationDefinition = ExpectationDefinition {
     },
 };
 
-/// A store of quorums, and the ways of its messages.
+/// A quorum store and its routes.
 struct Model<'a> {
     plan: &'a Plan,
     settings: QuorumSettings,
@@ -80,7 +80,7 @@ impl<'a> Model<'a> {
         })
     }
 
-    /// Share of the reads that are fresh at each of these ages, in seconds.
+    /// The fraction of reads that are fresh at each of these ages, in seconds.
     fn shares(&self, ages: &[f64]) -> Vec<f64> {
         let mut fresh: Vec<Span> = (0..PAIRS).map(|pair| self.fresh_after(pair)).collect();
         fresh.sort_unstable();
@@ -91,7 +91,7 @@ impl<'a> Model<'a> {
         ages.iter().map(share).collect()
     }
 
-    /// The age from which on one read returns the write before it, as the caller counts: from the answer to the request.
+    /// For one trial, the minimum time from the write's response to the read's request at which the read is fresh.
     fn fresh_after(&self, pair: u64) -> Span {
         let mut dice = Dice {
             luck: Luck::new(Seed(1)),

@@ -1,4 +1,4 @@
-//! Writes that spares keep for replicas that are away: how many, and how long.
+//! Hinted handoff metrics: the number and age of the writes that spares hold.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +14,7 @@ use super::stores;
 /// A write, or a newer one of its key, that a spare keeps for a replica.
 struct Hint {
     from: Instant,
-    /// When the replica had it; [`Instant::NEVER`] if it never did.
+    /// When the hint was delivered; [`Instant::NEVER`] if it never was.
     to: Instant,
 }
 
@@ -59,7 +59,7 @@ fn changes(hints: &Hints) -> Vec<(Instant, i64)> {
     changes
 }
 
-/// The most at once, in the measured window.
+/// The peak number of hints in the measured window.
 pub(super) fn most(facts: &Facts<'_>) -> i64 {
     let (from, to) = facts.window();
     let (mut kept, mut most) = (0, 0);
@@ -76,7 +76,7 @@ pub(super) fn most(facts: &Facts<'_>) -> i64 {
     most.max(kept)
 }
 
-/// Time until 99 in 100 were handed over, of those that were begun in the measured window.
+/// The p99 handoff delay of the hints created in the measured window.
 pub(super) fn p99(facts: &Facts<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let hints = facts.get::<Hints>();

@@ -11,8 +11,8 @@ use netsplit_engine::observer::{Facts, Loss};
 use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::Outcome;
 
-use super::lacking::{Version, stored_version};
 use super::stores;
+use super::under_replicated::{Version, stored_version};
 
 /// The acknowledged writes by key and value. Of the retries of one write, the last counts.
 fn acknowledged<'a>(facts: &Facts<'a>, store: &NodeShape) -> BTreeMap<(u32, u32), &'a StoreCall> {

@@ -2,12 +2,12 @@
 
 mod expected;
 mod hints;
-mod lacking;
 mod losses;
 mod table;
+mod under_replicated;
 
-pub(crate) use lacking::stored_version;
 pub(crate) use losses::stranded_writes;
+pub(crate) use under_replicated::stored_version;
 
 use netsplit_base::summary::Better;
 use netsplit_base::topology::NodeShape;
@@ -18,14 +18,14 @@ use netsplit_engine::observer::{
 use netsplit_engine::plan::Plan;
 use netsplit_machines::replication::quorum::QuorumSettings;
 
-/// Stores of quorums.
+/// The observer of quorum stores.
 pub(in crate::stores) const QUORUM: Observer = Observer {
     metrics: &METRICS,
     verdicts: &[VerdictDefinition {
         id: "complete",
         name: "Complete replication",
         applies: |plan| has_anti_entropy(plan) || is_there(plan) && plan.wants("complete"),
-        check: lacking::check,
+        check: under_replicated::check,
     }],
     charts: &[
         ChartDefinition {
@@ -33,7 +33,7 @@ pub(in crate::stores) const QUORUM: Observer = Observer {
             title: "Under-replicated writes",
             unit: Unit::Count,
             applies: is_there,
-            lines: lacking::lines,
+            lines: under_replicated::lines,
         },
         ChartDefinition {
             id: "hints",
@@ -62,7 +62,7 @@ const METRICS: [MetricDefinition; 3] = [
         line: None,
         text: "Under-replicated writes: the number of writes that are still missing from a replica of a quorum store at the end of the run. An under-replicated write is counted once for each replica that has neither that write nor a newer version of its key. Writes stored after the measurement window do not count as under-replicated.",
         applies: is_there,
-        measure: |facts| Some(lacking::count(facts) as f64),
+        measure: |facts| Some(under_replicated::count(facts) as f64),
         note: no_note,
     },
     MetricDefinition {
@@ -103,7 +103,7 @@ fn has_spares(plan: &Plan) -> bool {
     stores(plan).any(|(_, settings)| settings.spares > 0)
 }
 
-/// True if replicas compare what they have, and so promise to come to the same.
+/// True if a store runs anti-entropy, and so guarantees convergence.
 fn has_anti_entropy(plan: &Plan) -> bool {
     stores(plan).any(|(_, settings)| settings.anti_entropy.is_some())
 }

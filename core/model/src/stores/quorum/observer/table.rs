@@ -1,5 +1,4 @@
-//! The copies that the replicas of a store of quorums have on disk, at one moment: a row a replica, a column a key. Below them
-//! what spares keep for replicas that are away.
+//! A table of a quorum store's durable versions at one instant, with a row per replica and a column per key. The hints on spares follow.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -11,13 +10,13 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::replication::quorum::QuorumSettings;
 
-/// So many keys are shown, those that were written last.
+/// The number of most recently written keys to show.
 const KEYS: usize = 8;
 
-/// So many observations before the moment are looked at: enough for the few keys that are shown.
+/// The number of recent observations to scan, which is enough for the columns shown.
 const LOOKED_AT: usize = 4096;
 
-/// A copy: what makes it the newer one comes first.
+/// A stored version. The field order sorts newer versions last.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Copy {
     timestamp: u64,
@@ -25,16 +24,16 @@ struct Copy {
     value: u32,
 }
 
-/// Copies in a store, by key: the newest of each replica.
+/// The newest version at each replica, by key.
 type Copies = BTreeMap<u32, Vec<Option<Copy>>>;
 
-/// The copies of a store of quorums.
+/// The state table of a quorum store.
 #[derive(Debug)]
 struct Store {
     node: u32,
 }
 
-/// The copies of a node, if it is a store of quorums.
+/// The state table of a node, if it is a quorum store.
 pub(super) fn of(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
     is_quorum(plan, node).then(|| Box::new(Store { node }) as Box<dyn NodeTable>)
 }
@@ -131,7 +130,7 @@ impl Store {
         hints
     }
 
-    /// The keys that were written last are few, so the observations not long before the moment tell.
+    /// The newest versions of the recently written keys, from a scan of recent observations.
     fn newest_copies(&self, moment: &Moment<'_>) -> Copies {
         let shape = &moment.plan.shape.topology.nodes[self.node as usize];
         let observations = &moment.recording.observations;
@@ -161,7 +160,7 @@ impl Store {
     }
 }
 
-/// The copy that an observation tells of, if it does.
+/// The key and version in a `Stored` observation.
 fn stored(what: Observed) -> Option<(u32, Copy)> {
     let Observed::Stored {
         key,

@@ -1,4 +1,4 @@
-//! Changes of members in whole systems: every member goes by the same list in the end, whatever happens on the way.
+//! Membership changes in whole systems: all members end with the same configuration, despite faults.
 
 use netsplit_base::summary::{Holds, Summary};
 use serde_json::json;
@@ -15,7 +15,7 @@ fn lab(controls: &[(&str, &str)]) -> Document {
     changed(&document, &set.collect()).unwrap()
 }
 
-/// The members that a server goes by at the end.
+/// A server's view of the membership at the end.
 fn known_at_the_end(summary: &Summary, server: usize) -> &str {
     let mut timelines = summary.state_timelines.iter();
     let members = timelines.find(|timeline| timeline.id == "members-db");

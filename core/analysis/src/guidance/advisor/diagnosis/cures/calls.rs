@@ -6,7 +6,7 @@ use netsplit_engine::vocabulary::Outcome;
 use serde_json::{Value, json};
 
 use super::Cure;
-use crate::guidance::advisor::calls::{brief_breaker, deduplication};
+use crate::guidance::advisor::calls::{allows_fallback, brief_breaker, deduplication};
 use crate::guidance::advisor::deployment::health_check;
 use crate::guidance::advisor::diagnosis::symptoms::FailedAttempts;
 use crate::guidance::advisor::system::{Call, System, readable};
@@ -24,7 +24,7 @@ fn cure(call: &Call<'_>, lab: &'static str, remedy: String, fields: &[(&str, Val
     Cure::new(lab, remedy, fix.collect())
 }
 
-/// The smallest of 1 ms, 2 ms, 5 ms, 10 ms and so on that is at least so many seconds.
+/// Rounds a time in seconds up to the series 1 ms, 2 ms, 5 ms, 10 ms and so on.
 fn round_up(seconds: f64) -> Span {
     let decades = [1, 10, 100, 1000, 10_000, 100_000].into_iter();
     let mut spans =
@@ -51,7 +51,7 @@ pub(super) fn for_failures(
         None => {
             let timeouts =
                 [0.1, 1.0].map(|min: f64| round_up(min.max(5.0 * service_time(run, call))));
-            cures.extend(timeouts.map(|timeout| timeout_with_retries(call, timeout)));
+            cures.extend(timeouts.map(|timeout| timeout_with_retries(system, call, timeout)));
         }
         Some(Outcome::Timeout) => {
             cures.extend(longer_timeouts(system, run, failed));
@@ -60,7 +60,7 @@ pub(super) fn for_failures(
                 .map(|old| round_up(old.as_secs() / 5.0));
             cures.extend(outlier_detection(system, call));
             cures.extend(retries(system, call));
-            cures.extend(shorter.map(|timeout| timeout_with_retries(call, timeout)));
+            cures.extend(shorter.map(|timeout| timeout_with_retries(system, call, timeout)));
             cures.extend((!call.settings.has_gates()).then(|| Cure {
                 change: brief_breaker(call),
                 lab: "circuit-breaker",
@@ -97,8 +97,30 @@ pub(super) fn for_failures(
     cures
 }
 
+/// Avoids a crashed replica where a refused write cannot be retried safely.
+pub(super) fn reconnection(system: &System<'_>, failed: &FailedAttempts) -> Option<Cure> {
+    let call = &system.call(failed.route);
+    let applies = failed.outcome == Some(Outcome::Refused)
+        && may_duplicate(system, call)
+        && system.handlers(call.to).is_some()
+        && system.initial_replicas(call.to) > 1
+        && system.policies(call)["reconnect"].is_null();
+    let remedy = format!(
+        "Make {} skip replicas whose connection is broken, as a gRPC channel does",
+        call.name
+    );
+    applies.then(|| {
+        cure(
+            call,
+            "failure-detection",
+            remedy,
+            &[("reconnect", json!({}))],
+        )
+    })
+}
+
 /// Higher values for the limit of a call policy.
-fn larger(
+pub(super) fn larger(
     system: &System<'_>,
     call: &Call<'_>,
     [policy, limit]: [&str; 2],
@@ -190,10 +212,25 @@ fn backoff(call: &Call<'_>, more: u32, base: &str) -> (u32, Vec<(&'static str, V
     (attempts, fields)
 }
 
+/// True if a second attempt may apply a write twice.
+fn may_duplicate(system: &System<'_>, call: &Call<'_>) -> bool {
+    system.may_write(call) && !call.settings.knows_repetitions
+}
+
+/// Restricts the retries of a cure to those that cannot apply a write twice.
+fn safely(system: &System<'_>, call: &Call<'_>, mut cure: Cure) -> Cure {
+    if may_duplicate(system, call) {
+        cure.change.remedy += ", for idempotent requests only";
+        cure.change
+            .fix
+            .push((call.path("retry.idempotent_only"), json!(true)));
+    }
+    cure
+}
+
 /// Retries, the safest first: quick ones for the failure of one replica, then slow ones that outlast a short outage.
 fn retries(system: &System<'_>, call: &Call<'_>) -> Vec<Cure> {
     let name = call.name;
-    let may_duplicate = system.writes(call) && !call.settings.knows_repetitions;
     let mut cures = Vec::new();
     for (more, base, has_budget) in [(2, "10ms", true), (5, "200ms", false)] {
         let (attempts, mut fields) = backoff(call, more, base);
@@ -203,7 +240,7 @@ fn retries(system: &System<'_>, call: &Call<'_>) -> Vec<Cure> {
             fields.push(("retry.budget", json!({ "ratio": "50%" })));
             remedy += " and a retry budget of 50 %";
         }
-        if !may_duplicate {
+        if !may_duplicate(system, call) {
             cures.push(cure(call, "retry-rules", remedy, &fields));
             continue;
         }
@@ -221,8 +258,7 @@ fn retries(system: &System<'_>, call: &Call<'_>) -> Vec<Cure> {
             lab: "idempotency-keys",
         });
         cures.push(variant(true, "for idempotent requests only"));
-        cures.extend(keys.and_then(|keys| Cure::combined(&[keys, with_writes.clone()])));
-        cures.push(with_writes);
+        cures.extend(keys.and_then(|keys| Cure::combined(&[keys, with_writes])));
     }
     cures
 }
@@ -241,10 +277,10 @@ fn retry_also(system: &System<'_>, call: &Call<'_>, outcome: Outcome) -> Option<
     );
     outcome
         .failure()
-        .map(|_| cure(call, "retry-rules", remedy, &fields))
+        .map(|_| safely(system, call, cure(call, "retry-rules", remedy, &fields)))
 }
 
-fn timeout_with_retries(call: &Call<'_>, timeout: Span) -> Cure {
+fn timeout_with_retries(system: &System<'_>, call: &Call<'_>, timeout: Span) -> Cure {
     let (attempts, mut fields) = backoff(call, 2, "10ms");
     fields.push(("timeout", json!(timeout.to_string())));
     let remedy = format!(
@@ -252,7 +288,11 @@ fn timeout_with_retries(call: &Call<'_>, timeout: Span) -> Cure {
         call.name,
         readable(timeout)
     );
-    cure(call, "timeouts-and-deadlines", remedy, &fields)
+    safely(
+        system,
+        call,
+        cure(call, "timeouts-and-deadlines", remedy, &fields),
+    )
 }
 
 fn outlier_detection(system: &System<'_>, call: &Call<'_>) -> Option<Cure> {
@@ -287,7 +327,7 @@ pub(super) fn for_latency(system: &System<'_>, call: &Call<'_>, limit: Option<f6
             ));
         }
     }
-    if call.settings.hedge.is_none() {
+    if call.settings.hedge.is_none() && !may_duplicate(system, call) {
         let remedy = format!(
             "Hedge {name}: send a second attempt after {}",
             readable(short)
@@ -295,7 +335,7 @@ pub(super) fn for_latency(system: &System<'_>, call: &Call<'_>, limit: Option<f6
         let hedge = json!({ "after": short.to_string(), "budget": "20%" });
         cures.push(cure(call, "hedged-requests", remedy, &[("hedge", hedge)]));
     }
-    cures.push(timeout_with_retries(call, short));
+    cures.push(timeout_with_retries(system, call, short));
     cures
 }
 
@@ -304,7 +344,7 @@ pub(super) fn fallback(system: &System<'_>, call: &Call<'_>, limit: Option<f64>)
     // Only a service has a response of its own to complete.
     system
         .handlers(call.from)
-        .filter(|_| !call.settings.fallback)?;
+        .filter(|_| !call.settings.fallback && allows_fallback(system, call))?;
     let mut fields = vec![("fallback", json!("static"))];
     let mut remedy = format!(
         "Degrade gracefully: use a static fallback when {} fails",

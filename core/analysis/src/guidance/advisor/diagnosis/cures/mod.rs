@@ -3,13 +3,14 @@
 mod calls;
 mod nodes;
 
-use netsplit_base::summary::Summary;
 use serde_json::Value;
 
 use super::check::Check;
-use super::symptoms::Symptoms;
+use super::symptoms::{FailedAttempts, Symptoms};
+use crate::guidance::advisor::resources::Resource;
 use crate::guidance::advisor::system::System;
 use crate::guidance::advisor::{Advice, Change, apply_rules};
+use crate::guidance::simulator::Run;
 
 /// The most failing calls, and the most saturated nodes, for which cures are proposed.
 const MAX_SYMPTOMS: usize = 3;
@@ -51,21 +52,50 @@ impl Cure {
     }
 }
 
-/// The candidates for a check that a run does not pass.
-pub(super) fn candidates(system: &System<'_>, check: &Check, run: &Summary) -> Vec<Cure> {
+/// The candidates that add to a saturated resource.
+pub(super) fn relief(system: &System<'_>, resource: Resource) -> Vec<Cure> {
+    match resource {
+        Resource::Cpu(node) => nodes::capacity(system, node),
+        Resource::Threads(node) => {
+            let mut cures = nodes::capacity(system, node);
+            cures.retain(|cure| cure.lab != "cpu-throttling");
+            cures
+        }
+        Resource::Connections(route) => calls::larger(
+            system,
+            &system.call(route),
+            ["connections", "size"],
+            "connection-stampede",
+        ),
+        Resource::Bulkhead(route) => calls::larger(
+            system,
+            &system.call(route),
+            ["bulkhead", "permits"],
+            "bulkhead",
+        ),
+        Resource::Deliveries(_) => nodes::partitions(system),
+    }
+}
+
+/// Rules that prevent failures in general. There are many such findings, and they rarely cure a given failure.
+const PRECAUTIONS: [&str; 4] = ["no-timeout", "no-bulkhead", "no-breaker", "endless-queue"];
+
+/// The candidates for a check that a run does not pass. `limit` is a latency in seconds that the run exceeds. For a fault that a
+/// stress test injected, the cures for its symptoms come before general advice.
+pub(super) fn candidates(
+    system: &System<'_>,
+    check: &Check,
+    run: &Run,
+    limit: Option<f64>,
+    is_injected: bool,
+) -> Vec<Cure> {
     let symptoms = Symptoms::of(system, run);
     let failed = || symptoms.failed.iter().take(MAX_SYMPTOMS);
     let advice = apply_rules(system);
-    let as_cure = |one: &Advice| {
-        let remedy = format!("{} ({})", one.remedy, one.path);
-        Cure::new(one.lab, remedy, one.fix.clone())
-    };
     // Health checks follow retries, which also save the requests that fail before a check does.
-    let rules = || {
-        advice
-            .iter()
-            .filter(|one| one.rule != "no-health-check")
-            .map(as_cure)
+    let rules = || advice.iter().filter(|one| one.rule != "no-health-check");
+    let is_early = |one: &&Advice| {
+        one.rule == "deep-readiness" || !is_injected && !PRECAUTIONS.contains(&one.rule)
     };
     let saturated = || symptoms.saturated.iter().take(MAX_SYMPTOMS).copied();
     let slowest = symptoms.slowest.map(|(node, _)| node);
@@ -73,7 +103,7 @@ pub(super) fn candidates(system: &System<'_>, check: &Check, run: &Summary) -> V
     if check.is_about_data() {
         all.extend(nodes::guarantees(system));
         all.extend(failed().flat_map(|one| calls::longer_timeouts(system, run, one)));
-        all.extend(rules());
+        all.extend(rules().map(as_cure));
         all.extend(nodes::switches(system, true));
         all.extend(nodes::leases(system));
     }
@@ -81,7 +111,13 @@ pub(super) fn candidates(system: &System<'_>, check: &Check, run: &Summary) -> V
         all.extend(nodes::scale_in(system));
     }
     all.extend(nodes::redundancy(system));
-    all.extend(rules());
+    all.extend(rules().filter(is_early).map(as_cure));
+    all.extend(
+        symptoms
+            .pools
+            .iter()
+            .flat_map(|pool| relief(system, pool.resource)),
+    );
     // Capacity makes up for many mistakes, so it comes first only for a node that is saturated throughout.
     let is_overloaded = |node: &u16| run.nodes[*node as usize].utilisation >= Some(0.8);
     all.extend(
@@ -89,8 +125,7 @@ pub(super) fn candidates(system: &System<'_>, check: &Check, run: &Summary) -> V
             .filter(is_overloaded)
             .flat_map(|node| nodes::capacity(system, node)),
     );
-    all.extend(failed().flat_map(|one| calls::for_failures(system, run, one)));
-    let limit = check.time_limit(run);
+    all.extend(failed().flat_map(|one| for_failed(system, run, one, is_injected)));
     let suspects = || {
         slowest
             .into_iter()
@@ -102,13 +137,40 @@ pub(super) fn candidates(system: &System<'_>, check: &Check, run: &Summary) -> V
     all.extend(slow_calls().flat_map(|call| calls::for_latency(system, &call, limit)));
     all.extend(saturated().flat_map(|node| nodes::capacity(system, node)));
     all.extend(nodes::partitions(system));
-    all.extend(nodes::switches(system, false));
+    let late = rules().map(as_cure).chain(nodes::switches(system, false));
     // These give up requests, or parts of responses.
-    all.extend(saturated().filter_map(|node| nodes::load_shedding(system, node)));
+    let shedding = saturated().filter_map(|node| nodes::load_shedding(system, node));
     let given_up = failed()
         .map(|one| system.call(one.route))
         .chain(slow_calls());
-    all.extend(given_up.filter_map(|call| calls::fallback(system, &call, limit)));
+    let fallbacks = given_up.filter_map(|call| calls::fallback(system, &call, limit));
+    if is_injected {
+        all.extend(fallbacks.chain(late));
+    } else {
+        all.extend(late.chain(shedding).chain(fallbacks));
+    }
+    distinct(all)
+}
+
+/// A stress test judges writes separately, so retries of reads alone cannot end its harm.
+fn for_failed(
+    system: &System<'_>,
+    run: &Run,
+    failed: &FailedAttempts,
+    is_injected: bool,
+) -> Vec<Cure> {
+    let mut cures = calls::for_failures(system, run, failed);
+    let place = if is_injected { 0 } else { cures.len() };
+    cures.splice(place..place, calls::reconnection(system, failed));
+    cures
+}
+
+fn as_cure(advice: &Advice) -> Cure {
+    let remedy = format!("{} ({})", advice.remedy, advice.path);
+    Cure::new(advice.lab, remedy, advice.fix.clone())
+}
+
+fn distinct(all: Vec<Cure>) -> Vec<Cure> {
     let mut distinct: Vec<Cure> = Vec::new();
     for cure in all {
         if distinct

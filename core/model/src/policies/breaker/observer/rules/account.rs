@@ -1,4 +1,4 @@
-//! State of one breaker, from which its next step follows.
+//! The reference model of one circuit breaker, which predicts its next transition.
 
 use std::collections::VecDeque;
 
@@ -73,7 +73,7 @@ pub(super) struct Account {
     pub(super) passed_half_open: u64,
     pub(super) refused: u64,
     state: BreakerState,
-    /// The turn in which the present state began, and when that was by the caller's clock.
+    /// The sequence number of the event that began the current state.
     began: u32,
     since: Instant,
     /// The state that it must change to before anything else happens to it.

@@ -25,7 +25,7 @@ use account::{Account, Wrong};
 /// Something that happened to a breaker.
 #[derive(Clone, Copy, Debug)]
 struct Step {
-    /// Its place in the order of all that happened to breakers.
+    /// Its sequence number among all circuit breaker events.
     turn: u32,
     at: Instant,
     process: u32,
@@ -65,7 +65,7 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     }
 }
 
-/// All that happened to breakers, in its order.
+/// All circuit breaker events, in order.
 fn steps(recording: &Recording) -> Vec<Step> {
     let mut steps = Vec::with_capacity(recording.guarded.len() * 2);
     for call in &recording.guarded {
@@ -131,7 +131,7 @@ fn go_through(plan: &Plan, steps: &[Step], accounts: &mut Accounts) -> Result<()
 /// The settings of breakers over a run: an intervention may have changed them.
 struct Timetable<'a> {
     plan: &'a Plan,
-    /// From when on which settings hold, in order.
+    /// The start time and index of each version of the settings, in order.
     changes: Vec<(Instant, u32)>,
 }
 

@@ -1,0 +1,84 @@
+//! The command list of `netsplit --help`, grouped by task. Clap has only one heading for subcommands.
+
+use std::fmt::Write;
+
+use clap::Command;
+
+/// Each heading with its commands, in the order of the help.
+const GROUPS: [(&str, &[&str]); 7] = [
+    ("Start a design", &["labs", "new", "guide", "schema"]),
+    ("Run and explain", &["run", "why", "claims", "digest"]),
+    ("Compare and size", &["compare", "sweep", "optimize"]),
+    (
+        "Find weaknesses",
+        &["lint", "report", "search", "inevitable"],
+    ),
+    (
+        "Work with a real system",
+        &["model", "latency", "import", "export", "products", "check"],
+    ),
+    ("Share", &["link", "open", "render", "record"]),
+    ("Other commands", &["validate", "completions"]),
+];
+
+/// Replaces the flat command list in the program's help with the groups.
+pub(super) fn declare(program: Command) -> Command {
+    let styles = program.get_styles();
+    let (header, literal) = (styles.get_header(), styles.get_literal());
+    let lengths = program
+        .get_subcommands()
+        .map(|command| command.get_name().len());
+    let width = lengths.max().unwrap_or_default();
+    let mut template = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
+    for (heading, names) in GROUPS {
+        let _ = writeln!(template, "\n{header}{heading}:{header:#}");
+        for command in names
+            .iter()
+            .filter_map(|name| program.find_subcommand(name))
+        {
+            let name = command.get_name();
+            let about = command.get_about().unwrap_or_default().ansi();
+            let _ = writeln!(template, "  {literal}{name:width$}{literal:#}  {about}");
+        }
+    }
+    template.push_str("\n`netsplit help COMMAND` lists a command's options and examples.\n");
+    let _ = write!(
+        template,
+        "\n{header}Options:{header:#}\n{{options}}{{after-help}}"
+    );
+    program.help_template(template)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::arguments::Arguments;
+
+    #[test]
+    fn every_command_is_in_exactly_one_group() {
+        let program = Arguments::program();
+        let mut declared: Vec<_> = program.get_subcommands().map(Command::get_name).collect();
+        let mut grouped = GROUPS.map(|(_, names)| names).concat();
+        declared.sort_unstable();
+        grouped.sort_unstable();
+        assert_eq!(grouped, declared);
+    }
+
+    #[test]
+    fn short_and_long_help_list_each_command_under_its_heading() {
+        let mut program = Arguments::program();
+        for help in [program.render_help(), program.render_long_help()] {
+            let help = help.to_string();
+            for (heading, names) in GROUPS {
+                let (_, rest) = help.split_once(&format!("\n{heading}:\n")).expect(heading);
+                let rows = rest.lines().take_while(|row| !row.is_empty());
+                let listed = rows.filter_map(|row| Some(row.trim().split_once("  ")?.0));
+                assert_eq!(listed.collect::<Vec<_>>(), names);
+            }
+            assert!(
+                !help.contains("Commands:") && help.contains("--version"),
+                "{help}"
+            );
+        }
+    }
+}

@@ -1,0 +1,324 @@
+//! Guesses are never stated as facts: assumed capacity, SLOs, prices and policies, and the CPU usage that replaces a guess.
+
+use serde_json::{Value, json};
+
+use crate::said::{Said, file, scenario, with_input};
+
+/// Runs a command on a scenario. Arguments are separated by spaces.
+fn on(scenario: &Value, command: &str) -> Said {
+    let mut arguments: Vec<_> = command.split_whitespace().collect();
+    arguments.insert(1, "-");
+    with_input(&arguments, scenario.to_string().as_bytes())
+}
+
+#[track_caller]
+fn assert_says(said: &Said, code: i32, part: &str) {
+    let text = format!("{}{}", said.out, said.err);
+    assert!(
+        said.code == code && text.contains(part),
+        "expected {code} and {part}, found {}: {text}",
+        said.code
+    );
+}
+
+/// Imports 20 requests/s of 20 ms each to two pods with these `resources`, and `top` unless it is empty.
+fn import(name: &str, resources: &Value, top: &str) -> Said {
+    let span = |index: u64| {
+        json!({
+            "traceId": format!("{index:x}"), "id": "1", "name": "get /", "kind": "SERVER",
+            "timestamp": index * 50_000, "duration": 20_000, "localEndpoint": { "serviceName": "app" },
+        })
+    };
+    let traces: Value = (1..=200).map(span).collect();
+    let pod = json!({ "spec": { "containers": [{ "name": "app", "image": "app", "resources": resources }] } });
+    let manifest = json!({ "apiVersion": "apps/v1", "kind": "Deployment", "metadata": { "name": "app" }, "spec": { "replicas": 2, "template": pod } });
+    let manifest = file(
+        &format!("{name}-manifest.json"),
+        manifest.to_string().as_bytes(),
+    );
+    let usage = file(&format!("{name}-top.txt"), top.as_bytes());
+    let mut arguments = vec!["model", "-", &manifest];
+    arguments.extend((!top.is_empty()).then_some(usage.as_str()));
+    with_input(&arguments, traces.to_string().as_bytes())
+}
+
+fn shortened(imported: &Said) -> Value {
+    let mut model = imported.json();
+    model["duration"] = json!("5s");
+    model
+}
+
+fn one_core() -> Value {
+    json!({ "limits": { "cpu": "1" } })
+}
+
+fn top(millicores: u32) -> String {
+    format!(
+        "NAME CPU(cores) MEMORY(bytes)\napp-7d9f8b6c5d-x2k4p {millicores}m 9Mi\napp-7d9f8b6c5d-q8z7w {millicores}m 9Mi\n"
+    )
+}
+
+#[test]
+fn a_pass_above_the_recorded_load_needs_a_known_capacity() {
+    let mut model = shortened(&import("unknown", &json!({}), ""));
+    for (settings, holds) in [
+        ("", true),
+        ("--set global.load=1.5", true),
+        ("--set global.load=3", false),
+        ("--set workload.users.rate=60/s", false),
+        ("--set workload.users.spike.at=3s", false),
+        ("--set nodes.app.replicas=1", false),
+        ("--set global.load=3 --set nodes.app.replicas=6", true),
+        ("--set global.load=3 --set nodes.app.threads=200", true),
+    ] {
+        let said = on(&model, &format!("run {settings}"));
+        assert_eq!(
+            said.code == 0,
+            holds,
+            "{settings}: {}{}",
+            said.out,
+            said.err
+        );
+        assert_eq!(
+            said.out.contains("--set nodes.app.concurrency="),
+            !holds,
+            "{settings}"
+        );
+    }
+    let optimize =
+        "optimize --set global.load=5 --over nodes.app.replicas=1..2 --seeds 1 --confirm 1";
+    assert_says(
+        &on(&model, optimize),
+        3,
+        "capacity is assumed: nodes.app.concurrency",
+    );
+    assert_says(
+        &on(&model, "sweep --over global.load=1,4 --seeds 1"),
+        3,
+        "for global.load=4: A pass is inconclusive",
+    );
+    assert_says(
+        &on(&model, "sweep --over global.load=1,4 --seeds 1"),
+        3,
+        "The SLO is inconclusive at 4.",
+    );
+    assert_says(
+        &on(&model, "run --set global.load=3 --set global.errors=50%"),
+        1,
+        "failed",
+    );
+    // Earlier releases stored no recorded load.
+    model["recorded"] = Value::Null;
+    assert_says(
+        &on(&model, "run --set workload.users.rate=60/s"),
+        1,
+        "3.0 times",
+    );
+}
+
+#[test]
+fn invented_slos_and_a_failed_fit_are_reported() {
+    let mut model = scenario();
+    model["provenance"] = json!({ "objectives": "assumed" });
+    model["recorded"] = json!({ "fit": "failed" });
+    for command in [
+        "run",
+        "compare --with replicas=3 --seeds 2",
+        "optimize --over replicas=2 --seeds 1 --confirm 1",
+    ] {
+        let said = on(&model, command);
+        assert_says(&said, 0, "failed its fit");
+        assert_says(&said, 0, "assumed");
+    }
+    let own = on(&model, "run --set objectives.0.want=p99<=1s");
+    assert!(own.code == 0 && !own.out.contains("assumed"), "{}", own.out);
+    model["recorded"] = json!({ "rate": "fast" });
+    assert_says(&on(&model, "run"), 2, "recorded.rate");
+}
+
+#[test]
+fn placeholder_prices_are_marked_until_they_are_set() {
+    for command in [
+        "run",
+        "compare --with replicas=3 --seeds 2",
+        "sweep --over replicas=2,3 --seeds 1 --metric cost",
+        "optimize --over replicas=2 --seeds 1 --confirm 1 --json",
+    ] {
+        assert_says(&on(&scenario(), command), 0, "placeholder prices");
+        let priced = on(&scenario(), &format!("{command} --set nodes.app.price=$50"));
+        assert!(
+            priced.code == 0 && !(priced.out + &priced.err).contains("placeholder"),
+            "{command}"
+        );
+    }
+}
+
+#[test]
+fn an_export_has_no_assumed_policy() {
+    let mut model = scenario();
+    model["calls"] =
+        json!({ "users->app": { "timeout": "7s", "connections": { "size": 9876, "idle": "1s" } } });
+    model["provenance"] = json!({ "calls.users->app.connections.size": "assumed" });
+    for product in ["envoy", "istio", "grpc"] {
+        let said = on(&model, &format!("export --as {product}"));
+        assert_says(&said, 0, "assumed connections.size");
+        assert_says(&said, 0, "7s");
+        for guess in ["9876", "attempts", "round_robin", "no limit"] {
+            assert!(
+                !said.out.to_lowercase().contains(guess),
+                "{guess}: {}",
+                said.out
+            );
+        }
+    }
+    model["calls"]["users->app"]["retry"] = json!({ "attempts": 1 });
+    assert_eq!(
+        on(&model, "export --as istio")
+            .out
+            .matches("attempts: 0")
+            .count(),
+        1
+    );
+}
+
+/// A worker handles 40 of the 100 events per second, so three are needed.
+#[test]
+fn the_optimizer_rejects_a_growing_backlog() {
+    for step in [
+        json!({ "publish": "jobs", "to": "bus" }),
+        json!({ "async": [[{ "call": "worker" }]] }),
+    ] {
+        let mut model = scenario();
+        model["duration"] = json!("10s");
+        model["workload"]["users"]["rate"] = json!("100/s");
+        model["nodes"]["app"]["handlers"]["any"] = json!([step]);
+        model["nodes"]["bus"] =
+            json!({ "kind": "broker", "topics": { "jobs": { "to": ["worker"], "parallel": 32 } } });
+        model["nodes"]["worker"] = json!({ "kind": "service", "concurrency": 2, "handlers": { "any": [{ "work": "exp(50ms)" }] } });
+        let found = on(
+            &model,
+            "optimize --over nodes.worker.replicas=1..4 --seeds 3 --confirm 3 --json",
+        )
+        .json();
+        assert_eq!(
+            found["winner"]["settings"]["nodes.worker.replicas"], "3",
+            "{found}"
+        );
+        assert!(
+            found["designs"][1]["reason"]
+                .to_string()
+                .contains("keeps growing")
+        );
+    }
+}
+
+/// Two cores serve 20/s divided by the utilisation.
+#[test]
+fn cpu_usage_gives_the_capacity_of_the_utilisation_law() {
+    for (millicores, capacity) in [(50, 400.0), (200, 100.0)] {
+        let mut model = shortened(&import("law", &one_core(), &top(millicores)));
+        model["objectives"] = json!([{ "want": "availability >= 99%" }]);
+        assert_says(&on(&model, "run --set global.load=3"), 0, "passed");
+        model["workload"]["users"] = json!({ "loop": "closed", "to": "app", "users": 24, "think": "0s", "mix": model["workload"]["users"]["mix"] });
+        let found = on(&model, "run --json").json()["summary"]["throughput"]
+            .as_f64()
+            .unwrap();
+        assert!(
+            (found / capacity - 1.0).abs() < 0.08,
+            "{found} instead of {capacity}"
+        );
+    }
+}
+
+/// Each request takes 40 ms of CPU time, half of it outside its span, so the pods saturate at 2.5 times the load.
+#[test]
+fn cpu_time_outside_spans_counts() {
+    let mut model = shortened(&import("background", &one_core(), &top(400)));
+    model["objectives"] = json!([{ "want": "p99 <= 400ms" }]);
+    assert_says(&on(&model, "run --set global.load=1.6"), 0, "passed");
+    assert_says(&on(&model, "run --set global.load=4"), 1, "failed");
+}
+
+#[test]
+fn capacity_needs_both_cpu_usage_and_a_limit() {
+    for (resources, top, path) in [
+        (json!({}), top(50), "cpu.cores"),
+        (one_core(), String::new(), ".work"),
+        (one_core(), top(1500), ".work"),
+    ] {
+        let model = shortened(&import("partial", &resources, &top));
+        assert_says(
+            &on(&model, "run --set global.load=2"),
+            1,
+            &format!("{path}=VALUE"),
+        );
+    }
+}
+
+#[test]
+fn the_layouts_of_kubectl_top_are_read_or_refused() {
+    let containers = "NAMESPACE POD NAME CPU(cores) MEMORY(bytes)\r\nshop app-0 app 100m 9Mi\r\nshop app-0 istio-proxy 70m 9Mi\r\n";
+    let read = "app uses 100m of CPU, which is 5.00 ms per request";
+    for (text, code, part) in [
+        (top(20) + &top(80), 0, read),
+        (
+            top(50) + "app-db-0 900m 9Mi\n ________ ________\n 1000m 27Mi\n",
+            0,
+            read,
+        ),
+        (top(50) + "app-backup-q8z2m 9m 9Mi\n", 0, read),
+        (top(50) + "app-debug 9m 9Mi\n", 0, read),
+        (containers.to_owned(), 0, read),
+        (
+            format!("{containers}test app-0 app 1m 9Mi\n"),
+            0,
+            "several namespaces",
+        ),
+        (top(50) + "app-1 -5m 9Mi\n", 2, "line 4: expected"),
+        ("app-0 50m 9Mi\n".to_owned(), 2, "--no-headers"),
+        (
+            "NAME CPU(cores) CPU% MEMORY(bytes)\n".to_owned(),
+            2,
+            "top nodes",
+        ),
+    ] {
+        assert_says(&import("layouts", &one_core(), &text), code, part);
+    }
+    assert_says(
+        &with_input(&["model", "-"], top(50).as_bytes()),
+        2,
+        "expected traces and manifests",
+    );
+}
+
+#[test]
+fn a_guess_that_is_edited_in_the_text_is_no_longer_assumed() {
+    let mut model = shortened(&import("edited", &json!({}), ""));
+    model["nodes"]["app"]["concurrency"] = json!(16);
+    model["objectives"] = json!([{ "want": "p50 <= 1s" }, { "want": "availability >= 99%" }]);
+    let said = on(&model, "run --set global.load=3");
+    assert_says(&said, 0, "This SLO is assumed");
+    let mut own = said.out.lines().filter(|line| line.contains("p50 <= 1s"));
+    assert!(own.all(|line| !line.contains("assumed")), "{}", said.out);
+}
+
+#[test]
+fn workers_just_short_of_the_load_are_not_confirmed() {
+    // Four workers handle 4 / 105 ms = 38.1 jobs/s.
+    let design = json!({
+        "v": 1, "duration": "18s",
+        "nodes": {
+            "u": { "kind": "client" },
+            "api": { "kind": "service", "handlers": { "any": [{ "publish": "j", "to": "mq" }] } },
+            "mq": { "kind": "broker", "topics": { "j": { "to": ["ocr"], "parallel": 16 } } },
+            "ocr": { "kind": "service", "concurrency": 1, "handlers": { "any": [{ "work": "105ms" }] } },
+        },
+        "workload": { "u": { "loop": "open", "to": "api", "rate": "40/s" } },
+        "objectives": [{ "want": "availability >= 99%" }],
+    });
+    let said = on(
+        &design,
+        "optimize --over nodes.ocr.replicas=3..6 --seeds 3 --confirm 3",
+    );
+    assert_says(&said, 0, "design: nodes.ocr.replicas=5");
+}

@@ -1,0 +1,238 @@
+//! The limited resources of a design, and how busy they are in a run.
+
+use netsplit_engine::vocabulary::Outcome;
+
+use super::system::{Call, System, path};
+use crate::guidance::simulator::{Run, Sample};
+
+/// Utilisation from which a resource can be the bottleneck.
+const BUSY: f64 = 0.5;
+
+/// Resources within this ratio of the busiest are equally busy.
+const TIE: f64 = 0.85;
+
+/// Utilisation from which a callee is the bottleneck, however busy its callers are.
+const FULL: f64 = 0.93;
+
+/// The utilisation that a bottleneck must have without any waiting for other resources.
+const MIN_DEMAND: f64 = 0.4;
+
+/// A resource, with the index of its node or route.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(in crate::guidance) enum Resource {
+    Threads(u16),
+    Cpu(u16),
+    Connections(u16),
+    Bulkhead(u16),
+    /// The events that a broker delivers in parallel on a route.
+    Deliveries(u16),
+}
+
+/// The utilisation of a resource.
+pub(super) struct Usage {
+    pub(super) resource: Resource,
+    pub(super) mean: f64,
+    /// In the busiest third of the window: an overloaded instance may be restarted or taken out of service.
+    peak: f64,
+}
+
+/// The resource that limits a run.
+pub(in crate::guidance) struct Bottleneck {
+    pub(in crate::guidance) resource: Resource,
+    /// The name of its node or call.
+    pub(in crate::guidance) target: String,
+    /// A noun phrase: `the CPU of db`.
+    pub(in crate::guidance) name: String,
+    pub(in crate::guidance) utilisation: f64,
+    /// The path of an assumed value that determines its capacity.
+    pub(in crate::guidance) assumed: Option<String>,
+}
+
+impl Resource {
+    fn target<'a>(self, system: &'a System<'_>) -> &'a str {
+        match self {
+            Self::Threads(node) | Self::Cpu(node) => &system.node(node).name,
+            Self::Connections(route) | Self::Bulkhead(route) | Self::Deliveries(route) => {
+                system.call(route).name
+            }
+        }
+    }
+
+    /// True if a request holds this resource while it waits for the threads or CPU of another node.
+    fn waits_for(self, other: Self, system: &System<'_>) -> bool {
+        let (Self::Threads(caller), Self::Threads(callee) | Self::Cpu(callee)) = (self, other)
+        else {
+            return false;
+        };
+        let mut calls = system
+            .forward_calls()
+            .filter(|call| call.from == caller && system.is_waited_for(call.route));
+        caller != callee && calls.any(|call| system.downstream(&call).any(|own| own.to == callee))
+    }
+
+    pub(super) fn name(self, system: &System<'_>) -> String {
+        let kind = match self {
+            Self::Threads(_) => "thread pool",
+            Self::Cpu(_) => "CPU",
+            Self::Connections(_) => "connection pool",
+            Self::Bulkhead(_) => "bulkhead",
+            Self::Deliveries(_) => "delivery parallelism",
+        };
+        format!("the {kind} of {}", self.target(system))
+    }
+
+    pub(super) fn assumed(self, system: &System<'_>) -> Option<String> {
+        let target = self.target(system);
+        let document = system.document;
+        let assumed_work = || {
+            let values = document.assumed_values(&path("nodes", target, "handlers"));
+            values
+                .into_iter()
+                .map(|(path, _)| path)
+                .find(|path| path.rsplit('.').next() == Some("work"))
+        };
+        let path = match self {
+            Self::Threads(_) => {
+                assumed_work().unwrap_or_else(|| path("nodes", target, "concurrency"))
+            }
+            Self::Cpu(_) if !document.is_assumed(&path("nodes", target, "cpu.limit")) => {
+                assumed_work()?
+            }
+            Self::Cpu(_) => assumed_work().unwrap_or_else(|| path("nodes", target, "cpu.cores")),
+            Self::Connections(_) => path("calls", target, "connections.size"),
+            Self::Bulkhead(_) => path("calls", target, "bulkhead.permits"),
+            Self::Deliveries(route) => {
+                let call = system.call(route);
+                let field = format!("topics.{}.parallel", topics(system, &call).next()?);
+                path("nodes", &system.node(call.from).name, &field)
+            }
+        };
+        document.is_assumed(&path).then_some(path)
+    }
+}
+
+/// The topics that a broker delivers on a call.
+fn topics<'a>(system: &'a System<'_>, call: &Call<'_>) -> impl Iterator<Item = &'a String> {
+    let callee = &system.node(call.to).name;
+    let topics = system.parameters(call.from)["topics"].as_object();
+    topics.into_iter().flatten().filter_map(move |(name, own)| {
+        own["to"]
+            .as_array()?
+            .iter()
+            .any(|to| to == callee)
+            .then_some(name)
+    })
+}
+
+/// Every resource that has a limit.
+pub(super) fn usages(system: &System<'_>, run: &Run) -> Vec<Usage> {
+    let mut all = Vec::new();
+    for (node, load) in (0..).zip(&run.measurements.nodes) {
+        let own = [
+            (Resource::Threads(node), load.threads),
+            (Resource::Cpu(node), load.cpu),
+        ];
+        all.extend(own.into_iter().filter_map(|(resource, thirds)| {
+            Some(Usage {
+                resource,
+                mean: thirds?.iter().sum::<f64>() / 3.0,
+                peak: thirds?.into_iter().fold(0.0, f64::max).min(1.0),
+            })
+        }));
+    }
+    all.extend(system.calls().flat_map(|call| of_call(system, run, &call)));
+    all
+}
+
+/// Estimates by Little's law: a call holds its place for a round trip and its time in the callee.
+fn of_call(system: &System<'_>, run: &Run, call: &Call<'_>) -> Vec<Usage> {
+    let (plan, route) = (&system.plan, usize::from(call.route));
+    let outcomes = &run.routes[route].outcomes;
+    let count = |outcome: Outcome| outcomes.get(outcome as usize).map_or(0.0, |n| *n as f64);
+    let ended = outcomes.iter().sum::<u64>() as f64;
+    let unsent = [
+        Outcome::NoConnection,
+        Outcome::BulkheadFull,
+        Outcome::BreakerOpen,
+    ];
+    let callee = &run.nodes[usize::from(call.to)];
+    let rate = (ended - unsent.map(count).iter().sum::<f64>()) / run.duration;
+    let profile = plan
+        .shape
+        .link_profiles
+        .get(plan.shape.routes[route].first_link as usize);
+    let latency =
+        profile.and_then(|own| plan.settings[0].profiles[usize::from(*own)].latency.mean());
+    let held = callee.time_in_node.unwrap_or(0.0) + 2.0 * latency.unwrap_or(0.0);
+    let in_flight = rate.min(callee.throughput) * held;
+
+    let policies = system.policies(call);
+    let pool = &policies["connections"];
+    let [callers, callees] =
+        [call.from, call.to].map(|node| f64::from(system.initial_replicas(node)));
+    let is_spread = pool["per_instance"] == true && system.handlers(call.to).is_some();
+    let pools = callers * if is_spread { callees } else { 1.0 };
+    let streams = pool["streams"].as_f64().unwrap_or(1.0);
+    let connections = pool["size"].as_f64().map(|size| size * streams * pools);
+    let permits = policies["bulkhead"]["permits"]
+        .as_f64()
+        .map(|own| own * callers);
+    let parallel =
+        |topic: &String| system.parameters(call.from)["topics"][topic]["parallel"].as_f64();
+    let deliveries = topics(system, call)
+        .filter_map(parallel)
+        .reduce(|sum, own| sum + own);
+    let limits = [
+        (
+            Resource::Connections(call.route),
+            connections,
+            count(Outcome::NoConnection),
+        ),
+        (
+            Resource::Bulkhead(call.route),
+            permits,
+            count(Outcome::BulkheadFull),
+        ),
+        (Resource::Deliveries(call.route), deliveries, 0.0),
+    ];
+    let usage = |(resource, limit, refused): (Resource, Option<f64>, f64)| {
+        let mean = (in_flight / limit?).min(1.0);
+        let peak = if refused > 0.001 * ended { 1.0 } else { mean };
+        Some(Usage {
+            resource,
+            mean,
+            peak,
+        })
+    };
+    limits.into_iter().filter_map(usage).collect()
+}
+
+/// The saturated resource of a run that has `ratio` times the load of `light`.
+///
+/// Callers that wait for a saturated resource look just as busy. Under light load they do not wait, so that run tells them apart.
+pub(in crate::guidance) fn bottleneck(
+    loaded: &Sample,
+    light: &Sample,
+    ratio: f64,
+) -> Option<Bottleneck> {
+    let system = System::new(&loaded.document).ok()?;
+    let [busy, light] = [loaded, light].map(|sample| usages(&system, &sample.runs[0]));
+    let pairs = busy.iter().zip(&light);
+    let pairs = pairs.filter(|(_, light)| light.mean * ratio >= MIN_DEMAND);
+    let highest = pairs.clone().map(|(own, _)| own.peak).fold(0.0, f64::max);
+    let saturated = pairs.filter(|(own, _)| own.peak >= BUSY.max(TIE * highest));
+    let is_blocked = |own: &Usage| {
+        let mut full = saturated.clone().filter(|(other, _)| other.peak >= FULL);
+        full.any(|(other, _)| own.resource.waits_for(other.resource, &system))
+    };
+    let roots = saturated.clone().filter(|(own, _)| !is_blocked(own));
+    let (usage, _) = roots.max_by(|one, other| one.1.mean.total_cmp(&other.1.mean))?;
+    let resource = usage.resource;
+    Some(Bottleneck {
+        resource,
+        target: resource.target(&system).to_owned(),
+        name: resource.name(&system),
+        utilisation: usage.peak,
+        assumed: resource.assumed(&system),
+    })
+}

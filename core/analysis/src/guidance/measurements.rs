@@ -1,0 +1,185 @@
+//! Measurements that a summary lacks: the requests of each endpoint, and the load on the busiest instance of each node.
+
+use std::ops::Range;
+
+use netsplit_base::summary::{Chart, Line, Summary};
+use netsplit_base::time::Instant;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{ClientRequest, Recording};
+
+use crate::experiment::backlog::{self, Backlog};
+
+/// The reported quantiles: name, rank, and the requests needed to estimate it.
+pub(super) const QUANTILES: [(&str, f64, u32); 3] =
+    [("p99", 0.99, 200), ("p90", 0.9, 20), ("median", 0.5, 0)];
+
+/// Measurements of one run.
+#[derive(Debug, Default)]
+pub(super) struct Measurements {
+    /// The whole measurement window.
+    pub(super) whole: Period,
+    /// Its middle third, in which a stress test injects its fault.
+    pub(super) middle: Period,
+    /// By index of the node.
+    pub(super) nodes: Vec<NodeLoad>,
+}
+
+/// What clients and consumers saw in a time range.
+#[derive(Debug, Default)]
+pub(super) struct Period {
+    /// The endpoints that got requests.
+    pub(super) endpoints: Vec<Endpoint>,
+    /// A backlog that still grows at the end of the range.
+    pub(super) backlog: Option<Backlog>,
+}
+
+/// The requests of one type from one client. Without request types, reads and writes are the types.
+#[derive(Debug)]
+pub(super) struct Endpoint {
+    /// A plural noun phrase: `checkout requests from users-eu`.
+    pub(super) name: String,
+    pub(super) requests: u32,
+    pub(super) failed: u32,
+    /// Seconds, in the order of [`QUANTILES`]. An unfinished request counts until the end of the run.
+    pub(super) latencies: [f64; 3],
+}
+
+/// The load on a node.
+#[derive(Debug)]
+pub(super) struct NodeLoad {
+    /// True if it exchanged a request or message with another node in the middle third.
+    pub(super) is_reached: bool,
+    /// The thread pool of its busiest instance.
+    pub(super) threads: Option<Utilisation>,
+    pub(super) cpu: Option<Utilisation>,
+}
+
+/// Utilisation in each third of the measurement window.
+pub(super) type Utilisation = [f64; 3];
+
+/// The thirds of the measurement window.
+pub(super) fn thirds(plan: &Plan) -> [Range<Instant>; 3] {
+    const MILLISECOND: u64 = 1_000_000;
+    let (from, to) = plan.window;
+    let at =
+        |third: u64| Instant((from.0 + to.since(from).0 * third / 3).next_multiple_of(MILLISECOND));
+    [from..at(1), at(1)..at(2), at(2)..to]
+}
+
+impl Measurements {
+    pub(super) fn of(plan: &Plan, recording: &Recording, summary: &Summary) -> Self {
+        let [first, middle, last] = thirds(plan);
+        let counts = summary
+            .charts
+            .iter()
+            .filter(|own| backlog::CHARTS.contains(&&*own.id));
+        let clipped: Vec<_> = counts.map(|chart| clip(chart, &middle)).collect();
+        let nodes = 0..summary.nodes.len() as u16;
+        Self {
+            whole: Period {
+                endpoints: endpoints(plan, recording, &(first.start..last.end)),
+                backlog: backlog::growing(&summary.charts),
+            },
+            middle: Period {
+                endpoints: endpoints(plan, recording, &middle),
+                backlog: backlog::growing(&clipped),
+            },
+            nodes: nodes.map(|node| load(plan, recording, node)).collect(),
+        }
+    }
+}
+
+fn clip(chart: &Chart, range: &Range<Instant>) -> Chart {
+    let [from, to] = [range.start, range.end].map(|at| chart.place(at.as_secs()).unwrap_or(0));
+    let line = |line: &Line| Line::new(&line.name, within(&line.values, &(from..to)).to_vec());
+    Chart {
+        id: chart.id.clone(),
+        title: chart.title.clone(),
+        lines: chart.lines.iter().map(line).collect(),
+        ..*chart
+    }
+}
+
+/// A series ends with its last change, so it may be shorter than the range.
+fn within<'a, T>(series: &'a [T], bins: &Range<usize>) -> &'a [T] {
+    let range = bins.start..bins.end.min(series.len());
+    series.get(range).unwrap_or_default()
+}
+
+fn endpoints(plan: &Plan, recording: &Recording, range: &Range<Instant>) -> Vec<Endpoint> {
+    let (nodes, types) = (&plan.shape.topology.nodes, plan.request_types.len() + 2);
+    let mut groups: Vec<Vec<&ClientRequest>> = vec![Vec::new(); nodes.len() * types];
+    for (index, request) in recording.operations.iter().enumerate() {
+        let kind = match recording.kinds.get(index).map_or(0, |kind| kind.0 as usize) {
+            0 => usize::from(request.kind.mutates()),
+            kind => kind + 1,
+        };
+        if range.contains(&request.arrived) && kind < types {
+            groups[usize::from(request.client) * types + kind].push(request);
+        }
+    }
+    let clients = plan.shape.client_routes.iter().flatten().count();
+    let name = |group: usize| {
+        let name = match group % types {
+            0 => "reads".to_owned(),
+            1 => "writes".to_owned(),
+            kind => format!("{} requests", plan.request_types[kind - 2]),
+        };
+        match clients {
+            1 => name,
+            _ => format!("{name} from {}", nodes[group / types].name),
+        }
+    };
+    // A request from the last third may just be in flight when the run ends.
+    let recent = thirds(plan)[2].start;
+    let has_failed = |own: &&&ClientRequest| {
+        !own.is_success() && (own.outcome.is_some() || own.arrived < recent)
+    };
+    let endpoint = |(group, requests): (usize, &Vec<&ClientRequest>)| {
+        let latencies = requests.iter().map(|own| own.latency_until(recording.end));
+        let mut latencies: Vec<_> = latencies.collect();
+        latencies.sort_unstable();
+        let quantile = |rank: f64| latencies[(rank * latencies.len() as f64).ceil() as usize - 1];
+        Endpoint {
+            name: name(group),
+            requests: requests.len() as u32,
+            failed: requests.iter().filter(has_failed).count() as u32,
+            latencies: QUANTILES.map(|(_, rank, _)| quantile(rank).as_secs()),
+        }
+    };
+    let used = groups.iter().enumerate().filter(|(_, own)| !own.is_empty());
+    used.map(endpoint).collect()
+}
+
+fn load(plan: &Plan, recording: &Recording, node: u16) -> NodeLoad {
+    let (index, width) = (usize::from(node), recording.bin.0.max(1));
+    let bin = |at: Instant| (at.0 / width) as usize;
+    let thirds = thirds(plan).map(|third| bin(third.start)..bin(third.end));
+    let mut routes = plan.shape.routes.iter().zip(&recording.routes);
+    let is_reached = routes.any(|(route, series)| {
+        (route.from == node) != (route.to == node)
+            && within(&series.attempts, &thirds[1]).iter().any(|n| *n > 0)
+    });
+    let busy_threads = |bins: &Range<usize>| {
+        let areas = plan.shape.topology.nodes[index].processes().map(|process| {
+            let bins = within(&recording.processes[process as usize].bins, bins);
+            bins.iter().map(|bin| bin.slot_area as f64).sum::<f64>()
+        });
+        areas.fold(0.0, f64::max) / (bins.len().max(1) as f64 * width as f64)
+    };
+    let slots = plan.settings[0].nodes[index].pool.slots.map(f64::from);
+    NodeLoad {
+        is_reached,
+        threads: slots.map(|slots| thirds.each_ref().map(|bins| busy_threads(bins) / slots)),
+        cpu: recording.cpus.get(&node).map(|cpu| {
+            thirds.each_ref().map(|bins| {
+                let bins = within(&cpu.bins, bins).iter();
+                let used: f64 = bins.clone().map(|bin| bin.used.as_secs()).sum();
+                used / bins
+                    .map(|bin| bin.available.as_secs())
+                    .sum::<f64>()
+                    .max(1e-9)
+            })
+        }),
+    }
+}

@@ -1,0 +1,175 @@
+//! What an experiment cannot show: nodes without traffic, and values that an imported model assumes.
+
+use netsplit_model::assumptions::Assumptions;
+use netsplit_model::scenario::Provenance;
+
+use super::Weakness;
+use super::experiments::Experiment;
+use crate::guidance::simulator::Sample;
+
+/// The node that the importer adds to a topic without a traced consumer.
+const UNTRACED_CONSUMERS: &str = "untraced_consumers";
+
+/// Why an experiment cannot prove anything, if that is known without running it.
+pub(super) fn untestable(experiment: &Experiment, baseline: &Sample) -> Option<&'static str> {
+    if !has_traffic(experiment, baseline) {
+        return Some(
+            "No simulated request reaches the target. Add the calls to it, or import traces that show them.",
+        );
+    }
+    if experiment.target == UNTRACED_CONSUMERS && is_assumed(experiment, baseline) {
+        return Some(
+            "The traces show no consumer, so this node is a placeholder. Import the consumers' traces.",
+        );
+    }
+    (experiment.weakness == Weakness::SlowDependency && is_assumed(experiment, baseline))
+        .then_some("The service time is assumed. Import traces to measure it.")
+}
+
+/// True if a node that the experiment hits has any traffic in the baseline.
+fn has_traffic(experiment: &Experiment, baseline: &Sample) -> bool {
+    let mut routes = baseline
+        .plan
+        .shape
+        .routes
+        .iter()
+        .zip(&baseline.runs[0].routes);
+    routes.any(|(route, totals)| {
+        (totals.attempts > 0 || totals.messages > Some(0))
+            && [route.from, route.to]
+                .iter()
+                .any(|end| experiment.nodes.contains(end))
+    })
+}
+
+/// Why an experiment that showed no harm proves nothing, if so.
+pub(super) fn untested(
+    experiment: &Experiment,
+    baseline: &Sample,
+    sample: &Sample,
+) -> Option<String> {
+    let loads = &baseline.runs[0].measurements.nodes;
+    let is_reached = |node: &u16| {
+        loads
+            .get(usize::from(*node))
+            .is_some_and(|own| own.is_reached)
+    };
+    let is_traced_cache = |node: &u16| {
+        baseline.plan.shape.traits[usize::from(*node)].is_aside
+            && source(baseline, *node) == Some(Provenance::Measured)
+            && !has_miss_path(baseline, *node)
+    };
+    let mut nodes = experiment.nodes.iter();
+    let reason = match experiment.weakness {
+        Weakness::Bottleneck => None,
+        _ if !nodes.clone().any(is_reached) => {
+            Some("No simulated request reaches the target during the fault. Raise the duration or the request rate.")
+        }
+        Weakness::SlowDependency => None,
+        _ => nodes.any(is_traced_cache).then_some(
+            "The model assumes that callers ignore a failed cache, and sends no extra misses to the database. Use a `cached` step to test this.",
+        ),
+    };
+    let capacity = || Assumptions::of(&sample.plan).capacity.clone();
+    reason.map(str::to_owned).or_else(capacity)
+}
+
+/// True if a `cached` step says what happens without a cache.
+fn has_miss_path(baseline: &Sample, cache: u16) -> bool {
+    let name = &baseline.plan.shape.topology.nodes[usize::from(cache)].name;
+    let nodes = baseline.document.value()["nodes"].to_string();
+    nodes.contains(&format!(r#""cached":"{name}""#))
+}
+
+fn source(baseline: &Sample, node: u16) -> Option<Provenance> {
+    let name = &baseline.plan.shape.topology.nodes[usize::from(node)].name;
+    baseline.document.provenance(&format!("nodes.{name}"))
+}
+
+/// True if the work of the target is a placeholder.
+fn is_assumed(experiment: &Experiment, baseline: &Sample) -> bool {
+    let handlers = format!("nodes.{}.handlers", experiment.target);
+    let mut nodes = experiment.nodes.iter();
+    nodes.any(|node| source(baseline, *node) == Some(Provenance::Assumed))
+        && baseline.document.is_assumed(&handlers)
+}
+
+/// True if all servers are in one zone.
+pub(super) fn has_one_zone(baseline: &Sample) -> bool {
+    super::experiments::zones(&baseline.plan).len() == 1
+}
+
+/// The assumptions on which the harm of a fault depends, as sentences.
+pub(super) fn of_harm(experiment: &Experiment, baseline: &Sample) -> Vec<String> {
+    let (name, document, shape) = (&experiment.target, &baseline.document, &baseline.plan.shape);
+    let mut assumed = Vec::new();
+    match experiment.weakness {
+        Weakness::Zone if has_one_zone(baseline) => {
+            return vec!["The scenario has servers in only this zone. If the real system spans several, set `zones` on its nodes.".to_owned()];
+        }
+        Weakness::SinglePointOfFailure => {
+            let mut fields = ["replicas", "replication", "replicated", "autoscale"].into_iter();
+            if fields.all(|field| document.is_assumed(&format!("nodes.{name}.{field}"))) {
+                assumed.push(format!("the replica count of {name}"));
+            }
+        }
+        _ => {}
+    }
+    let mut routes = shape.routes.iter().zip(&shape.topology.routes);
+    let is_unknown = routes.any(|(route, own)| {
+        let is_internal = !shape.traits[usize::from(route.from)].sends;
+        experiment.nodes.contains(&route.to)
+            && (is_internal || baseline.plan.initial_processes(route.to).len() > 1)
+            && document.is_assumed(&format!("calls.{}.fallback", own.name))
+    });
+    if is_unknown && experiment.weakness != Weakness::SlowDependency {
+        assumed.push("how callers handle the failure".to_owned());
+    }
+    let sentence = format!("Assumed, not measured: {}.", assumed.join(", and "));
+    Vec::from_iter((!assumed.is_empty()).then_some(sentence))
+}
+
+/// What a harmless fault still does, as a sentence.
+pub(super) fn side_effect(
+    experiment: &Experiment,
+    baseline: &Sample,
+    sample: &Sample,
+) -> Option<String> {
+    let [before, after] = [baseline, sample].map(|own| &own.runs[0]);
+    let failed = |sample: &Sample| {
+        let endpoints = sample.runs[0].measurements.middle.endpoints.iter();
+        endpoints.map(|own| own.failed).sum::<u32>()
+    };
+    let effect = if experiment.weakness == Weakness::Bottleneck {
+        return None;
+    } else if after.value("fallbacks") > 1.5 * before.value("fallbacks") {
+        "some responses are degraded by a fallback".to_owned()
+    } else if experiment.comparison == super::Comparison::Outage {
+        "the work of that node is skipped or delayed".to_owned()
+    } else {
+        let more = failed(sample).saturating_sub(failed(baseline));
+        (more > 0).then(|| format!("the number of failed requests rises by {more}"))?
+    };
+    Some(format!(
+        "\"{}\" counts as no harm, but {effect}.",
+        experiment.title
+    ))
+}
+
+/// The assumptions and gaps of the whole stress test, as sentences.
+pub(super) fn of_baseline(baseline: &Sample) -> Vec<String> {
+    let mut notes = Assumptions::of(&baseline.plan).caveats();
+    let (document, topology) = (&baseline.document, &baseline.plan.shape.topology);
+    let mut routes = topology.routes.iter();
+    if routes.any(|own| document.is_assumed(&format!("calls.{}.timeout", own.name))) {
+        notes.push("Where the imported files show no timeout, retry or fallback, the model assumes that there is none. Set the real policies under `calls`.".to_owned());
+    }
+    let mut clients = topology.nodes.iter().filter(|node| node.kind == "client");
+    if clients.any(|own| {
+        let rate = format!("workload.{}.rate", own.name);
+        document.get(&rate).is_some() && document.is_assumed(&rate)
+    }) {
+        notes.push("The request rate is assumed. Set the real rate under `workload`.".to_owned());
+    }
+    notes
+}

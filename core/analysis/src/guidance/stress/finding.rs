@@ -1,0 +1,267 @@
+//! An experiment that did harm: its evidence, its rank and its fix.
+
+use std::cmp::{Ordering, Reverse};
+
+use netsplit_base::summary::{RouteSummary, Summary};
+use netsplit_base::unit::Unit;
+use netsplit_model::assumptions::Assumptions;
+use netsplit_model::scenario::Document;
+use serde::Serialize;
+
+use super::caveats;
+use super::experiments::Experiment;
+use super::harm::{Comparison, Harm};
+use crate::guidance::Assessment;
+use crate::guidance::advisor::diagnosis::{Incident, remedy};
+use crate::guidance::advisor::resources::Resource;
+use crate::guidance::simulator::{Run, Sample, Simulator};
+
+/// Attempts per call from which retries count as amplification.
+const AMPLIFIED: f64 = 1.5;
+
+/// A bottleneck below this multiple of the load ranks above zone outages and slow dependencies.
+const NEAR: f64 = 4.0;
+
+/// A fault lasts a third of the run. A change that keeps less of the baseline's goodput also degrades responses without the fault.
+const MIN_GOODPUT: f64 = 0.55;
+
+/// The type of design weakness that a stress test experiment looks for.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Weakness {
+    /// The crash of a single instance degrades the system.
+    SinglePointOfFailure,
+    /// A resource saturates as the load rises, and limits the system's capacity.
+    Bottleneck,
+    /// The outage of one availability zone degrades the system.
+    Zone,
+    /// A slowdown of one node (such as a service or store) degrades the system.
+    SlowDependency,
+    /// The crash of all instances of one node (such as a service or store) degrades the system.
+    HardDependency,
+}
+
+impl Weakness {
+    /// The display label, such as `Single point of failure`.
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::SinglePointOfFailure => "Single point of failure",
+            Self::Bottleneck => "First bottleneck",
+            Self::Zone => "Zone outage",
+            Self::SlowDependency => "Slow dependency",
+            Self::HardDependency => "Hard dependency",
+        }
+    }
+}
+
+/// A weakness found by a stress test: an injected fault or a load increase that degraded the system, compared with a fault-free baseline run.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Finding {
+    /// The type of weakness found, such as a single point of failure.
+    pub weakness: Weakness,
+    /// The name of the node, call or zone that has the weakness. Empty if a bottleneck could not be located.
+    pub target: String,
+    /// A one-line description of the experiment, such as `One instance of db crashes`.
+    pub title: String,
+    /// The SLOs that pass in the fault-free baseline run but fail in this experiment.
+    pub broken: Vec<String>,
+    /// A severity score that breaks ties when ranking findings: the drop in availability (0 to 1) from the baseline run, plus 0.01 for each
+    /// doubling of p99 latency.
+    pub harm: f64,
+    /// Sentences that describe the measured degradation, followed by any caveats.
+    pub evidence: Vec<String>,
+    /// The retry amplification factor: mean attempts per original call on the worst caller-to-callee edge.
+    ///
+    /// `None` unless the factor is at least 1.5 and more than 10 % above its value in the baseline run.
+    pub amplification: Option<f64>,
+    /// The scenario that reproduces the finding, including the injected fault or increased load.
+    #[serde(skip)]
+    pub document: Document,
+    /// The SLOs in [`Self::broken`] that were generated automatically rather than specified by the user.
+    pub assumed_slos: Vec<String>,
+    /// The load at which a bottleneck degrades the system, as a multiple of the scenario's configured load; `None` for other weaknesses.
+    pub load: Option<f64>,
+    #[serde(skip)]
+    pub(super) resource: Option<Resource>,
+    /// The most availability that an endpoint lost.
+    #[serde(skip)]
+    lost: f64,
+    #[serde(skip)]
+    baseline: Document,
+    #[serde(skip)]
+    comparison: Comparison,
+}
+
+impl Finding {
+    pub(super) fn new(
+        experiment: Experiment,
+        harm: Harm,
+        baseline: &Sample,
+        sample: &Sample,
+    ) -> Self {
+        let (before, after) = (&baseline.runs[0], &sample.runs[0]);
+        let [available, p99] =
+            ["availability", "p99"].map(|id| [before, after].map(|run| run.value(id)));
+        let doublings = libm::log2((p99[1] / p99[0].max(1e-9)).max(1.0));
+        let mut evidence = harm.evidence;
+        if evidence.is_empty() {
+            let broken = after
+                .objectives
+                .iter()
+                .filter(|own| harm.broken.contains(&own.want));
+            evidence.extend(broken.map(|own| own.says.clone()));
+        }
+        // Without any server, latency only shows how long the simulated clients wait.
+        let is_total = experiment.weakness == Weakness::Zone && caveats::has_one_zone(baseline);
+        if !harm.broken.is_empty() && !is_total {
+            let [available, p99] =
+                [(Unit::Share, available), (Unit::Seconds, p99)].map(|(unit, [old, new])| {
+                    format!("{} (baseline: {})", unit.print(new), unit.print(old))
+                });
+            evidence.push(format!(
+                "Over the whole run, availability is {available} and p99 latency is {p99}."
+            ));
+        }
+        let caveats = caveats::of_harm(&experiment, baseline);
+        let is_assumed = |slo: &&String| Assumptions::of(&baseline.plan).is_assumed_slo(slo);
+        let mut finding = Self {
+            weakness: experiment.weakness,
+            target: experiment.target,
+            title: experiment.title,
+            assumed_slos: harm.broken.iter().filter(is_assumed).cloned().collect(),
+            broken: harm.broken,
+            harm: (available[0] - available[1]).max(0.0) + 0.01 * doublings,
+            evidence,
+            amplification: None,
+            document: experiment.document,
+            load: None,
+            resource: None,
+            lost: harm.lost,
+            baseline: baseline.document.clone(),
+            comparison: experiment.comparison,
+        };
+        finding.note_amplification(before, after);
+        finding.evidence.extend(caveats);
+        finding
+    }
+
+    fn note_amplification(&mut self, baseline: &Summary, run: &Summary) {
+        let ratio = |route: &RouteSummary| route.attempts as f64 / route.originals.max(1) as f64;
+        let worst = run
+            .routes
+            .iter()
+            .zip(&baseline.routes)
+            .filter(|(route, usual)| ratio(route) > 1.1 * ratio(usual))
+            .map(|(route, _)| route)
+            .filter(|own| {
+                !self
+                    .baseline
+                    .is_assumed(&format!("calls.{}.retry", own.route))
+            })
+            .max_by(|one, other| ratio(one).total_cmp(&ratio(other)));
+        if let Some(route) = worst.filter(|route| ratio(route) >= AMPLIFIED) {
+            let (name, ratio) = (&route.route, ratio(route));
+            self.amplification = Some(ratio);
+            self.evidence.push(format!(
+                "Retry amplification: {name} makes {ratio:.1} attempts per call."
+            ));
+        }
+    }
+
+    /// Describes the finding for display: one sentence per violated SLO, followed by the measurements in [`Self::evidence`].
+    pub fn sentences(&self) -> Vec<String> {
+        let broken = self.broken.iter().map(|slo| {
+            let mark = if self.assumed_slos.contains(slo) {
+                " (assumed)"
+            } else {
+                ""
+            };
+            format!("Breaks the SLO {slo}{mark}.")
+        });
+        broken.chain(self.evidence.iter().cloned()).collect()
+    }
+
+    /// Orders by how likely the event is, then by its harm.
+    pub(super) fn order(&self, other: &Self, has_one_zone: bool) -> Ordering {
+        let rank = |own: &Self| {
+            let rarity = match own.weakness {
+                Weakness::Bottleneck if own.load <= Some(1.0) => 0,
+                Weakness::SinglePointOfFailure => 1,
+                Weakness::Bottleneck if own.load < Some(NEAR) => 2,
+                Weakness::Zone if !has_one_zone => 3,
+                Weakness::SlowDependency => 4,
+                // A scenario with one zone usually just leaves zones out.
+                Weakness::Zone => 5,
+                Weakness::Bottleneck => 6,
+                Weakness::HardDependency => 7,
+            };
+            (
+                rarity,
+                Reverse(((4.0 * own.lost).round() as u8, own.broken.len())),
+            )
+        };
+        rank(self)
+            .cmp(&rank(other))
+            .then(other.harm.total_cmp(&self.harm))
+    }
+
+    /// Searches for a fix for this weakness by simulating candidate changes.
+    ///
+    /// Returns `(fix, true)` if the fix removes the degradation, or `(fix, false)` for the best partial fix, whose warning describes the
+    /// remaining problem. Returns `None` if no change helped.
+    pub fn fix(&self, simulator: &Simulator<'_>) -> Option<(Assessment, bool)> {
+        let baseline = simulator.sample(&self.baseline).ok()?;
+        let sample = simulator.sample(&self.document).ok()?;
+        let compare = |comparison, run: &Run| {
+            Harm::of(
+                comparison,
+                &baseline.plan,
+                &baseline.runs[run.seed as usize - 1],
+                run,
+            )
+        };
+        // With a second replica the crash is no longer an outage, and may lose the requests in flight.
+        let comparison = match self.comparison {
+            Comparison::Outage if compare(Comparison::Fault, sample.runs.first()?).is_some() => {
+                Comparison::Fault
+            }
+            own => own,
+        };
+        let [usual, faulty] = [&baseline, &sample].map(|own| own.runs[0].value("goodput"));
+        let min_goodput = (MIN_GOODPUT * usual).min(0.9 * faulty);
+        let gap = |run: &Run| {
+            let harm = compare(comparison, run);
+            if run.truncated.is_some() || run.value("goodput") < min_goodput {
+                f64::MAX
+            } else {
+                harm.size + 0.01 * harm.undecided.len() as f64
+            }
+        };
+        let incident = Incident {
+            title: &self.title,
+            broken: &self.broken,
+            bottleneck: self.resource,
+            gap: &gap,
+        };
+        let (mut fix, passes) = remedy(&sample, &incident, simulator)?;
+        if !passes {
+            let fixed = simulator
+                .sample(&fix.advice.mend(&self.document).ok()?)
+                .ok()?;
+            let left = fixed
+                .runs
+                .iter()
+                .map(|run| compare(comparison, run).broken)
+                .find(|own| !own.is_empty());
+            let unmet = left.map_or_else(
+                || "some harm remains".to_owned(),
+                |slos| format!("the design still does not pass {}", slos.join(", ")),
+            );
+            let warnings: Vec<_> = [unmet].into_iter().chain(fix.warning).collect();
+            fix.warning = Some(warnings.join("; "));
+        }
+        Some((fix, passes))
+    }
+}

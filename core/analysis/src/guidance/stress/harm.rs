@@ -1,0 +1,211 @@
+//! Decides whether an experiment did harm, by comparing each endpoint with the baseline.
+
+use netsplit_base::params::counted;
+use netsplit_base::summary::Holds;
+use netsplit_base::unit::Unit;
+use netsplit_engine::plan::{Goal, Plan};
+use netsplit_model::assumptions::is_unconfirmed_pass;
+
+use crate::guidance::effect::is_latency;
+use crate::guidance::measurements::{Endpoint, Period, QUANTILES};
+use crate::guidance::simulator::Run;
+
+/// The ratio and the number of an endpoint's requests that must fail. A crash always loses the few that are in flight.
+const MIN_LOST: f64 = 0.01;
+const MIN_FAILED: f64 = 3.0;
+
+/// The ratio of all publish calls that must be missing. Clients do not see an asynchronous one fail.
+const MIN_UNPUBLISHED: f64 = 0.05;
+
+/// The factor by which an endpoint must slow down.
+const MIN_SLOWDOWN: f64 = 2.0;
+
+/// The most endpoints that are named.
+const MAX_NAMED: usize = 3;
+
+/// Metrics that count lost data.
+const LOSSES: [&str; 3] = ["writes_lost", "events_lost", "dead_letters"];
+
+/// How a run is compared with the baseline.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Comparison {
+    /// The same requests, during the fault.
+    Fault,
+    /// As `Fault`, but a whole node is down, so even one failure shows that requests need it.
+    Outage,
+    /// Different requests, over the whole window.
+    Load,
+}
+
+/// The harm of one run.
+#[derive(Default)]
+pub(super) struct Harm {
+    /// The SLOs that pass in the baseline and fail here.
+    pub(super) broken: Vec<String>,
+    /// The SLOs that pass in the baseline and cannot be evaluated here.
+    pub(super) undecided: Vec<String>,
+    pub(super) evidence: Vec<String>,
+    /// The most availability that an endpoint lost.
+    pub(super) lost: f64,
+    /// The distance from doing no harm, which guides the search for a fix.
+    pub(super) size: f64,
+}
+
+impl Comparison {
+    fn period(self, run: &Run) -> &Period {
+        match self {
+            Self::Fault | Self::Outage => &run.measurements.middle,
+            Self::Load => &run.measurements.whole,
+        }
+    }
+
+    fn when(self) -> &'static str {
+        match self {
+            Self::Fault | Self::Outage => "During the fault",
+            Self::Load => "At this load",
+        }
+    }
+
+    /// The availability that an endpoint lost, if that is harm and not random variation.
+    fn lost(self, before: &Endpoint, after: &Endpoint) -> Option<f64> {
+        let [old, new] = [before, after].map(|own| f64::from(own.requests));
+        let usual = f64::from(before.failed) / old;
+        let lost = f64::from(after.failed) / new - usual;
+        let noise = if self == Self::Load {
+            let pooled = f64::from(before.failed + after.failed) / (old + new);
+            3.0 * (pooled * (1.0 - pooled) * (1.0 / old + 1.0 / new)).sqrt()
+        } else if after.failed == after.requests {
+            0.0
+        } else {
+            2.0 * (usual * (1.0 - usual) / new).sqrt()
+        };
+        let is_large = lost >= MIN_LOST && (lost * new).round() >= MIN_FAILED.min(new / 4.0);
+        (lost > noise && (is_large || self == Self::Outage)).then_some(lost)
+    }
+}
+
+impl Harm {
+    pub(super) fn of(comparison: Comparison, plan: &Plan, before: &Run, after: &Run) -> Self {
+        let mut harm = Self::default();
+        for (old, new) in before.objectives.iter().zip(&after.objectives) {
+            match new.holds {
+                _ if old.holds != Holds::Yes && !is_unconfirmed_pass(old) => {}
+                Holds::No => harm.broken.push(new.want.clone()),
+                Holds::Undecided if !is_unconfirmed_pass(new) => {
+                    harm.undecided.push(new.want.clone());
+                }
+                Holds::Undecided | Holds::Yes => {}
+            }
+        }
+        harm.size = 0.01 * harm.broken.len() as f64;
+        let [old, new] = [before, after].map(|run| comparison.period(run));
+        harm.add_endpoints(comparison, old, new, acceptable_latency(plan, before));
+        let usual = old.backlog.as_ref().map_or(0.0, |own| own.growth);
+        if let Some(backlog) = new.backlog.as_ref().filter(|own| own.growth > 1.5 * usual) {
+            harm.size += 0.1;
+            harm.evidence
+                .push(format!("{}, {backlog}.", comparison.when()));
+        }
+        for metric in LOSSES.iter().filter_map(|id| after.metric(id)) {
+            let value = metric.value.unwrap_or(0.0);
+            // Under more load, a rare loss occurs just because there are more requests.
+            if comparison != Comparison::Load && value > 2.0 * before.value(&metric.id) {
+                let [new, old] =
+                    [value, before.value(&metric.id)].map(|own| metric.unit.print(own));
+                harm.size += 0.1;
+                harm.evidence
+                    .push(format!("{}: {new} (baseline: {old}).", metric.name));
+            }
+        }
+        if comparison != Comparison::Load && harm.lost == 0.0 {
+            let [old, new] = [before, after].map(|run| published(plan, run));
+            if old - new >= MIN_FAILED.max(MIN_UNPUBLISHED * old) {
+                harm.size += 0.1;
+                harm.evidence.push(format!(
+                    "Brokers accept only {new} publish calls (baseline: {old})."
+                ));
+            }
+        }
+        harm
+    }
+
+    pub(super) fn is_some(&self) -> bool {
+        self.size > 0.0
+    }
+
+    fn add_endpoints(
+        &mut self,
+        comparison: Comparison,
+        old: &Period,
+        new: &Period,
+        acceptable: f64,
+    ) {
+        let mut harmed = Vec::new();
+        for before in &old.endpoints {
+            let name = &before.name;
+            let Some(after) = new.endpoints.iter().find(|own| own.name == *name) else {
+                // Closed-loop clients send nothing while they wait for a response.
+                if new.endpoints.is_empty() {
+                    self.lost = 1.0;
+                    harmed.push((1.0, format!("clients are blocked and send no {name}")));
+                }
+                continue;
+            };
+            if let Some(lost) = comparison.lost(before, after) {
+                self.lost = self.lost.max(lost);
+                let text = format!(
+                    "{} of {} {name} fail or get no response (baseline: {} of {})",
+                    after.failed, after.requests, before.failed, before.requests
+                );
+                harmed.push((lost, text));
+            } else {
+                harmed.extend(slowdown(before, after, acceptable));
+            }
+        }
+        harmed.sort_by(|one, other| other.0.total_cmp(&one.0));
+        self.size += harmed.iter().map(|(size, _)| size).sum::<f64>();
+        let named = harmed.iter().take(MAX_NAMED);
+        self.evidence
+            .extend(named.map(|(_, text)| format!("{}, {text}.", comparison.when())));
+        if harmed.len() > MAX_NAMED {
+            let more = counted(harmed.len() - MAX_NAMED, "more endpoint");
+            self.evidence.push(format!("It also harms {more}."));
+        }
+    }
+}
+
+/// The successful calls from handlers to brokers.
+fn published(plan: &Plan, run: &Run) -> f64 {
+    let traits = |node: u16| &plan.shape.traits[usize::from(node)];
+    let routes = plan.shape.routes.iter().zip(&run.routes);
+    let routes =
+        routes.filter(|(route, _)| traits(route.from).takes_events && traits(route.to).calls_later);
+    routes
+        .filter_map(|(_, totals)| totals.outcomes.first())
+        .sum::<u64>() as f64
+}
+
+/// The size and description of a harmful slowdown, at the highest quantile that the requests can estimate.
+fn slowdown(before: &Endpoint, after: &Endpoint, acceptable: f64) -> Option<(f64, String)> {
+    let requests = before.requests.min(after.requests);
+    let index = QUANTILES.iter().position(|(.., min)| requests >= *min)?;
+    let [old, new] = [before, after].map(|own| own.latencies[index]);
+    let excess = new / acceptable.max(MIN_SLOWDOWN * old).max(1e-9);
+    (excess > 1.0).then(|| {
+        let [old, new] = [old, new].map(|value| Unit::Seconds.print(value));
+        let (quantile, name) = (QUANTILES[index].0, &before.name);
+        let text = format!("the {quantile} latency of {name} is {new} (baseline: {old})");
+        (0.02 * libm::log2(excess), text)
+    })
+}
+
+/// The latency in seconds up to which a slowdown is no harm: the loosest latency SLO, or else twice the baseline's p99.
+fn acceptable_latency(plan: &Plan, baseline: &Run) -> f64 {
+    let bounds = plan.goals.iter().filter_map(|(_, goal)| match goal {
+        Goal::Metric { id, bound, .. } if is_latency(id) => Some(*bound),
+        Goal::Metric { .. } | Goal::Verdict(_) => None,
+    });
+    bounds
+        .reduce(f64::max)
+        .unwrap_or(MIN_SLOWDOWN * baseline.value("p99"))
+}

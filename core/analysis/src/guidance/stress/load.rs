@@ -1,0 +1,146 @@
+//! Raises the load until it does harm, and names the saturated resource.
+
+use netsplit_base::unit::Unit;
+use netsplit_model::assumptions::Assumptions;
+
+use super::harm::Harm;
+use super::{Finding, NotTested, Outcome, Weakness, experiments, judge, run};
+use crate::guidance::advisor::resources::{Bottleneck, bottleneck};
+use crate::guidance::simulator::{Sample, Simulator};
+
+/// The load is doubled up to this factor.
+const MAX_LOAD: f64 = 64.0;
+
+/// Bisections of the last doubling.
+const BISECTIONS: usize = 3;
+
+/// A load is light if it is at most this ratio of one that saturates the design.
+const LIGHT: f64 = 0.25;
+
+/// A design sheds load if its availability is below the first ratio while a resource's utilisation reaches the second.
+const SHEDDING: f64 = 0.95;
+const FULL: f64 = 0.9;
+
+/// The lowest load that does harm, or the highest that was tried.
+pub(super) fn raise(baseline: &Sample, simulator: &Simulator<'_>) -> Option<Outcome> {
+    let search = LoadSearch {
+        baseline,
+        simulator,
+    };
+    if let Some(outcome) = search.present_overload() {
+        return Some(outcome);
+    }
+    let (mut low, mut high) = (1.0, 2.0);
+    let (mut outcome, mut sample) = search.at(high)?;
+    while !matches!(outcome, Outcome::Harmed(_)) {
+        let is_affordable = 2.0 * sample.runs[0].events as f64 <= simulator.budget();
+        let goes_on = is_affordable && high < MAX_LOAD && !sample.is_truncated();
+        let Some(next) = goes_on.then(|| search.at(2.0 * high)).flatten() else {
+            return Some(match outcome {
+                Outcome::Survived(..) => {
+                    Outcome::Survived(format!("The load is up to {high} times higher"), None)
+                }
+                other => other,
+            });
+        };
+        (low, high, (outcome, sample)) = (high, 2.0 * high, next);
+    }
+    for _ in 0..BISECTIONS {
+        // An assumed limit is not worth locating precisely.
+        if search
+            .saturated(&sample, high)
+            .is_some_and(|own| own.assumed.is_some())
+        {
+            break;
+        }
+        let middle = f64::midpoint(low, high);
+        match search.at(middle)? {
+            worse @ (Outcome::Harmed(_), _) => (high, (outcome, sample)) = (middle, worse),
+            _ => low = middle,
+        }
+    }
+    Some(match outcome {
+        Outcome::Harmed(finding) => search.explain(*finding, &sample, high),
+        other => other,
+    })
+}
+
+struct LoadSearch<'a> {
+    baseline: &'a Sample,
+    simulator: &'a Simulator<'a>,
+}
+
+impl LoadSearch<'_> {
+    fn at(&self, factor: f64) -> Option<(Outcome, Sample)> {
+        let experiment = experiments::load(self.baseline, factor)?;
+        let sample = run(&experiment.document, self.simulator)?;
+        Some((judge(experiment, self.baseline, &sample), sample))
+    }
+
+    /// A design that cannot keep up with its own load is compared with a light load.
+    fn present_overload(&self) -> Option<Outcome> {
+        let run = &self.baseline.runs[0];
+        // A bounded queue sheds load instead of growing.
+        let sheds_load = || {
+            run.value("availability") < SHEDDING
+                && (self.saturated(self.baseline, 1.0)).is_some_and(|own| own.utilisation >= FULL)
+        };
+        if run.measurements.whole.backlog.is_none() && !sheds_load() {
+            return None;
+        }
+        let (_, light) = self.at(LIGHT)?;
+        let mut experiment = experiments::load(self.baseline, 1.0)?;
+        "The present load is too high".clone_into(&mut experiment.title);
+        let mut harm = Harm::of(experiment.comparison, &light.plan, &light.runs[0], run);
+        harm.evidence
+            .push("The baseline of this finding is a quarter of the present load.".to_owned());
+        let finding = harm
+            .is_some()
+            .then(|| Finding::new(experiment, harm, &light, self.baseline))?;
+        Some(self.explain(finding, self.baseline, 1.0))
+    }
+
+    fn saturated(&self, sample: &Sample, factor: f64) -> Option<Bottleneck> {
+        if factor * LIGHT >= 1.0 {
+            bottleneck(sample, self.baseline, factor)
+        } else {
+            bottleneck(sample, &self.at(LIGHT)?.1, factor / LIGHT)
+        }
+    }
+
+    fn explain(&self, mut finding: Finding, sample: &Sample, factor: f64) -> Outcome {
+        finding.load = Some(factor);
+        let capacity = &Assumptions::of(&sample.plan).capacity;
+        let untested = |reason| {
+            Outcome::NotTested(NotTested {
+                weakness: Weakness::Bottleneck,
+                title: "The load rises".to_owned(),
+                reason,
+            })
+        };
+        let Some(found) = self.saturated(sample, factor) else {
+            if let Some(reason) = capacity {
+                return untested(reason.clone());
+            }
+            let unknown = "The limiting resource was not identified. Open the run to look for lock contention, a rate limit or an SLO with little margin.";
+            finding.evidence.push(unknown.to_owned());
+            return Outcome::Harmed(Box::new(finding));
+        };
+        let name = &found.name;
+        if let Some(path) = &found.assumed {
+            return untested(format!(
+                "The real capacity is unknown. In the model, {name} is saturated at {factor} times the load, but `{path}` was assumed, not measured. Set that value, or pass `kubectl top pods` output to `netsplit model`."
+            ));
+        }
+        let utilisation = Unit::Share.print(found.utilisation);
+        let sentence = format!("The bottleneck is {name}, at up to {utilisation} utilisation.");
+        finding.evidence.insert(0, sentence);
+        finding.evidence.extend(
+            capacity
+                .iter()
+                .map(|why| format!("Another resource may saturate earlier. {why}")),
+        );
+        (finding.target, finding.resource) = (found.target, Some(found.resource));
+        Outcome::Harmed(Box::new(finding))
+    }
+}

@@ -1,0 +1,54 @@
+//! A refusal or a failed verdict names its real cause.
+
+use netsplit_base::params::Issue;
+use netsplit_base::summary::Holds;
+
+use crate::verdicts::judge::{Judged, Question, judge};
+
+fn check(text: &str) -> Result<Judged, Issue> {
+    judge(text.as_bytes(), &Question::default(), |_| {})
+}
+
+#[test]
+fn transactions_are_read_from_a_log() {
+    for (list, holds) in [("[5]", Holds::Yes), ("[5 5]", Holds::No)] {
+        let text = format!(
+            "0 :invoke :txn [[:append 1 5]]\n:nemesis :info :start nil\n0 :ok :txn [[:append 1 5]]\n1 :invoke :txn [[:r 1 nil]]\n1 :ok :txn [[:r 1 {list}]]"
+        );
+        assert_eq!(check(&text).unwrap().holds(), holds);
+    }
+}
+
+#[test]
+fn a_supported_function_is_never_the_cause_of_a_refusal() {
+    for (text, path, cause) in [
+        ("0 :ok :add 1", "line 1", "no invocation matches"),
+        (
+            "{:process 0 :type :invoke :f :enqueue :value 1}\n{:process 0 :type :done :f :enqueue}",
+            "line 2",
+            ":done",
+        ),
+        ("0 :invoke :txn [[:r 1 nil]]", "", "--model"),
+        ("0 :invoke :launch 1", "line 1", "found f :launch"),
+    ] {
+        let issue = check(text).unwrap_err();
+        assert!(
+            issue.path == path && issue.problem.contains(cause),
+            "{issue:?}"
+        );
+    }
+}
+
+#[test]
+fn an_initial_value_is_suggested_only_if_it_explains_everything() {
+    for (last, is_suggested) in [(3, true), (7, false)] {
+        let text = format!(
+            "0 :invoke :read nil\n0 :ok :read 7\n0 :invoke :write 3\n0 :ok :write 3\n0 :invoke :read nil\n0 :ok :read {last}"
+        );
+        let Ok(Judged::Keys(judged)) = check(&text) else {
+            panic!("{text}");
+        };
+        assert_eq!(judged.finding.holds, Holds::No);
+        assert_eq!(judged.finding.says.contains("--initial 7"), is_suggested);
+    }
+}

@@ -1,0 +1,266 @@
+//! Reduces operations to accesses: the values that they read and wrote, interned as integers per key.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::params::Issue;
+
+use super::Guarantee;
+use crate::history::{Call, Completion, History, Operation, Value, WriteOrder};
+use crate::verdicts::linearizability::{FailedCas, Model, Nil, Options, text};
+use crate::verdicts::minimal;
+
+/// An access: an operation that read or may have written a value.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct Access {
+    /// Index of the operation in the history.
+    pub(super) operation: u32,
+    pub(super) session: u32,
+    /// The index of the first access invoked after this one completed; `u32::MAX` if its outcome is unknown.
+    pub(super) successor: u32,
+    pub(super) key: u32,
+    /// The value read.
+    pub(super) found: Option<u32>,
+    /// The expected value of a failed compare-and-set.
+    pub(super) missed: Option<u32>,
+    /// The value written.
+    pub(super) left: Option<u32>,
+    /// False if the outcome is indeterminate.
+    pub(super) is_known: bool,
+}
+
+/// The write that an operation read from.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Source {
+    /// The access with this index.
+    Access(u32),
+    /// The initial value.
+    Start,
+    /// No operation wrote the value.
+    Nobody,
+}
+
+/// All accesses, in invocation order.
+pub(super) struct Accesses {
+    pub(super) list: Vec<Access>,
+    /// The access indices of each session.
+    pub(super) sessions: Vec<Vec<u32>>,
+    /// The initial value of each key.
+    pub(super) initial: Vec<u32>,
+    /// Number of values.
+    pub(super) values: usize,
+    pub(super) write_order: WriteOrder,
+}
+
+/// Interns each key's values as integers.
+struct Numbers<'o> {
+    options: &'o Options,
+    of: Vec<BTreeMap<Value, u32>>,
+    count: u32,
+}
+
+impl Numbers<'_> {
+    fn of(&mut self, key: u32, value: &Value) -> u32 {
+        let value = match self.options.model {
+            Model::KeyValue => Value::Text(text(value).into_owned()),
+            Model::Register | Model::CasRegister | Model::Mutex => value.clone(),
+        };
+        let number = *self.of[key as usize].entry(value).or_insert(self.count);
+        self.count = self.count.max(number + 1);
+        number
+    }
+}
+
+impl Accesses {
+    /// Extracts the accesses of a history.
+    ///
+    /// # Errors
+    /// Rejects appends and lock operations, which write no distinct value.
+    pub(super) fn new(
+        history: &History,
+        options: &Options,
+        guarantee: Guarantee,
+        write_order: WriteOrder,
+    ) -> Result<Self, Issue> {
+        let mut numbers = Numbers {
+            options,
+            of: vec![BTreeMap::new(); history.keys.len()],
+            count: 0,
+        };
+        let keys = 0..history.keys.len() as u32;
+        let initial = keys.map(|key| numbers.of(key, &options.initial)).collect();
+        let mut list = Vec::with_capacity(history.operations.len());
+        for (operation, index) in history.operations.iter().zip(0..) {
+            if let Call::Append(_) | Call::Acquire | Call::Release = operation.call {
+                return Err(refused(
+                    operation,
+                    &format!("found {}", operation.call),
+                    guarantee,
+                    "read, write or compare-and-set",
+                ));
+            }
+            list.extend(numbers.access(index, operation));
+        }
+        Ok(Self {
+            sessions: assign_sessions(history, &mut list),
+            list,
+            initial,
+            write_order,
+            values: numbers.count as usize,
+        })
+    }
+
+    /// The reads-from relation: the source of each access's read.
+    ///
+    /// # Errors
+    /// Rejects a value that was read and has several possible sources.
+    pub(super) fn sources(
+        &self,
+        history: &History,
+        guarantee: Guarantee,
+    ) -> Result<Vec<Option<Source>>, Issue> {
+        let mut source = vec![Source::Nobody; self.values];
+        let mut again = vec![None; self.values];
+        for value in &self.initial {
+            source[*value as usize] = Source::Start;
+        }
+        for (access, place) in self.list.iter().zip(0..) {
+            let Some(left) = access.left.map(|left| left as usize) else {
+                continue;
+            };
+            if source[left] == Source::Nobody {
+                source[left] = Source::Access(place);
+            } else {
+                again[left] = again[left].or(Some(place));
+            }
+        }
+        let found = self.list.iter().map(|access| {
+            let Some(found) = access.found.map(|found| found as usize) else {
+                return Ok(None);
+            };
+            match again[found] {
+                None => Ok(Some(source[found])),
+                // An indeterminate operation may not have read anything.
+                Some(_) if !access.is_known => Ok(None),
+                Some(second) => Err(self.ambiguous(history, guarantee, source[found], second)),
+            }
+        });
+        found.collect()
+    }
+
+    fn ambiguous(
+        &self,
+        history: &History,
+        guarantee: Guarantee,
+        first: Source,
+        second: u32,
+    ) -> Issue {
+        let operation = |place: u32| {
+            let index = self.list[place as usize].operation;
+            &history.operations[index as usize]
+        };
+        let before = match first {
+            Source::Access(place) => format!(
+                "which repeats the write on line {}",
+                operation(place).source
+            ),
+            Source::Start | Source::Nobody => "which repeats the initial value".to_owned(),
+        };
+        let second = operation(second);
+        refused(
+            second,
+            &format!(
+                "found another {}, {before}, and an operation observed that value; check sequential or linearizable consistency instead",
+                second.call
+            ),
+            guarantee,
+            "a unique value for each write to a key",
+        )
+    }
+}
+
+impl Numbers<'_> {
+    fn access(&mut self, index: u32, operation: &Operation) -> Option<Access> {
+        let key = operation.key;
+        let access = Access {
+            operation: index,
+            session: 0,
+            successor: u32::MAX,
+            key,
+            found: None,
+            missed: None,
+            left: None,
+            is_known: operation.known().is_some(),
+        };
+        match (&operation.call, &operation.outcome) {
+            (Call::Read, Completion::Returned(Value::Nil)) if self.options.nil == Nil::Unknown => {
+                None
+            }
+            (Call::Read, Completion::Returned(value)) => Some(Access {
+                found: Some(self.of(key, value)),
+                ..access
+            }),
+            (Call::CompareAndSet { expected, .. }, Completion::Mismatch)
+                if self.options.failed_cas == FailedCas::Observed =>
+            {
+                Some(Access {
+                    missed: Some(self.of(key, expected)),
+                    ..access
+                })
+            }
+            (_, Completion::Failed | Completion::Mismatch)
+            | (Call::Read | Call::Append(_) | Call::Acquire | Call::Release, _) => None,
+            (Call::Write(value), _) => Some(Access {
+                left: Some(self.of(key, value)),
+                ..access
+            }),
+            (Call::CompareAndSet { expected, new }, _) => {
+                let (found, left) = (self.of(key, expected), self.of(key, new));
+                // A compare-and-set that leaves the value unchanged is a read.
+                let is_look = found == left;
+                (access.is_known || !is_look).then_some(Access {
+                    found: Some(found),
+                    left: (!is_look).then_some(left),
+                    ..access
+                })
+            }
+        }
+    }
+}
+
+/// Sets each access's session and successor, and returns the accesses by session. Processes with the same name form one session.
+fn assign_sessions(history: &History, accesses: &mut [Access]) -> Vec<Vec<u32>> {
+    let mut names = BTreeMap::new();
+    let named = history.processes.iter().zip(0..);
+    let named: Vec<u32> = named
+        .map(|(name, process)| *names.entry(name).or_insert(process))
+        .collect();
+    let operation = |access: &Access| &history.operations[access.operation as usize];
+    let invoked: Vec<_> = accesses
+        .iter()
+        .map(|access| operation(access).invoked)
+        .collect();
+    let mut sessions: Vec<Vec<u32>> = Vec::new();
+    for (place, access) in accesses.iter_mut().enumerate() {
+        let own = operation(access);
+        access.session = *named.get(own.process as usize).unwrap_or(&own.process);
+        if let Some(completed) = own.known() {
+            let successor =
+                minimal::first(place + 1, invoked.len(), |next| invoked[next] >= completed);
+            access.successor = successor as u32;
+        }
+        sessions.resize(sessions.len().max(access.session as usize + 1), Vec::new());
+        sessions[access.session as usize].push(place as u32);
+    }
+    sessions
+}
+
+/// The error for an operation that a guarantee's checker does not support.
+fn refused(operation: &Operation, found: &str, guarantee: Guarantee, allowed: &str) -> Issue {
+    Issue {
+        path: format!("line {}", operation.source),
+        problem: format!(
+            "expected {allowed} for the {} check, {found}",
+            guarantee.name()
+        ),
+    }
+}

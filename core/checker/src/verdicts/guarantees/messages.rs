@@ -1,0 +1,96 @@
+//! Verdict messages for the consistency guarantees.
+
+use netsplit_base::sort;
+
+use super::Guarantee;
+use crate::history::{Call, Completion, History, Operation, Value};
+use crate::verdicts::evidence::client;
+
+/// The message for a passing history. `is_partial` is true if it has failed compare-and-sets, which weaker models do not check.
+pub(super) fn kept(history: &History, guarantee: Guarantee, is_partial: bool) -> String {
+    let how = match guarantee {
+        Guarantee::Linearizable | Guarantee::Sequential => {
+            "every read is consistent with a total order that preserves each client's program order"
+        }
+        Guarantee::Causal => "no client observed an effect without its causes",
+        Guarantee::ReadYourWrites => "no client read a value older than its own last write",
+        Guarantee::MonotonicReads => "no client read a value older than its previous read",
+        Guarantee::MonotonicWrites => "no client observed another client's writes out of order",
+        Guarantee::WritesFollowReads => {
+            "no client observed a write without the writes that its author had read"
+        }
+    };
+    let count = match history.operations.len() {
+        1 => "1 operation".to_owned(),
+        count => format!("{count} operations"),
+    };
+    let rest = if is_partial && guarantee != Guarantee::Sequential {
+        " Failed compare-and-set operations were not checked."
+    } else {
+        ""
+    };
+    format!("{}: in {count}, {how}.{rest}", guarantee.verdict(true))
+}
+
+/// Maximum number of operations named in a message.
+const MOST: usize = 10;
+
+/// The message for a violation: the operations by client, ending with the client that exposes it.
+pub(super) fn broken(history: &History, operations: &[usize], last: usize) -> String {
+    let process = |index: &usize| &history.processes[history.operations[*index].process as usize];
+    let named = &operations[operations.len().saturating_sub(MOST)..];
+    let mut clients: Vec<&String> = Vec::new();
+    for client in named.iter().map(process) {
+        if !clients.contains(&client) {
+            clients.push(client);
+        }
+    }
+    sort::by_key(&mut clients, |client| *client == process(&last));
+    let told = clients.iter().map(|own| {
+        let accesses = named.iter().filter(|index| process(index) == *own);
+        let accesses: Vec<String> = accesses
+            .map(|index| access(history, &history.operations[*index]))
+            .collect();
+        let name = client(own);
+        format!("{name} {}", accesses.join(", then "))
+    });
+    let mut told: Vec<String> = told.collect();
+    if let [_, .., shows] = &mut told[..] {
+        shows.insert_str(0, "but ");
+    }
+    let end = match operations.len() {
+        1 => ", but no operation wrote that value".to_owned(),
+        2..=MOST => String::new(),
+        count => format!("; the proof involves {count} operations"),
+    };
+    format!("{}{end}.", told.join("; "))
+}
+
+/// An operation in words, with its place in the file.
+fn access(history: &History, operation: &Operation) -> String {
+    let key = &history.keys[operation.key as usize];
+    let of_key = |word: &str| match key {
+        Value::Nil => String::new(),
+        key => format!(" {word} {key}"),
+    };
+    let what = match (&operation.call, &operation.outcome) {
+        (Call::Read, Completion::Returned(value)) => {
+            format!("read value {value}{}", of_key("from"))
+        }
+        (Call::Read, _) => format!("read{}", of_key("from")),
+        (Call::Write(value) | Call::Append(value), _) => {
+            format!("wrote value {value}{}", of_key("to"))
+        }
+        (call @ (Call::Acquire | Call::Release), _) => format!("{call}{}", of_key("of")),
+        (Call::CompareAndSet { expected, .. }, Completion::Mismatch) => {
+            format!(
+                "failed a compare-and-set expecting value {expected}{}",
+                of_key("in")
+            )
+        }
+        (Call::CompareAndSet { expected, new }, _) => {
+            format!("replaced value {expected} with {new}{}", of_key("in"))
+        }
+    };
+    format!("{what} (line {})", operation.source)
+}

@@ -1,0 +1,113 @@
+//! Records a replica's role changes and log changes as observations.
+
+use crate::driver::Runtime;
+use crate::vocabulary::{Observed, ReplicaRole};
+
+/// The fields that identify an entry of a replicated log.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+pub struct LogEntry {
+    /// The term of the leader that created the entry.
+    pub term: u32,
+    /// The key that the entry writes.
+    pub key: u32,
+    /// The value that the entry writes; 0 if none.
+    pub value: u32,
+}
+
+impl LogEntry {
+    /// The observation that it was appended at an index.
+    pub(super) fn appended(self, index: u32) -> Observed {
+        let Self { term, key, value } = self;
+        Observed::Appended {
+            index,
+            term,
+            key,
+            value,
+        }
+    }
+
+    /// Describes the entry's write: `key 3 = 7`.
+    pub fn says(&self) -> String {
+        match self.value {
+            0 => "no write".to_owned(),
+            value => format!("key {} = {value}", self.key),
+        }
+    }
+}
+
+/// The last observations of a replica, so that only changes are noted.
+#[derive(Default)]
+pub(super) struct Noted {
+    /// Its role and term; `None` while it is down.
+    role: Option<(ReplicaRole, u32)>,
+    /// The last index of its log.
+    length: u32,
+    /// The last applied index.
+    applied: u32,
+}
+
+impl Noted {
+    /// Observes the role and term if they have changed.
+    pub(super) fn role(&mut self, role: ReplicaRole, term: u32, run: &mut dyn Runtime) {
+        if self.role.replace((role, term)) != Some((role, term)) {
+            run.observe(Observed::Became { role, term });
+        }
+    }
+
+    /// Truncates the observed log after an index.
+    pub(super) fn ends(&mut self, after: u32, run: &mut dyn Runtime) {
+        if std::mem::replace(&mut self.length, after) > after {
+            run.observe(Observed::Truncated { after });
+        }
+    }
+
+    /// Observes an appended entry.
+    pub(super) fn appended(&mut self, entry: LogEntry, run: &mut dyn Runtime) {
+        self.length += 1;
+        run.observe(entry.appended(self.length));
+    }
+
+    /// Observes a snapshot installation if the snapshot extends past the log.
+    pub(super) fn has_state(&mut self, index: u32, term: u32, run: &mut dyn Runtime) {
+        if self.length < index {
+            self.length = index;
+            run.observe(Observed::Installed { index, term });
+        }
+    }
+
+    /// Observes the applied index if it has changed.
+    pub(super) fn applied(&mut self, index: u32, run: &mut dyn Runtime) {
+        if std::mem::replace(&mut self.applied, index) != index {
+            run.observe(Observed::Applied { index });
+        }
+    }
+
+    /// Observes a crash: the durable log is unchanged up to `same`, and continues with `rest`.
+    pub(super) fn crashed(
+        &mut self,
+        same: u32,
+        rest: impl Iterator<Item = LogEntry>,
+        run: &mut dyn Runtime,
+    ) {
+        run.observe(Observed::Crashed { after: same });
+        let mut length = same;
+        for entry in rest {
+            length += 1;
+            run.observe(entry.appended(length));
+        }
+        *self = Self {
+            length,
+            ..Self::default()
+        };
+    }
+}
+
+/// The length of the common prefix of two logs.
+pub(super) fn shared<E: PartialEq>(
+    one: impl Iterator<Item = E>,
+    other: impl Iterator<Item = E>,
+) -> u32 {
+    one.zip(other)
+        .take_while(|(own, theirs)| own == theirs)
+        .count() as u32
+}

@@ -1,0 +1,95 @@
+//! Fortio's text and JSON reports. Both give seconds.
+
+use serde_json::Value as Json;
+
+use super::percentiles::Series;
+use super::values::{SECOND, Value, probability};
+
+/// The histogram of all requests, in a text report and in JSON.
+pub(super) const ALL_REQUESTS: [&str; 2] = ["Aggregated Function Time", "DurationHistogram"];
+
+/// A percentage and its latency.
+type Point = (f64, f64);
+
+pub(super) fn is_marker(line: &str) -> bool {
+    line.trim_start().starts_with(ALL_REQUESTS[0])
+}
+
+/// Reads each `NAME : count 9 avg .. min 0.006 max 0.05 ..` line with the buckets and target percentiles below it.
+pub(super) fn text(lines: &[&str]) -> Vec<Series> {
+    let histogram = |(index, line): (usize, &&str)| {
+        let (name, totals) = line
+            .split_once(" : count ")
+            .filter(|_| !line.starts_with(['>', '#']))?;
+        let total = |key: &str| totals.split_once(key)?.1.split(' ').next()?.parse().ok();
+        let rows = lines[index + 1..]
+            .iter()
+            .take_while(|row| row.starts_with(['>', '#']));
+        let targets = rows.clone().filter_map(|row| {
+            let (percent, latency) = row.strip_prefix("# target ")?.split_once("% ")?;
+            percent.parse().ok().zip(latency.parse().ok())
+        });
+        let buckets = rows.filter_map(|row| {
+            let mut cells = row.split_once('<')?.1.trim_start_matches('=').split(',');
+            let end = cells.next()?.trim().parse().ok()?;
+            Some((cells.nth(1)?.trim().parse().ok()?, end))
+        });
+        series(
+            name,
+            (total(" min ")?, total(" max ")?),
+            targets.collect(),
+            buckets.collect(),
+        )
+    };
+    lines.iter().enumerate().filter_map(histogram).collect()
+}
+
+/// Reads the histograms of a JSON report that hold times.
+pub(super) fn json(report: &Json) -> Vec<Series> {
+    let histogram = |name: &&str| {
+        let own = &report[*name];
+        let points = |list: &str, percent: &str, latency: &str| {
+            let rows = own[list].as_array().into_iter().flatten();
+            rows.filter_map(|row| row[percent].as_f64().zip(row[latency].as_f64()))
+                .collect()
+        };
+        let range = own["Min"].as_f64().zip(own["Max"].as_f64())?;
+        series(
+            name,
+            range,
+            points("Percentiles", "Percentile", "Value"),
+            points("Data", "Percent", "End"),
+        )
+    };
+    let names = [
+        ALL_REQUESTS[1],
+        "ErrorsDurationHistogram",
+        "ConnectionStats",
+    ];
+    names.iter().filter_map(histogram).collect()
+}
+
+/// The buckets supply the points below the lowest target. Printed values are rounded, so they may lie just outside the range.
+fn series(
+    name: &str,
+    (min, max): (f64, f64),
+    targets: Vec<Point>,
+    mut buckets: Vec<Point>,
+) -> Option<Series> {
+    targets.first().or(buckets.first())?;
+    buckets.dedup_by_key(|bucket| bucket.0);
+    let lowest = targets.iter().fold((100.0, max), |low, own| {
+        (own.0.min(low.0), own.1.min(low.1))
+    });
+    buckets.retain(|own| own.0 < lowest.0 && own.1 <= lowest.1);
+    let inner = buckets
+        .into_iter()
+        .chain(targets)
+        .filter(|own| 0.0 < own.0 && own.0 < 100.0);
+    let values = inner
+        .chain([(0.0, min), (100.0, max)])
+        .filter_map(|(percent, latency)| {
+            probability(percent).zip(Value::plain(latency.max(min).min(max)))
+        });
+    Some(Series::new(name, values.collect(), Some(SECOND)))
+}

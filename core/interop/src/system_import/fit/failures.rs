@@ -1,0 +1,205 @@
+//! Infers how callers handle failed calls: timeouts, retries and optional dependencies.
+//!
+//! A failure that none of these reproduces is *absorbed*: the call counts as a success of the same length, and if its caller failed, that
+//! failure is the caller's own. The model then keeps the recorded latency and error rate, and the dependency stays required.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::graph::{EndpointId, Graph, NodeId, group};
+use super::retries::{self, Repeats, Retry};
+use super::statistics::{Sorted, rounded};
+use super::variants::inherits_error;
+use crate::system_import::traces::{Role, Visit, VisitId, Visits};
+
+/// The number of unanswered calls of equal length that show a timeout, if no server span outlasts its client span.
+const MIN_TIMEOUTS: usize = 3;
+
+/// The shortest timeout that is inferred, in nanoseconds.
+const MIN_TIMEOUT: u64 = 1_000_000;
+
+/// The policy of the calls from one node to another.
+#[derive(Debug)]
+pub(crate) struct Policy {
+    /// Nanoseconds.
+    pub(crate) timeout: Option<u64>,
+    pub(crate) retry: Option<Retry>,
+}
+
+#[derive(Default, Debug)]
+pub(crate) struct Failures {
+    /// By caller and callee.
+    pub(crate) policies: BTreeMap<(NodeId, NodeId), Policy>,
+    /// Endpoints, and the nodes without which they succeed.
+    pub(crate) optional: BTreeSet<(EndpointId, NodeId)>,
+    /// The callers and callees of absorbed failures.
+    pub(crate) absorbed: BTreeSet<(NodeId, NodeId)>,
+    /// The attempts that a retry policy of the model repeats.
+    pub(super) repeats: Repeats,
+    /// The visits within calls that timed out.
+    pub(super) stalled: BTreeSet<VisitId>,
+}
+
+impl Failures {
+    /// Also rewrites the failed visits as the model is to reproduce them.
+    pub(super) fn fit(visits: &mut Visits, graph: &Graph) -> Self {
+        let awaited = visits.iter().filter_map(|(id, visit)| {
+            let caller = visit.caller?;
+            let is_awaited = !visit.is_async && visits[caller].role != Role::Broker;
+            is_awaited.then(|| (id, (graph.node_of(caller), graph.node_of(id))))
+        });
+        let mut links = group(awaited);
+        links.retain(|_, calls| calls.iter().any(|id| visits[*id].is_error));
+        let (mut failures, mut rewrites) = (Self::default(), BTreeMap::new());
+        for (link, calls) in links {
+            failures.fit_link(link, &calls, visits, graph, &mut rewrites);
+        }
+        // Callees go first, so that an absorbed call also absorbs the failures that caused it.
+        for (id, rewrite) in rewrites.into_iter().rev() {
+            failures.rewrite(id, rewrite, visits, graph);
+        }
+        failures
+    }
+
+    fn fit_link(
+        &mut self,
+        link: (NodeId, NodeId),
+        calls: &[VisitId],
+        visits: &Visits,
+        graph: &Graph,
+        rewrites: &mut BTreeMap<VisitId, Rewrite>,
+    ) {
+        let caller = |id: VisitId| visits[id].caller.unwrap_or(id);
+        let endpoint = |id: VisitId| graph.endpoint_of[caller(id)];
+        let mut repeats = Repeats::new();
+        let timeout = timeout(calls, visits);
+        for (endpoint, own) in group(calls.iter().map(|id| (*id, endpoint(*id)))) {
+            let requests: Vec<_> = own.chunk_by(|a, b| caller(*a) == caller(*b)).collect();
+            repeats.extend(retries::find(&requests, visits));
+            if is_optional(&requests, timeout, visits) {
+                self.optional.insert((endpoint, link.1));
+            }
+        }
+        let retry = Retry::fit(&repeats, calls, visits);
+        let is_reproduced = retry.is_none_or(|retry| retry.is_independent);
+        for id in calls.iter().copied().filter(|id| visits[*id].is_error) {
+            let is_explained = visits[caller(id)].is_error
+                || retry.is_some() && repeats.contains_key(&id)
+                || self.optional.contains(&(endpoint(id), link.1))
+                    && visits[id].role != Role::Cache;
+            let rewrite = match timeout {
+                _ if !is_explained || !is_reproduced => {
+                    self.absorbed.insert(link);
+                    Rewrite::Absorb
+                }
+                Some(timeout) if hit_timeout(id, timeout, visits) => Rewrite::TimeOut(timeout),
+                _ => Rewrite::Fail,
+            };
+            rewrites.insert(id, rewrite);
+        }
+        let is_late = |id: &&VisitId| timeout.is_some_and(|max| visits[**id].observed > max);
+        for id in calls.iter().filter(is_late) {
+            rewrites.entry(*id).or_insert(Rewrite::Absorb);
+        }
+        if is_reproduced {
+            self.repeats.append(&mut repeats);
+        }
+        if timeout.is_some() || retry.is_some() {
+            self.policies.insert(link, Policy { timeout, retry });
+        }
+    }
+
+    fn rewrite(&mut self, id: VisitId, rewrite: Rewrite, visits: &mut Visits, graph: &Graph) {
+        match rewrite {
+            Rewrite::TimeOut(timeout) => {
+                let (is_error, is_known) = (inherits_error(id, visits), visits[id].was_abandoned());
+                let visit = &mut visits.0[id];
+                (visit.is_error, visit.timed_out) = (is_error, true);
+                if !is_known || visit.duration <= timeout {
+                    // The trace only shows that the callee needed longer than the timeout.
+                    visit.duration = 2 * timeout;
+                }
+                self.stalled.extend(visits.subtree(id));
+            }
+            Rewrite::Fail => shorten(id, visits[id].observed, visits),
+            Rewrite::Absorb => {
+                let mut failed = vec![id];
+                while let Some(id) = failed.pop() {
+                    let link = [visits[id].caller.unwrap_or(id), id].map(|id| graph.node_of(id));
+                    let timeout = self.policies.get(&link.into()).and_then(|one| one.timeout);
+                    let max = timeout.map_or(u64::MAX, |timeout| timeout - timeout / 10);
+                    if visits[id].observed > max {
+                        self.stalled.extend(visits.subtree(id));
+                    }
+                    shorten(id, visits[id].observed.min(max), visits);
+                    (visits.0[id].is_error, visits.0[id].timed_out) = (false, false);
+                    self.repeats.remove(&id);
+                    failed.extend(visits[id].callees.clone().filter(|id| visits[*id].failed()));
+                }
+            }
+        }
+    }
+}
+
+/// Scales a visit and its calls down to `max` nanoseconds.
+fn shorten(id: VisitId, max: u64, visits: &mut Visits) {
+    if visits[id].duration <= max {
+        return;
+    }
+    let factor = max as f64 / visits[id].duration as f64;
+    let scaled = |time: u64| (time as f64 * factor) as u64;
+    for inner in visits.subtree(id) {
+        let visit = &mut visits.0[inner];
+        visit.duration = scaled(visit.duration);
+        if inner != id {
+            (visit.start, visit.observed) = (scaled(visit.start), scaled(visit.observed));
+        }
+    }
+}
+
+/// How the model reproduces a failed call.
+#[derive(Clone, Copy)]
+enum Rewrite {
+    /// The callee takes longer than this timeout.
+    TimeOut(u64),
+    /// The callee fails, no later than its caller stopped waiting.
+    Fail,
+    /// The callee succeeds within the timeout.
+    Absorb,
+}
+
+fn hit_timeout(id: VisitId, timeout: u64, visits: &Visits) -> bool {
+    visits[id].is_unanswered && visits[id].observed >= timeout / 3 * 2
+}
+
+/// The time after which slow calls ended without a response. A busy caller ends its spans late, so this is their lower quartile,
+/// and a few successes may be longer.
+fn timeout(calls: &[VisitId], visits: &Visits) -> Option<u64> {
+    let each = || calls.iter().map(|id| &visits[*id]);
+    let successes = || each().filter(|one| !one.is_error).map(|one| one.observed);
+    let sorted = Sorted::of(successes());
+    let (usual, slow) = (sorted.quantile(0.5), sorted.quantile(0.95));
+    let min = usual.max(slow / 3 * 2).max(MIN_TIMEOUT);
+    let late = || each().filter(|one| one.is_unanswered && one.observed > min);
+    let times = Sorted::of(late().map(|one| one.observed));
+    let (edge, count) = (times.quantile(0.25), late().count());
+    let timeout = edge.max(slow);
+    let is_cluster = times.quantile(0.6) - times.quantile(0.1) <= edge / 4;
+    let is_shown =
+        late().any(Visit::was_abandoned) || count >= MIN_TIMEOUTS && usual > 0 && edge / 2 > usual;
+    let is_limit = successes().filter(|time| *time > timeout).count() < count;
+    (is_cluster && is_shown && is_limit).then(|| rounded(timeout).0)
+}
+
+/// True if most requests succeeded although all their calls to a node failed. `requests` has the calls of each.
+fn is_optional(requests: &[&[VisitId]], timeout: Option<u64>, visits: &Visits) -> bool {
+    // A database that rejects a statement, or a cache that reports a miss as an error, is still available.
+    let is_outage = |id: &VisitId| match visits[*id].role {
+        Role::Database | Role::Cache => timeout.is_some_and(|time| hit_timeout(*id, time, visits)),
+        _ => visits[*id].is_error,
+    };
+    let outages = requests.iter().filter(|calls| calls.iter().all(is_outage));
+    let callers = outages.filter_map(|calls| visits[calls[0]].caller);
+    let (failed, survived): (Vec<_>, Vec<_>) =
+        callers.partition(|id| visits[*id].is_error || visits[*id].has_error_status);
+    survived.len() > failed.len()
+}

@@ -1,0 +1,213 @@
+//! Turns measured CPU usage into CPU time per request, by the utilisation law: demand = usage / throughput.
+//!
+//! Self time up to a cap is `work` and the rest is `wait`; the cap makes the mean work equal the demand. Demand beyond the self time, such
+//! as garbage collection, is background work.
+
+use netsplit_analysis::experiment;
+use netsplit_base::luck::Distribution;
+use netsplit_base::time::Span;
+use netsplit_base::unit::Unit;
+use netsplit_model::scenario::Document;
+use netsplit_model::scenario::Provenance::{Assumed, Measured};
+use serde_json::{Value, json};
+
+use super::own_time::{self, Pool, mapped};
+use super::system::{System, items};
+use super::top::Usage;
+use crate::system_import::draft::Draft;
+use crate::system_import::fit::scenario::Fit;
+
+/// `kubectl top` prints whole millicores.
+const RESOLUTION: f64 = 0.001;
+
+/// The number of requests that are simulated to estimate the wait for the CPU.
+const REQUESTS: f64 = 2000.0;
+
+const BISECTIONS: u32 = 48;
+
+impl System {
+    /// Gives a service its measured CPU time. Returns false, and notes why, if the measurement cannot be used.
+    pub(super) fn apply_usage(
+        &mut self,
+        draft: &mut Draft,
+        fit: Fit<'_>,
+        pool: &Pool,
+        usage: Usage,
+    ) -> bool {
+        let (traced, node) = (
+            &fit.graph.nodes[pool.traced],
+            &draft.scenario["nodes"][&pool.name],
+        );
+        let limit = node["cpu"]["limit"].as_f64();
+        let refusal = if node["kind"] != "service" {
+            Some(
+                "CPU is modelled only for services, so the measured CPU usage of these nodes is ignored",
+            )
+        } else if traced.limit.is_some() {
+            Some(
+                "The capacity of these services is measured from traces, so their CPU usage is ignored",
+            )
+        } else if !fit.load.is_measured {
+            Some("The traces show no request rate, so the CPU usage of these services is ignored")
+        } else if limit.is_some_and(|limit| usage.cores > (1.0 + RESOLUTION) * limit * usage.pods) {
+            Some(
+                "These services use more CPU than their limit, so their CPU usage is ignored; exclude sidecars with `kubectl top pods --containers`",
+            )
+        } else {
+            None
+        };
+        if let Some(introduction) = refusal {
+            self.notes.list(introduction, &traced.label);
+            return false;
+        }
+        let cores = usage.cores.max(RESOLUTION);
+        let demand = cores / (pool.rate(fit) * fit.capacity.peak());
+        self.provision(draft, &pool.name, usage);
+        set_demand(draft, fit, pool, demand);
+        let ceiling = match limit {
+            Some(limit) => format!(
+                "At its CPU limit, a replica serves {}; the measured pods saturate at {:.1} times the recorded load",
+                Unit::PerSecond.print(limit / demand),
+                limit * usage.pods / cores
+            ),
+            None => format!(
+                "It has no CPU limit, so its number of cores is assumed; set `nodes.{}.cpu.cores`",
+                pool.name
+            ),
+        };
+        self.notes.others.push(format!(
+            "{} uses {:.0}m of CPU, which is {} per request. {ceiling}.",
+            pool.name,
+            1000.0 * cores,
+            Unit::Seconds.print(demand)
+        ));
+        true
+    }
+
+    /// Gives a service the pods that were running, and enough cores for their usage.
+    fn provision(&mut self, draft: &mut Draft, name: &str, usage: Usage) {
+        let node = &draft.scenario["nodes"][name];
+        let bound = |key: &str| node["autoscale"][key].as_f64();
+        let pods = usage
+            .pods
+            .round()
+            .min(bound("max").unwrap_or(1000.0))
+            .max(bound("min").unwrap_or(1.0));
+        if node["replicas"].as_f64() != Some(pods) {
+            let introduction =
+                "The replica count of these services is taken from the `kubectl top` output";
+            self.notes.list(introduction, name);
+        }
+        if node["cpu"]["limit"].is_null() {
+            let request = node["cpu"]["request"].as_f64().unwrap_or_default();
+            let cores = (2.0 * usage.cores / usage.pods)
+                .max(request)
+                .ceil()
+                .clamp(4.0, 1024.0);
+            draft.set(
+                &format!("nodes.{name}.cpu.cores"),
+                json!(cores as u32),
+                Assumed,
+            );
+        }
+        draft.set(
+            &format!("nodes.{name}.replicas"),
+            json!(pods as u32),
+            Measured,
+        );
+    }
+}
+
+/// Rewrites the handlers of a service so that a visit takes `demand` seconds of CPU time on average.
+fn set_demand(draft: &mut Draft, fit: Fit<'_>, pool: &Pool, demand: f64) {
+    let node = &draft.scenario["nodes"][&pool.name];
+    let times = self_times(node, fit, pool);
+    let mean = |cap: Span| -> f64 {
+        let capped = |own: &Distribution| mapped(own, &|time| time.min(cap))?.mean();
+        times
+            .iter()
+            .filter_map(|(share, own)| Some(share * capped(own)?))
+            .sum()
+    };
+    let (mut low, mut cap) = (Span::ZERO, Span(1 << BISECTIONS));
+    let idle = mean(cap) - demand;
+    for _ in 0..BISECTIONS {
+        let middle = Span(u64::midpoint(low.0, cap.0));
+        *(if mean(middle) < demand {
+            &mut low
+        } else {
+            &mut cap
+        }) = middle;
+    }
+    // The traced times include the wait for the CPU, which the model adds again.
+    let delay = cpu_delay(node, pool.rate(fit), demand).unwrap_or_default();
+    let kept = (1.0 - delay / idle.max(1e-9)).clamp(0.0, 1.0);
+    let cap = whole_micros(cap.as_secs()).max(Span(1000));
+    own_time::rewrite(draft, &pool.name, Measured, &|own| {
+        let wait = |time: Span| whole_micros(kept * (time.as_secs() - cap.as_secs()));
+        mapped(own, &|time| time.min(cap)).zip(mapped(own, &wait))
+    });
+    let background = whole_micros(-idle);
+    let handlers = draft.scenario["nodes"][&pool.name]["handlers"].as_object_mut();
+    let handlers = handlers
+        .filter(|_| background > Span::ZERO)
+        .into_iter()
+        .flatten();
+    for steps in handlers.filter_map(|(_, steps)| steps.as_array_mut()) {
+        steps.push(json!({ "async": [[{ "work": background.to_string() }]] }));
+    }
+}
+
+/// Rounds seconds to microseconds; a negative time becomes zero.
+fn whole_micros(seconds: f64) -> Span {
+    Span(((seconds * 1e6).round() as u64).saturating_mul(1000))
+}
+
+/// The `work` steps of a service, each with the ratio of visits that run it.
+fn self_times(node: &Value, fit: Fit<'_>, pool: &Pool) -> Vec<(f64, Distribution)> {
+    let endpoints = || {
+        fit.graph
+            .endpoints
+            .iter()
+            .filter(|one| one.node == pool.traced)
+    };
+    let visits: usize = endpoints().map(|one| one.visits.len()).sum();
+    let mut open: Vec<_> = endpoints()
+        .map(|one| {
+            (
+                one.visits.len() as f64 / visits as f64,
+                &node["handlers"][&one.id],
+            )
+        })
+        .collect();
+    let mut times = Vec::new();
+    while let Some((share, steps)) = open.pop() {
+        for step in items(steps) {
+            times.extend(own_time::work_of(step).map(|own| (share, own)));
+            let weight = |arm: &Value| arm["weight"].as_f64().unwrap_or(1.0);
+            let arms = items(&step["branch"]);
+            let total: f64 = arms.iter().map(weight).sum();
+            open.extend(
+                arms.iter()
+                    .map(|arm| (share * weight(arm) / total, &arm["do"])),
+            );
+        }
+    }
+    times
+}
+
+/// The mean time in seconds that sharing and throttling add to a visit, from a simulation of the service's CPU alone.
+fn cpu_delay(node: &Value, rate: f64, demand: f64) -> Option<f64> {
+    let handlers = json!({ "any": [{ "work": whole_micros(demand).to_string() }] });
+    let service = json!({ "kind": "service", "replicas": node["replicas"], "concurrency": node["concurrency"], "cpu": node["cpu"], "handlers": handlers });
+    let scenario = json!({
+        "v": 1,
+        "duration": whole_micros((REQUESTS / rate).clamp(1.0, 3600.0)).to_string(),
+        "cool_down": "0s",
+        "network": { "latency": "0s" },
+        "nodes": { "users": { "kind": "client" }, "app": service },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": format!("{rate:.3}/s") } },
+    });
+    let summary = experiment::summarise(&Document::from_value(scenario).ok()?, 1).ok()?;
+    Some(summary.metric("mean_success")?.value? - demand)
+}

@@ -1,0 +1,204 @@
+//! Reads the output of `kubectl top pods`, and matches its pods with workloads.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::Read;
+
+use netsplit_base::params::{counted, shorten};
+
+use super::pod::cores;
+use super::system::{System, Workload, WorkloadId, printable};
+use crate::system_import::traces::damaged;
+
+const CPU_COLUMN: &str = "CPU(cores)";
+
+const MAX_BYTES: u64 = 2_000_000;
+
+const MAX_CORES: f64 = 1024.0;
+
+/// The length of the random suffix of a pod's name.
+const SUFFIX: usize = 5;
+
+/// The tables of all files.
+#[derive(Default, Debug)]
+pub(crate) struct Top(Vec<Vec<Row>>);
+
+#[derive(Debug)]
+struct Row {
+    namespace: Option<String>,
+    pod: String,
+    container: Option<String>,
+    cores: f64,
+}
+
+/// The measured CPU usage of a node, averaged over the tables that list it.
+#[derive(Clone, Copy, Default, Debug)]
+pub(super) struct Usage {
+    /// Of all its pods together.
+    pub(super) cores: f64,
+    pub(super) pods: f64,
+}
+
+impl Top {
+    /// Whether a file starts like the output of `kubectl top`, with or without its header.
+    pub(crate) fn is_match(start: &[u8]) -> bool {
+        let text = String::from_utf8_lossy(start);
+        let line = text.trim_start().lines().next().unwrap_or_default();
+        let words: Vec<_> = line.split_whitespace().collect();
+        let is_row = matches!(words[..], [_, .., cpu, memory] if cpu.ends_with('m') && memory.ends_with("Mi"));
+        !line.starts_with(['#', '{', '[']) && (is_row || words.contains(&CPU_COLUMN))
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Adds a file, and describes its contents.
+    pub(crate) fn add(&mut self, input: impl Read) -> Result<String, String> {
+        let mut text = String::new();
+        let read = input.take(MAX_BYTES + 1).read_to_string(&mut text);
+        if read.map_err(|error| damaged(&error))? as u64 > MAX_BYTES {
+            return Err("expected at most 2 MB of `kubectl top pods` output, found more; list one namespace".to_owned());
+        }
+        let (mut tables, mut header) = (Vec::<Vec<Row>>::new(), Vec::new());
+        let mut is_sum = false;
+        for (line, number) in text.lines().zip(1..) {
+            let words: Vec<_> = line.split_whitespace().collect();
+            let refuse = |expected: &str| {
+                format!(
+                    "line {number}: expected {expected}, found \"{}\"",
+                    shorten(&words.join(" "))
+                )
+            };
+            // `--sum` ends a table with a rule and a total.
+            is_sum |= line.trim_start().starts_with('_');
+            if words.contains(&CPU_COLUMN) {
+                if line.contains('%') {
+                    return Err(refuse(
+                        "the output of `kubectl top pods`, not of `kubectl top nodes`",
+                    ));
+                }
+                (header, is_sum) = (words, false);
+                tables.push(Vec::new());
+            } else if !words.is_empty() && !is_sum {
+                let table = tables.last_mut().ok_or_else(|| {
+                    refuse("the header of `kubectl top pods` (omit --no-headers)")
+                })?;
+                table.push(Row::read(&header, &words).ok_or_else(|| {
+                    refuse("a value in each column, with a CPU usage such as 250m")
+                })?);
+            }
+        }
+        let pods: BTreeSet<_> = tables
+            .iter()
+            .flatten()
+            .map(|row| row.pod.as_str())
+            .collect();
+        if pods.is_empty() {
+            return Err(
+                "expected pods below the header of `kubectl top pods`, found none".to_owned(),
+            );
+        }
+        let contents = format!(
+            "kubectl top, {}, {}",
+            counted(pods.len(), "pod"),
+            counted(tables.len(), "sample")
+        );
+        self.0.append(&mut tables);
+        Ok(contents)
+    }
+}
+
+impl Row {
+    fn read(header: &[&str], words: &[&str]) -> Option<Self> {
+        let cell = |name: &str| {
+            let column = header.iter().position(|own| *own == name)?;
+            (words.len() == header.len()).then(|| words[column].to_owned())
+        };
+        let (pod, container) = match cell("POD") {
+            Some(pod) => (pod, cell("NAME")),
+            None => (cell("NAME")?, None),
+        };
+        Some(Self {
+            namespace: cell("NAMESPACE"),
+            pod,
+            container,
+            cores: cores(&cell(CPU_COLUMN)?.into())
+                .filter(|own| (0.0..=MAX_CORES).contains(own))?,
+        })
+    }
+
+    /// Whether the pod has a name that the workload's controller would give it.
+    fn belongs_to(&self, workload: &Workload) -> bool {
+        let Some(rest) = self.pod.strip_prefix(&workload.id.name) else {
+            return false;
+        };
+        let has_name = match rest.split('-').collect::<Vec<_>>()[..] {
+            [""] => true,
+            ["", ordinal] if ordinal.parse::<u32>().is_ok() => true,
+            ["", suffix] => suffix.len() == SUFFIX && is_generated(suffix),
+            ["", hash, suffix] => suffix.len() == SUFFIX && is_generated(hash),
+            _ => false,
+        };
+        has_name && workload.id.is_in(self.namespace.as_deref())
+    }
+}
+
+/// Whether part of a pod's name is a hash or a random suffix, and not a word such as `backup`. Kubernetes generates no vowels.
+fn is_generated(part: &str) -> bool {
+    let has_digit = part.bytes().any(|byte| byte.is_ascii_digit());
+    part.len() >= SUFFIX && (has_digit || !part.contains(['a', 'e', 'i', 'o', 'u']))
+}
+
+impl System {
+    /// The usage of each node that has measured pods. The workloads must have their nodes.
+    pub(super) fn usage(&mut self, top: &Top) -> BTreeMap<String, Usage> {
+        let mut samples: BTreeMap<String, Vec<Usage>> = BTreeMap::new();
+        let mut ambiguous = Vec::new();
+        for table in &top.0 {
+            let mut by_node: BTreeMap<String, Vec<&Row>> = BTreeMap::new();
+            for row in table {
+                if let Some(node) = self.node_of(row) {
+                    by_node.entry(node).or_default().push(row);
+                }
+            }
+            for (node, rows) in by_node {
+                if rows.iter().any(|row| row.namespace != rows[0].namespace) {
+                    ambiguous.push(node.clone());
+                }
+                let (cores, pods) = (rows.iter().map(|row| row.cores).sum(), rows.len() as f64);
+                samples.entry(node).or_default().push(Usage { cores, pods });
+            }
+        }
+        for node in ambiguous {
+            let introduction = "These services have pods in several namespaces, so their CPU usage is ignored; run `kubectl top pods` in one namespace";
+            self.notes.list(introduction, &node);
+            samples.remove(&node);
+        }
+        let mean = |all: &[Usage]| Usage {
+            cores: all.iter().map(|one| one.cores).sum::<f64>() / all.len() as f64,
+            pods: all.iter().map(|one| one.pods).sum::<f64>() / all.len() as f64,
+        };
+        samples
+            .into_iter()
+            .map(|(node, all)| (node, mean(&all)))
+            .collect()
+    }
+
+    /// The node that a row measures; `None` for a sidecar, and for a pod that is not simulated.
+    fn node_of(&mut self, row: &Row) -> Option<String> {
+        let owners = (0..self.workloads.len()).filter(|id| row.belongs_to(&self.workloads[*id]));
+        let Some(owner) = owners.max_by_key(|id: &WorkloadId| self.workloads[*id].id.name.len())
+        else {
+            let introduction =
+                "These pods in the `kubectl top` output match no workload in the manifests";
+            self.notes.list(introduction, &printable(&row.pod));
+            return None;
+        };
+        let workload = &self.workloads[owner];
+        let is_main = row
+            .container
+            .as_ref()
+            .is_none_or(|own| *own == workload.requests.main);
+        workload.node.clone().filter(|_| is_main)
+    }
+}

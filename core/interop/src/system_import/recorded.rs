@@ -1,0 +1,44 @@
+//! Stores the recorded load and the main guesses in the scenario, so that later commands can tell when they extrapolate.
+
+use netsplit_base::params::Issues;
+use netsplit_model::scenario::Document;
+use serde_json::{Map, json};
+
+use super::draft::Draft;
+use super::fit::scenario::Fit;
+
+/// Adds the highest recorded rate, and the replica counts that are known.
+pub(super) fn add_load(draft: &mut Draft, fit: Fit<'_>) -> Result<(), Issues> {
+    let document = draft.document()?;
+    let rate = (fit.load.rate() * fit.capacity.peak()).clamp(0.001, 1e9);
+    let recorded = &mut draft.scenario["recorded"];
+    recorded["rate"] = json!(format!("{}/s", (rate * 1000.0).ceil() / 1000.0));
+    for (name, node) in document.value()["nodes"].as_object().into_iter().flatten() {
+        if !document.is_assumed(&format!("nodes.{name}.replicas")) {
+            recorded["replicas"][name] = node["replicas"].clone();
+        }
+    }
+    Ok(())
+}
+
+/// Adds the assumed counts and SLOs, so that a value which the user edits is no longer taken for a guess.
+pub(super) fn add_guesses(document: &mut Document) -> Result<(), Issues> {
+    let mut counts = Map::new();
+    for name in document.scenario()?.nodes.keys() {
+        for key in ["concurrency", "replicas", "cpu.cores"] {
+            for (path, value) in document.assumed_values(&format!("nodes.{name}.{key}")) {
+                let count = value.as_f64().filter(|count| count.fract() == 0.0);
+                counts.extend(count.map(|count| (path, json!(count as u32))));
+            }
+        }
+    }
+    let slos = document.assumed_values("objectives").into_iter();
+    let slos: Vec<_> = slos.map(|(_, want)| want.clone()).collect();
+    if !counts.is_empty() {
+        document.set("recorded.assumed_counts", counts.into())?;
+    }
+    if !slos.is_empty() {
+        document.set("recorded.assumed_slos", slos.into())?;
+    }
+    Ok(())
+}

@@ -1,0 +1,198 @@
+//! Timeouts, retries, optional dependencies and caches, judged by the behaviour of the model.
+
+use netsplit_analysis::experiment;
+use serde_json::{Value, json};
+
+use super::{Model, Row, import_files, model, tagged};
+
+/// A metric of about 1,000 requests, while a node is down if one is given.
+fn metric(model: &Model, name: &str, crashed: Option<&str>) -> f64 {
+    let mut document = model.document.clone();
+    document.set("duration", json!("1000s")).unwrap();
+    if let Some(target) = crashed {
+        document.intervene(json!({ "fault": "crash", "at": "0s", "target": target }));
+    }
+    let run = experiment::run(&document, 1).unwrap();
+    run.summary.metric(name).unwrap().value.unwrap()
+}
+
+#[track_caller]
+fn assert_availability(model: &Model, crashed: Option<&str>, expected: f64) {
+    let found = metric(model, "availability", crashed);
+    assert!((found - expected).abs() < 0.025, "{found}");
+}
+
+/// `a` calls `b` once per letter, 10 ms apart: `o` succeeds, `e` fails, `r` is refused, `n` gets a 404, and `t` times out after 200 ms,
+/// as does `l`, whose server span is lost. `a` fails after a `!`.
+fn calls(outcomes: &str) -> Vec<(Row, Value)> {
+    let (mut spans, mut now) = (Vec::new(), 0);
+    for (letter, id) in outcomes.trim_end_matches('!').chars().zip(2..) {
+        let waited = if "tl".contains(letter) { 200 } else { 20 };
+        let mut tags = json!({ "url.full": "http://b:81/", "error": letter != 'o' });
+        if letter == 'n' {
+            tags["http.status_code"] = json!(404);
+        }
+        spans.push(((id, 1, "a", "CLIENT", now, waited), tags));
+        if !"rl".contains(letter) {
+            let served = if letter == 't' { 900 } else { 20 };
+            let tags = json!({ "error": letter == 'e', "http.route": "/list" });
+            spans.push(((id + 20, id, "b", "SERVER", now, served), tags));
+        }
+        now += waited + 10;
+    }
+    let tags = json!({ "error": outcomes.ends_with('!') });
+    spans.push(((1, 0, "a", "SERVER", 0, now), tags));
+    spans
+}
+
+/// One request in ten makes the `rare` calls.
+fn mostly(usual: &str, rare: &str) -> Vec<Value> {
+    tagged(50, |trace| {
+        calls(if trace % 10 == 0 { rare } else { usual })
+    })
+}
+
+fn policy(model: &Model) -> &Value {
+    &model.document.value()["calls"]["a->b"]
+}
+
+#[test]
+fn a_retried_dependency_is_required() {
+    for rare in ["eo", "ro", "to", "lo"] {
+        let model = model(&mostly("o", rare));
+        let retry = &policy(&model)["retry"];
+        assert_eq!(
+            (&retry["attempts"], &retry["base"]),
+            (&json!(2), &json!("10ms")),
+            "{rare}"
+        );
+        assert!(model.document.is_assumed("calls.a->b.retry"));
+        assert!(
+            model.report.entries[0].quantiles[1].error().unwrap().abs() < 0.02,
+            "{rare}"
+        );
+        assert_availability(&model, None, 1.0);
+        assert_availability(&model, Some("b"), 0.0);
+    }
+}
+
+#[test]
+fn retries_that_never_helped_keep_the_error_rate() {
+    for rare in ["eee!", "ttt!"] {
+        let model = model(&mostly("o", rare));
+        assert_eq!(policy(&model)["retry"]["attempts"], 3);
+        assert!(!model.document.is_assumed("calls.a->b.retry"));
+        assert_availability(&model, None, 0.9);
+    }
+}
+
+#[test]
+fn a_handled_error_is_neither_a_retry_nor_a_fallback() {
+    for (usual, rare) in [("ooo", "oeo"), ("o", "n")] {
+        let model = model(&mostly(usual, rare));
+        assert!(policy(&model).is_null(), "{rare}");
+        assert_availability(&model, None, 1.0);
+        assert_availability(&model, Some("b"), 0.0);
+    }
+}
+
+#[test]
+fn a_timeout_ends_as_many_calls_as_in_the_traces() {
+    for (rare, healthy, crashed) in [("t!", 0.9, 0.0), ("l!", 0.9, 0.0), ("t", 1.0, 1.0)] {
+        let model = model(&mostly("o", rare));
+        assert_eq!(policy(&model), &json!({ "timeout": "200ms" }));
+        assert_eq!(model.report.entries[0].quantiles[2].simulated, Some(0.21));
+        assert_availability(&model, None, healthy);
+        assert_availability(&model, Some("b"), crashed);
+    }
+}
+
+#[test]
+fn a_span_that_ends_late_does_not_move_the_timeout() {
+    let mut spans = mostly("o", "t!");
+    // The client spans of a timeout and of a success.
+    for client in [0, 3] {
+        spans[client]["duration"] = json!(400_000);
+        spans[client + 2]["duration"] = json!(410_000);
+    }
+    let model = model(&spans);
+    assert_eq!(policy(&model)["timeout"], "200ms");
+    assert_availability(&model, None, 0.9);
+}
+
+#[test]
+fn a_mesh_policy_keeps_the_traced_timeout() {
+    let mesh = "{apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: b}, spec: {hosts: [b], http: [{timeout: 5s, route: [{destination: {host: b}}]}]}}";
+    let traces = json!(mostly("o", "t")).to_string();
+    let model = import_files(&[("a.json", &traces), ("b.yaml", &format!("---\n{mesh}"))]).unwrap();
+    assert_eq!(
+        [&policy(&model)["timeout"], &policy(&model)["deadline"]],
+        ["200ms", "5s"]
+    );
+}
+
+#[test]
+fn a_rejected_statement_does_not_make_a_database_optional() {
+    let model = model(&tagged(20, |trace| {
+        let tags = json!({ "db.system": "mysql", "error": trace % 4 == 0 });
+        vec![
+            ((1, 0, "a", "SERVER", 0, 30), json!({})),
+            ((2, 1, "a", "CLIENT", 0, 20), tags),
+        ]
+    }));
+    assert_availability(&model, None, 1.0);
+    assert_availability(&model, Some("mysql"), 0.0);
+}
+
+#[test]
+fn without_its_cache_a_request_takes_the_miss_path_or_fails() {
+    for method in ["GET", "POST"] {
+        let with_misses = |misses: u64| {
+            model(&tagged(20, |trace| {
+                let (count, duration) = if trace < misses { (4, 90) } else { (2, 5) };
+                let store = |system: &str| json!({ "db.system": system });
+                let route = json!({ "http.method": method, "http.route": "/" });
+                let spans = [
+                    ((1, 0, "a", "SERVER", 0, duration), route),
+                    ((2, 1, "a", "CLIENT", 0, 1), store("redis")),
+                    ((3, 1, "a", "CLIENT", 2, 80), store("mysql")),
+                    ((4, 1, "a", "CLIENT", 85, 1), store("redis")),
+                ];
+                spans[..count].to_vec()
+            }))
+        };
+        let aside = with_misses(2);
+        assert!((metric(&aside, "p50", None) - 0.005).abs() < 0.001);
+        assert!((metric(&aside, "p50", Some("redis")) - 0.088).abs() < 0.003);
+        assert_availability(&aside, Some("redis"), 1.0);
+        assert_availability(&with_misses(0), Some("redis"), 0.0);
+    }
+}
+
+#[test]
+fn errors_do_not_lower_the_assumed_slo() {
+    for (route, want) in [
+        ("/cart", "availability of items >= 99%"),
+        ("/items", "availability >= 99%"),
+    ] {
+        let model = model(&tagged(20, |trace| {
+            let tags = json!({ "http.route": if trace < 8 { route } else { "/items" }, "error": trace < 8 });
+            vec![((1, 0, "a", "SERVER", 0, 30), tags)]
+        }));
+        assert_eq!(model.document.value()["objectives"][0]["want"], want);
+        assert!(model.document.is_assumed("objectives"));
+    }
+}
+
+#[test]
+fn a_failure_that_becomes_a_4xx_response_is_no_fallback() {
+    let model = model(&tagged(50, |trace| {
+        if trace % 10 > 0 {
+            return calls("o");
+        }
+        let mut spans = calls("e");
+        spans.last_mut().unwrap().1 = json!({ "http.status_code": 424 });
+        spans
+    }));
+    assert_availability(&model, Some("b"), 0.0);
+}

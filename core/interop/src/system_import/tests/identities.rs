@@ -1,0 +1,177 @@
+//! The peers, topics, methods and replicas that spans name.
+
+use serde_json::{Value, json};
+
+use super::{Model, import_files, median, model, recording, tagged};
+
+/// Each request has one span of a kind, with a child that opens its connection.
+fn calling(kind: &'static str, tags: impl Fn(usize) -> Value) -> Model {
+    model(&tagged(30, |trace| {
+        let mut spans = vec![
+            ((1, 0, "a", "SERVER", 0, 30), json!({})),
+            ((2, 1, "a", kind, 0, 20), tags(trace as usize)),
+        ];
+        spans.extend((kind == "CLIENT").then(|| ((3, 2, "a", "", 0, 2), json!({}))));
+        spans
+    }))
+}
+
+fn keys(object: &Value) -> Vec<&String> {
+    object.as_object().unwrap().keys().collect()
+}
+
+#[test]
+fn a_url_names_a_peer_by_its_host_alone() {
+    for (tag, url, peer) in [
+        (
+            "http.url",
+            "https://pay.io:443/secret?secret",
+            Some("pay-io"),
+        ),
+        (
+            "url.full",
+            "http://secret:secret@pay:81#secret",
+            Some("pay-81"),
+        ),
+        ("url.full", "http://pay.otel.svc/", Some("pay-otel-svc")),
+        ("url.full", "http://otel-demo-pay/", Some("otel-demo-pay")),
+        ("url.full", "http://shop-otel-collector/", None),
+        ("url.full", "http://collector:4318/v1/traces", None),
+        ("http.url", "/login?next=https://secret/", None),
+    ] {
+        let model = calling("CLIENT", |_| json!({ tag: url }));
+        let nodes: Vec<_> = [Some("a"), peer, Some("users")]
+            .into_iter()
+            .flatten()
+            .collect();
+        assert_eq!(keys(&model.document.value()["nodes"]), nodes);
+        assert_eq!(median(&model), 0.03);
+        assert!(!(model.document.text() + &json!(model.report).to_string()).contains("secret"));
+    }
+    let hooks = calling(
+        "CLIENT",
+        |trace| json!({ "url.full": format!("http://h{trace}/") }),
+    );
+    assert_eq!(hooks.report.leaf_calls["a -> other hosts"], 6);
+}
+
+#[test]
+fn per_user_topics_are_one_topic() {
+    for (words, template, expected) in [
+        (&["annika"][..], "order.{user}", &["order-user"][..]),
+        (&["annika", "bodo", "cem", "dora"], "", &["order-id"]),
+        (
+            &["annika.cem", "bodo_dora", "cem", "dora"],
+            "",
+            &["order-id"],
+        ),
+        (
+            &["added", "created", "deleted", "updated"],
+            "",
+            &[
+                "order-added",
+                "order-created",
+                "order-deleted",
+                "order-updated",
+            ],
+        ),
+    ] {
+        let model = calling("PRODUCER", |trace| {
+            let name = format!("order.{}", words[trace % words.len()]);
+            json!({ "messaging.system": "nats", "messaging.destination.name": name, "messaging.destination.template": template })
+        });
+        assert_eq!(
+            keys(&model.document.value()["nodes"]["nats"]["topics"]),
+            expected
+        );
+    }
+}
+
+#[test]
+fn only_the_method_of_an_rpc_is_trusted() {
+    for (name, method, expected) in [
+        ("Tune annika", "Tune", "tune"),
+        ("annika/Tune", "Tune", "tune"),
+        ("get annika", "", "get-hidden"),
+        ("/lute.Lute/Tune", "", "lute-tune"),
+    ] {
+        let mut spans = recording(1, |_| vec![(1, 0, "a", "SERVER", 0, 30)]);
+        spans[0]["name"] = json!(name);
+        spans[0]["tags"] = json!({ "rpc.system": "grpc", "rpc.method": method });
+        assert_eq!(model(&spans).report.entries[0].request_type, expected);
+    }
+}
+
+#[test]
+fn pods_that_replace_each_other_are_not_replicas() {
+    let mut spans = recording(120, |_| vec![(1, 0, "a", "SERVER", 0, 30)]);
+    for (trace, span) in spans.iter_mut().enumerate() {
+        span["localEndpoint"]["ipv4"] = json!(format!("10.0.{}.{}", trace / 40, trace % 2));
+    }
+    assert_eq!(model(&spans).document.value()["nodes"]["a"]["replicas"], 2);
+}
+
+#[test]
+fn a_load_level_is_checked_with_its_own_replicas() {
+    // Two pods at 45 requests/s each, in the same hour. One pod serves at most 60.
+    let pod = |rate: f64, hour: u64, pod: u32| {
+        let text = super::queueing(rate, hour, true);
+        let text = text.replace("\"traceId\":\"", &format!("\"traceId\":\"{pod}"));
+        text.replace(
+            "\"serviceName\"",
+            &format!("\"ipv4\":\"10.0.0.{pod}\",\"serviceName\""),
+        )
+    };
+    let day = pod(45.0, 2, 1) + &pod(45.0, 2, 2);
+    let model = import_files(&[("night", &pod(25.0, 1, 1)), ("day", &day)]).unwrap();
+    assert_eq!(model.document.value()["nodes"]["b"]["concurrency"], 3);
+    let p50 = model.report.entries[1].quantiles[0];
+    assert!(p50.error().unwrap().abs() < 0.3, "{p50:?}");
+}
+
+#[test]
+fn a_rare_missing_parent_is_no_entry_point() {
+    let mut spans = recording(10, |_| {
+        vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "b", "SERVER", 0, 20)]
+    });
+    spans.remove(0);
+    let report = model(&spans).report;
+    assert_eq!(report.entries.len(), 1);
+    assert_eq!(
+        report.coverage().unwrap(),
+        "The model covers 90 % of the traces (9 of 10 traces)."
+    );
+}
+
+#[test]
+fn a_failed_fit_is_recorded() {
+    // If the two calls always add up to 100 ms, independent draws have too long a tail.
+    for (spread, is_failed) in [(0, false), (2, true)] {
+        let model = model(&recording(40, |trace| {
+            let first = 10 + spread * trace;
+            vec![
+                (1, 0, "a", "SERVER", 0, 100),
+                (2, 1, "b", "SERVER", 0, first),
+                (3, 1, "c", "SERVER", first, 100 - first),
+            ]
+        }));
+        assert_eq!(
+            model.document.value()["recorded"]["fit"] == "failed",
+            is_failed
+        );
+    }
+}
+
+#[test]
+fn a_post_is_a_write_even_if_the_span_name_omits_the_method() {
+    let model = model(&tagged(30, |trace| {
+        let method = if trace % 2 == 0 { "GET" } else { "POST" };
+        vec![(
+            (1, 0, "a", "SERVER", 0, 30),
+            json!({ "http.method": method }),
+        )]
+    }));
+    let requests = model.document.value()["requests"].as_object().unwrap();
+    let writes = requests.values().filter(|own| own["does"] == "write");
+    assert_eq!((requests.len(), writes.count()), (2, 1));
+}

@@ -1,0 +1,95 @@
+//! Merges destinations that are named by data, not by design: a topic for each user, or a host for each webhook.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::span::{Name, Role, Span};
+use super::tree::Forest;
+use super::vocabulary::Vocabulary;
+
+/// Number of topics from which the unknown word in which they differ is taken for an id.
+const SIBLINGS: usize = 4;
+
+const SEPARATORS: [char; 5] = ['.', '/', ':', '-', '_'];
+
+/// Later segments of a topic are not searched for ids.
+const MAX_SEGMENTS: usize = 8;
+
+/// The most untraced hosts that are taken from URLs; rarer ones are merged.
+const MAX_HOSTS: usize = 24;
+
+impl Forest {
+    /// Merges topics that have the same consumers and differ only in unknown words. The names that remain are trusted.
+    pub(super) fn merge_topics(&mut self) {
+        let is_publish = |span: &Span| span.peer.role == Role::Broker;
+        let mut consumers: BTreeMap<Name, BTreeSet<Name>> = BTreeMap::new();
+        for (place, span) in (0..).zip(&self.spans).filter(|one| is_publish(one.1)) {
+            let services = (self.children(place)).map(|child| self.spans[child as usize].service);
+            (consumers.entry(span.operation).or_default()).extend(services);
+        }
+        if consumers.is_empty() {
+            return;
+        }
+        let services = self.services();
+        let services = services.iter().map(String::as_str);
+        let vocabulary = Vocabulary::new(self.names.identities().chain(services));
+        let mut siblings: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for (topic, services) in &consumers {
+            for template in templates(&self.names[*topic], &vocabulary) {
+                (siblings.entry((template, services)).or_default()).push(*topic);
+            }
+        }
+        siblings.retain(|_, topics| topics.len() >= SIBLINGS);
+        // The template that covers the most topics wins, because `chat.ann.{id}` still names a user.
+        let mut siblings = Vec::from_iter(siblings);
+        siblings.sort_by_key(|(_, topics)| topics.len());
+        let mut merged = BTreeMap::new();
+        for ((template, _), topics) in siblings {
+            let template = self.names.intern(&template);
+            merged.extend(topics.into_iter().map(|topic| (topic, template)));
+        }
+        for span in self.spans.iter_mut().filter(|span| is_publish(span)) {
+            span.operation = *merged.get(&span.operation).unwrap_or(&span.operation);
+            self.names.trust(span.operation);
+        }
+    }
+
+    /// Merges the rarest untraced hosts that only URLs name.
+    pub(super) fn merge_hosts(&mut self) {
+        let mut calls: BTreeMap<Name, Vec<usize>> = BTreeMap::new();
+        for (place, span) in self.spans.iter().enumerate() {
+            let is_host = span.peer.is_from_url && span.peer.role == Role::Service;
+            if is_host && self.is_leaf_call(place as u32) && self.peer_name(span) == span.peer.name
+            {
+                calls.entry(span.peer.name).or_default().push(place);
+            }
+        }
+        let mut hosts: Vec<_> = calls.into_values().collect();
+        hosts.sort_by_key(|calls| usize::MAX - calls.len());
+        for place in hosts.into_iter().skip(MAX_HOSTS).flatten() {
+            self.spans[place].peer.name = self.names.intern("other hosts");
+        }
+    }
+}
+
+/// The topic with `{id}` in place of each unknown word in turn, and of all at once. The first word names the family, and stays.
+fn templates(topic: &str, vocabulary: &Vocabulary) -> BTreeSet<String> {
+    let mut templates = BTreeSet::new();
+    let mut masked = topic[..topic.find(SEPARATORS).unwrap_or(topic.len())].to_owned();
+    for (place, separator) in topic.match_indices(SEPARATORS).take(MAX_SEGMENTS) {
+        let (before, rest) = topic.split_at(place + 1);
+        let (word, after) = rest.split_at(rest.find(SEPARATORS).unwrap_or(rest.len()));
+        // Events are named in the past tense, as in `order.created`.
+        let stems = [Some(word), word.strip_suffix('d'), word.strip_suffix("ed")];
+        let is_known = |stem: &str| vocabulary.redact(stem) == stem;
+        if stems.into_iter().flatten().any(is_known) {
+            masked.extend([separator, word]);
+            continue;
+        }
+        templates.insert(format!("{before}{{id}}{after}"));
+        if !masked.ends_with("{id}") {
+            masked.extend([separator, "{id}"]);
+        }
+    }
+    templates.insert(masked);
+    templates
+}

@@ -1,0 +1,58 @@
+//! A timeline that shows when each consistency guarantee was first violated.
+//!
+//! ```text
+//! Linearizable                |======|----------   broken at 5.2 s
+//! Users see their own writes  |==========|------   broken at 6.0 s
+//! Nobody reads backwards      |=================
+//! ```
+//!
+//! A guarantee covers the whole run, so it stays failed after its first violation.
+
+use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
+use netsplit_base::summary::Holds;
+use netsplit_engine::observer::{Facts, Judgement, TimelineDefinition, VerdictDefinition};
+
+use super::{VERDICTS, has_guarantees};
+
+/// The timeline of guarantees, shown if an objective or a store names any.
+pub(super) const RIBBON: TimelineDefinition = TimelineDefinition {
+    applies: has_guarantees,
+    find: |facts| {
+        let judged = VERDICTS
+            .iter()
+            .filter(|verdict| (verdict.applies)(facts.plan));
+        vec![StateTimeline {
+            id: "guarantees".to_owned(),
+            title: "Consistency guarantees".to_owned(),
+            definition: "Each bar shows how long a consistency guarantee held, up to the first request that violated it. A guarantee whose check was inconclusive has no bar.".to_owned(),
+            rows: judged.map(|verdict| row(facts, verdict)).collect(),
+        }]
+    },
+};
+
+fn row(facts: &Facts<'_>, verdict: &VerdictDefinition) -> StateTimelineRow {
+    let end = facts.recording.end.as_secs();
+    StateTimelineRow {
+        label: verdict.name.to_owned(),
+        spans: spans(&(verdict.check)(facts), end),
+    }
+}
+
+/// The time before the first violation, and the time after it.
+fn spans(judgement: &Judgement, end: f64) -> Vec<StateTimelineSpan> {
+    let broken = match judgement.holds {
+        Holds::Yes => end,
+        Holds::No => judgement.evidence.as_ref().map_or(0.0, |found| found.at),
+        Holds::Undecided => return Vec::new(),
+    };
+    let held = (0.0, broken, "held".to_owned(), Tone::Good);
+    let after = (broken, end, format!("violated at {broken:.3} s"), Tone::Bad);
+    let spans = [held, after].into_iter().filter(|(from, to, ..)| from < to);
+    let spans = spans.map(|(from, to, says, tone)| StateTimelineSpan {
+        from,
+        to,
+        says,
+        tone,
+    });
+    spans.collect()
+}

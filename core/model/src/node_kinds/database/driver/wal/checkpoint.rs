@@ -1,0 +1,112 @@
+//! Recovery without replaying the whole log.
+//!
+//! A promotion reads only the records since the previous checkpoint. The new primary starts with empty tables, and looks up older rows,
+//! fencing tokens, idempotency keys and 2PC decisions in the log when a request needs them.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use netsplit_engine::driver::Runtime;
+use netsplit_machines::transactions::two_phase::Key;
+
+use super::super::idempotency::IdempotencyKey;
+use super::super::transactions::token;
+use super::{Committed, Lsn, Record, Wal};
+
+/// The part of a log's state that cannot be looked up by key.
+#[derive(Clone, Default)]
+pub(in super::super) struct Checkpoint {
+    pub(in super::super) head: Lsn,
+    /// The number of transactions that wrote.
+    pub(in super::super) commits: u32,
+    /// The number of keys that have a value.
+    pub(in super::super) keys: u64,
+    /// The prepare records without a decision.
+    pub(in super::super) in_doubt: BTreeMap<Key, Rc<Record>>,
+}
+
+/// A key by which a primary looks up a commit.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(in super::super) enum Subject {
+    /// The commit with the highest fencing token of a lock.
+    Fence(u32),
+    Idempotency(IdempotencyKey),
+    Branch(Key),
+}
+
+impl Wal {
+    /// Prepares the log that ends at a head for a new primary.
+    pub(in super::super) fn checkpoint(&mut self, head: Lsn, run: &dyn Runtime) -> Checkpoint {
+        self.index(head, run);
+        let (mut state, mut recent) = (Checkpoint::default(), Vec::new());
+        for (_, entry) in self.backwards(head) {
+            if let Some(earlier) = &entry.checkpoint {
+                state.clone_from(earlier);
+                break;
+            }
+            recent.push(entry);
+        }
+        for entry in recent.into_iter().rev() {
+            match &*entry.record {
+                Record::Committed(own) => {
+                    state.commits += u32::from(!own.writes.is_empty());
+                    let is_new = self.value(entry.previous, own.request.key).is_none();
+                    state.keys += u64::from(is_new && own.value.is_some());
+                    if let Some(branch) = &own.branch {
+                        state.in_doubt.remove(branch);
+                    }
+                }
+                Record::Prepared(own) => {
+                    state.in_doubt.insert(own.branch, Rc::clone(&entry.record));
+                }
+                Record::RolledBack(branch) => {
+                    state.in_doubt.remove(branch);
+                }
+                Record::Relayed(_) => {}
+            }
+        }
+        state.head = head;
+        if let Some(entry) = self.entries[..head.0 as usize].last_mut() {
+            entry.checkpoint = Some(Box::new(state.clone()));
+        }
+        state
+    }
+
+    /// Extends the index to the records of all timelines up to a head.
+    fn index(&mut self, head: Lsn, run: &dyn Runtime) {
+        while self.indexed < head.0 {
+            let entry = &self.entries[self.indexed as usize];
+            self.indexed += 1;
+            let Record::Committed(Committed {
+                request, branch, ..
+            }) = &*entry.record
+            else {
+                continue;
+            };
+            let fence = Subject::Fence(request.key);
+            let highest = self
+                .find(entry.previous, fence)
+                .map_or(0, |own| token(&own.request));
+            let key = || IdempotencyKey::of(request, run).map(Subject::Idempotency);
+            let subjects = [
+                (token(request) > highest).then_some(fence),
+                branch.map(Subject::Branch).or_else(key),
+            ];
+            for subject in subjects.into_iter().flatten() {
+                self.subjects
+                    .entry(subject)
+                    .or_default()
+                    .push((Lsn(self.indexed), ()));
+            }
+        }
+    }
+
+    /// The last commit of a subject as of the head of a checkpoint.
+    pub(in super::super) fn find(&self, head: Lsn, subject: Subject) -> Option<&Committed> {
+        let (lsn, ()) = self.latest(head, self.subjects.get(&subject)?)?;
+        match self.record(lsn)? {
+            Record::Committed(own) => Some(own),
+            Record::Prepared(_) | Record::RolledBack(_) | Record::Relayed(_) => None,
+        }
+    }
+}

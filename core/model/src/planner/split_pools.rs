@@ -1,0 +1,55 @@
+//! Notices of connection pools that are kept per instance although `per_instance` is off.
+
+use netsplit_base::params::Path;
+use netsplit_engine::plan::{Notice, Plan, RouteSettings};
+
+use super::balancing;
+use crate::node_kinds;
+use crate::policies::{InstanceLimits, follows_dns, picks_instances};
+use crate::scenario::{Document, Scenario};
+
+/// One notice for each such pool that the document declares as shared, or whose layout decides the outcome of a failover.
+pub(crate) fn notices(document: &Document, scenario: &Scenario, plan: &Plan) -> Vec<Notice> {
+    let of_route = |index: usize| {
+        let mut all = plan.settings.iter().map(|own| &own.routes[index]);
+        let settings = all.find(|own| own.pools_per_instance)?;
+        let name = &plan.shape.topology.routes[index].name;
+        let pool = scenario.calls.get(name)?.connections.as_ref()?;
+        let (first, end) = plan.shape.routes[index].endpoints;
+        let path = Path::root().child(&format!("calls.{name}.connections.per_instance"));
+        let callee = node_kinds::of(scenario.nodes.get(name.split_once("->")?.1)?);
+        let hides_failover = callee.traits().is_store
+            && callee.has_failover_monitor()
+            && !scenario.faults.is_empty()
+            && !follows_dns(settings);
+        let matters = hides_failover || document.get(path.as_str()).is_some();
+        (matters && !pool.per_instance && end - first > 1).then(|| {
+            let (cause, fix) = cause(scenario, name, settings);
+            let problem = format!("is false, but the caller keeps a pool for each replica because of {cause}, so `size` applies to each, and connections to a failed replica do not block the others");
+            Notice::new(&path, problem, format!("set `per_instance` to true{fix}"))
+        })
+    };
+    (0..plan.shape.routes.len()).filter_map(of_route).collect()
+}
+
+/// The reason why a pool is split, and the way to a shared pool if there is one.
+fn cause(
+    scenario: &Scenario,
+    name: &str,
+    settings: &RouteSettings,
+) -> (&'static str, &'static str) {
+    let limits = InstanceLimits::are_set(scenario, name).then_some("`bulkhead.instance_permits`");
+    let policy = picks_instances(&balancing::effective_call(scenario, name));
+    if follows_dns(settings) {
+        ("follower reads", ", or read from the leader only")
+    } else if let Some(policy) = limits.or(policy) {
+        (policy, ", or remove that policy")
+    } else if settings.has_primary {
+        (
+            "redirects to the leader",
+            ", or use `dns` for one pool behind the leader's name",
+        )
+    } else {
+        ("requests that must reach a particular replica", "")
+    }
+}

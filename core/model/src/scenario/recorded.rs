@@ -1,0 +1,90 @@
+//! The conditions under which an imported system was recorded.
+//!
+//! They are validated with the scenario but stay in the [`Document`], because they qualify a result and do not change a run.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::params::{self, Field, Issues, Object, Rate, choices, declare};
+use serde_json::Value;
+
+use super::{Document, Workload, defaults};
+
+const KEY: &str = "recorded";
+
+declare! {
+    /// The top-level key that `netsplit model` adds.
+    pub(super) struct Import {
+        /// The conditions under which an imported system was recorded. Well above the recorded load, an SLO that passes on
+        /// assumed capacity is inconclusive.
+        recorded: Option<Recorded> = None, @fixed;
+    }
+}
+
+declare! {
+    /// The conditions under which an imported system was recorded.
+    pub(crate) struct Recorded {
+        /// The highest recorded request rate of all clients together. Defaults to the sum of the workloads' rates.
+        rate: Option<Rate> = None, in 0.001..=1e9, @fixed;
+        /// The number of replicas that served the recorded load, keyed by node name, where it is known.
+        replicas: BTreeMap<String, u32> = BTreeMap::new(), @fixed;
+        /// Whether the model reproduced the latency of its traces when it was imported.
+        fit: Option<Fit> = None, @fixed;
+        /// The thread, core and replica counts that the importer assumed, keyed by parameter path. Any other count is no longer assumed.
+        assumed_counts: BTreeMap<String, u32> = BTreeMap::new(), @fixed;
+        /// The SLOs that the importer chose. Any other SLO is not assumed.
+        assumed_slos: Vec<String> = Vec::new(), @fixed;
+    }
+}
+
+choices! {
+    /// Whether a model reproduced the latency of its traces.
+    pub(crate) enum Fit {
+        /// The simulated latency matched the traces.
+        Passed = "passed",
+        /// The simulated latency did not match the traces, so every result carries a warning.
+        Failed = "failed",
+    }
+}
+
+/// Validates the section in a scenario whose top level is being read.
+pub(super) fn check(object: &mut Object<'_>, issues: &mut Issues) {
+    Import::read_fields(object, issues);
+}
+
+/// Adds the section to the scenario's schema.
+pub(super) fn describe(schema: &mut Value) {
+    schema["properties"][KEY] = Import::schema()["properties"][KEY].take();
+}
+
+impl Document {
+    /// True if the value at `path` differs from the importer's guess. An edit of the text leaves the provenance as it was.
+    pub(super) fn replaces_guess(&self, path: &str) -> bool {
+        let (recorded, Some(value)) = (&self.value()[KEY], self.get(path)) else {
+            return false;
+        };
+        if path.starts_with("objectives.") && value.is_string() {
+            let slos = recorded["assumed_slos"].as_array();
+            return slos.is_some_and(|slos| !slos.is_empty() && !slos.contains(value));
+        }
+        let guess = recorded["assumed_counts"][path].as_f64();
+        guess.is_some() && guess != value.as_f64()
+    }
+
+    /// The section with its defaults. It has no rate only if none is stated and a workload is a closed loop.
+    pub(crate) fn recorded(&self) -> Recorded {
+        let stated = self.value().get(KEY).and_then(|own| params::read(own).ok());
+        let mut recorded: Recorded = stated.unwrap_or_else(defaults);
+        recorded.rate = recorded.rate.or_else(|| {
+            let scenario = self.scenario().ok()?;
+            let rates = scenario.workload.values().map(|workload| match workload {
+                Workload::Open(open) => Some(open.rate.0),
+                Workload::Closed(_) => None,
+            });
+            rates
+                .sum::<Option<f64>>()
+                .filter(|sum| *sum > 0.0)
+                .map(Rate)
+        });
+        recorded
+    }
+}

@@ -1,0 +1,72 @@
+//! Log lines for the role changes of replicas, and the leader's badge.
+
+use netsplit_base::panel::{Mark, Tone};
+use netsplit_engine::observer::{Facts, Moment};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{Observation, Recording};
+use netsplit_engine::vocabulary::{Observed, ReplicaRole, ReportName, Status};
+
+/// The badge of a leader.
+pub(super) fn mark(moment: &Moment<'_>, process: u32) -> Option<Mark> {
+    let leads = moment.report(process, ReportName::Role) == Some(ReplicaRole::Leader as u64);
+    let term = moment.report(process, ReportName::Term).unwrap_or_default();
+    (leads && moment.status(process) == Status::Up).then(|| Mark {
+        letter: "L".to_owned(),
+        says: format!("leader of {} {term}", term_of(moment.plan, process)),
+        tone: Tone::Good,
+    })
+}
+
+/// The store's name for a leadership epoch: `term` or `ballot`.
+pub(super) fn term_of(plan: &Plan, process: u32) -> &'static str {
+    let node = plan.shape.processes[process as usize].node;
+    let machine = plan.settings[0].nodes[node as usize].machine.as_ref();
+    machine.map_or("term", |machine| machine.term())
+}
+
+/// The log line for a role change, a truncation or an installed snapshot.
+pub(super) fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+    match observation.what {
+        Observed::Became { role, term } => {
+            let word = term_of(facts.plan, observation.process);
+            let term = format!("{word} {term}");
+            Some(tell_role(facts.recording, observation, role, &term))
+        }
+        Observed::Truncated { after } => {
+            Some((format!("truncates its log after index {after}"), false))
+        }
+        Observed::Installed { .. } => Some((observation.what.says()?, false)),
+        _ => None,
+    }
+}
+
+fn tell_role(
+    recording: &Recording,
+    observation: &Observation,
+    role: ReplicaRole,
+    term: &str,
+) -> (String, bool) {
+    match role {
+        ReplicaRole::Leader => (format!("becomes leader of {term}"), false),
+        ReplicaRole::Candidate => (format!("starts an election in {term}"), false),
+        ReplicaRole::PreCandidate => (format!("starts a pre-vote in {term}"), false),
+        ReplicaRole::Follower if led_before(recording, observation) => {
+            (format!("steps down to follower in {term}"), true)
+        }
+        ReplicaRole::Follower => (format!("is a follower in {term}"), false),
+    }
+}
+
+/// True if the process of an observation led before it.
+fn led_before(recording: &Recording, observation: &Observation) -> bool {
+    let all = &recording.observations;
+    let until = all.partition_point(|other| other.at < observation.at);
+    let earlier = all[..until].iter().rev();
+    let mut own = earlier.filter(|other| other.process == observation.process);
+    let last = own.find_map(|other| match other.what {
+        Observed::Became { role, .. } => Some(role == ReplicaRole::Leader),
+        Observed::Crashed { .. } => Some(false),
+        _ => None,
+    });
+    last == Some(true)
+}

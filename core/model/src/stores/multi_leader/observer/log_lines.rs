@@ -1,0 +1,27 @@
+//! Log lines for writes that lose a conflict.
+
+use netsplit_engine::observer::Facts;
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::Observed;
+
+use super::writes::AllWrites;
+
+/// The log line for a replicated write that loses to the existing value.
+pub(super) fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
+    let Observed::Merged {
+        key,
+        value,
+        counts: false,
+        ..
+    } = seen.what
+    else {
+        return None;
+    };
+    let writes = facts.get::<AllWrites>();
+    let mut stores = writes.0.iter();
+    let is_lost = stores.any(|store| store.loses(value));
+    Some((
+        format!("discards the write of {value} to key {key} in favour of another write"),
+        is_lost,
+    ))
+}

@@ -1,0 +1,75 @@
+//! Paxos safety for each log entry: at most one value is chosen, it stays chosen, and it was proposed.
+//!
+//! The check uses durable state: a value is chosen once a majority of acceptors has accepted it in one ballot, even if no process has
+//! learned that.
+//!
+//! Source: Lamport 2001, "Paxos made simple", section 2.1.
+
+use netsplit_base::summary::Evidence;
+use netsplit_engine::observer::{Facts, Judgement};
+use netsplit_engine::plan::Plan;
+
+use super::All;
+use super::decrees::{Breach, Decrees, How};
+use super::log_lines::{ballot_says, value_says};
+
+pub(super) fn one_value(facts: &Facts<'_>) -> Judgement {
+    let all = facts.get::<All>();
+    let worst = all.0.iter().min_by_key(|(_, store)| store.breach.is_none());
+    let Some((label, store)) = worst else {
+        return Judgement::empty("Paxos stores");
+    };
+    let evidence = store.breach.as_ref();
+    let evidence = evidence.map(|breach| evidence_of(facts.plan, store, breach));
+    let says = match &evidence {
+        Some(evidence) => evidence.says.clone(),
+        None => holds(store),
+    };
+    let decrees = all.0.iter().flat_map(|(_, store)| store.all());
+    let chosen = decrees.filter(|decree| decree.chosen.is_some()).count();
+    Judgement::checked(
+        chosen,
+        "chosen values",
+        format!("{label}: {says}"),
+        evidence,
+    )
+}
+
+fn holds(store: &Decrees) -> String {
+    let chosen = store.all().filter(|decree| decree.chosen.is_some());
+    format!(
+        "each decided slot has exactly one chosen value, which was proposed (slots: {}, decided: {}).",
+        store.all().count(),
+        chosen.count()
+    )
+}
+
+fn evidence_of(plan: &Plan, store: &Decrees, breach: &Breach) -> Evidence {
+    let name = plan.process_label(breach.processes[0]);
+    let (decree, value) = (breach.decree, value_says(breach.value));
+    let how = match &breach.how {
+        How::Changed { first } => format!(
+            "{name} completes a majority for {value} in slot {decree}, but {} was already chosen in {}",
+            value_says(first.value),
+            ballot_says(plan, store.first, first.ballot)
+        ),
+        How::Invented => {
+            format!("{name} accepts {value} in slot {decree}, but no proposer proposed it")
+        }
+        How::Believed { chosen: None } => {
+            format!("{name} learns {value} for slot {decree}, but no majority has accepted it")
+        }
+        How::Believed {
+            chosen: Some(chosen),
+        } => format!(
+            "{name} learns {value} for slot {decree}, but a majority has accepted {}",
+            value_says(chosen.value)
+        ),
+    };
+    Evidence {
+        at: breach.at.as_secs(),
+        requests: Vec::new(),
+        processes: breach.processes.clone(),
+        says: format!("At {:.3} s, {how}.", breach.at.as_secs()),
+    }
+}

@@ -1,0 +1,55 @@
+//! Lines of the log: ballots, promises and values, as the paper names them.
+
+use netsplit_engine::observer::Facts;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::{BallotId, DecreeChange, DecreeValue, Observed};
+
+/// Describes a process's step in a decree.
+pub(super) fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
+    let Observed::Decree {
+        decree,
+        ballot,
+        change,
+    } = seen.what
+    else {
+        return None;
+    };
+    let node = facts.plan.shape.processes[seen.process as usize].node;
+    let first = facts.plan.shape.topology.nodes[node as usize].first;
+    let ballot = ballot_says(facts.plan, first, ballot);
+    let says = match change {
+        DecreeChange::Begun => format!("starts {ballot} for slot {decree}"),
+        DecreeChange::Promised => {
+            format!("promises {ballot} for slot {decree} and will reject lower ballots")
+        }
+        DecreeChange::Accepted(value) => {
+            format!(
+                "accepts {} for slot {decree} in {ballot}",
+                value_says(value)
+            )
+        }
+        DecreeChange::Learned(value) => {
+            format!(
+                "learns that {} was chosen for slot {decree}",
+                value_says(value)
+            )
+        }
+    };
+    Some((says, false))
+}
+
+/// Describes a ballot. `first` is the store's first process.
+pub(super) fn ballot_says(plan: &Plan, first: u32, ballot: BallotId) -> String {
+    let proposer = first + ballot.proposer();
+    let name = plan.process_label(proposer);
+    format!("ballot {} of {name}", ballot.round())
+}
+
+/// A value in a few words.
+pub(super) fn value_says(value: DecreeValue) -> String {
+    match value.writes {
+        0 => "a no-op".to_owned(),
+        writes => format!("the write of {writes}"),
+    }
+}

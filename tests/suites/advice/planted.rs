@@ -1,0 +1,215 @@
+//! An oracle for the stress test: random sound designs, each with one planted weakness that must rank first.
+//!
+//! By default it samples one design of each kind. `--full` takes 100 designs.
+
+use netsplit_core::guidance::Weakness;
+use serde_json::{Value, json};
+
+use super::stress::with;
+
+/// Requests per second.
+const RATE: u64 = 60;
+
+/// A design whose weakness is planted at the service `victim`.
+struct Design {
+    scenario: Value,
+    /// The service that calls the victim.
+    caller: String,
+    random: u64,
+}
+
+/// The expected kind and target, and the start of the title that must not be listed as harmless.
+type Planted = (Weakness, String, &'static str);
+
+const KINDS: [fn(&mut Design) -> Planted; 8] = [
+    single_instance,
+    rare_endpoint,
+    silent_zone,
+    slow_dependency,
+    few_threads,
+    few_cores,
+    small_pool,
+    few_workers,
+];
+
+impl Design {
+    /// A tree of replicated services whose callers retry on another replica.
+    fn sound(seed: u64) -> Self {
+        let scenario = json!({
+            "v": 1, "duration": "19s", "cool_down": "3s",
+            "nodes": { "users": { "kind": "client" } },
+            "requests": { "browse": { "does": "read", "share": 98 }, "pay": { "does": "read", "share": 2 } },
+            "workload": { "users": { "loop": "open", "to": "s0", "rate": format!("{RATE}/s"), "mix": { "requests": ["browse", "pay"] } } },
+            "objectives": [{ "want": "availability >= 99%" }, { "want": "p99 <= 800ms" }],
+        });
+        let mut design = Self {
+            scenario,
+            caller: "users".to_owned(),
+            random: seed,
+        };
+        for index in 0..design.draw(1, 4) {
+            design.add(&format!("s{index}"));
+            design.caller = format!("s{}", design.draw(0, index));
+        }
+        design.add("victim");
+        design
+    }
+
+    /// A number from `min` to `max`, from Knuth's linear congruential generator.
+    fn draw(&mut self, min: u64, max: u64) -> u64 {
+        self.random = self
+            .random
+            .wrapping_mul(6_364_136_223_846_793_005)
+            .wrapping_add(1_442_695_040_888_963_407);
+        min + (self.random >> 33) % (max - min + 1)
+    }
+
+    fn add(&mut self, name: &str) {
+        let (replicas, work) = (self.draw(3, 4), format!("exp({}ms)", self.draw(1, 4)));
+        self.scenario["nodes"][name] = json!({
+            "kind": "service", "replicas": replicas, "concurrency": 100, "handlers": { "any": [{ "work": work }] },
+        });
+        self.scenario["calls"][format!("{}->{name}", self.caller)] =
+            json!({ "retry": { "attempts": 3 } });
+        if self.caller != "users" {
+            self.steps().push(json!({ "call": name }));
+        }
+    }
+
+    fn steps(&mut self) -> &mut Vec<Value> {
+        let steps = &mut self.scenario["nodes"][&self.caller]["handlers"]["any"];
+        steps.as_array_mut().expect("a handler is a list")
+    }
+
+    fn set(&mut self, field: &str, value: Value) {
+        self.scenario["nodes"]["victim"][field] = value;
+    }
+
+    fn route(&self) -> String {
+        format!("{}->victim", self.caller)
+    }
+
+    /// Sets the victim's work so that one server in each replica of `owner` saturates at 2.2 to 3.4 times the load.
+    fn saturate(&mut self, owner: &str) {
+        let servers = self.scenario["nodes"][owner]["replicas"]
+            .as_u64()
+            .expect("a count");
+        let work = format!("{}us", servers * 10_000_000 / RATE / self.draw(22, 34));
+        self.set("handlers", json!({ "any": [{ "work": work }] }));
+    }
+}
+
+fn single_instance(design: &mut Design) -> Planted {
+    design.set("replicas", json!(1));
+    (
+        Weakness::SinglePointOfFailure,
+        "victim".to_owned(),
+        "victim crashes",
+    )
+}
+
+fn rare_endpoint(design: &mut Design) -> Planted {
+    let steps = json!(design.steps());
+    design.steps().pop();
+    design.scenario["nodes"][&design.caller]["handlers"]["pay"] = steps;
+    single_instance(design)
+}
+
+fn silent_zone(design: &mut Design) -> Planted {
+    // Retries would survive refused connections, but there is no timeout.
+    let nodes = design.scenario["nodes"].as_object_mut().expect("an object");
+    for (name, node) in nodes.iter_mut().filter(|(name, _)| *name != "users") {
+        node["zones"] = if name == "victim" {
+            json!(["home/d", "home/e", "home/d"])
+        } else {
+            json!(["home/a", "home/b", "home/c"])
+        };
+    }
+    let calls = design.scenario["calls"].as_object_mut().expect("an object");
+    for (_, call) in calls
+        .iter_mut()
+        .filter(|(name, _)| !name.ends_with("victim"))
+    {
+        call["timeout"] = json!("200ms");
+        call["eject"] = json!({ "failures": 1, "lasts": "30s", "most": "50%" });
+    }
+    (Weakness::Zone, "home/d".to_owned(), "Zone home/d")
+}
+
+fn slow_dependency(design: &mut Design) -> Planted {
+    let work = format!("{}ms", design.draw(90, 200));
+    design.set("handlers", json!({ "any": [{ "work": work }] }));
+    (Weakness::SlowDependency, "victim".to_owned(), "victim is")
+}
+
+fn few_threads(design: &mut Design) -> Planted {
+    design.set("concurrency", json!(1));
+    design.saturate("victim");
+    (Weakness::Bottleneck, "victim".to_owned(), "The load")
+}
+
+fn few_cores(design: &mut Design) -> Planted {
+    design.set("cpu", json!({ "cores": 1 }));
+    design.saturate("victim");
+    (Weakness::Bottleneck, "victim".to_owned(), "The load")
+}
+
+fn small_pool(design: &mut Design) -> Planted {
+    let route = design.route();
+    design.scenario["calls"][&route]["connections"] = json!({ "size": 1, "pause": "10ms" });
+    design.saturate(&design.caller.clone());
+    (Weakness::Bottleneck, route, "The load")
+}
+
+fn few_workers(design: &mut Design) -> Planted {
+    design.steps().pop();
+    design
+        .steps()
+        .push(json!({ "publish": "jobs", "to": "bus" }));
+    design.scenario["nodes"]["bus"] = json!({
+        "kind": "broker", "replicated": { "heartbeat": "50ms", "lag": "200ms", "timeout": "200ms" },
+        "topics": { "jobs": { "to": ["victim"], "delivery": "queue", "parallel": 64, "deliveries": 20, "pause": "10ms" } },
+    });
+    let route = design.route();
+    let calls = design.scenario["calls"].as_object_mut().expect("an object");
+    calls.remove(&route);
+    let retry = json!({ "retry": { "attempts": 10, "backoff": "exponential", "base": "20ms", "cap": "100ms" } });
+    calls.insert(format!("{}->bus", design.caller), retry);
+    few_threads(design)
+}
+
+#[test]
+fn a_planted_weakness_ranks_first_and_is_never_harmless() {
+    let designs = if netsplit_tests::is_full() {
+        100
+    } else {
+        KINDS.len()
+    };
+    let mut missed = Vec::new();
+    for (seed, plant) in (0..).zip(KINDS.iter().cycle().take(designs)) {
+        let mut design = Design::sound(seed);
+        let (weakness, target, title) = plant(&mut design);
+        with(design.scenario, |report, simulator| {
+            assert!(
+                !report.survived.iter().any(|own| own.starts_with(title)),
+                "design {seed}"
+            );
+            let first = &report.findings[0];
+            if (first.weakness, &first.target) != (weakness, &target) {
+                missed.push(format!(
+                    "design {seed}: {}: {:?}",
+                    first.title, first.evidence
+                ));
+            } else if weakness == Weakness::Bottleneck {
+                let (fix, _) = first.fix(simulator).expect("more capacity helps");
+                let (path, _) = &fix.advice.fix[0];
+                assert!(
+                    path.contains(&format!(".{target}.")),
+                    "design {seed}: {path}"
+                );
+            }
+        });
+    }
+    println!("ranked first: {} of {designs}", designs - missed.len());
+    assert!(20 * missed.len() <= designs, "{missed:#?}");
+}

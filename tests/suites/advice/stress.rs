@@ -1,0 +1,244 @@
+//! Stress tests of small designs whose weaknesses follow from their construction.
+
+use netsplit_core::guidance::{Finding, Job, Simulator, StressReport, Weakness, stress_test};
+use netsplit_core::scenario::Document;
+use netsplit_core::summary::Holds;
+use serde_json::{Value, json};
+
+/// 50 requests/s through three replicas of `web`, to one `db` that serves 200/s and to an optional `ads`.
+fn shop() -> Value {
+    json!({
+        "v": 1, "duration": "13s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "web": { "kind": "service", "replicas": 3, "concurrency": 500,
+                "handlers": { "any": [{ "call": "db" }, { "async": ["ads"] }] } },
+            "db": { "kind": "service", "concurrency": 2, "handlers": { "any": [{ "work": "10ms" }] } },
+            "ads": { "kind": "service" },
+        },
+        "calls": { "users->web": { "retry": { "attempts": 3 } } },
+        "workload": { "users": { "loop": "open", "to": "web", "rate": "50/s", "arrivals": "constant" } },
+        "objectives": [{ "want": "availability >= 99%" }, { "want": "p99 <= 100ms" }],
+    })
+}
+
+pub(super) fn with<T>(scenario: Value, check: impl FnOnce(StressReport, &Simulator<'_>) -> T) -> T {
+    let run = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
+    let simulator = Simulator::new(1, 3e5, &run);
+    let document = Document::from_value(scenario).expect("it is a scenario");
+    check(
+        stress_test(&document, &simulator).expect("it runs"),
+        &simulator,
+    )
+}
+
+fn targets(report: &StressReport, weakness: Weakness) -> Vec<&Finding> {
+    report
+        .findings
+        .iter()
+        .filter(|one| one.weakness == weakness)
+        .collect()
+}
+
+#[test]
+fn only_a_required_single_instance_is_a_single_point_of_failure() {
+    with(shop(), |report, simulator| {
+        let [db] = targets(&report, Weakness::SinglePointOfFailure)[..] else {
+            panic!("{report:?}");
+        };
+        assert_eq!(db.target, "db");
+        // It is down for 4 of the 12 measured seconds. In 4 of all 13 seconds, calls make three attempts.
+        assert!((db.harm - 1.0 / 3.0).abs() < 0.03, "{db:?}");
+        assert!(
+            (db.amplification.unwrap() - 21.0 / 13.0).abs() < 0.05,
+            "{db:?}"
+        );
+        assert!(report.survived.contains(&"ads crashes".to_owned()));
+        assert!(db.fix(simulator).is_some_and(|(_, passes)| passes));
+    });
+}
+
+#[test]
+fn the_bottleneck_is_found_just_above_its_capacity() {
+    with(shop(), |report, _| {
+        // Four times the load is the capacity, and three bisections of 4 to 8 end at 4.5.
+        let found = targets(&report, Weakness::Bottleneck)[0];
+        assert_eq!(
+            (&*found.target, &*found.title),
+            ("db", "The load is 4.5 times higher")
+        );
+    });
+}
+
+#[test]
+fn assumed_capacity_and_unreached_nodes_are_not_tested() {
+    let mut scenario = shop();
+    scenario["provenance"] = json!({ "nodes.db.concurrency": "assumed" });
+    scenario["nodes"]["idle"] = json!({ "kind": "service" });
+    with(scenario, |report, _| {
+        assert!(targets(&report, Weakness::Bottleneck).is_empty());
+        let untested = report.not_tested_by_reason().concat();
+        for part in [
+            "`nodes.db.concurrency` was assumed",
+            "idle crashes; idle is 10 times slower. No simulated request",
+        ] {
+            assert!(untested.contains(part), "{untested}");
+        }
+        let harmless = report.survived.concat();
+        assert!(
+            !harmless.contains("idle") && !harmless.contains("load"),
+            "{harmless}"
+        );
+    });
+}
+
+#[test]
+fn a_write_gets_no_fallback_hedge_or_blind_retry() {
+    let mut scenario = shop();
+    (scenario["duration"], scenario["calls"]) = (json!("4s"), json!({}));
+    scenario["workload"]["users"]["mix"] = json!({ "reads": "0%" });
+    with(scenario, |report, simulator| {
+        let findings = report.findings.iter().filter(|own| own.target == "db");
+        let fixes = findings.filter_map(|own| own.fix(simulator));
+        let changes: Vec<_> = fixes.flat_map(|(fix, _)| fix.advice.fix).collect();
+        assert!(
+            changes.iter().any(|(path, _)| path.ends_with(".reconnect")),
+            "{changes:?}"
+        );
+        for (path, _) in &changes {
+            assert!(
+                !path.contains("fallback") && !path.contains("hedge"),
+                "{path}"
+            );
+            if let Some(retry) = path.strip_suffix(".attempts") {
+                assert!(changes.contains(&(format!("{retry}.idempotent_only"), json!(true))));
+            }
+        }
+    });
+}
+
+#[test]
+fn own_faults_are_removed_and_missing_slos_are_assumed() {
+    let mut scenario = shop();
+    scenario["objectives"] = json!([]);
+    scenario["faults"] = json!([{ "fault": "crash", "at": "1s", "target": "db" }]);
+    with(scenario, |report, _| {
+        assert!(
+            report.notes[0].contains("1 fault") && report.notes[1].contains("availability >= 99%")
+        );
+        let zone = targets(&report, Weakness::Zone)[0];
+        assert_eq!(zone.target, "home/a");
+        assert!(zone.evidence.concat().contains("only this zone"));
+    });
+}
+
+#[test]
+fn replicas_that_an_autoscaler_may_add_do_not_count() {
+    let mut scenario = shop();
+    let db = &mut scenario["nodes"]["db"];
+    db["cpu"] = json!({ "request": 1 });
+    db["autoscale"] = json!({ "min": 1, "max": 4 });
+    (db["replicas"], db["zones"]) = (json!(1), json!(["home/a", "home/b"]));
+    with(scenario, |report, _| {
+        let single = targets(&report, Weakness::SinglePointOfFailure);
+        assert_eq!(single[0].title, "db crashes");
+        let all = json!(report).to_string();
+        assert!(
+            !all.contains("of db crash") && !all.contains("home/b"),
+            "{all}"
+        );
+    });
+}
+
+#[test]
+fn a_cpu_limit_is_a_bottleneck_although_threads_are_free() {
+    let mut scenario = shop();
+    scenario["nodes"]["db"]["concurrency"] = json!(10_000);
+    scenario["nodes"]["db"]["cpu"] = json!({ "limit": 0.9 });
+    with(scenario, |report, _| {
+        let found = targets(&report, Weakness::Bottleneck)[0];
+        assert_eq!(found.target, "db");
+        assert!(
+            found.evidence.concat().contains("the CPU of db"),
+            "{found:?}"
+        );
+    });
+}
+
+#[test]
+fn a_fix_passes_only_if_every_broken_slo_does() {
+    // When `app` is ten times slower, more replicas restore its availability but not its latency.
+    let scenario = json!({
+        "v": 1, "duration": "5s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "app": { "kind": "service", "replicas": 2, "concurrency": 2, "handlers": { "any": [{ "work": "exp(20ms)" }] } },
+        },
+        "calls": { "users->app": { "timeout": "1s" } },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "100/s" } },
+        "objectives": [{ "want": "availability >= 99%" }, { "want": "p99 <= 200ms" }],
+    });
+    let mut outcomes = std::collections::BTreeSet::new();
+    with(scenario, |report, simulator| {
+        for finding in &report.findings {
+            let Some((fix, passes)) = finding.fix(simulator) else {
+                continue;
+            };
+            let fixed = fix.advice.mend(&finding.document).unwrap();
+            let run = netsplit_core::experiment::run(&fixed, 1).unwrap().summary;
+            let open = run.objectives.iter().filter(|own| own.holds != Holds::Yes);
+            let open: Vec<_> = open
+                .filter(|own| finding.broken.contains(&own.want))
+                .collect();
+            let warning = fix.warning.unwrap_or_default();
+            let is_harmless = open.is_empty() && !warning.contains("some harm remains");
+            assert_eq!(passes, is_harmless, "{finding:?}");
+            assert!(
+                open.iter().all(|own| warning.contains(&own.want)),
+                "{warning}"
+            );
+            outcomes.insert(passes);
+        }
+    });
+    assert_eq!(
+        outcomes.len(),
+        2,
+        "some fixes are complete, and some partial"
+    );
+}
+
+#[test]
+fn a_traced_operation_gets_a_fallback_only_if_its_name_says_that_it_reads() {
+    for (operation, is_read) in [("shop-cart-getcart", true), ("shop-cart-emptycart", false)] {
+        let mut scenario = shop();
+        scenario["duration"] = json!("4s");
+        scenario["provenance"] = json!({ "nodes.db": "measured" });
+        scenario["workload"]["users"]["mix"] = json!({ "reads": "100%" });
+        scenario["nodes"]["web"]["handlers"] =
+            json!({ "any": [{ "call": "db", "endpoint": operation }] });
+        scenario["nodes"]["db"] = json!({ "kind": "service", "replicas": 2, "handlers": { operation: [{ "work": "10ms" }] } });
+        with(scenario, |report, simulator| {
+            let outages = targets(&report, Weakness::HardDependency);
+            let outage = outages
+                .iter()
+                .find(|own| own.target == "db")
+                .expect("db is required");
+            let changes = outage.fix(simulator).map(|(fix, _)| fix.advice.fix);
+            assert_eq!(
+                format!("{changes:?}").contains("fallback"),
+                is_read,
+                "{changes:?}"
+            );
+        });
+    }
+}
+
+#[test]
+fn an_overload_behind_a_bounded_queue_ranks_first() {
+    let mut scenario = shop();
+    scenario["nodes"]["db"]["handlers"]["any"] = json!([{ "work": "80ms" }]);
+    scenario["nodes"]["db"]["queue"] = json!(1);
+    with(scenario, |report, _| {
+        assert_eq!(report.findings[0].title, "The present load is too high");
+    });
+}

@@ -1,0 +1,84 @@
+//! The controls of a design that choose a policy, with the values that "Find the cheapest" tries by default.
+
+use netsplit_core::experiment::seeds::Design;
+use netsplit_core::params::Kind;
+use netsplit_core::scenario::{Control, ControlState, Document, Editor};
+
+use crate::workers::optimization::Over;
+
+/// The keys of a node that are policies. Threads and service times are not: they would add capacity at no cost.
+const NODE_POLICIES: [&str; 6] = [
+    "autoscale",
+    "limit",
+    "liveness",
+    "queue",
+    "queueing",
+    "readiness",
+];
+
+/// The policy controls in the design's order. The current value comes first, so it wins among designs of equal cost.
+pub(super) fn axes(
+    document: &Document,
+    controls: &[Control],
+    states: &[ControlState],
+) -> Vec<Over> {
+    let axis = |state: &ControlState| {
+        controls
+            .iter()
+            .find(|own| own.name == state.name && is_policy(own))?;
+        let mut values = Vec::new();
+        for value in std::iter::once(state.text.clone()).chain(alternatives(state)) {
+            if !values.contains(&value)
+                && Design::with(document, &[(state.name.clone(), value.clone())]).is_ok()
+            {
+                values.push(value);
+            }
+        }
+        if values.iter().any(|value| value.contains(',')) {
+            for value in &mut values {
+                *value = serde_json::Value::from(value.as_str()).to_string();
+            }
+        }
+        (values.len() > 1).then(|| Over {
+            name: state.name.clone(),
+            values: values.join(","),
+        })
+    };
+    states.iter().filter_map(axis).collect()
+}
+
+/// True if a control always applies and sets only policies, never the load, the network or a fault.
+fn is_policy(control: &Control) -> bool {
+    let options = control.options.iter().flat_map(|option| option.set.keys());
+    let mut paths = control.path.iter().chain(&control.also).chain(options);
+    control.when.is_empty()
+        && paths.all(|path| match path.split('.').collect::<Vec<_>>()[..] {
+            ["calls", ..] => !path.ends_with("_size"),
+            ["nodes", _, key, ..] => NODE_POLICIES.contains(&key),
+            _ => false,
+        })
+}
+
+fn alternatives(state: &ControlState) -> Vec<String> {
+    match &state.editor {
+        Editor::Choice { options } => options.clone(),
+        Editor::Flag => vec!["false".to_owned(), "true".to_owned()],
+        Editor::Slider {
+            kind,
+            min,
+            max,
+            magnitude,
+            ..
+        } => {
+            let around = match *magnitude {
+                Some(now) if *kind == Kind::Count && now <= 1.0 => [now + 1.0, now + 2.0],
+                Some(now) if now > 0.0 => [now / 2.0, now * 2.0],
+                _ => [max / 10.0, max / 2.0],
+            };
+            around
+                .map(|value| kind.print(value.max(*min).min(*max)))
+                .into()
+        }
+        _ => Vec::new(),
+    }
+}

@@ -1,0 +1,15 @@
+//! The time of `report` and `lint` on a design of ten services.
+
+use crate::Outcome;
+use std::path::Path;
+
+/// Prints the time of each command on one core.
+pub(super) fn print_times(cli: &Path) -> Outcome {
+    println!("\n| command | time on one core |\n|---|---|");
+    for command in ["report", "lint"] {
+        let arguments = format!("{command} core/benches/ten-services.json");
+        let seconds = super::sweep::seconds(cli, &arguments, "1")?;
+        println!("| `netsplit {arguments}` | {seconds:.1} s |");
+    }
+    Ok(())
+}
