@@ -56,6 +56,33 @@ def test_optimize_finds_the_winner_of_the_cli(service: Path) -> None:
     assert ElementTree.fromstring(result._repr_svg_()).tag.endswith("svg")
 
 
+def test_report_has_the_findings_of_the_cli(service: Path) -> None:
+    result = netsplit.report(service, set={"nodes.app.replicas": 1}, fixes=0)
+    assert result == json.loads(cli("report", service, "--set=nodes.app.replicas=1", "--fixes=0", "--json").stdout)
+    assert result.to_polars()["weakness"][0] == "single-point-of-failure"
+    assert not result.passed
+    assert netsplit.report(service, fixes=0, fail_on_harm=["slow-dependency", "bottleneck"]).passed is False
+    assert netsplit.report(service, fixes=0, fail_on_harm="bottleneck").passed
+    assert netsplit.report(service, fixes=0, fail_on_harm=False).passed
+
+
+def test_report_and_lint_name_the_assumptions_of_an_imported_model() -> None:
+    imported = netsplit.model(ROOT / "static/examples/chain.otlp.jsonl.gz")
+    with pytest.warns(netsplit.NetsplitWarning) as caught:
+        result = netsplit.report(imported, set={"duration": "10s"}, fixes=0)
+    assert any("SLOs are assumed" in str(warning.message) for warning in caught)
+    assert any("capacity" in experiment["reason"] for experiment in result["not_tested"])
+    rules = {row["rule"] for row in netsplit.lint(imported, seeds=0)}
+    assert "assumption" in rules
+    assert "no-timeout" not in rules
+
+
+def test_lint_has_the_advice_of_the_cli(service: Path) -> None:
+    expected = json.loads(cli("lint", service, "--set=nodes.app.replicas=1", "--seeds=2", "--all", "--json").stdout)
+    assert expected
+    assert netsplit.lint(service, set={"nodes.app.replicas": 1}, seeds=2, all=True) == expected
+
+
 def test_check_takes_a_file_or_events() -> None:
     file = ROOT / "cli/tests/terminal/run/released/stale-read.jsonl"
     events = [json.loads(line) for line in file.read_text().splitlines()]

@@ -4,10 +4,10 @@ Each function runs the CLI command of the same name in this process and returns 
 command's flags, and `None` selects the command's default.
 """
 
-from ._commands import check, compare, model, optimize, run
+from ._commands import check, compare, lint, model, optimize, report, run
 from ._invoke import NetsplitWarning, Source
 from ._native import ENGINE, VERSION, Error, InputError, InternalError
-from ._results import Check, Model, Optimization, Rows, Run, Svg
+from ._results import Check, Model, Optimization, Rows, Run, StressReport, Svg
 from ._sweep import sweep
 from ._workers import VersionError
 
@@ -25,12 +25,15 @@ __all__ = [
     "Rows",
     "Run",
     "Source",
+    "StressReport",
     "Svg",
     "VersionError",
     "check",
     "compare",
+    "lint",
     "model",
     "optimize",
+    "report",
     "run",
     "sweep",
 ]

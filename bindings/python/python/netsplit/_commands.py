@@ -1,11 +1,12 @@
 """The commands that are a single invocation of the CLI."""
 
 import json
+from collections.abc import Iterable
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from ._invoke import Grid, Records, Settings, Source, grid, invoke, settings, text, warn
-from ._results import Check, Model, Optimization, Rows, Run, Svg
+from ._results import Check, Model, Optimization, Rows, Run, StressReport, Svg
 
 
 def run(
@@ -100,6 +101,44 @@ def optimize(
     result = Optimization(captured, chart)
     warn([*captured.notes, *result["assumptions"]])
     return result
+
+
+def report(
+    scenario: Source,
+    *,
+    set: Settings | None = None,
+    fixes: int | None = None,
+    fail_on_harm: bool | str | Iterable[str] = True,
+    base: str | None = None,
+    max_memory: str | None = None,
+    max_events: int | None = None,
+) -> StressReport:
+    """Crash and slow down each node, fail each zone and raise the load, and rank the experiments that did harm.
+
+    `fail_on_harm` selects the kinds of finding that make `passed` false, such as `["zone", "bottleneck"]`.
+    """
+    kinds = fail_on_harm if isinstance(fail_on_harm, bool | str) else ",".join(fail_on_harm)
+    captured = invoke(
+        "report",
+        [scenario],
+        json=True,
+        set=settings(set),
+        fixes=fixes,
+        fail_on_harm=kinds or None,
+        base=base,
+        max_memory=max_memory,
+        max_events=max_events,
+    )
+    result = StressReport(captured)
+    warn([*captured.notes, *result["assumptions"]])
+    return result
+
+
+def lint(scenario: Source, *, set: Settings | None = None, seeds: int | None = None, all: bool = False) -> Rows:
+    """Return a row for each notice, failed check, design mistake and assumption of a scenario."""
+    captured = invoke("lint", [scenario], json=True, set=settings(set), seeds=seeds, all=all or None)
+    warn(captured.notes)
+    return Rows(json.loads(captured.output))
 
 
 def check(

@@ -110,6 +110,13 @@ class Check(_Report):
     """The output of `netsplit check --json`."""
 
 
+class StressReport(_Report):
+    """The output of `netsplit report --json`. Its main table has a row for each finding."""
+
+    def _main_table(self) -> Any:
+        return self["findings"]
+
+
 class Optimization(_Report):
     """The output of `netsplit optimize --json`. Its main table has a row for each design."""
 
