@@ -139,8 +139,8 @@ impl Link {
 
     /// Parses a full URL, or just its query and fragment. Unlike [`Self::open`], this fails if any part is invalid.
     ///
-    /// A link created by an older engine version opens with [warnings](Self::notices). A link from a newer version is rejected,
-    /// because it stores only the differences from a lab (example scenario) that this release may not have.
+    /// A link created by an older engine version opens with [warnings](Self::notices). A link from a newer version is rejected:
+    /// links store only their changes to a lab (example scenario), and the newer version's lab may differ.
     ///
     /// # Errors
     /// Returns an error for each invalid part of the link.

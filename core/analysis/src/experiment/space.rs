@@ -40,8 +40,8 @@ impl Axis {
 
     /// Parses a list (`a=1,2,5`), a range (`a=1..40`) or a range with a step (`a=100ms..900ms:200ms`).
     ///
-    /// If any list value contains a comma, write every value as a JSON string. Without a step, an integer range yields every integer if it has
-    /// no unit or at most 20 values. Any other range is sampled at ten evenly spaced points.
+    /// If any list value contains a comma, write every value as a JSON string. Without a step, a range of plain integers yields every
+    /// integer. So does a short range with a unit, such as `1ms..20ms` (up to 20 values). Any other range yields ten evenly spaced points.
     ///
     /// # Errors
     /// If `text` is malformed, or a range has more than 10,000 values.

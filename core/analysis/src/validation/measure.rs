@@ -20,7 +20,7 @@ use crate::experiment::Run;
 /// | `routes.users->app.rejected` | the attempts on a call, in total or with one outcome |
 /// | `latency.p99.9` | a latency percentile of the successful requests in the measurement window |
 /// | `latency.over.500ms` | the fraction of those requests that took longer |
-/// | `verdicts.littles-law` | 1 if the verdict passed, else 0 |
+/// | `verdicts.littles-law` | 1 if the verdict passed, 0 if it failed; an inconclusive verdict is an error |
 /// | `curves.freshness.10ms` | the value of a curve at one of its points |
 /// | `a / b` | the ratio of two measurements, or of a measurement to a constant such as `10ms` |
 /// | `a - b` | the difference |

@@ -102,7 +102,7 @@ pub struct Errand {
     pub route: u16,
     /// The task (request in progress) that waits for the call, if any. The call inherits the task's deadline and random-number key.
     pub task: Option<TaskId>,
-    /// For a compare-and-set with no `task`: the id of the client request on whose behalf the call writes. The written value derives from this id.
+    /// For a call with no `task`, such as a saga step: the id of the client request on whose behalf the call writes.
     pub writer: Option<u32>,
     /// The kind of operation, such as a read or a write.
     pub verb: Verb,
@@ -299,7 +299,7 @@ pub trait Runtime {
         self.call_with(&call.errand(number), call.payload(), call.target.endpoint);
     }
 
-    /// The saga step or compensation that a request executes, if any. The result stays available after the call has ended.
+    /// The saga step or compensation that a request executes, if any. It can be looked up even after the orchestrator has stopped waiting.
     #[doc(hidden)]
     fn saga_step(&self, _: &Request) -> Option<StepCall> {
         None

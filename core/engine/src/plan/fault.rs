@@ -66,7 +66,7 @@ pub struct Outages {
 }
 
 impl PlannedFault {
-    /// True if the fault can affect the run; false if it has no target or is a no-op, such as a slowdown by a factor of 1.
+    /// False if the fault has no target or is a no-op, such as a slowdown by a factor of 1. For a `set` fault, false if it is disabled.
     ///
     /// A dynamic target counts as a target here, although it may resolve to nothing during the run.
     pub fn does_something(&self) -> bool {
