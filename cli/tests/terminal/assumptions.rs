@@ -322,3 +322,26 @@ fn workers_just_short_of_the_load_are_not_confirmed() {
     );
     assert_says(&said, 0, "design: nodes.ocr.replicas=5");
 }
+
+#[test]
+fn a_declared_retry_of_a_traced_insert_may_write_twice() {
+    for (verb, is_found) in [("INSERT", true), ("SELECT", false)] {
+        let trace = |index: u64| {
+            let span = |id: &str, name: &str, kind: &str| {
+                json!({
+                    "traceId": format!("{index:x}"), "id": id, "name": name, "kind": kind,
+                    "timestamp": index * 50_000, "duration": 20_000, "localEndpoint": { "serviceName": "app" },
+                })
+            };
+            let mut query = span("2", verb, "CLIENT");
+            query["parentId"] = json!("1");
+            query["tags"] = json!({ "db.system": "postgresql" });
+            [span("1", "get /", "SERVER"), query]
+        };
+        let traces: Value = (1..=50).flat_map(trace).collect();
+        let model = with_input(&["model", "-"], traces.to_string().as_bytes()).json();
+        let retry = "--set calls.app->postgresql.retry.attempts=3";
+        let said = on(&model, &format!("lint --seeds 0 {retry}"));
+        assert_eq!(said.out.contains("[retry-twice]"), is_found, "{}", said.out);
+    }
+}
