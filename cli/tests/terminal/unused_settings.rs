@@ -91,7 +91,8 @@ fn an_unused_seed_is_reported() {
     for line in ["sweep - --over replicas=2", "compare - --with replicas=3"] {
         let err = said(&format!("{line} --seeds 2 --seed 7"), &scenario()).err;
         assert!(err.contains("Seed 7 is ignored"), "{line}: {err}");
-        assert_eq!(said(&format!("{line} --seeds 2"), &scenario()).err, "");
+        let priced = format!("{line} --seeds 2 --set nodes.app.price=$70");
+        assert_eq!(said(&priced, &scenario()).err, "");
     }
 }
 

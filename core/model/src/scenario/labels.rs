@@ -98,6 +98,7 @@ const NONE_LABELS: &[(&str, &str, &str)] = &[
     ("claims.", "*", "not set"),
     ("story.", "*", "not set"),
     ("challenge", "*", "not set"),
+    ("recorded", "*", "not set"),
     ("id", "id", "not set"),
 ];
 

@@ -20,6 +20,12 @@ fn transactions_are_read_from_a_log() {
 }
 
 #[test]
+fn a_transaction_that_never_completes_is_inconclusive() {
+    let judged = check("0 :invoke :txn [[:r 1 nil]]").unwrap();
+    assert_eq!(judged.holds(), Holds::Undecided);
+}
+
+#[test]
 fn a_supported_function_is_never_the_cause_of_a_refusal() {
     for (text, path, cause) in [
         ("0 :ok :add 1", "line 1", "no invocation matches"),
@@ -28,7 +34,6 @@ fn a_supported_function_is_never_the_cause_of_a_refusal() {
             "line 2",
             ":done",
         ),
-        ("0 :invoke :txn [[:r 1 nil]]", "", "--model"),
         ("0 :invoke :launch 1", "line 1", "found f :launch"),
     ] {
         let issue = check(text).unwrap_err();
