@@ -38,6 +38,7 @@ pub struct Design {
     pub has_places: bool,
     positions: Vec<(String, [f64; 2])>,
     locks: Option<Locks>,
+    assumed_slos: Vec<String>,
 }
 
 impl PartialEq for Design {
@@ -81,7 +82,13 @@ impl Design {
             has_places: !positions.is_empty() || nodes().any(|(_, node)| !node["place"].is_null()),
             positions,
             locks: Locks::of(document),
+            assumed_slos: document.assumed_slos(),
         }))
+    }
+
+    /// The SLOs that the importer chose, as they are written in the scenario.
+    pub fn assumed_slos(&self) -> &[String] {
+        &self.assumed_slos
     }
 
     /// Looks up a UI control by its URL parameter name: first among the scenario's controls, then among all `global` settings.

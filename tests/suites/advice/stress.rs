@@ -242,3 +242,22 @@ fn an_overload_behind_a_bounded_queue_ranks_first() {
         assert_eq!(report.findings[0].title, "The present load is too high");
     });
 }
+
+#[test]
+fn dropped_asynchronous_writes_are_harm() {
+    for first in ["audit", "ads"] {
+        let mut scenario = shop();
+        scenario["nodes"]["audit"] = json!({ "kind": "store" });
+        scenario["nodes"]["ads"]["handlers"] = json!({ "any": [{ "call": "audit" }] });
+        scenario["nodes"]["web"]["handlers"]["any"][1] = json!({ "async": [first] });
+        with(scenario, |report, _| {
+            let all = targets(&report, Weakness::SinglePointOfFailure);
+            let lost = all.iter().find(|one| one.target == "audit").expect(first);
+            // 4 of 13 s at 50 requests/s are lost.
+            let words: Vec<_> = lost.evidence[0].split(' ').collect();
+            assert_eq!(words[..3], ["Stores", "complete", "only"]);
+            let completed: f64 = words[3].parse().unwrap();
+            assert!((completed - 450.0).abs() <= 3.0, "{lost:?}");
+        });
+    }
+}

@@ -154,6 +154,7 @@ fn middle(state: &Handle, paint_stage: PaintStage) -> Html {
                     names={state.names.clone()} dispatch={dispatch.clone()} />
             }
             <Verdicts highlighted={(*state.highlighted).clone()} is_dragging={state.is_dragging() && state.slider.is_some()}
+                assumed={state.design().assumed_slos().to_vec()}
                 is_stale={state.is_stale()} summary={summary.clone()} baseline={state.baseline.clone()} proof={state.evidence_view.proof.clone()}
                 entries={state.evidence_view.proof.as_ref().filter(|_| state.original.locks().is_none()).map(|_| state.entries.clone())} dispatch={dispatch.clone()} />
             <Tiles featured={state.outline.tiles.clone()} summary={summary.clone()} baseline={state.baseline.clone()} highlighted={state.highlighted.clone()}

@@ -1,6 +1,5 @@
 //! SLOs and verdicts as badges that open their evidence.
 
-use netsplit_core::assumptions::has_assumed_slo;
 use netsplit_core::scenario::Editor;
 use netsplit_core::summary::{Evidence, Holds, Summary};
 use yew::prelude::*;
@@ -16,6 +15,8 @@ use crate::ui::shared::Shared;
 #[derive(Properties, PartialEq)]
 pub(crate) struct VerdictsProps {
     pub summary: Shared<Summary>,
+    /// The SLOs that the importer chose.
+    pub assumed: Vec<String>,
     /// The run to compare with.
     pub baseline: Option<Shared<Baseline>>,
     /// The verdict that was opened.
@@ -81,6 +82,9 @@ fn ordered(props: &VerdictsProps) -> Vec<Badge<'_>> {
     for mut badge in badges(&props.summary) {
         let id = badge.key.strip_prefix(WANTED).unwrap_or(&badge.key);
         badge.is_highlighted = props.highlighted.iter().any(|one| one == id);
+        if props.assumed.iter().any(|one| one == id) {
+            badge.name += " (assumed)";
+        }
         let index = ordered.partition_point(|other| rank(other) <= rank(&badge));
         ordered.insert(index, badge.compare(&pinned));
     }
@@ -208,11 +212,7 @@ fn badges(summary: &Summary) -> Vec<Badge<'_>> {
             name: verdict.map_or_else(
                 || slo_label(&objective.want, summary),
                 |verdict| verdict.name.clone(),
-            ) + if has_assumed_slo(objective) {
-                " (assumed)"
-            } else {
-                ""
-            },
+            ),
             holds: objective.holds,
             before: None,
             is_highlighted: false,

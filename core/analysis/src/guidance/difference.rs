@@ -52,8 +52,7 @@ pub fn worth(
 ) -> Result<Vec<(Trial, Difference)>, Issues> {
     let measured = |trial: Trial| {
         let (before, after): (Vec<_>, Vec<_>) = run(&trial).into_iter().unzip();
-        let goals = &trial.designs[0].plan().goals;
-        let effect = Effect::between(&before, &after, goals, advice.tells);
+        let effect = Effect::between(&before, &after, trial.designs[0].plan(), advice.tells);
         let difference = trial.difference(&effect, after.len() as u32);
         (trial, difference)
     };

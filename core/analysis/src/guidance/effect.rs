@@ -5,8 +5,8 @@
 
 use netsplit_base::summary::{Better, Holds, Metric};
 use netsplit_base::unit::Unit;
-use netsplit_engine::plan::Goal;
-use netsplit_model::assumptions::Assumptions;
+use netsplit_engine::plan::{Goal, Plan};
+use netsplit_model::assumptions::{Assumptions, is_cost};
 use netsplit_model::scenario::Provenance;
 
 use super::simulator::Sample;
@@ -119,34 +119,13 @@ impl Effect {
         if before.is_truncated() || after.is_truncated() {
             return Self::unknown("a run was truncated".to_owned());
         }
-        let goals = &before.plan.goals;
         let mut answers = [before, after].map(Sample::answers);
         if replicates_traced_database(after) {
             for run in answers.iter_mut().flatten() {
                 run.metrics.retain(|metric| metric.id != "stale_answers");
             }
         }
-        let mut effect = Self::between(&answers[0], &answers[1], goals, first);
-        let assumptions = Assumptions::of(&before.plan);
-        for text in [
-            &mut effect.better,
-            &mut effect.worse,
-            &mut effect.regressions,
-        ]
-        .into_iter()
-        .flatten()
-        {
-            if assumptions.prices.is_some() && text.starts_with("monthly cost") {
-                *text += " (placeholder prices)";
-            } else if text
-                .split('"')
-                .nth(1)
-                .is_some_and(|slo| assumptions.is_assumed_slo(slo))
-            {
-                text.insert_str(0, "the assumed SLO ");
-            }
-        }
-        effect
+        Self::between(&answers[0], &answers[1], &before.plan, first)
     }
 
     /// An effect that could not be measured.
@@ -160,9 +139,10 @@ impl Effect {
     pub(super) fn between(
         before: &[Answers],
         after: &[Answers],
-        goals: &[(String, Goal)],
+        plan: &Plan,
         first: &[&str],
     ) -> Self {
+        let (goals, assumptions) = (&plan.goals, Assumptions::of(plan));
         let mut effect = Self::default();
         let availability = Shift::of("availability", Class::Service, before, after);
         let fails_more = availability
@@ -176,7 +156,7 @@ impl Effect {
                 && matches!(goal, Some((_, Goal::Metric { id, .. })) if is_latency(id))
                 && passes(after, name) > passes(before, name);
             if !is_hollow {
-                effect.add_check(name, goal.is_some(), before, after);
+                effect.add_check(name, plan, before, after);
             }
         }
         effect.better.truncate(MAX_CHECKS);
@@ -202,7 +182,13 @@ impl Effect {
             };
             if let Some(shift) = Shift::of(id, class, before, after) {
                 let name = known.map_or(id, |(_, name, _)| name);
-                effect.add_metric(name, &shift, harm);
+                let is_guess = is_cost(id) && assumptions.prices.is_some();
+                let mark = if is_guess {
+                    " (placeholder prices)"
+                } else {
+                    ""
+                };
+                effect.add_metric(&format!("{name}{mark}"), &shift, harm);
             }
         }
         effect.better.truncate(limits[0]);
@@ -210,7 +196,13 @@ impl Effect {
         effect
     }
 
-    fn add_check(&mut self, name: &str, is_objective: bool, before: &[Answers], after: &[Answers]) {
+    fn add_check(&mut self, name: &str, plan: &Plan, before: &[Answers], after: &[Answers]) {
+        let is_objective = plan.goals.iter().any(|(want, _)| want == name);
+        let label = if Assumptions::of(plan).is_assumed_slo(name) {
+            format!("the assumed SLO \"{name}\"")
+        } else {
+            format!("\"{name}\"")
+        };
         let pairs = before.iter().zip(after);
         // A verdict that does not apply to a design cannot fail in it.
         let result = |run| outcome(run, name).unwrap_or(Holds::Yes);
@@ -229,7 +221,7 @@ impl Effect {
         let seeds = pairs.len();
         if failed_after > failed_before {
             let text = format!(
-                "\"{name}\" fails on {failed_after} of {seeds} seeds instead of {failed_before}"
+                "{label} fails on {failed_after} of {seeds} seeds instead of {failed_before}"
             );
             self.benefit -= weight * (failed_after - failed_before) as f64 / seeds as f64;
             self.add_regression(text, harm);
@@ -239,7 +231,7 @@ impl Effect {
             self.benefit += weight * (passed_after - passed_before) as f64 / seeds as f64;
             self.helps_objective |= is_objective;
             self.better.push(format!(
-                "\"{name}\" passes on {passed_after} of {seeds} seeds instead of {passed_before}"
+                "{label} passes on {passed_after} of {seeds} seeds instead of {passed_before}"
             ));
         }
         let is_open = |(old, new): &(Holds, Holds)| {
@@ -247,10 +239,10 @@ impl Effect {
         };
         if pairs.iter().any(is_open) {
             self.doubts
-                .push(format!("\"{name}\" is inconclusive with the change"));
+                .push(format!("{label} is inconclusive with the change"));
         } else if count(|(old, new)| *old != Holds::No && *new == Holds::No) > 0 {
             self.doubts.push(format!(
-                "\"{name}\" fails after the change, on a seed where it did not fail before"
+                "{label} fails after the change, on a seed where it did not fail before"
             ));
         }
     }

@@ -9,6 +9,7 @@ use netsplit_base::params::Issues;
 use netsplit_base::summary::{Holds, Summary};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Level;
+use netsplit_model::assumptions::is_unconfirmed_pass;
 use netsplit_model::runner::record;
 use netsplit_model::scenario::Document;
 
@@ -35,6 +36,8 @@ pub(super) struct Run {
     summary: Summary,
     pub(super) seed: u32,
     pub(super) measurements: Arc<Measurements>,
+    /// The indices of the SLOs that were met, but on assumed capacity.
+    pub(super) unconfirmed: Vec<usize>,
 }
 
 impl std::ops::Deref for Run {
@@ -46,6 +49,14 @@ impl std::ops::Deref for Run {
 }
 
 impl Run {
+    /// The text and result of each SLO, if the assumed capacity is taken to be right.
+    pub(super) fn slos(&self) -> impl Iterator<Item = (&str, Holds)> {
+        self.objectives.iter().enumerate().map(|(index, own)| {
+            let is_met = self.unconfirmed.contains(&index);
+            (&*own.want, if is_met { Holds::Yes } else { own.holds })
+        })
+    }
+
     /// The value of a metric, or 0 if it has none.
     pub(super) fn value(&self, id: &str) -> f64 {
         self.metric(id).and_then(|own| own.value).unwrap_or(0.0)
@@ -161,7 +172,11 @@ impl<'a> Simulator<'a> {
             .unzip();
         for ((key, job), summary) in missing.into_iter().zip(&jobs).zip((self.run)(&jobs)) {
             self.events.set(self.events.get() + summary.events);
+            let slos = 0..summary.objectives.len();
             let run = Run {
+                unconfirmed: slos
+                    .filter(|index| is_unconfirmed_pass(&job.plan, &summary, *index))
+                    .collect(),
                 summary: without_series(summary),
                 seed: job.seed,
                 measurements: job.measurements.get().cloned().unwrap_or_default(),

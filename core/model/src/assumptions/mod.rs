@@ -7,20 +7,15 @@ mod capacity;
 use std::sync::Arc;
 
 use netsplit_base::params::listed;
-use netsplit_base::summary::{Holds, Metric, ObjectiveResult};
+use netsplit_base::summary::{Holds, Metric, ObjectiveResult, Summary};
 use netsplit_engine::plan::{Goal, Plan};
 
 use crate::node_kinds;
+use crate::runner::objective;
 use crate::scenario::recorded::Fit;
 use crate::scenario::{Document, Scenario};
 
 const FAILED_FIT: &str = "This model failed its fit: its latency does not match the traces that it was built from, so its results may be wrong. See the fit report of `netsplit model`.";
-
-/// The start of the text of an SLO that passed only on assumed capacity.
-const UNCONFIRMED: &str = "The result depends on assumed capacity:";
-
-/// The end of the text of an SLO that the importer chose.
-const ASSUMED_SLO: &str = " This SLO is assumed; replace it with your own.";
 
 /// Warnings about guessed inputs that a scenario's results depend on, such as default prices. Each warning is display text
 /// that says how to replace the guess.
@@ -71,14 +66,17 @@ impl Assumptions {
 
     /// Makes a pass on assumed capacity inconclusive, and marks an assumed SLO.
     pub(crate) fn qualify(&self, goal: &Goal, result: &mut ObjectiveResult) {
-        let needs_capacity = matches!(goal, Goal::Metric { id, .. } if id != "cost");
-        if self.capacity.is_some() && needs_capacity && result.holds == Holds::Yes {
+        if self.prevents_pass(goal) && result.holds == Holds::Yes {
             result.holds = Holds::Undecided;
-            result.says = format!("{UNCONFIRMED} {}", result.says);
+            result.says = format!("The result depends on assumed capacity: {}", result.says);
         }
         if self.is_assumed_slo(&result.want) {
-            result.says += ASSUMED_SLO;
+            result.says += " This SLO is assumed; replace it with your own.";
         }
+    }
+
+    fn prevents_pass(&self, goal: &Goal) -> bool {
+        self.capacity.is_some() && matches!(goal, Goal::Metric { id, .. } if id != "cost")
     }
 
     /// Marks the costs that include placeholders. The mark is in the name, which every table, tile and chart shows.
@@ -98,14 +96,15 @@ pub fn is_cost(id: &str) -> bool {
     matches!(id, "cost" | "cost_per_million")
 }
 
-/// True if an SLO was met, and is inconclusive only because of [`Assumptions::capacity`].
-pub fn is_unconfirmed_pass(result: &ObjectiveResult) -> bool {
-    result.says.starts_with(UNCONFIRMED)
-}
-
-/// True if this is the result of an SLO that the importer chose.
-pub fn has_assumed_slo(result: &ObjectiveResult) -> bool {
-    result.says.ends_with(ASSUMED_SLO)
+/// True if `run` met the SLO `plan.goals[index]`, which is inconclusive only because of [`Assumptions::capacity`].
+pub fn is_unconfirmed_pass(plan: &Plan, run: &Summary, index: usize) -> bool {
+    let has_successes = || run.metric("availability").and_then(|own| own.value) > Some(0.0);
+    plan.goals.get(index).is_some_and(|(want, goal)| {
+        Assumptions::of(plan).prevents_pass(goal)
+            && run.truncated.is_none()
+            && has_successes()
+            && objective(want, goal, &run.metrics, &run.verdicts).holds == Holds::Yes
+    })
 }
 
 /// Stores a document's assumptions in its plan. `Plan` is exhaustive, so they are an extension of its first node.
@@ -119,11 +118,7 @@ pub(crate) fn attach(document: &Document, scenario: &Scenario, plan: &mut Plan) 
         let recorded = document.recorded();
         own.fit = (recorded.fit == Some(Fit::Failed)).then(|| FAILED_FIT.to_owned());
         own.capacity = capacity::caveat(document, scenario, &recorded, plan);
-        for (index, (want, _)) in plan.goals.iter().enumerate() {
-            if document.is_assumed(&format!("objectives.{index}.want")) {
-                own.assumed_slos.push(want.clone());
-            }
-        }
+        own.assumed_slos = document.assumed_slos();
         own.slos = (!own.assumed_slos.is_empty()).then(|| {
             let wants = own.assumed_slos.join(", ");
             format!("These SLOs are assumed, because the importer chose them: {wants}. Set your own in `objectives`.")

@@ -57,6 +57,15 @@ pub(super) fn describe(schema: &mut Value) {
 }
 
 impl Document {
+    /// The SLOs that the importer chose, as they are written in the scenario.
+    pub fn assumed_slos(&self) -> Vec<String> {
+        let slos = self.value()["objectives"].as_array().into_iter().flatten();
+        slos.enumerate()
+            .filter(|(index, _)| self.is_assumed(&format!("objectives.{index}.want")))
+            .filter_map(|(_, slo)| Some(slo["want"].as_str()?.to_owned()))
+            .collect()
+    }
+
     /// True if the value at `path` differs from the importer's guess. An edit of the text leaves the provenance as it was.
     pub(super) fn replaces_guess(&self, path: &str) -> bool {
         let (recorded, Some(value)) = (&self.value()[KEY], self.get(path)) else {

@@ -4,8 +4,8 @@ use netsplit_base::params::counted;
 use netsplit_base::summary::Holds;
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Goal, Plan};
-use netsplit_model::assumptions::is_unconfirmed_pass;
 
+use super::background;
 use crate::guidance::effect::is_latency;
 use crate::guidance::measurements::{Endpoint, Period, QUANTILES};
 use crate::guidance::simulator::Run;
@@ -14,8 +14,8 @@ use crate::guidance::simulator::Run;
 const MIN_LOST: f64 = 0.01;
 const MIN_FAILED: f64 = 3.0;
 
-/// The ratio of all publish calls that must be missing. Clients do not see an asynchronous one fail.
-const MIN_UNPUBLISHED: f64 = 0.05;
+/// The ratio of publish calls, or of asynchronous calls to stores, that must be missing. Clients do not see these fail.
+const MIN_DROPPED: f64 = 0.05;
 
 /// The factor by which an endpoint must slow down.
 const MIN_SLOWDOWN: f64 = 2.0;
@@ -87,14 +87,11 @@ impl Comparison {
 impl Harm {
     pub(super) fn of(comparison: Comparison, plan: &Plan, before: &Run, after: &Run) -> Self {
         let mut harm = Self::default();
-        for (old, new) in before.objectives.iter().zip(&after.objectives) {
-            match new.holds {
-                _ if old.holds != Holds::Yes && !is_unconfirmed_pass(old) => {}
-                Holds::No => harm.broken.push(new.want.clone()),
-                Holds::Undecided if !is_unconfirmed_pass(new) => {
-                    harm.undecided.push(new.want.clone());
-                }
-                Holds::Undecided | Holds::Yes => {}
+        for ((_, old), (want, new)) in before.slos().zip(after.slos()) {
+            match (old, new) {
+                (Holds::Yes, Holds::No) => harm.broken.push(want.to_owned()),
+                (Holds::Yes, Holds::Undecided) => harm.undecided.push(want.to_owned()),
+                (Holds::No | Holds::Undecided, _) | (_, Holds::Yes) => {}
             }
         }
         harm.size = 0.01 * harm.broken.len() as f64;
@@ -118,19 +115,34 @@ impl Harm {
             }
         }
         if comparison != Comparison::Load && harm.lost == 0.0 {
-            let [old, new] = [before, after].map(|run| published(plan, run));
-            if old - new >= MIN_FAILED.max(MIN_UNPUBLISHED * old) {
-                harm.size += 0.1;
-                harm.evidence.push(format!(
-                    "Brokers accept only {new} publish calls (baseline: {old})."
-                ));
-            }
+            harm.add_background_calls(plan, before, after);
         }
         harm
     }
 
     pub(super) fn is_some(&self) -> bool {
         self.size > 0.0
+    }
+
+    fn add_background_calls(&mut self, plan: &Plan, before: &Run, after: &Run) {
+        let mut compare = |routes: &[usize], subject: &str, calls: &str| {
+            let [old, new] = [before, after].map(|run| successes(run, routes));
+            if old - new >= MIN_FAILED.max(MIN_DROPPED * old) {
+                self.size += 0.1;
+                self.evidence
+                    .push(format!("{subject} only {new} {calls} (baseline: {old})."));
+            }
+        };
+        compare(
+            &background::publishes(plan),
+            "Brokers accept",
+            "publish calls",
+        );
+        compare(
+            &background::store_calls(plan),
+            "Stores complete",
+            "asynchronous calls",
+        );
     }
 
     fn add_endpoints(
@@ -174,15 +186,10 @@ impl Harm {
     }
 }
 
-/// The successful calls from handlers to brokers.
-fn published(plan: &Plan, run: &Run) -> f64 {
-    let traits = |node: u16| &plan.shape.traits[usize::from(node)];
-    let routes = plan.shape.routes.iter().zip(&run.routes);
-    let routes =
-        routes.filter(|(route, _)| traits(route.from).takes_events && traits(route.to).calls_later);
-    routes
-        .filter_map(|(_, totals)| totals.outcomes.first())
-        .sum::<u64>() as f64
+/// The successful attempts on some routes.
+fn successes(run: &Run, routes: &[usize]) -> f64 {
+    let totals = routes.iter().filter_map(|route| run.routes.get(*route));
+    totals.filter_map(|own| own.outcomes.first()).sum::<u64>() as f64
 }
 
 /// The size and description of a harmful slowdown, at the highest quantile that the requests can estimate.

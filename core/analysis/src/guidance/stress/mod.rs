@@ -2,6 +2,7 @@
 //!
 //! Every experiment runs on seed 1, like its baseline and its link, so that differences come from the fault.
 
+mod background;
 mod caveats;
 mod experiments;
 mod finding;
@@ -10,7 +11,6 @@ mod load;
 
 use netsplit_base::params::{Issue, Issues, counted, listed};
 use netsplit_base::summary::{Holds, Summary};
-use netsplit_model::assumptions::is_unconfirmed_pass;
 use netsplit_model::scenario::Document;
 use serde::Serialize;
 use serde_json::json;
@@ -130,14 +130,13 @@ pub fn stress_test_with(
     Ok(report)
 }
 
-const TRUNCATED: &str = "The run was truncated. Shorten the duration or lower the request rate.";
-
 /// The result of one experiment.
 enum Outcome {
     Harmed(Box<Finding>),
     /// The title, and a note on any side effect.
     Survived(String, Option<String>),
     NotTested(NotTested),
+    Truncated(Box<Experiment>),
 }
 
 fn not_tested(experiment: Experiment, reason: &str) -> Outcome {
@@ -150,7 +149,7 @@ fn not_tested(experiment: Experiment, reason: &str) -> Outcome {
 
 fn judge(experiment: Experiment, baseline: &Sample, sample: &Sample) -> Outcome {
     if sample.is_truncated() {
-        return not_tested(experiment, TRUNCATED);
+        return Outcome::Truncated(Box::new(experiment));
     }
     let (before, after) = (&baseline.runs[0], &sample.runs[0]);
     let harm = Harm::of(experiment.comparison, &baseline.plan, before, after);
@@ -195,11 +194,12 @@ impl StressReport {
                 self.survived.push(title);
                 self.notes.extend(note);
             }
-            Outcome::NotTested(untested) => {
-                if untested.reason == TRUNCATED {
-                    self.inconclusive.push(untested.title.clone());
-                }
-                self.not_tested.push(untested);
+            Outcome::NotTested(untested) => self.not_tested.push(untested),
+            Outcome::Truncated(experiment) => {
+                let reason =
+                    "The run was truncated. Shorten the duration or lower the request rate.";
+                self.inconclusive.push(experiment.title.clone());
+                self.add(not_tested(*experiment, reason), on_finding);
             }
         }
     }
@@ -270,11 +270,8 @@ fn baseline(
         )?;
         sample = measure(&calm)?;
     }
-    let missed = sample.runs[0]
-        .objectives
-        .iter()
-        .filter(|one| one.holds != Holds::Yes && !is_unconfirmed_pass(one));
-    let missed = listed(missed.map(|one| one.want.as_str()));
+    let slos = sample.runs[0].slos();
+    let missed = listed(slos.filter_map(|(want, holds)| (holds != Holds::Yes).then_some(want)));
     if !missed.is_empty() {
         notes.push(format!(
             "These SLOs do not pass even without a fault: {missed}."

@@ -17,6 +17,9 @@ const OTHER_WORDS: [&str; 8] = [
     "seconds", "second", "ms", "age", "time", "latency", "rate", "bytes",
 ];
 
+/// The values that `autoscale.lag` accepts.
+const THRESHOLDS: std::ops::RangeInclusive<u32> = 1..=1_000_000_000;
+
 /// KEDA's triggers on a backlog, each with the key of its target and that key's default.
 const TRIGGERS: [(&str, &str, Option<u32>); 8] = [
     ("kafka", "lagThreshold", Some(10)),
@@ -42,8 +45,8 @@ pub(super) fn target(metric: &Value) -> Option<u32> {
             .get("targetAverageValue")
             .unwrap_or(&external["target"]["averageValue"]),
     )?;
-    let lag = value.replace('k', "000").parse().ok();
-    lag.filter(|_| has(&BACKLOG_WORDS) && !has(&OTHER_WORDS))
+    let lag = value.replace('k', "000").parse().ok()?;
+    (THRESHOLDS.contains(&lag) && has(&BACKLOG_WORDS) && !has(&OTHER_WORDS)).then_some(lag)
 }
 
 /// The Horizontal Pod Autoscaler that KEDA creates for a `ScaledObject`.

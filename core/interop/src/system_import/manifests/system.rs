@@ -195,10 +195,8 @@ impl System {
                 let marks = &draft.scenario["provenance"];
                 if let Some(path) = above.find(|path| marks[*path] == "declared") {
                     let (place, problem) = (&issue.path, &issue.problem);
-                    match place
-                        .strip_suffix(".autoscale.lag")
-                        .filter(|_| problem.contains("no subscription"))
-                    {
+                    // An imported threshold is in range, so it can only lack a subscription.
+                    match place.strip_suffix(".autoscale.lag") {
                         Some(node) => self
                             .notes
                             .list(NO_SUBSCRIPTION, node.trim_start_matches("nodes.")),

@@ -8,7 +8,6 @@ mod symptoms;
 
 use netsplit_base::params::Issues;
 use netsplit_base::summary::Holds;
-use netsplit_model::assumptions::is_unconfirmed_pass;
 use netsplit_model::scenario::Document;
 use serde_json::Value;
 
@@ -83,10 +82,10 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
             continue;
         };
         let mut failure = check.failure(&baseline, seed);
-        let objectives = &baseline.runs[seed as usize - 1].objectives;
+        let unconfirmed = &baseline.runs[seed as usize - 1].unconfirmed;
         if check
             .objective
-            .is_some_and(|index| is_unconfirmed_pass(&objectives[index]))
+            .is_some_and(|own| unconfirmed.contains(&own))
         {
             failure.no_cure = Some("Supply the assumed values to decide this SLO".to_owned());
             failures.push(failure);
