@@ -27,7 +27,7 @@ use std::process::ExitCode;
 /// Result of a chore; an error is a sentence that says what went wrong and what to do.
 type Outcome<T = ()> = Result<T, String>;
 
-/// Every chore of the project.
+/// Runs the development tasks.
 #[derive(Parser)]
 #[command(name = "cargo xtask", bin_name = "cargo xtask")]
 struct Line {
@@ -37,7 +37,7 @@ struct Line {
 
 #[derive(Subcommand)]
 enum Verb {
-    /// Installs whatever is missing; a second time it only looks.
+    /// Installs the missing tools.
     Setup,
     /// Builds the page, serves it and rebuilds it as you save.
     Serve {
@@ -51,7 +51,7 @@ enum Verb {
         #[arg(long, conflicts_with = "dev")]
         release: bool,
     },
-    /// Leaves the finished site in `dist/`.
+    /// Builds the release site into `dist/`.
     Build,
     /// Runs the quick tests, the named stages, or all stages with `--full`.
     Test(test::Options),

@@ -48,7 +48,7 @@ Examples:
   netsplit sweep hedged-requests --over after=5ms,20ms,100ms,1s --metric p99 --metric amplification
   netsplit sweep start --over rate=200/s,400/s --over nodes.app.replicas=2..4
   netsplit sweep mine.json --over nodes.app.replicas=1..8 --seeds 100 --output csv > replicas.csv
-  netsplit sweep mine.json --over rate=10/s..900/s --output json --shard 2/4   part 2 of 4; concatenate the outputs of all parts
+  netsplit sweep mine.json --over rate=10/s..900/s --output json --shard 2/4   part 2 of 4; JSON parts can be concatenated
 
 Exit codes: 0 after a sweep, 2 if the input is invalid, 3 if a run was truncated or an SLO is inconclusive.")]
 pub(crate) struct Sweep {

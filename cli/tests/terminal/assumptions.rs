@@ -341,7 +341,19 @@ fn a_declared_retry_of_a_traced_insert_may_write_twice() {
         let traces: Value = (1..=50).flat_map(trace).collect();
         let model = with_input(&["model", "-"], traces.to_string().as_bytes()).json();
         let retry = "--set calls.app->postgresql.retry.attempts=3";
+        let report = on(&model, "report --set duration=6s").out;
+        assert!(!is_found || !report.contains("attempts"), "{report}");
         let said = on(&model, &format!("lint --seeds 0 {retry}"));
         assert_eq!(said.out.contains("[retry-twice]"), is_found, "{}", said.out);
     }
+}
+
+#[test]
+fn optimize_warns_of_a_design_that_is_fast_because_it_fails() {
+    let mut design = scenario();
+    design["objectives"] = json!([{ "want": "p99 <= 1s" }]);
+    let optimize = "optimize --over replicas=1,2 --seeds 1 --confirm 1";
+    assert!(!on(&design, optimize).out.contains("failing fast"));
+    let failing = on(&design, &format!("{optimize} --set global.errors=50%"));
+    assert_says(&failing, 0, "by failing fast");
 }

@@ -255,9 +255,57 @@ fn dropped_asynchronous_writes_are_harm() {
             let lost = all.iter().find(|one| one.target == "audit").expect(first);
             // 4 of 13 s at 50 requests/s are lost.
             let words: Vec<_> = lost.evidence[0].split(' ').collect();
-            assert_eq!(words[..3], ["Stores", "complete", "only"]);
-            let completed: f64 = words[3].parse().unwrap();
+            let completed: f64 = words[1].parse().expect(&lost.evidence[0]);
             assert!((completed - 450.0).abs() <= 3.0, "{lost:?}");
+        });
+    }
+}
+
+#[test]
+fn a_write_that_fails_behind_a_fallback_is_harm_and_a_read_is_not() {
+    for (does, is_harm) in [("write", true), ("read", false)] {
+        let mut scenario = shop();
+        scenario["requests"] = json!({ "order": { "does": does } });
+        scenario["calls"]["web->db"] = json!({ "fallback": "static" });
+        with(scenario, |report, _| {
+            let is_harmless = report.survived.contains(&"db crashes".to_owned());
+            assert_eq!(is_harmless, !is_harm, "{report:?}");
+        });
+    }
+}
+
+#[test]
+fn asynchronous_work_that_overflows_its_queue_is_an_overload() {
+    let mut scenario = shop();
+    // It serves 20 of 50 calls/s.
+    scenario["nodes"]["ads"] = json!({
+        "kind": "service", "concurrency": 1, "queue": 5, "handlers": { "any": [{ "work": "50ms" }] },
+    });
+    with(scenario, |report, _| {
+        let first = &report.findings[0];
+        assert_eq!(
+            (&*first.target, first.load),
+            ("ads", Some(1.0)),
+            "{report:?}"
+        );
+    });
+}
+
+#[test]
+fn an_outage_that_ends_before_a_deep_probe_fails_is_not_harmless() {
+    for (period, is_tested) in [("10s", false), ("500ms", true)] {
+        let mut scenario = shop();
+        scenario["nodes"]["web"]["handlers"]["deep"] = json!([{ "call": "ads" }]);
+        scenario["nodes"]["web"]["readiness"] = json!({ "endpoint": "deep", "period": period });
+        with(scenario, |report, _| {
+            let title = "ads crashes";
+            let did_harm = report.findings.iter().any(|own| own.title == title);
+            let is_untested = report.not_tested.iter().any(|own| own.title == title);
+            assert_eq!(
+                (did_harm, is_untested),
+                (is_tested, !is_tested),
+                "{report:?}"
+            );
         });
     }
 }

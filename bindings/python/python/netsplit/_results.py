@@ -82,7 +82,7 @@ class _Drawable:
         raise NotImplementedError
 
     def diagram(self, at: float | None = None, figure: str | None = None) -> Svg:
-        """Simulate again, and draw the architecture or a figure such as `raft` at an instant in seconds."""
+        """Simulate again, and draw the architecture or a figure such as `queue:app` at an instant in seconds."""
         return Svg(_native.draw(*self._run(), at, figure))
 
     def _repr_svg_(self) -> str | None:

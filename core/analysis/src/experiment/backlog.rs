@@ -1,9 +1,13 @@
-//! Detects a backlog that is still growing when a run ends. Request SLOs miss it if the work is asynchronous.
+//! Detects a backlog that is still growing when a run ends, or that overflows its queue. Request SLOs miss it if the work is asynchronous.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use netsplit_base::summary::{Chart, Line};
 use netsplit_base::unit::Unit;
+use netsplit_engine::plan::{Op, Plan, Program};
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::Outcome;
 
 /// The charts that show backlogs: consumer lag, the queues of nodes, and their thread utilisation.
 pub(crate) const CHARTS: [&str; 3] = ["backlog", "queue", "utilisation"];
@@ -20,25 +24,40 @@ const MIN_INCREASE: f64 = 10.0;
 /// A backlog that ends below this ratio of its peak is draining.
 const DRAINING: f64 = 0.8;
 
-/// A backlog that keeps growing.
+/// A queue overflows if it rejects this ratio of the asynchronous calls to it.
+const MIN_REJECTED: f64 = 0.05;
+
+/// A backlog that keeps growing, or that would if its queue were unbounded.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Backlog {
-    /// The label of the node, or `all` for the only subscription.
-    pub(crate) name: String,
-    pub(crate) is_consumer_lag: bool,
-    /// Its growth per second in the second half of the run.
+    /// The label of the node, `all` for the only subscription, or the name of the call that overflows.
+    name: String,
+    kind: Kind,
+    /// Its growth per second in the second half of the run, or the rejected calls per second.
     pub(crate) growth: f64,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Kind {
+    Queue,
+    ConsumerLag,
+    /// With the number of rejected calls.
+    Overflow(u64),
 }
 
 impl fmt::Display for Backlog {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(if self.is_consumer_lag {
-            "the backlog (consumer lag)"
-        } else {
-            "the backlog in the queue"
-        })?;
-        if !self.is_consumer_lag || self.name != TOTAL {
-            write!(f, " of {}", self.name)?;
+        let name = &self.name;
+        match self.kind {
+            Kind::Queue => write!(f, "the backlog in the queue of {name}")?,
+            Kind::ConsumerLag if name == TOTAL => f.write_str("the backlog (consumer lag)")?,
+            Kind::ConsumerLag => write!(f, "the backlog (consumer lag) of {name}")?,
+            Kind::Overflow(calls) => {
+                return write!(
+                    f,
+                    "{calls} asynchronous calls on {name} are rejected and lost"
+                );
+            }
         }
         write!(
             f,
@@ -48,8 +67,36 @@ impl fmt::Display for Backlog {
     }
 }
 
+/// The worst backlog that grows in `charts`, or else one that overflows in the run.
+pub(crate) fn find(plan: &Plan, recording: &Recording, charts: &[Chart]) -> Option<Backlog> {
+    let overflow = |route: u16| {
+        let series = &recording.routes[usize::from(route)];
+        let [rejected, served] =
+            [Outcome::Rejected, Outcome::Success].map(|own| series.outcomes[own as usize]);
+        // A retry may still deliver a rejected call.
+        let lost = rejected.min(series.originals.saturating_sub(served));
+        (lost as f64 > MIN_INCREASE.max(MIN_REJECTED * series.originals as f64)).then(|| Backlog {
+            name: plan.shape.topology.routes[usize::from(route)].name.clone(),
+            kind: Kind::Overflow(lost),
+            growth: lost as f64 / plan.duration.as_secs(),
+        })
+    };
+    growing(charts).or_else(|| async_routes(plan).into_iter().find_map(overflow))
+}
+
+/// The routes that an `async` step calls.
+pub(crate) fn async_routes(plan: &Plan) -> BTreeSet<u16> {
+    let nodes = plan.settings[0].nodes.iter();
+    let programs = nodes.flat_map(|node| node.handlers.all());
+    programs
+        .flat_map(Program::used_ops)
+        .filter(|(op, usage)| usage.is_async || matches!(op, Op::Async(_)))
+        .flat_map(|(op, _)| op.routes().iter().copied())
+        .collect()
+}
+
 /// The backlog that grows fastest, if any is still growing at the end.
-pub(crate) fn growing(charts: &[Chart]) -> Option<Backlog> {
+fn growing(charts: &[Chart]) -> Option<Backlog> {
     let utilisation = charts.iter().filter(|chart| chart.id == CHARTS[2]);
     let is_saturated = utilisation.flat_map(|chart| &chart.lines).any(|line| {
         let late = &line.values[line.values.len() / 2..];
@@ -66,7 +113,11 @@ pub(crate) fn growing(charts: &[Chart]) -> Option<Backlog> {
             Some(Backlog {
                 growth: growth(chart, line, is_consumer_lag && is_saturated)?,
                 name: line.name.clone(),
-                is_consumer_lag,
+                kind: if is_consumer_lag {
+                    Kind::ConsumerLag
+                } else {
+                    Kind::Queue
+                },
             })
         })
     });

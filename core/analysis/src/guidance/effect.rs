@@ -180,7 +180,12 @@ impl Effect {
                 Class::Resource if !effect.helps_objective => Harm::Overhead,
                 Class::Latency | Class::Resource | Class::Detail => Harm::None,
             };
-            if let Some(shift) = Shift::of(id, class, before, after) {
+            let is_harmless_latency = class == Class::Latency && harm == Harm::None;
+            let shift = Shift::of(id, class, before, after);
+            let is_shown = |shift: &Shift| {
+                !is_harmless_latency || shift.gain >= 0.0 || slows_successes(id, before, after)
+            };
+            if let Some(shift) = shift.filter(is_shown) {
                 let name = known.map_or(id, |(_, name, _)| name);
                 let is_guess = is_cost(id) && assumptions.prices.is_some();
                 let mark = if is_guess {
@@ -273,6 +278,12 @@ impl Effect {
         }
         self.worse.push(text);
     }
+}
+
+/// False if a latency metric rose only because fewer requests fail fast.
+fn slows_successes(id: &str, before: &[Answers], after: &[Answers]) -> bool {
+    let shift = Shift::of(&format!("{id}_success"), Class::Latency, before, after);
+    shift.is_none_or(|shift| shift.gain < 0.0 && shift.is_large())
 }
 
 /// True if a database from traces is replicated. Its transactions store no data, so every read of a written key would count as stale.

@@ -78,11 +78,11 @@ impl Measurements {
         Self {
             whole: Period {
                 endpoints: endpoints(plan, recording, &(first.start..last.end)),
-                backlog: backlog::growing(&summary.charts),
+                backlog: backlog::find(plan, recording, &summary.charts),
             },
             middle: Period {
                 endpoints: endpoints(plan, recording, &middle),
-                backlog: backlog::growing(&clipped),
+                backlog: backlog::find(plan, recording, &clipped),
             },
             nodes: nodes.map(|node| load(plan, recording, node)).collect(),
         }

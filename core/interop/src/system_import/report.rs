@@ -51,12 +51,13 @@ impl FitReport {
         ))
     }
 
-    /// True if a quantile does not match, at an entry point with 20 traces or 1 % of them.
+    /// True if most traces are left out, or a quantile does not match at an entry point with 20 traces or 1 % of them.
     pub(super) fn has_failed(&self) -> bool {
-        self.entries.iter().any(|entry| {
-            (entry.traces >= 20 || 100 * entry.traces >= self.covered_traces)
-                && !entry.quantiles.iter().all(QuantileFit::matches)
-        })
+        2 * self.covered_traces < self.traces
+            || self.entries.iter().any(|entry| {
+                (entry.traces >= 20 || 100 * entry.traces >= self.covered_traces)
+                    && !entry.quantiles.iter().all(QuantileFit::matches)
+            })
     }
 }
 

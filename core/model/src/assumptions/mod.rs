@@ -15,7 +15,7 @@ use crate::runner::objective;
 use crate::scenario::recorded::Fit;
 use crate::scenario::{Document, Scenario};
 
-const FAILED_FIT: &str = "This model failed its fit: its latency does not match the traces that it was built from, so its results may be wrong. See the fit report of `netsplit model`.";
+const FAILED_FIT: &str = "This model failed its fit: it does not match the traces that it was built from, so its results may be wrong. See the fit report of `netsplit model`.";
 
 /// Warnings about guessed inputs that a scenario's results depend on, such as default prices. Each warning is display text
 /// that says how to replace the guess.

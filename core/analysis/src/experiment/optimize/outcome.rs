@@ -13,6 +13,9 @@ use super::candidate::{Candidate, cheaper, mean};
 use crate::experiment::seeds::Design;
 use crate::experiment::{Chance, catalogue, space};
 
+/// A design with a lower availability gets a warning, unless an SLO allows it.
+const LOW_AVAILABILITY: f64 = 0.99;
+
 /// Confidence level of [`Confirmation::min_pass_rate`].
 const CONFIDENCE: f64 = 0.95;
 
@@ -234,6 +237,15 @@ impl Optimizer {
             || design.plan().wants(super::COST)
         {
             all.extend(assumptions.prices.clone());
+        }
+        let limits_failures = ["availability", "goodput"].map(|id| design.plan().wants(id));
+        let runs = cheapest.into_iter().flat_map(Candidate::runs);
+        let lowest = runs.filter_map(|run| run.availability).fold(1.0, f64::min);
+        if lowest < LOW_AVAILABILITY && !limits_failures.contains(&true) {
+            all.push(format!(
+                "No SLO limits failures, and this design's availability is as low as {}. It may meet a latency SLO by failing fast; add an SLO such as `availability >= 99%`.",
+                Unit::Share.print(lowest)
+            ));
         }
         all
     }

@@ -37,6 +37,7 @@ pub(super) struct Sample {
     /// True if the cost is the same on every seed.
     pub(super) is_cost_fixed: bool,
     pub(super) latency: Option<f64>,
+    pub(super) availability: Option<f64>,
     /// Why the run did not pass.
     pub(super) reasons: Vec<String>,
     /// Distance from passing: each SLO adds between 0 and 1.
@@ -56,7 +57,7 @@ impl DesignTrial {
     fn sample(&self, design: &Design) -> Sample {
         let (plan, (answers, backlog)) = (
             design.plan(),
-            design.run_for_capacity(self.seed, &[&self.cost, &self.latency]),
+            design.run_for_capacity(self.seed, &[&self.cost, &self.latency, "availability"]),
         );
         let is_cost_fixed = self.cost == COST && plan.deployments.is_empty();
         let cost = if is_cost_fixed {
@@ -95,6 +96,7 @@ impl DesignTrial {
             cost,
             is_cost_fixed,
             latency: answers.value(&self.latency),
+            availability: answers.value("availability"),
             shortfall: misses.iter().map(|miss| miss.distance).sum(),
             reasons: misses.into_iter().map(|miss| miss.reason).collect(),
             failed_verdicts: failed.map(|(name, _)| name.clone()).collect(),

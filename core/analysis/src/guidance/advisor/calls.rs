@@ -147,8 +147,16 @@ pub(super) fn retry_twice(system: &System<'_>) -> Vec<Finding> {
     each(system, |call| {
         let settings = call.settings;
         let careless = !settings.retry.rules.idempotent_only && !settings.knows_repetitions;
-        (settings.retry.attempts > 1 && careless && system.writes(call)).then(|| {
-            let problem = "the call retries a non-idempotent write: if the first attempt took effect but its response came too late, the write takes effect twice";
+        let is_unsafe = || {
+            system.writes(call)
+                || settings.retried.contain(Outcome::Timeout) && system.may_write(call)
+        };
+        (settings.retry.attempts > 1 && careless && is_unsafe()).then(|| {
+            let problem = if system.writes(call) {
+                "the call retries a non-idempotent write: if the first attempt took effect but its response came too late, the write takes effect twice"
+            } else {
+                "the call retries a traced operation that may be a write: unless it is idempotent, a late response makes it take effect twice"
+            };
             let callee = &system.node(call.to).name;
             let remedy = "Retry only idempotent requests";
             let fix = [("retry.idempotent_only", json!(true))];

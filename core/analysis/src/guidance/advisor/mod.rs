@@ -11,6 +11,7 @@ mod cycles;
 mod deployment;
 pub(super) mod diagnosis;
 mod evidence;
+pub(super) mod hidden_harm;
 mod nodes;
 pub(super) mod resources;
 mod sagas;
@@ -27,6 +28,9 @@ use serde_json::Value;
 
 pub use evidence::assumptions;
 use system::System;
+
+/// The node that the importer adds to a topic without a traced consumer.
+pub(super) const UNTRACED_CONSUMERS: &str = "untraced_consumers";
 
 /// A design mistake and its suggested fix.
 #[derive(Clone, PartialEq, Debug, Serialize)]

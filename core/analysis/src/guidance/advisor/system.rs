@@ -15,7 +15,7 @@ use netsplit_model::scenario::{Deed, Document, Provenance, Scenario, Step};
 use serde_json::{Value, json};
 
 use super::steps::{self, Operation};
-use super::words::{inserts, only_reads};
+use super::words::only_reads;
 use crate::experiment;
 
 /// A scenario with its plan.
@@ -224,8 +224,6 @@ impl<'a> System<'a> {
             return may_write && self.kind(call.from).writes_to(site, callee);
         };
         let parameters = self.parameters(call.to);
-        // A traced transaction has no statements, only a name.
-        let is_traced = self.is_measured(&format!("nodes.{callee}.transactions"));
         handlers.iter().any(|(handler, steps)| {
             let mut calls = steps::calls(steps).into_iter();
             calls.any(|(name, operation)| {
@@ -239,7 +237,6 @@ impl<'a> System<'a> {
                             let statements = parameters["transactions"][name].as_array();
                             let mut statements = statements.into_iter().flatten();
                             statements.any(|statement| statement.get("write").is_some())
-                                || is_traced && inserts(name)
                         }
                     }
             })
@@ -252,15 +249,11 @@ impl<'a> System<'a> {
             ["handlers", "transactions"].iter().any(|key| {
                 let path = format!("nodes.{}.{key}", self.node(own.to).name);
                 let operations = self.document.get(&path).and_then(Value::as_object);
-                self.is_measured(&path)
+                self.document.provenance(&path) == Some(Provenance::Measured)
                     && operations.is_some_and(|all| !all.keys().all(|name| only_reads(name)))
             })
         };
         self.writes(call) || self.downstream(call).any(is_unknown)
-    }
-
-    fn is_measured(&self, path: &str) -> bool {
-        self.document.provenance(path) == Some(Provenance::Measured)
     }
 
     /// The calls that a call causes while its caller waits, itself included.

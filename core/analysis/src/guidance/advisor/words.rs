@@ -76,11 +76,6 @@ pub(super) fn only_reads(name: &str) -> bool {
         && !STEMS.iter().any(|stem| name.contains(stem))
 }
 
-/// True if the name of a traced database operation says that each repetition adds data, as `insert` does.
-pub(super) fn inserts(name: &str) -> bool {
-    words(name).any(|word| word.starts_with("insert"))
-}
-
 /// True if a text names a database.
 pub(super) fn is_database(text: &str) -> bool {
     words(text).any(|word| DATABASES.contains(&word.as_str()))

@@ -5,16 +5,16 @@ use netsplit_model::scenario::Provenance;
 
 use super::Weakness;
 use super::experiments::Experiment;
+use crate::guidance::advisor::UNTRACED_CONSUMERS;
+use crate::guidance::advisor::hidden_harm::slow_probe;
+use crate::guidance::measurements::thirds;
 use crate::guidance::simulator::Sample;
-
-/// The node that the importer adds to a topic without a traced consumer.
-const UNTRACED_CONSUMERS: &str = "untraced_consumers";
 
 /// Why an experiment cannot prove anything, if that is known without running it.
 pub(super) fn untestable(experiment: &Experiment, baseline: &Sample) -> Option<&'static str> {
     if !has_traffic(experiment, baseline) {
         return Some(
-            "No simulated request reaches the target. Add the calls to it, or import traces that show them.",
+            "No simulated request reaches the target. Add the calls to it, or import traces that show them. If they are rare, raise the duration.",
         );
     }
     if experiment.target == UNTRACED_CONSUMERS && is_assumed(experiment, baseline) {
@@ -71,7 +71,27 @@ pub(super) fn untested(
         ),
     };
     let capacity = || Assumptions::of(&sample.plan).capacity.clone();
-    reason.map(str::to_owned).or_else(capacity)
+    let reason = reason.map(str::to_owned);
+    reason
+        .or_else(|| probe(experiment, baseline))
+        .or_else(capacity)
+}
+
+/// A probe that depends on the target, but cannot reach its failure threshold during the fault.
+fn probe(experiment: &Experiment, baseline: &Sample) -> Option<String> {
+    if experiment.comparison != super::Comparison::Outage {
+        return None;
+    }
+    let [_, middle, _] = thirds(&baseline.plan);
+    let (probe, time) = slow_probe(
+        &baseline.document,
+        &experiment.nodes,
+        middle.end - middle.start,
+    )?;
+    Some(format!(
+        "The {probe} calls the target, and needs an outage of {time} to reach its failure threshold. Raise the duration to at least {}.",
+        time * 4
+    ))
 }
 
 /// True if a `cached` step says what happens without a cache.

@@ -214,14 +214,7 @@ impl Finding {
     pub fn fix(&self, simulator: &Simulator<'_>) -> Option<(Assessment, bool)> {
         let baseline = simulator.sample(&self.baseline).ok()?;
         let sample = simulator.sample(&self.document).ok()?;
-        let compare = |comparison, run: &Run| {
-            Harm::of(
-                comparison,
-                &baseline.plan,
-                &baseline.runs[run.seed as usize - 1],
-                run,
-            )
-        };
+        let compare = |comparison, run: &Run| Harm::of(comparison, &baseline, run);
         // With a second replica the crash is no longer an outage, and may lose the requests in flight.
         let comparison = match self.comparison {
             Comparison::Outage if compare(Comparison::Fault, sample.runs.first()?).is_some() => {

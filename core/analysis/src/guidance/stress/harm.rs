@@ -1,20 +1,21 @@
 //! Decides whether an experiment did harm, by comparing each endpoint with the baseline.
 
 use netsplit_base::params::counted;
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::{Holds, RouteSummary};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Goal, Plan};
+use netsplit_model::scenario::Document;
 
-use super::background;
+use crate::guidance::advisor::hidden_harm::retain_writes;
 use crate::guidance::effect::is_latency;
 use crate::guidance::measurements::{Endpoint, Period, QUANTILES};
-use crate::guidance::simulator::Run;
+use crate::guidance::simulator::{Run, Sample};
 
 /// The ratio and the number of an endpoint's requests that must fail. A crash always loses the few that are in flight.
 const MIN_LOST: f64 = 0.01;
 const MIN_FAILED: f64 = 3.0;
 
-/// The ratio of publish calls, or of asynchronous calls to stores, that must be missing. Clients do not see these fail.
+/// The ratio of the writes on a call that must be lost, if clients do not see them fail.
 const MIN_DROPPED: f64 = 0.05;
 
 /// The factor by which an endpoint must slow down.
@@ -85,7 +86,8 @@ impl Comparison {
 }
 
 impl Harm {
-    pub(super) fn of(comparison: Comparison, plan: &Plan, before: &Run, after: &Run) -> Self {
+    pub(super) fn of(comparison: Comparison, baseline: &Sample, after: &Run) -> Self {
+        let (plan, before) = (&baseline.plan, &*baseline.runs[after.seed as usize - 1]);
         let mut harm = Self::default();
         for ((_, old), (want, new)) in before.slos().zip(after.slos()) {
             match (old, new) {
@@ -115,7 +117,7 @@ impl Harm {
             }
         }
         if comparison != Comparison::Load && harm.lost == 0.0 {
-            harm.add_background_calls(plan, before, after);
+            harm.add_lost_writes(&baseline.document, before, after);
         }
         harm
     }
@@ -124,25 +126,24 @@ impl Harm {
         self.size > 0.0
     }
 
-    fn add_background_calls(&mut self, plan: &Plan, before: &Run, after: &Run) {
-        let mut compare = |routes: &[usize], subject: &str, calls: &str| {
-            let [old, new] = [before, after].map(|run| successes(run, routes));
-            if old - new >= MIN_FAILED.max(MIN_DROPPED * old) {
-                self.size += 0.1;
-                self.evidence
-                    .push(format!("{subject} only {new} {calls} (baseline: {old})."));
-            }
-        };
-        compare(
-            &background::publishes(plan),
-            "Brokers accept",
-            "publish calls",
-        );
-        compare(
-            &background::store_calls(plan),
-            "Stores complete",
-            "asynchronous calls",
-        );
+    fn add_lost_writes(&mut self, document: &Document, before: &Run, after: &Run) {
+        let totals = |route: u16| [before, after].map(|run| &run.routes[usize::from(route)]);
+        // A fix may add routes, and then their indices differ.
+        let pairs = before.routes.iter().zip(&after.routes).zip(0..);
+        let pairs = pairs.filter(|((old, new), _)| old.route == new.route);
+        let mut routes: Vec<u16> = pairs
+            .filter_map(|((old, new), route)| loses_calls(old, new).then_some(route))
+            .collect();
+        if !routes.is_empty() {
+            retain_writes(document, &mut routes);
+        }
+        self.size += 0.1 * routes.len() as f64;
+        for route in routes.into_iter().take(MAX_NAMED) {
+            let ([old, new], name) = (totals(route).map(successes), &totals(route)[0].route);
+            self.evidence.push(format!(
+                "Only {new} calls on {name} succeed (baseline: {old}), and clients do not see the others fail."
+            ));
+        }
     }
 
     fn add_endpoints(
@@ -186,10 +187,15 @@ impl Harm {
     }
 }
 
-/// The successful attempts on some routes.
-fn successes(run: &Run, routes: &[usize]) -> f64 {
-    let totals = routes.iter().filter_map(|route| run.routes.get(*route));
-    totals.filter_map(|own| own.outcomes.first()).sum::<u64>() as f64
+fn successes(route: &RouteSummary) -> f64 {
+    route.outcomes.first().map_or(0.0, |count| *count as f64)
+}
+
+/// True if clearly fewer calls succeed because they fail, and not because closed-loop clients send fewer.
+fn loses_calls(before: &RouteSummary, after: &RouteSummary) -> bool {
+    let failures = |route: &RouteSummary| route.outcomes.iter().skip(1).sum::<u64>() as f64;
+    let lost = (successes(before) - successes(after)).min(failures(after) - failures(before));
+    lost >= MIN_FAILED.max(MIN_DROPPED * successes(before))
 }
 
 /// The size and description of a harmful slowdown, at the highest quantile that the requests can estimate.

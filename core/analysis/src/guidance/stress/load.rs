@@ -91,7 +91,7 @@ impl LoadSearch<'_> {
         let (_, light) = self.at(LIGHT)?;
         let mut experiment = experiments::load(self.baseline, 1.0)?;
         "The present load is too high".clone_into(&mut experiment.title);
-        let mut harm = Harm::of(experiment.comparison, &light.plan, &light.runs[0], run);
+        let mut harm = Harm::of(experiment.comparison, &light, run);
         harm.evidence
             .push("The baseline of this finding is a quarter of the present load.".to_owned());
         let finding = harm

@@ -2,7 +2,6 @@
 //!
 //! Every experiment runs on seed 1, like its baseline and its link, so that differences come from the fault.
 
-mod background;
 mod caveats;
 mod experiments;
 mod finding;
@@ -152,7 +151,7 @@ fn judge(experiment: Experiment, baseline: &Sample, sample: &Sample) -> Outcome 
         return Outcome::Truncated(Box::new(experiment));
     }
     let (before, after) = (&baseline.runs[0], &sample.runs[0]);
-    let harm = Harm::of(experiment.comparison, &baseline.plan, before, after);
+    let harm = Harm::of(experiment.comparison, baseline, after);
     let mut endpoints = before.measurements.whole.endpoints.iter();
     if harm.is_some() {
         Outcome::Harmed(Box::new(Finding::new(experiment, harm, baseline, sample)))

@@ -26,6 +26,10 @@ const MIN_REQUESTS: usize = 10;
 /// The number of visits that one run simulates, if it then has a reasonable number of requests.
 const VISITS: f64 = 40_000.0;
 
+/// HTTP methods.
+const READS: [&str; 3] = ["GET", "HEAD", "OPTIONS"];
+const WRITES: [&str; 4] = ["POST", "PUT", "PATCH", "DELETE"];
+
 /// The visits, and what was estimated from them.
 #[derive(Clone, Copy)]
 pub(crate) struct Fit<'a> {
@@ -255,6 +259,9 @@ impl<'a> Fit<'a> {
                 let share = significant(100.0 * entry.rate / rate);
                 let request = json!({ "share": share, "does": operation(&endpoint.label) });
                 draft.set(&format!("requests.{}", endpoint.id), request, Measured);
+                if !has_method(&endpoint.label, &READS) && !has_method(&endpoint.label, &WRITES) {
+                    draft.mark(&format!("requests.{}.does", endpoint.id), Assumed);
+                }
                 types.push(&endpoint.id);
             }
             let rate = format!("{}/s", significant(rate.clamp(0.001, 1e6)));
@@ -312,16 +319,16 @@ impl<'a> Fit<'a> {
 
 /// The operation of a request type, by its HTTP method.
 pub(super) fn operation(label: &str) -> &'static str {
-    let is_write = |word: &str| {
-        ["POST", "PUT", "PATCH", "DELETE"]
-            .iter()
-            .any(|method| word.eq_ignore_ascii_case(method))
-    };
-    if label.split(' ').any(is_write) {
+    if has_method(label, &WRITES) {
         "write"
     } else {
         "read"
     }
+}
+
+fn has_method(label: &str, methods: &[&str]) -> bool {
+    let is_method = |word: &str| methods.iter().any(|own| word.eq_ignore_ascii_case(own));
+    label.split(' ').any(is_method)
 }
 
 /// Rounds to three significant digits.

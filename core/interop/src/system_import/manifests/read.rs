@@ -2,7 +2,7 @@
 
 use std::io::Read;
 
-use netsplit_base::params::counted;
+use netsplit_base::params::{counted, listed};
 use serde_json::{Value, json};
 
 use super::{System, compose, kubernetes};
@@ -77,16 +77,19 @@ impl Manifests {
             return Err("expected traces as JSON, or a manifest of at most 20 MB, found a larger file; split it".to_owned().into());
         }
         let text = String::from_utf8_lossy(&bytes);
+        let unpacked = name.trim_end_matches(".gz");
+        let stem = unpacked.rsplit_once('.').map_or(unpacked, |(stem, _)| stem);
         let documents = parse(&text).map_err(|problem| {
-            if text.contains("{{") && text.contains(".Values") {
-                return format!("{problem}; render a Helm chart with `helm template` first");
+            if is_helm_values(stem) {
+                Refusal::Unrelated(UNRELATED)
+            } else if text.contains("{{") && text.contains(".Values") {
+                format!("{problem}; render a Helm chart with `helm template` first").into()
+            } else {
+                problem.into()
             }
-            problem
         })?;
         let (mut resources, mut layers) = (Vec::new(), Vec::new());
         let has_include = documents.iter().any(|one| one.0.get("include").is_some());
-        let unpacked = name.trim_end_matches(".gz");
-        let stem = unpacked.rsplit_once('.').map_or(unpacked, |(stem, _)| stem);
         for (document, mask) in documents {
             let (mut services, mask) = (Vec::new(), mask["services"].clone());
             unpack(vec![document], &mut resources, &mut services);
@@ -150,10 +153,25 @@ impl Manifests {
         (services, replaced)
     }
 
+    /// A note on the order of the Compose files, unless they are what Compose reads by default: a base file and its override.
+    fn merge_order(&self) -> Option<String> {
+        let mut stems: Vec<_> = self.layers.iter().map(|one| one.stem.as_str()).collect();
+        stems.dedup();
+        let has_variant = stems
+            .iter()
+            .skip(1)
+            .any(|stem| !stem.ends_with(".override"));
+        has_variant.then(|| format!(
+            "These Compose files were merged, each overriding the earlier ones: {}. To leave one out, name the files instead of their folder.",
+            listed(stems)
+        ))
+    }
+
     pub(crate) fn system(&self) -> Result<System, String> {
         let mut system = System::default();
         kubernetes::read(&self.resources, &mut system);
         let (services, replaced) = self.compose();
+        system.notes.others.extend(self.merge_order());
         if self.has_include {
             let note = "The files under Compose's `include` are not read; import them too, or import the output of `docker compose config`.";
             system.notes.others.push(note.to_owned());

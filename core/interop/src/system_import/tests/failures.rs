@@ -186,13 +186,35 @@ fn errors_do_not_lower_the_assumed_slo() {
 
 #[test]
 fn a_failure_that_becomes_a_4xx_response_is_no_fallback() {
+    for (tag, code) in [
+        ("http.status_code", 424),
+        ("rpc.grpc.status_code", 9),
+        ("rpc.grpc.status_code", 14),
+    ] {
+        let model = model(&tagged(50, |trace| {
+            if trace % 10 > 0 {
+                return calls("o");
+            }
+            let mut spans = calls("e");
+            spans.last_mut().unwrap().1 = json!({ tag: code });
+            spans
+        }));
+        assert_availability(&model, Some("b"), 0.0);
+    }
+}
+
+#[test]
+fn every_call_of_an_untraced_proxy_is_an_entry_point() {
     let model = model(&tagged(50, |trace| {
-        if trace % 10 > 0 {
-            return calls("o");
-        }
-        let mut spans = calls("e");
-        spans.last_mut().unwrap().1 = json!({ "http.status_code": 424 });
-        spans
+        let rows = match trace {
+            0 => vec![(1, 0, "web", "SERVER", 0, 1)],
+            _ => vec![
+                (1, 8, "auth", "SERVER", 0, 5),
+                (2, 9, "web", "SERVER", 6, 20),
+            ],
+        };
+        rows.into_iter().map(|row| (row, json!({}))).collect()
     }));
-    assert_availability(&model, Some("b"), 0.0);
+    assert_eq!(model.report.covered_traces, 50);
+    assert_availability(&model, Some("auth"), 0.5);
 }

@@ -23,6 +23,16 @@ fn a_compose_file_is_applied_before_its_overrides() {
 }
 
 #[test]
+fn the_order_of_compose_variants_is_reported() {
+    let local = ("app/compose.override.yaml", "services: {web: {scale: 5}}");
+    let test = ("app/compose.test.yaml", "services: {web: {scale: 9}}");
+    let notes = |files| import_files(files).unwrap().report.notes.concat();
+    let (usual, all) = ([local, BASE], [local, test, BASE]);
+    assert!(!notes(&usual[..]).contains("were merged"));
+    assert!(notes(&all[..]).contains("app/compose, app/compose.override, app/compose.test."));
+}
+
+#[test]
 fn extends_is_transitive_and_ends() {
     let text = "services: {a: {image: a, cpus: 2}, b: {extends: a}, c: {extends: b}, d: {extends: d}, e: {extends: x}}";
     let report = import_files(&[("compose.yaml", text)]).unwrap().report;
@@ -36,6 +46,7 @@ fn an_unrelated_file_is_skipped_but_a_damaged_one_is_not() {
     for stray in [
         ("values.yaml", "replicaCount: 2"),
         ("values.yaml", "# none"),
+        ("values.yaml", "tag: {{ .Values.x }}-a\n{{- end }}"),
         ("values-prod.yaml", "services: {api: {port: 80}}"),
         ("package.json", r#"{"name": "web"}"#),
     ] {

@@ -56,6 +56,18 @@ fn a_url_names_a_peer_by_its_host_alone() {
 }
 
 #[test]
+fn a_topic_may_start_with_the_user() {
+    for (suffix, expected) in [("", "id"), (".orders", "id-orders")] {
+        let model = calling("PRODUCER", |trace| {
+            let name = ["annika", "bodo", "cem", "dora"][trace % 4].to_owned() + suffix;
+            json!({ "messaging.system": "nats", "messaging.destination.name": name })
+        });
+        let topics = &model.document.value()["nodes"]["nats"]["topics"];
+        assert_eq!(keys(topics), [expected]);
+    }
+}
+
+#[test]
 fn per_user_topics_are_one_topic() {
     for (words, template, expected) in [
         (&["annika"][..], "order.{user}", &["order-user"][..]),

@@ -71,10 +71,13 @@ impl Forest {
     }
 }
 
-/// The topic with `{id}` in place of each unknown word in turn, and of all at once. The first word names the family, and stays.
+/// The topic with `{id}` in place of each unknown word in turn, and of all at once but the first, which may name the family.
 fn templates(topic: &str, vocabulary: &Vocabulary) -> BTreeSet<String> {
     let mut templates = BTreeSet::new();
     let mut masked = topic[..topic.find(SEPARATORS).unwrap_or(topic.len())].to_owned();
+    if vocabulary.redact(&masked) != masked {
+        templates.insert(format!("{{id}}{}", &topic[masked.len()..]));
+    }
     for (place, separator) in topic.match_indices(SEPARATORS).take(MAX_SEGMENTS) {
         let (before, rest) = topic.split_at(place + 1);
         let (word, after) = rest.split_at(rest.find(SEPARATORS).unwrap_or(rest.len()));

@@ -194,7 +194,7 @@ pub(crate) struct Span {
     pub(crate) file: u32,
     pub(crate) kind: Kind,
     pub(crate) is_error: bool,
-    /// The HTTP status of the response; 0 if the span states none.
+    /// The HTTP status of the response; 0 if the span states none. A server span with a gRPC error has at least 400.
     pub(crate) status: u16,
     /// True if the parent does not wait for it (`FOLLOWS_FROM`).
     pub(crate) follows: bool,

@@ -157,6 +157,11 @@ impl Tags {
         span.is_error |= self.get(Key::Error).is_some_and(|error| !is_false(error))
             || self.get(Key::OtelStatus) == Some("ERROR")
             || (500..600).contains(&span.status);
+        let grpc_error = self.get(Key::GrpcStatus).filter(|code| *code != "0");
+        span.is_error |= matches!(grpc_error, Some("2" | "4" | "12" | "13" | "14" | "15"));
+        if grpc_error.is_some() && span.kind == Kind::Server {
+            span.status = span.status.max(400);
+        }
         // Tracers mark a client span as failed for a response such as 404 or `NOT_FOUND`, which a healthy callee gives.
         let is_client_error = matches!(span.status, 400..=407 | 409..=428)
             || matches!(

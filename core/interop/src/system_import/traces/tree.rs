@@ -126,7 +126,7 @@ impl Forest {
                 .all(|child| self.is_transport(child, client, depth + 1))
     }
 
-    /// Returns the orphans that are server spans and the only top span of their trace.
+    /// Returns the orphans of the traces whose top spans are all server spans without their parent.
     fn link(
         &mut self,
         span_links: &BTreeMap<SpanContext, SpanContext>,
@@ -135,7 +135,10 @@ impl Forest {
         for trace in self.spans.chunk_by(|one, other| one.trace == other.trace) {
             let parents: Vec<_> = (0..trace.len()).map(|span| parent(trace, span)).collect();
             check_depth(trace, &parents)?;
-            let has_one_top = parents.iter().filter(|parent| parent.is_none()).count() == 1;
+            // A proxy may call several services for one request, such as an authoriser and a backend.
+            let mut tops = trace.iter().zip(&parents).filter(|(_, own)| own.is_none());
+            let is_behind_proxy =
+                tops.all(|(span, _)| span.kind == Kind::Server && span.parent != 0);
             for (place, (span, parent)) in trace.iter().zip(parents).enumerate() {
                 let child = first + place as u32;
                 let linked = || producer(&self.spans, *span_links.get(&(span.trace, span.id))?);
@@ -144,7 +147,7 @@ impl Forest {
                     None if span.parent == 0 && span.duration.is_some() => self.roots.push(child),
                     None => {
                         self.orphans += 1;
-                        if has_one_top && span.kind == Kind::Server && span.duration.is_some() {
+                        if is_behind_proxy && span.duration.is_some() {
                             top_servers.push(child);
                         }
                     }

@@ -51,7 +51,8 @@ pub(super) fn for_failures(
         None => {
             let timeouts =
                 [0.1, 1.0].map(|min: f64| round_up(min.max(5.0 * service_time(run, call))));
-            cures.extend(timeouts.map(|timeout| timeout_with_retries(system, call, timeout)));
+            let with_retries = |timeout| timeout_with_retries(system, call, timeout);
+            cures.extend(timeouts.into_iter().filter_map(with_retries));
         }
         Some(Outcome::Timeout) => {
             cures.extend(longer_timeouts(system, run, failed));
@@ -60,7 +61,7 @@ pub(super) fn for_failures(
                 .map(|old| round_up(old.as_secs() / 5.0));
             cures.extend(outlier_detection(system, call));
             cures.extend(retries(system, call));
-            cures.extend(shorter.map(|timeout| timeout_with_retries(system, call, timeout)));
+            cures.extend(shorter.and_then(|timeout| timeout_with_retries(system, call, timeout)));
             cures.extend((!call.settings.has_gates()).then(|| Cure {
                 change: brief_breaker(call),
                 lab: "circuit-breaker",
@@ -217,15 +218,23 @@ fn may_duplicate(system: &System<'_>, call: &Call<'_>) -> bool {
     system.may_write(call) && !call.settings.knows_repetitions
 }
 
-/// Restricts the retries of a cure to those that cannot apply a write twice.
-fn safely(system: &System<'_>, call: &Call<'_>, mut cure: Cure) -> Cure {
+/// True if the model sends reads on a call whose traced operations may be writes. It would then retry what `idempotent_only` excludes.
+fn hides_writes(system: &System<'_>, call: &Call<'_>) -> bool {
+    may_duplicate(system, call) && !system.writes(call)
+}
+
+/// Restricts the retries of a cure to those that cannot apply a write twice; `None` if the model cannot tell which these are.
+fn safely(system: &System<'_>, call: &Call<'_>, mut cure: Cure) -> Option<Cure> {
+    if hides_writes(system, call) {
+        return None;
+    }
     if may_duplicate(system, call) {
         cure.change.remedy += ", for idempotent requests only";
         cure.change
             .fix
             .push((call.path("retry.idempotent_only"), json!(true)));
     }
-    cure
+    Some(cure)
 }
 
 /// Retries, the safest first: quick ones for the failure of one replica, then slow ones that outlast a short outage.
@@ -257,7 +266,9 @@ fn retries(system: &System<'_>, call: &Call<'_>) -> Vec<Cure> {
             change,
             lab: "idempotency-keys",
         });
-        cures.push(variant(true, "for idempotent requests only"));
+        if !hides_writes(system, call) {
+            cures.push(variant(true, "for idempotent requests only"));
+        }
         cures.extend(keys.and_then(|keys| Cure::combined(&[keys, with_writes])));
     }
     cures
@@ -277,10 +288,10 @@ fn retry_also(system: &System<'_>, call: &Call<'_>, outcome: Outcome) -> Option<
     );
     outcome
         .failure()
-        .map(|_| safely(system, call, cure(call, "retry-rules", remedy, &fields)))
+        .and_then(|_| safely(system, call, cure(call, "retry-rules", remedy, &fields)))
 }
 
-fn timeout_with_retries(system: &System<'_>, call: &Call<'_>, timeout: Span) -> Cure {
+fn timeout_with_retries(system: &System<'_>, call: &Call<'_>, timeout: Span) -> Option<Cure> {
     let (attempts, mut fields) = backoff(call, 2, "10ms");
     fields.push(("timeout", json!(timeout.to_string())));
     let remedy = format!(
@@ -335,7 +346,7 @@ pub(super) fn for_latency(system: &System<'_>, call: &Call<'_>, limit: Option<f6
         let hedge = json!({ "after": short.to_string(), "budget": "20%" });
         cures.push(cure(call, "hedged-requests", remedy, &[("hedge", hedge)]));
     }
-    cures.push(timeout_with_retries(system, call, short));
+    cures.extend(timeout_with_retries(system, call, short));
     cures
 }
 

@@ -6,6 +6,7 @@ use netsplit_base::topology::NodeShape;
 use serde_json::{Value, json};
 
 use super::Cure;
+use crate::guidance::advisor::UNTRACED_CONSUMERS;
 use crate::guidance::advisor::calls::deduplication;
 use crate::guidance::advisor::nodes::{below, remedy};
 use crate::guidance::advisor::system::{System, path, readable, typed};
@@ -185,7 +186,8 @@ fn replicas(parameters: &Value) -> Option<u64> {
 
 /// Replicas for the single points of failure that faults hit: all at once, since one that remains may hide any gain.
 pub(super) fn redundancy(system: &System<'_>) -> Option<Cure> {
-    let nodes = system.hit_by_faults();
+    let is_real = |node: &u16| system.node(*node).name != UNTRACED_CONSUMERS;
+    let nodes = system.hit_by_faults().filter(is_real);
     let cures: Vec<_> = nodes.filter_map(|node| replicate(system, node)).collect();
     Cure::combined(&cures)
 }

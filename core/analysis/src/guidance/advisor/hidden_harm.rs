@@ -1,0 +1,58 @@
+//! Harm that the requests of a stress test do not show: writes that fail unnoticed, and probes that fail after the fault would have ended.
+
+use netsplit_base::time::Span;
+use netsplit_model::scenario::Document;
+
+use super::steps;
+use super::system::{Call, System, typed};
+use crate::experiment::backlog::async_routes;
+
+/// Keeps the routes on which a failed call loses data, even if its request succeeds.
+pub(in crate::guidance) fn retain_writes(document: &Document, routes: &mut Vec<u16>) {
+    let Ok(system) = System::new(document) else {
+        return;
+    };
+    let background = async_routes(&system.plan);
+    // Without request types, the share of writes is only a default.
+    let is_typed = !system.scenario.requests.is_empty();
+    let is_stored = |call: &Call<'_>| {
+        let traits = system.traits(call.to);
+        traits.keeps_writes && !traits.grants_locks
+    };
+    routes.retain(|route| {
+        let call = system.call(*route);
+        if system.traits(call.to).calls_later {
+            system.traits(call.from).takes_events
+        } else if background.contains(route) {
+            system.downstream(&call).any(|own| is_stored(&own))
+                || is_typed && system.may_write(&call)
+        } else {
+            (is_stored(&call) || is_typed && call.settings.fallback) && system.writes(&call)
+        }
+    });
+}
+
+/// A probe that calls one of `nodes`, and needs longer than `outage` to reach its failure threshold. Returns its description and that time.
+pub(in crate::guidance) fn slow_probe(
+    document: &Document,
+    nodes: &[u16],
+    outage: Span,
+) -> Option<(String, Span)> {
+    let system = System::new(document).ok()?;
+    let check = |node: u16, kind: &str| {
+        let probe = &system.parameters(node)[kind];
+        let handler = system.handlers(node)?.get(probe["endpoint"].as_str()?)?;
+        let callees = steps::awaited_calls(handler);
+        let is_probed = |call: &Call<'_>| {
+            let callee = &system.node(call.to).name;
+            call.from == node && callees.iter().any(|(name, _)| name == callee)
+        };
+        let mut calls = system.calls().filter(is_probed);
+        let is_hit = calls.any(|call| system.downstream(&call).any(|own| nodes.contains(&own.to)));
+        let time = typed::<Span>(&probe["period"])? * (probe["failures"].as_u64()? + 1);
+        let name = format!("{kind} probe of {}", system.node(node).name);
+        (is_hit && time > outage).then_some((name, time))
+    };
+    let mut all = system.nodes();
+    all.find_map(|(node, ..)| check(node, "readiness").or_else(|| check(node, "liveness")))
+}
