@@ -77,8 +77,12 @@ fn a_terminal_shows_a_bar_that_is_erased_before_the_result() {
             .output()
             .expect("`script` of util-linux is installed");
         let screen = String::from_utf8_lossy(&output.stdout).replace("\r\n", "\n");
-        let (bars, result) = screen.rsplit_once(ERASE_LINE).unwrap_or_default();
+        let (bars, last) = screen.rsplit_once(ERASE_LINE).unwrap_or_default();
         assert!(bars.contains(shown), "{words:?}: {screen:?}");
+        // Some commands print results between redraws. Only the unfinished line is erased.
+        let parts = bars.split(ERASE_LINE);
+        let kept = parts.filter_map(|part| Some(&part[..=part.rfind('\n')?]));
+        let result: String = kept.chain([last]).collect();
         let piped = crate::said::netsplit(&words).out;
         assert!(result.contains(&piped), "{words:?}: {screen:?}");
     }
