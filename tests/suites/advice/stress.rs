@@ -266,6 +266,7 @@ fn a_write_that_fails_behind_a_fallback_is_harm_and_a_read_is_not() {
     for (does, is_harm) in [("write", true), ("read", false)] {
         let mut scenario = shop();
         scenario["requests"] = json!({ "order": { "does": does } });
+        scenario["workload"]["users"]["mix"] = json!({ "requests": ["order"] });
         scenario["calls"]["web->db"] = json!({ "fallback": "static" });
         with(scenario, |report, _| {
             let is_harmless = report.survived.contains(&"db crashes".to_owned());

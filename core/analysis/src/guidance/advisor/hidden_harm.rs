@@ -1,6 +1,7 @@
 //! Harm that the requests of a stress test do not show: writes that fail unnoticed, and probes that fail after the fault would have ended.
 
 use netsplit_base::time::Span;
+use netsplit_engine::plan::MixSettings;
 use netsplit_model::scenario::Document;
 
 use super::steps;
@@ -14,7 +15,9 @@ pub(in crate::guidance) fn retain_writes(document: &Document, routes: &mut Vec<u
     };
     let background = async_routes(&system.plan);
     // Without request types, the share of writes is only a default.
-    let is_typed = !system.scenario.requests.is_empty();
+    let nodes = system.plan.settings[0].nodes.iter();
+    let mut workloads = nodes.filter_map(|own| own.workload.as_ref());
+    let is_typed = workloads.all(|own| matches!(own.mix, MixSettings::Types(_)));
     let is_stored = |call: &Call<'_>| {
         let traits = system.traits(call.to);
         traits.keeps_writes && !traits.grants_locks

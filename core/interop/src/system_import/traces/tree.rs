@@ -65,7 +65,7 @@ impl Forest {
         };
         let top_servers = forest.link(&span_links)?;
         forest.drop_unlinked_consumers(&span_links);
-        forest.assume_roots(top_servers);
+        forest.assume_roots(&top_servers);
         forest.drop_transport_peers();
         forest.find_servers();
         forest.merge_topics();
@@ -74,11 +74,22 @@ impl Forest {
     }
 
     /// Makes entry points of server spans behind an untraced caller, such as a proxy.
-    fn assume_roots(&mut self, mut top_servers: Vec<u32>) {
+    fn assume_roots(&mut self, tops: &[u32]) {
         let operation = |place: u32| {
             let span = &self.spans[place as usize];
             (span.service, span.operation, span.kind)
         };
+        if tops.is_empty() {
+            return;
+        }
+        // A trace with several top spans has lost spans, if one of them has a traced caller elsewhere.
+        let called: BTreeSet<_> = self.links.iter().map(|link| operation(link.1)).collect();
+        let trace = |place: &u32| self.spans[*place as usize].trace;
+        let is_whole = |own: &&[u32]| {
+            own.len() == 1 || own.iter().all(|top| !called.contains(&operation(*top)))
+        };
+        let traces = tops.chunk_by(|one, other| trace(one) == trace(other));
+        let mut top_servers: Vec<_> = traces.filter(is_whole).flatten().copied().collect();
         let mut balance: BTreeMap<_, usize> = BTreeMap::new();
         for top in &top_servers {
             *balance.entry(operation(*top)).or_default() += TRACED_PER_LOST;
