@@ -40,9 +40,8 @@ const WORDS: [(Role, &str); 6] = [
     ),
 ];
 
-/// Words in the names of containers that accompany an application.
-const SIDECARS: &str =
-    "istio-proxy linkerd-proxy envoy sidecar cloud-sql-proxy cloudsql-proxy daprd vault-agent";
+/// Words in the names and images of containers that accompany an application.
+const SIDECARS: &str = "istio-proxy proxyv2 linkerd-proxy envoy sidecar cloud-sql-proxy cloudsql-proxy daprd vault-agent";
 
 fn has_any(name: &str, words: &str) -> bool {
     let name = format!("-{}-", slug(name));
@@ -56,8 +55,7 @@ fn by_words(name: &str) -> Option<Role> {
 
 /// The image's own name decides, or else the workload's. The publisher and the tag do not count.
 pub(super) fn role(image: &str, name: &str) -> Role {
-    let own = image.rsplit('/').next().unwrap_or_default();
-    let own = own.split([':', '@']).next().unwrap_or_default();
+    let own = base_name(image);
     let by_publisher = || match own {
         "all-in-one" if image.contains("jaegertracing/") => Some(Role::Telemetry),
         "server" if image.contains("mssql/") => Some(Role::Database),
@@ -67,6 +65,13 @@ pub(super) fn role(image: &str, name: &str) -> Role {
     role.or_else(|| by_words(name)).unwrap_or_default()
 }
 
+fn base_name(image: &str) -> &str {
+    let own = image.rsplit('/').next().unwrap_or_default();
+    own.split([':', '@']).next().unwrap_or_default()
+}
+
 pub(super) fn is_sidecar(image: &str, name: &str) -> bool {
-    has_any(name, SIDECARS) || role(image, name) == Role::Telemetry
+    has_any(name, SIDECARS)
+        || has_any(base_name(image), SIDECARS)
+        || role(image, name) == Role::Telemetry
 }

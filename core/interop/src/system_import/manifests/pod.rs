@@ -72,13 +72,11 @@ pub(super) fn read(pod: &Value, all: &[&Value], workload: &mut Workload, notes: 
             notes.list("Manifests do not state how long a pod takes to boot or to answer a probe, so these times are assumed for", &name);
         }
     }
-    if main["readinessProbe"].is_object() || main["livenessProbe"].is_object() {
-        // A boot time that is set later then runs under these probes.
-        workload
-            .settings
-            .entry("startup")
-            .or_insert_with(|| json!({ "takes": "0s", "probe": false }));
-    }
+    // A boot time that is set later must not bring a startup probe with it.
+    workload
+        .settings
+        .entry("startup")
+        .or_insert_with(|| json!({ "takes": "0s", "probe": false }));
     workload.settings.insert("remove_exited", json!(true));
     let grace = whole(&pod["terminationGracePeriodSeconds"]).unwrap_or(30);
     let mut shutdown = json!({ "grace": format!("{grace}s") });
@@ -90,7 +88,7 @@ pub(super) fn read(pod: &Value, all: &[&Value], workload: &mut Workload, notes: 
         shutdown["delay"] = json!(format!("{delay}s"));
     } else if !hook.is_null() {
         notes.list(
-            "The preStop hooks of these workloads finish instantly in the simulation, because only hooks that sleep are supported",
+            "The preStop hooks of these workloads finish instantly in the simulation, because only a sleep that precedes any stop command or loop is supported",
             &name,
         );
     }
@@ -158,20 +156,34 @@ fn is_local_command(exec: &Value) -> bool {
     exec.is_object() && !words.any(|word| CLIENTS.iter().any(|client| word.contains(client)))
 }
 
-/// The seconds for which a hook sleeps.
+/// The seconds for which a hook sleeps while the application still accepts requests.
 fn sleep(hook: &Value) -> Option<f64> {
+    const ENDS: [&str; 8] = [
+        "kill",
+        "pkill",
+        "killall",
+        "quit",
+        "stop",
+        "graceful-stop",
+        "while",
+        "until",
+    ];
     whole(&hook["sleep"]["seconds"]).map(f64::from).or_else(|| {
         let command: Vec<_> = items(&hook["exec"]["command"])
             .iter()
             .filter_map(text)
             .collect();
         let command = command.join(" ");
-        let mut words = command
+        let words = command
             .split([' ', ';', '&', '\n'])
             .filter(|word| !word.is_empty());
-        words.find(|word| word.rsplit('/').next() == Some("sleep"))?;
-        let seconds = words.next()?.trim_end_matches('s').parse().ok();
-        seconds.filter(|seconds: &f64| *seconds >= 0.0)
+        let words = words.filter_map(|word| word.rsplit('/').next());
+        let mut words = words.take_while(|word| !ENDS.contains(word));
+        words.find(|word| *word == "sleep")?;
+        let time = words.next()?;
+        let unit = if time.ends_with('m') { 60.0 } else { 1.0 };
+        let count: f64 = time.trim_end_matches(['s', 'm']).parse().ok()?;
+        (count >= 0.0).then_some(count * unit)
     })
 }
 
@@ -221,6 +233,9 @@ pub(super) fn read_strategy(spec: &Value, workload: &mut Workload, notes: &mut N
             }
         }
     }
+    if workload.settings.contains_key("autoscale") && surge != Some(0) {
+        keep_percentages(limits, &mut rollout);
+    }
     if workload.kind == "Rollout" {
         notes.list(
             "Only the first canary weight (`setWeight`) is imported from these Argo Rollouts; further steps, pauses and analyses are ignored",
@@ -239,4 +254,17 @@ pub(super) fn read_strategy(spec: &Value, workload: &mut Workload, notes: &mut N
         rollout["wait_for_exit"] = json!(true);
     }
     workload.settings.insert("rollout", rollout);
+}
+
+/// Under an autoscaler, a percentage refers to the replicas at the time of the rollout.
+fn keep_percentages(limits: &Value, rollout: &mut Value) {
+    for (field, key) in [
+        ("max_surge", "maxSurge"),
+        ("max_unavailable", "maxUnavailable"),
+    ] {
+        let is_percentage = limits[key].as_str().is_some_and(|own| own.ends_with('%'));
+        if is_percentage && rollout.get(field).is_some() {
+            rollout[field] = limits[key].clone();
+        }
+    }
 }

@@ -108,10 +108,9 @@ fn a_deployment_gives_the_settings_of_a_service() {
         ("readiness", json!({ "check": "tcp", "period": "2s" })),
         ("liveness", json!({ "delay": "9s" })),
         ("shutdown", json!({ "delay": "5s", "grace": "20s" })),
-        // 30 % of 5, rounded up and down.
         (
             "rollout",
-            json!({ "strategy": "rolling", "max_surge": 2, "max_unavailable": 1 }),
+            json!({ "strategy": "rolling", "max_surge": "30%", "max_unavailable": "30%" }),
         ),
         // 60 % of both containers' requests, 110m.
         (
@@ -268,12 +267,10 @@ spec: {template: {spec: {containers: [{name: a, image: demo, resources: {limits:
 }
 
 #[test]
-fn rollout_percentages_refer_to_the_autoscalers_minimum() {
-    let text = SHOP
-        .replace("  replicas: 5\n", "")
-        .replace("minReplicas: 2", "minReplicas: 7");
-    // 30 % of 7, rounded up and down.
-    let rollout = json!({ "strategy": "rolling", "max_surge": 3, "max_unavailable": 2 });
+fn rollout_percentages_become_counts_without_an_autoscaler() {
+    let text = SHOP.replace("HorizontalPodAutoscaler", "Other");
+    // 30 % of 5, rounded up and down.
+    let rollout = json!({ "strategy": "rolling", "max_surge": 2, "max_unavailable": 1 });
     assert_eq!(
         node(&import(&[&text]).unwrap(), "web-v1")["rollout"],
         rollout
@@ -448,4 +445,37 @@ fn compose_tags_replace_and_remove_earlier_values() {
     assert_eq!(limits, [None, Some(0.5), None]);
     assert_eq!(node(&model, "web")["replicas"], 2);
     assert!(!workloads.contains_key("old"));
+}
+
+/// The node of a Deployment with these containers.
+fn with_containers(containers: &Value) -> Value {
+    let deployment = json!({
+        "apiVersion": "apps/v1", "kind": "Deployment", "metadata": { "name": "web" },
+        "spec": { "template": { "spec": { "containers": containers } } },
+    });
+    node(&import(&[&deployment.to_string()]).unwrap(), "web").clone()
+}
+
+#[test]
+fn a_pre_stop_hook_delays_only_until_it_stops_the_application() {
+    for (script, delay) in [
+        ("sleep 10; nginx -s quit", json!("10s")),
+        ("/bin/sleep 1m", json!("60s")),
+        ("nginx -s quit; sleep 10", Value::Null),
+        ("kill -TERM 1; while true; do sleep 1; done", Value::Null),
+    ] {
+        let hook = json!({ "preStop": { "exec": { "command": ["sh", "-c", script] } } });
+        let web = with_containers(&json!([{ "name": "a", "image": "demo", "lifecycle": hook }]));
+        assert_eq!(web["shutdown"]["delay"], delay, "{script}");
+    }
+}
+
+#[test]
+fn a_sidecar_is_known_by_its_image_and_a_pod_gains_no_probe() {
+    let web = with_containers(&json!([
+        { "name": "proxy", "image": "envoyproxy/envoy:v1.31" },
+        { "name": "server", "image": "demo", "resources": { "limits": { "cpu": 2 } } },
+    ]));
+    assert_eq!(web["cpu"]["limit"], 2.0);
+    assert_eq!(web["startup"]["probe"], false);
 }
