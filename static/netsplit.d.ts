@@ -131,43 +131,43 @@ export interface NodeShape {
 
 // Made from the core from here on.
 
-/** Summary of a run. */
+/** The results of a simulation run: metrics, charts, correctness checks and SLO outcomes. */
 export interface Summary {
-  /** Version of the engine that ran. */
+  /** Version of the simulation engine that produced the run. */
   engine: string;
-  /** Nodes, processes, routes and links. */
+  /** Structure of the simulated system: its nodes, processes and the connections between them. */
   topology: Topology;
   /** Length of the run in seconds. */
   duration: number;
-  /** The window in which requests are measured, by their intended arrival, in seconds. */
+  /** Start and end of the measurement window, in seconds. A request is measured if its scheduled arrival time is in the window. */
   window: [number, number];
   /** Metrics of the whole run. */
   metrics: Metric[];
   /** Metrics of each node. */
   nodes: NodeSummary[];
-  /** Metrics of each route. */
+  /** Metrics of each route (caller-to-callee edge). */
   routes: RouteSummary[];
-  /** Metrics over time. */
+  /** Time-series charts of the metrics. */
   charts: Chart[];
-  /** Curves over something other than time. */
+  /** Plots whose x-axis is not simulation time. */
   curves: Curve[];
-  /** States over time. */
+  /** Timelines of component states, such as when each replica was leader. */
   state_timelines: StateTimeline[];
   /** Histogram of latencies of all requests in the window, successful or not. */
   latencies: Histogram;
-  /** Results of all checks. */
+  /** Results of the correctness checks, such as linearizability. */
   verdicts: Verdict[];
-  /** Results of the user's objectives. */
+  /** Results of the scenario's objectives (SLOs). */
   objectives: ObjectiveResult[];
   /** Time span of each fault, in the order of the scenario. */
   faults: FaultSpan[];
-  /** Notices, such as one about an intervention whose target is gone. */
+  /** Warnings for the user, such as about an injected fault whose target no longer exists. */
   notices: string[];
-  /** Sentence that says why the run was cut short, if a budget was used up. */
+  /** Why the run stopped early, if it reached a resource limit; `null` for a complete run. */
   truncated: string | null;
   /** Number of simulated events. */
   events: number;
-  /** Digest of the whole recording, equal on every platform; only there if it was asked for. */
+  /** Hash of the run's recorded events, identical on every platform; `null` unless it was requested. */
   digest: string | null;
 }
 
@@ -179,13 +179,13 @@ export interface Issue {
   problem: string;
 }
 
-/** Everything in the diagram. */
+/** The static structure of a simulated system: its nodes, their processes and the connections between them. */
 export interface Topology {
-  /** Nodes, in the order of their names. */
+  /** The nodes (components such as services and stores), sorted by name. */
   nodes: NodeShape[];
-  /** Processes, node by node. */
+  /** All processes, grouped by node. */
   processes: ProcessShape[];
-  /** Calls between nodes. */
+  /** The routes: caller-to-callee edges between nodes. */
   routes: RouteShape[];
   /** Links between processes, one for each direction. */
   links: LinkShape[];
@@ -193,21 +193,21 @@ export interface Topology {
 
 /** One metric of a run. */
 export interface Metric {
-  /** Name in objectives and on the command line: `availability`, `p99`. */
+  /** Identifier used in SLOs and on the command line, such as `availability` or `p99`. */
   id: string;
   /** Name as displayed. */
   name: string;
-  /** Value in the base unit; `null` if there was nothing to measure. */
+  /** The measured value, in `unit`; `null` if there was nothing to measure. */
   value: number | null;
   /** Unit of the value. */
   unit: Unit;
-  /** Exact definition. */
+  /** Help text that defines how the metric is computed. */
   definition: string;
   /** Direction in which the value improves. */
   better: Better;
-  /** Sentence on the failed requests that the value includes or leaves out, if they are many. */
+  /** A caveat on whether the value includes failed requests; present only if many requests failed. */
   note: string | null;
-  /** Id of the chart and name of the line that show it over time, if there is one. */
+  /** The `(chart ID, line name)` of this metric's time series, if it has one. */
   line: [string, string] | null;
 }
 
@@ -215,105 +215,105 @@ export interface Metric {
 export interface NodeSummary {
   /** Name of the node. */
   node: string;
-  /** Mean share of its slots that held a request, from 0 to 1; `null` where slots are without limit. */
+  /** Mean fraction of the node's workers that were busy, from 0 to 1; `null` without a concurrency limit. */
   utilisation: number | null;
-  /** Mean number of requests that waited in all its processes. */
+  /** Mean number of queued requests, summed over the node's processes. */
   queue_mean: number;
-  /** Largest number that waited in all its processes at once. */
+  /** Peak number of requests queued at the same time across the node's processes. */
   queue_max: number;
-  /** Requests that left it, per second. */
+  /** Requests that left the node per second. */
   throughput: number;
-  /** Mean time in seconds that a request spent in it, of those that came in. One that is still inside when the run ends counts only if it has been there for longer than the mean of those that left. */
+  /** Mean residence time of the requests that entered the node, in seconds.  A request still in the node at the end of the run counts only if it has already stayed longer than the mean of the finished requests. */
   time_in_node: number | null;
 }
 
-/** Metrics of a route, over the whole run. */
+/** Metrics of a route (caller-to-callee edge), over the whole run. */
 export interface RouteSummary {
-  /** Name of the route. */
+  /** Name of the route, written `caller->callee`. */
   route: string;
-  /** Number of messages, if the route is one between machines: those are not attempts, and have no outcome. */
+  /** Number of protocol messages, if this edge connects protocol state machines. Such messages count in neither `attempts` nor `outcomes`. */
   messages: number | null;
-  /** Attempts. */
+  /** Number of call attempts, including retries. */
   attempts: number;
-  /** Attempts that neither were retries nor were caused by one. */
+  /** Number of attempts that were neither retries nor caused by an upstream retry. */
   originals: number;
   /** Number of attempts by outcome, in the order success, fallback, error, rejected, refused, timeout, not leader, deposed, breaker open, unavailable, compensated, conflict. */
   outcomes: number[];
 }
 
-/** Lines over time. */
+/** A time-series chart with one or more lines. */
 export interface Chart {
-  /** Name: `latency`. */
+  /** Identifier of the chart, such as `latency`. */
   id: string;
   /** Title as displayed. */
   title: string;
   /** Unit of the values. */
   unit: Unit;
-  /** Time between two values in seconds: value `i` belongs to the moment `i * bin`, the last value to the end of the run. */
+  /** Sampling interval, in seconds. The value at index `i` is for time `i * bin`; the last value is for the end of the run. */
   bin: number;
-  /** Length in seconds of the window that each value covers, up to its moment. */
+  /** Length of the trailing window that each value aggregates, in seconds. */
   window: number;
-  /** The lines. */
+  /** The chart's time series. */
   lines: Line[];
 }
 
-/** One quantity as a function of another, where that is not the time of the run. */
+/** A plot of one quantity against another, where the x-axis is not simulation time. */
 export interface Curve {
-  /** Name: `freshness`. */
+  /** Identifier of the curve, such as `freshness`. */
   id: string;
   /** Title as displayed. */
   title: string;
-  /** Exact definition. */
+  /** Help text that defines what the curve shows. */
   definition: string;
-  /** Unit of the numbers on the axis. */
+  /** Unit of the x-axis. */
   x: Unit;
-  /** Unit of the values. */
+  /** Unit of the y-axis. */
   unit: Unit;
-  /** Pairs of number and value, in ascending order of the number. */
+  /** The `(x, y)` points, in ascending order of `x`. */
   points: [number, number][];
-  /** The same by a model, if there is one. */
+  /** A theoretical model's prediction of the curve, if there is one. */
   expected: Expected | null;
 }
 
-/** States over time, as spans in rows: who led when, when a breaker was open. */
+/** A Gantt-style chart of states over time, such as when each replica was leader or a breaker was open. */
 export interface StateTimeline {
-  /** Name: `breakers`. */
+  /** Identifier of the timeline, such as `breakers`. */
   id: string;
   /** Title as displayed. */
   title: string;
-  /** Exact definition in one sentence. */
+  /** One sentence that defines what the timeline shows. */
   definition: string;
-  /** The rows. */
+  /** One row for each component whose state is tracked. */
   rows: StateTimelineRow[];
 }
 
-/** Counts of latencies in bins whose bounds grow by equal ratios. */
+/** A latency histogram with logarithmically spaced bins. */
 export interface Histogram {
-  /** Bounds of the bins in seconds; one more than there are counts. */
+  /** Bin edges, in seconds. Has one more element than `counts`. */
   bounds: number[];
   /** Requests in each bin. */
   counts: number[];
 }
 
-/** Result of a check. */
+/** Result of a correctness check on a run, such as linearizability. */
 export interface Verdict {
-  /** Name in objectives: `conservation`. */
+  /** Identifier by which a scenario's objectives refer to the check, such as `conservation`. */
   id: string;
   /** Name as displayed. */
   name: string;
-  /** Outcome. */
+  /** Whether the check passed, failed or was inconclusive. */
   holds: Holds;
   /** One sentence on what was checked and found. */
   says: string;
-  /** Evidence, if it does not hold. */
+  /** The counterexample, if the check failed. */
   evidence: Evidence | null;
 }
 
-/** Result of an objective of the user. */
+/** Result of evaluating one of the scenario's objectives (SLOs). */
 export interface ObjectiveResult {
-  /** The objective as written. */
+  /** The SLO expression, as written in the scenario. */
   want: string;
-  /** Outcome. */
+  /** Whether the SLO passed, failed or was inconclusive. */
   holds: Holds;
   /** One sentence on what was measured. */
   says: string;
@@ -321,55 +321,55 @@ export interface ObjectiveResult {
 
 /** Time span during which a fault is active. */
 export interface FaultSpan {
-  /** Place in the scenario of the fault, or of the chaos that it is a part of. */
+  /** Index in the scenario's fault list of this fault, or of the chaos (random faults) entry that generated it. */
   origin: number;
   /** Effect in a few words: `app/1 crashes`. */
   label: string;
   /** Start, in seconds. */
   from: number;
-  /** End, in seconds: that of the run if the fault lasts, and equal to the start if the fault changes nothing. */
+  /** End time, in seconds. Equals the end of the run if the fault never heals, and `from` if the fault has no effect. */
   to: number;
 }
 
-/** A node of the diagram. */
+/** A node of the topology: a component, such as a service or store, that runs as one or more processes. */
 export interface NodeShape {
-  /** Its name, as in the scenario. */
+  /** The node's name in the scenario. */
   name: string;
   /** Label in the diagram. */
   label: string;
-  /** Kind: `client`, `balancer`, `service`, `store`, `orchestrator`, `participant`. */
+  /** The node's kind, such as `client`, `balancer`, `service` or `store`. */
   kind: string;
-  /** A few words under the label: `3 replicas, 8 slots each`. */
+  /** A short configuration summary shown under the label, such as the replica count. */
   detail: string;
-  /** Index of its first process. */
+  /** Index of the node's first process in `Topology::processes`. */
   first: number;
-  /** Number of its processes. */
+  /** Number of processes in the node, including auxiliary processes. */
   replicas: number;
-  /** The last of its processes, which keep no data. */
+  /** The node's auxiliary processes, such as coordinators. They store no data and come last in its process range. */
   auxiliaries: Auxiliaries;
-  /** Requests that one process works on at once, where that is limited. */
+  /** Maximum number of concurrent requests per process; `null` if unlimited. */
   concurrency: number | null;
-  /** Column and row in the diagram, where the author placed it. */
+  /** The node's `(column, row)` in the diagram, if the scenario specifies it. */
   place: [number, number] | null;
 }
 
-/** A process of a node. */
+/** One process (instance) of a node in the topology. */
 export interface ProcessShape {
-  /** Its name: `app/2`, or just `app` if the node has one process; `db/c1` is an auxiliary. */
+  /** The process's name: `app/2`, or just `app` if the node has one process. An auxiliary process has a role letter, as in `db/c1`. */
   name: string;
-  /** Its name for people: `Database 2`, or the same as `name` if its node has no label. */
+  /** Display label, such as `Database 2`. Equals `name` if the node has no label. */
   label: string;
-  /** Index of its node. */
+  /** Index of the process's node in `Topology::nodes`. */
   node: number;
   /** The zone of its host, written `region/zone`. */
   zone: string;
 }
 
-/** A call from one node to another. */
+/** A route: the edge from a calling node to the node that it calls. */
 export interface RouteShape {
-  /** Its name: `caller->callee`. */
+  /** The route's name, written `caller->callee`. */
   name: string;
-  /** Its name for people: `Shop → Database`, or the same as `name` if neither node has a label. */
+  /** Display label, such as `Shop → Database`. Equals `name` if neither node has a label. */
   label: string;
   /** Index of the calling node. */
   from: number;
@@ -377,27 +377,27 @@ export interface RouteShape {
   to: number;
 }
 
-/** One direction between two processes. */
+/** A one-way network link between two processes. */
 export interface LinkShape {
   /** Index of the sending process. */
   from: number;
   /** Index of the receiving process. */
   to: number;
-  /** Index of the route it belongs to. */
+  /** Index of the route (caller-to-callee edge) that the link belongs to. */
   route: number;
 }
 
-/** Unit of a number. */
+/** The unit of a metric value, which determines how it is formatted. */
 export type Unit =
-  /** A part of a whole, from 0 to 1. */
+  /** A fraction from 0 to 1, displayed as a percentage. */
   | "share"
   /** Seconds. */
   | "seconds"
   /** A rate per second. */
   | "per_second"
-  /** A number of things. */
+  /** A count, displayed as an integer. */
   | "count"
-  /** A ratio. */
+  /** A multiplier, displayed with the suffix `x`. */
   | "times"
   /** US dollars. */
   | "dollars";
@@ -408,10 +408,10 @@ export type Better =
   | "higher"
   /** Less is better. */
   | "lower"
-  /** Neither. */
+  /** Neither direction is better: the metric is informational. */
   | "neither";
 
-/** One line of a chart. */
+/** One time series of a `Chart`. */
 export interface Line {
   /** Name in the legend. */
   name: string;
@@ -419,76 +419,76 @@ export interface Line {
   values: (number | null)[];
 }
 
-/** Values of a curve as a model expects them. */
+/** A theoretical model's prediction of a `Curve`, for comparison with the measured points. */
 export interface Expected {
-  /** Name of the line. */
+  /** Name of the predicted line in the legend. */
   name: string;
   /** The assumptions of the model, in a sentence. */
   says: string;
-  /** The value at each point of the curve. */
+  /** The predicted y value for each of the `Curve::points`. */
   values: number[];
 }
 
-/** One row of state timelines. */
+/** The state history of one component in a `StateTimeline`. */
 export interface StateTimelineRow {
-  /** Name of the owner of the states. */
+  /** Name of the component whose states the row shows. */
   label: string;
-  /** The states, one after the other; gaps are allowed. */
+  /** The state intervals, in chronological order. There may be gaps between them. */
   spans: StateTimelineSpan[];
 }
 
-/** Outcome of every verdict, objective, claim and report: passed, failed or inconclusive. */
+/** Outcome of a check or an SLO: passed, failed or inconclusive. */
 export type Holds =
-  /** Passed: cases were examined, and none violates it. */
+  /** Passed: at least one case was checked, and no violation was found. */
   | "yes"
   /** Failed: there is a violation. */
   | "no"
   /** Inconclusive: there was nothing to check, work was unfinished, or a limit was reached. */
   | "undecided";
 
-/** Evidence that something does not hold. */
+/** The counterexample of a failed check: when the violation occurred, and the requests and processes involved. */
 export interface Evidence {
-  /** The moment to look at, in seconds. */
+  /** Time of the violation, in seconds. For a history without timestamps, a line number or event index. */
   at: number;
-  /** The requests that show it. */
+  /** IDs of the requests involved in the violation. */
   requests: number[];
-  /** The processes that show it. */
+  /** Indices of the processes involved in the violation. */
   processes: number[];
-  /** Explanation in one sentence. */
+  /** One-sentence explanation of the violation. */
   says: string;
 }
 
-/** Processes of a node in addition to those that keep its data. */
+/** A node's auxiliary processes, such as coordinators, which run alongside its replicas and store no data. */
 export interface Auxiliaries {
-  /** Word for one of them: `coordinator`; its first letter is in their names, `db/c1`. */
+  /** Role name, such as `coordinator`. Its first letter appears in the process names, as in `db/c1`. */
   role: string;
-  /** Number of them. */
+  /** Number of auxiliary processes. */
   count: number;
-  /** True if they take the calls on behalf of those that keep the data. */
+  /** True if incoming calls go to the auxiliary processes instead of the data replicas. */
   take_calls: boolean;
 }
 
-/** A state and the time during which it lasted. */
+/** A time interval that a component spent in one state. */
 export interface StateTimelineSpan {
   /** Start, in seconds. */
   from: number;
   /** End, in seconds. */
   to: number;
-  /** The state: `open`, `leader of term 3`. */
+  /** Label of the state, such as `open` or `leader of term 3`. */
   says: string;
-  /** Its tone. */
+  /** Status category, which determines the interval's style. */
   tone: Tone;
 }
 
-/** Tone of a part of a picture. It is shown by shape or letter too, never by colour alone. */
+/** The status category that determines how a UI element is styled. It is shown by shape or letter too, never by colour alone. */
 export type Tone =
-  /** Nothing special. */
+  /** Neutral: no highlighting. */
   | "plain"
-  /** As it should be: a leader, a confirmed entry, a closed breaker. */
+  /** Healthy, such as a leader, a committed entry or a closed breaker. */
   | "good"
-  /** On its way: a candidate, an entry that is not committed, a half-open breaker. */
+  /** In transition, such as a candidate, an uncommitted entry or a half-open breaker. */
   | "busy"
-  /** Costly or wrong: an open breaker, a stale copy, a failed step. */
+  /** Degraded or failed, such as an open breaker, a stale replica or a failed step. */
   | "bad";
 
 /** A scenario: a system with its workload, faults and SLOs. */
@@ -595,7 +595,7 @@ export type Scenario = {
     } | null;
     /** Alias of `connections`. */
     connection_pool?: {
-      /** Connect timeout: the time limit of each round trip that opens a connection. Defaults to the call's `timeout`. Range: 10us to 3600s. */
+      /** Connect timeout: the time limit of each round trip that opens a connection. Defaults to the call's `timeout`, or else to `wait` if the callee has several instances. Range: 10us to 3600s. */
       connect_timeout?: string | null;
       /** Holds a connection from a request's first call until its handler ends, as an open transaction or an ORM session does. A slow call to another service then exhausts the connection pool. Default: `false`. */
       hold?: boolean;
@@ -613,7 +613,7 @@ export type Scenario = {
       min?: number;
       /** How long the pool waits before it reconnects after the server refuses a connection. Range: 1ms to 3600s. Default: `"1s"`. */
       pause?: string;
-      /** Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per connection. Calls to a replicated store, a consumer group or any other node with a leader use one pool per instance, unless they find the leader through `dns`. Calls that use consistent hashing, or that set `reconnect`, `backups` or `eject.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance. Default: `false`. */
+      /** Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per connection. Calls to a replicated store, a consumer group or any other node with a leader use one pool per instance, unless they find the leader through `dns`. Calls that use consistent hashing, or that set `reconnect`, `backups`, `bulkhead.instance_permits` or `eject.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance. Default: `false`. */
       per_instance?: boolean;
       /** Keeps connections open for later requests (keep-alive). Without connection reuse, each connection is closed after one request. Default: `true`. */
       reuse?: boolean;
@@ -628,7 +628,7 @@ export type Scenario = {
     } | null;
     /** Connection pool: each request must acquire one of a limited number of connections to the callee. Without a connection pool, connections are unlimited and take no time to open. */
     connections?: {
-      /** Connect timeout: the time limit of each round trip that opens a connection. Defaults to the call's `timeout`. Range: 10us to 3600s. */
+      /** Connect timeout: the time limit of each round trip that opens a connection. Defaults to the call's `timeout`, or else to `wait` if the callee has several instances. Range: 10us to 3600s. */
       connect_timeout?: string | null;
       /** Holds a connection from a request's first call until its handler ends, as an open transaction or an ORM session does. A slow call to another service then exhausts the connection pool. Default: `false`. */
       hold?: boolean;
@@ -646,7 +646,7 @@ export type Scenario = {
       min?: number;
       /** How long the pool waits before it reconnects after the server refuses a connection. Range: 1ms to 3600s. Default: `"1s"`. */
       pause?: string;
-      /** Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per connection. Calls to a replicated store, a consumer group or any other node with a leader use one pool per instance, unless they find the leader through `dns`. Calls that use consistent hashing, or that set `reconnect`, `backups` or `eject.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance. Default: `false`. */
+      /** Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per connection. Calls to a replicated store, a consumer group or any other node with a leader use one pool per instance, unless they find the leader through `dns`. Calls that use consistent hashing, or that set `reconnect`, `backups`, `bulkhead.instance_permits` or `eject.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance. Default: `false`. */
       per_instance?: boolean;
       /** Keeps connections open for later requests (keep-alive). Without connection reuse, each connection is closed after one request. Default: `true`. */
       reuse?: boolean;
@@ -952,6 +952,8 @@ export type Scenario = {
         /** Maximum number of concurrent retries, as a percentage of the calls in flight. Range: 0% to 100%. Default: `"20%"`. */
         share?: string;
       } | null;
+      /** Whether a retry on `refused` also covers the requests that a crashing instance had already received. HAProxy retries these only with `retry-on empty-response`. Default: `true`. */
+      after_reset?: boolean;
       /** Maximum number of attempts per call, including the first. A value of 1 disables retries. Range: 1 to 100. Default: `1`. */
       attempts?: number;
       /** Backoff strategy: how the delay between retries grows. Default: `"none"`. */
@@ -1817,6 +1819,8 @@ export type Scenario = {
       max_unavailable?: number | null | string;
       /** Deployment strategy. Default: `"rolling"`. */
       strategy?: "rolling" | "recreate" | "blue-green" | "canary";
+      /** Counts terminating replicas towards `max_surge`. With a surge of 0, a new replica then starts only after the old replica has exited, as in a Kubernetes `StatefulSet`. Default: `false`. */
+      wait_for_exit?: boolean;
     } | null;
     /** Graceful shutdown: a replica finishes its in-flight requests before a scale-down or a rollout removes it. Without graceful shutdown, a removed replica is killed immediately. */
     shutdown?: {
@@ -3567,6 +3571,19 @@ export type Scenario = {
   positions?: Record<string, number[]>;
   /** A map from parameter path to the origin of each imported value: `measured`, `declared` or `assumed`. An entry for a path, such as `nodes.app`, also covers every value that the scenario sets under that path. A parameter that keeps its default value is always marked `assumed`. */
   provenance?: Record<string, "measured" | "declared" | "assumed">;
+  /** The conditions under which an imported system was recorded. Well above the recorded load, an SLO that passes on assumed capacity is inconclusive. */
+  recorded?: {
+    /** The thread, core and replica counts that the importer assumed, keyed by parameter path. Any other count is no longer assumed. */
+    assumed_counts?: Record<string, number>;
+    /** The SLOs that the importer chose. Any other SLO is not assumed. */
+    assumed_slos?: string[];
+    /** Whether the model reproduced the latency of its traces when it was imported. */
+    fit?: "passed" | "failed" | null;
+    /** The highest recorded request rate of all clients together. Defaults to the sum of the workloads' rates. Range: 0.001/s to 1000000000/s. */
+    rate?: string | null;
+    /** The number of replicas that served the recorded load, keyed by node name, where it is known. */
+    replicas?: Record<string, number>;
+  } | null;
   /** Named request types, such as `checkout` or `search`, each of which can have its own handler in a service. */
   requests?: Record<string, {
     /** Whether requests of this type are reads or writes. Default: `"read"`. */

@@ -166,3 +166,24 @@ fn cost_equals_replicas_times_price() {
         );
     });
 }
+
+#[test]
+fn an_unlimited_instance_limit_keeps_a_shared_pool_shared() {
+    let availability = |bulkhead: Value| {
+        let document = labs::document(json!({
+            "v": 1, "duration": "20s",
+            "nodes": {
+                "users": { "kind": "client" },
+                "app": { "kind": "service", "concurrency": 1000, "handlers": { "any": [{ "call": "db" }] } },
+                "db": { "kind": "database", "replication": { "mode": "leader-follower", "replicas": 2, "timeout": "2s" } },
+            },
+            "calls": { "app->db": { "dns": { "ttl": "1s" }, "connections": { "size": 4, "wait": "1s" }, "bulkhead": bulkhead } },
+            "workload": { "users": { "loop": "open", "to": "app", "rate": "20/s" } },
+            "faults": [{ "fault": "crash", "scope": "host", "at": "5s", "target": "leader:db" }],
+        }));
+        let summary = labs::run(&document, 1).summary;
+        summary.metric("availability").and_then(|own| own.value)
+    };
+    let neutral = availability(json!({ "permits": 1000, "instance_permits": [0] }));
+    assert_eq!(neutral, availability(json!({ "permits": 1000 })));
+}

@@ -294,3 +294,44 @@ fn indirect_settings_are_imported() {
         Format::Istio.into()
     );
 }
+
+/// A third of 50 requests/s is on the server for 3 s each when it crashes: 50 of 500.
+#[test]
+fn haproxy_retries_a_reset_connection_only_on_empty_response() {
+    let crash = json!([{ "fault": "crash", "at": "5s", "target": "app/1" }]);
+    let changes = [work("3s"), ("faults", crash)];
+    for (retry_on, expected) in [("", 0.9), ("retry-on conn-failure empty-response", 1.0)] {
+        let text = haproxy(&format!("option redispatch\n{retry_on}"), "");
+        assert_availability(&text, &changes, expected);
+    }
+}
+
+#[test]
+fn nginx_retries_a_write_only_if_it_reached_no_server() {
+    let writes = ("workload.users.mix.reads", json!("0%"));
+    let text = nginx("", "max_fails=0");
+    assert_availability(&text, &[writes.clone(), fault("crash")], 1.0);
+    let crash = json!([{ "fault": "crash", "at": "5s", "target": "app/1" }]);
+    assert_availability(&text, &[writes, work("3s"), ("faults", crash)], 0.9);
+}
+
+/// The frozen server keeps its slots: 5 in each of 10 workers, or 5 in all with a shared zone.
+#[test]
+fn max_conns_applies_to_each_worker_without_a_zone() {
+    let upstream = nginx("proxy_next_upstream off;", "max_conns=5 max_fails=0");
+    let text = format!("worker_processes 10; http {{ {upstream} }}");
+    assert_availability(&text, &[fault("pause")], 0.9);
+    let shared = text.replace("upstream app {", "upstream app { zone app 64k;");
+    assert_availability(&shared, &[fault("pause")], 0.99);
+}
+
+#[test]
+fn a_limit_follows_a_chain_of_named_locations() {
+    let text = "limit_req_zone $server_name zone=all:1m rate=10r/s; server {
+        location @last { proxy_pass http://app; }
+        location @next { try_files $uri @last; }
+        location / { limit_req zone=all; try_files $uri @next; } }";
+    // At most 10 of 50 requests/s pass.
+    let availability = metric(&system(text, &[]), "availability");
+    assert!((0.15..=0.21).contains(&availability), "{availability}");
+}

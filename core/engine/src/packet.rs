@@ -21,6 +21,9 @@ new_key_type! {
     pub struct CallId;
 }
 
+/// The value of a `Refused` response if the request had reached the process: the connection was reset, and the request may have had an effect.
+pub(crate) const CONNECTION_RESET: u32 = 1;
+
 /// Link numbers from this one on name no link of the topology, but a probe on the process's own host.
 pub(crate) const LOOPBACK: u32 = 1 << 31;
 

@@ -109,6 +109,8 @@ pub struct HostRules {
     pub backoff_on: Option<Outcomes>,
     /// True if an error response counts for outlier detection only when it is retried.
     pub ejects_retried_only: bool,
+    /// True if a retry of a refused connection also covers a connection that was reset after the request had arrived.
+    pub retries_resets: bool,
 }
 
 impl HostRules {
@@ -120,6 +122,7 @@ impl HostRules {
             redispatch: 1,
             backoff_on: None,
             ejects_retried_only: false,
+            retries_resets: true,
         }
     }
 }

@@ -102,6 +102,7 @@ fn reset_extensions(policies: &mut Value, existing: &Call) {
     for (exists, policy, key, default) in [
         (retries, "retry", "redispatch", Value::Null),
         (retries, "retry", "backoff_on", Value::Null),
+        (retries, "retry", "after_reset", json!(true)),
         (has_bulkhead, "bulkhead", "instance_permits", json!([])),
         (has_bulkhead, "bulkhead", "sticky", json!(false)),
     ] {

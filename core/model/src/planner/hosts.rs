@@ -25,6 +25,9 @@ declare! {
         /// The failure types after which a retry waits for the backoff delay. Other failures are retried immediately. If omitted, the
         /// backoff applies to every retry.
         backoff_on: Option<Vec<Failed>> = None, @fixed;
+        /// Whether a retry on `refused` also covers the requests that a crashing instance had already received. HAProxy retries
+        /// these only with `retry-on empty-response`.
+        after_reset: bool = true, @fixed;
     }
 }
 
@@ -49,6 +52,7 @@ impl Extension for RetryKeys {
     ) -> Result<(), Issues> {
         let mut issues = Issues::default();
         if let Some(rules) = rules_of(owner, shape, settings) {
+            rules.retries_resets = self.after_reset;
             rules.redispatch = self.redispatch.unwrap_or(1);
             rules.backoff_on = self
                 .backoff_on

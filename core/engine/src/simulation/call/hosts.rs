@@ -41,7 +41,7 @@ impl Simulation {
         id: CallId,
         rules: HostRules,
         mut ended: Attempt,
-        outcome: Outcome,
+        (outcome, value): (Outcome, u32),
     ) -> Attempt {
         let Some(&call) = self.calls.get(id) else {
             return ended;
@@ -49,7 +49,7 @@ impl Simulation {
         let settings = &self.settings.routes[call.route as usize];
         let entity = self.shape.routes[call.route as usize].entity;
         let is_retried = call
-            .wait_before_retry(outcome, settings, self.luck, entity)
+            .wait_before_retry((outcome, value), settings, self.luck, entity)
             .is_some();
         let is_response = !matches!(outcome, Outcome::Refused | Outcome::Timeout);
         ended.is_excused = rules.ejects_retried_only && is_response && !is_retried;

@@ -336,7 +336,7 @@ impl Simulation {
         if outcome != Outcome::Success
             && let Some(rules) = self.settings.routes[caller.1 as usize].hosts
         {
-            ended = self.prepare_retry(id, rules, ended, outcome);
+            ended = self.prepare_retry(id, rules, ended, (outcome, value));
         }
         self.forget_attempt(caller, ended, outcome);
         let settings = &self.settings.routes[caller.1 as usize];
@@ -363,6 +363,12 @@ impl Simulation {
         }
         let others = self.calls.get(id).is_some_and(Call::is_pending);
         if !others && !self.try_again(id, outcome, value) {
+            // The mark of a reset is only for the retry rules.
+            let value = if outcome == Outcome::Refused {
+                0
+            } else {
+                value
+            };
             self.end(id, outcome, value);
         }
     }

@@ -15,7 +15,8 @@ impl Simulation {
         };
         let settings = &self.settings.routes[call.route as usize];
         let entity = self.shape.routes[call.route as usize].entity;
-        let Some(mut wait) = call.wait_before_retry(outcome, settings, self.luck, entity) else {
+        let Some(mut wait) = call.wait_before_retry((outcome, hint), settings, self.luck, entity)
+        else {
             return false;
         };
         let has_retry_after = outcome == Outcome::TooManyRequests && settings.heeds_retry_after;

@@ -4,11 +4,12 @@ use std::num::NonZeroU32;
 
 use netsplit_base::luck::{DrawKey, Entity, Fortune, Luck, Purpose};
 use netsplit_base::time::{Instant, Span};
-use netsplit_machines::resilience::{CallKind, Deadline};
+use netsplit_machines::resilience::{CallKind, Deadline, Failure};
 
 use crate::driver::TaskId;
 use crate::gate::{GATES, Ticket};
 use crate::observer::IN_TRANSIT;
+use crate::packet::CONNECTION_RESET;
 use crate::payload::{PayloadTag, SessionVersions};
 use crate::plan::{RetryHost, RouteSettings};
 use crate::vocabulary::{Outcome, Verb};
@@ -307,15 +308,15 @@ impl Call {
         self.context.original && self.made() == 1
     }
 
-    /// Wait before the next attempt; `None` if the rules allow none.
+    /// The wait before the next attempt, after a response with this outcome and value; `None` if the rules allow no retry.
     pub(crate) fn wait_before_retry(
         &self,
-        outcome: Outcome,
+        (outcome, value): (Outcome, u32),
         settings: &RouteSettings,
         luck: Luck,
         entity: Entity,
     ) -> Option<Span> {
-        let failure = outcome
+        let mut failure = outcome
             .failure()
             .filter(|_| settings.retried.contain(outcome))?;
         let verb = self.context.verb.traits();
@@ -323,16 +324,22 @@ impl Call {
             method: verb.method,
             keyed: verb.mutates && settings.knows_repetitions,
         };
-        // nginx never repeats a write that reached a server, whatever the response.
-        if settings
-            .hosts
-            .is_some_and(|rules| rules.retry == RetryHost::Untried)
-            && settings.retry.rules.idempotent_only
-            && verb.mutates
-            && !operation.keyed
-            && outcome != Outcome::Refused
-        {
-            return None;
+        if let Some(rules) = settings.hosts {
+            let is_reset = outcome == Outcome::Refused && value == CONNECTION_RESET;
+            if is_reset && !rules.retries_resets {
+                return None;
+            }
+            // nginx repeats a write only if it reached no server.
+            if rules.retry == RetryHost::Untried
+                && settings.retry.rules.idempotent_only
+                && verb.mutates
+                && !operation.keyed
+            {
+                if outcome != Outcome::Refused || is_reset {
+                    return None;
+                }
+                failure = Failure::Refused;
+            }
         }
         let draw = luck.draw(
             entity,

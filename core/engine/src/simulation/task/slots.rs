@@ -6,6 +6,7 @@ use netsplit_machines::resilience::Deadline;
 use netsplit_machines::traffic::{Admission, Next};
 
 use crate::driver::TaskId;
+use crate::packet::CONNECTION_RESET;
 use crate::packet::Request;
 use crate::recording::{Annotation, Stepped};
 use crate::simulation::run::Simulation;
@@ -246,7 +247,7 @@ impl Simulation {
             self.forget_task(id, &task.request);
             self.record_departure(&task);
             if host_is_there && !task.is_job() {
-                self.send(task.request.response(Outcome::Refused, 0));
+                self.send(task.request.response(Outcome::Refused, CONNECTION_RESET));
             }
         }
         self.tasks.reset_workers(process);

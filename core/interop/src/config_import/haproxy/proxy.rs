@@ -19,10 +19,13 @@ const RESPONSE_CHECKS: &str =
 
 /// The settings that a section inherits from `defaults`.
 #[derive(Clone, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the options are independent")]
 pub(super) struct Proxy {
     timeouts: Timeouts,
     retries: Option<u32>,
     retry_on: Option<Vec<&'static str>>,
+    /// True if `retry-on` covers a connection that closes before the response.
+    retries_resets: bool,
     /// The interval of `option redispatch`; zero disables it.
     redispatch: i32,
     balance: Option<&'static str>,
@@ -70,7 +73,7 @@ impl Proxy {
                 at.note("used only to limit the retry delay and the queue wait; the attempt timeout, which includes connecting, comes from `timeout server`");
             }
             "retries" => self.retries = at.count(value).or(self.retries),
-            "retry-on" => self.retry_on = Some(retry_on(at)),
+            "retry-on" => self.set_retry_on(at),
             "option redispatch" | "redispatch" if value.is_empty() => self.redispatch = -1,
             "option redispatch" => match value.parse() {
                 Ok(interval) => self.redispatch = interval,
@@ -98,6 +101,15 @@ impl Proxy {
             _ => return false,
         }
         true
+    }
+
+    fn set_retry_on(&mut self, at: Located<'_>) {
+        let has = |names| at.directive.args.iter().any(|word| is_among(word, names));
+        self.retry_on = Some(retry_on(at));
+        self.retries_resets = has("empty-response all-retryable-errors");
+        if self.retries_resets && !has("conn-failure all-retryable-errors") {
+            at.note("the simulation also retries connection failures, although conn-failure is not listed");
+        }
     }
 
     /// The policy of the calls to a backend's servers. `max_clients` is the connection limit of its frontends.
@@ -225,6 +237,9 @@ impl Proxy {
         call.set("retry.idempotent_only", Some(false));
         call.set("retry.retry_after", Some(false));
         call.set("retry.redispatch", interval);
+        if failures.contains(&"refused") && !(self.is_http && self.retries_resets) {
+            call.set("retry.after_reset", Some(false));
+        }
         if host == "other" && interval.is_none() || !failures.contains(&"refused") {
             return call.set("retry.backoff", Some("none"));
         }

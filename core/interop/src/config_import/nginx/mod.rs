@@ -62,7 +62,11 @@ pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, Found>,
         time_unit: 1.0,
         skipped: RefCell::default(),
     };
-    let mut file = File::default();
+    let workers = directives.iter().find(|one| one.name == "worker_processes");
+    let mut file = File {
+        workers: workers.map_or(Some(1), |one| one.arg(0).parse().ok()),
+        ..File::default()
+    };
     let mut settings = Settings::default();
     settings.is_stream = directives.iter().any(is_stream_server);
     file.collect(&directives, settings.is_stream, &report);
@@ -87,6 +91,8 @@ struct File {
     upstreams: BTreeMap<(bool, String), Upstream>,
     used: BTreeSet<(bool, String)>,
     zones: Zones,
+    /// `worker_processes`; `None` for `auto`.
+    workers: Option<u32>,
     entries: Vec<Entry>,
     /// The host and port, or the socket, of each entry.
     addresses: Vec<String>,
@@ -142,8 +148,12 @@ impl File {
                 "limit_req_zone" | "limit_conn_zone" => limits::read_zone(at, &mut self.zones),
                 "upstream" => {
                     let name = shorten(directive.arg(0));
-                    let own =
-                        upstream::read(&directive.block, &format!("upstream[{name}]"), report);
+                    let own = upstream::read(
+                        &directive.block,
+                        &format!("upstream[{name}]"),
+                        self.workers,
+                        report,
+                    );
                     if self.upstreams.insert((is_stream, name), own).is_some() {
                         at.note("this upstream name is repeated, which nginx rejects; the last definition is used");
                     }
@@ -209,7 +219,9 @@ impl File {
         report: &Report<'_>,
     ) -> Result<(), Refusal> {
         let blocks = block.iter().filter(|one| is_among(&one.name, NESTED));
-        let (named, others): (Vec<_>, Vec<_>) = blocks.partition(|one| one.arg(0).starts_with('@'));
+        let (mut named, others): (Vec<_>, Vec<_>) =
+            blocks.partition(|one| one.arg(0).starts_with('@'));
+        named.sort_by_key(|one| one.block.iter().all(|own| own.name != "try_files"));
         for nested in others.into_iter().chain(named) {
             let place = place.entering(nested);
             let mut inner = settings.entering(report.notes.section(&place.path));
@@ -233,8 +245,14 @@ impl File {
         let try_files = block.iter().find(|one| one.name == "try_files");
         let target = try_files.and_then(|one| one.args.last());
         if let Some(target) = target.filter(|target| target.starts_with('@')) {
-            let referrers = self.referrers.entry(shorten(target)).or_default();
-            return referrers.push((place.location.clone(), settings.clone()));
+            let routes = self.routes(settings, place);
+            // Moving the referrers on keeps a cycle of named locations from multiplying them.
+            self.referrers.remove(&place.location);
+            return self
+                .referrers
+                .entry(shorten(target))
+                .or_default()
+                .extend(routes);
         }
         let has = |names| block.iter().find(|one| is_among(&one.name, names));
         if let Some(directive) = has("limit_req limit_conn")
@@ -248,6 +266,15 @@ impl File {
                 report,
             };
             at.note(&format!("not applied to the requests that location {} redirects internally; only try_files to a named location is followed", place.location));
+        }
+    }
+
+    /// The locations through which requests reach a block, each with the settings that apply on the way.
+    fn routes(&self, settings: &Settings, place: &Place) -> Vec<(String, Settings)> {
+        let through = |(label, first): &(String, Settings)| (label.clone(), settings.after(first));
+        match self.referrers.get(&place.location) {
+            Some(all) => all.iter().map(through).collect(),
+            None => vec![(place.location.clone(), settings.clone())],
         }
     }
 
@@ -271,18 +298,11 @@ impl File {
         };
         let address = shorten(&address[..end.unwrap_or(address.len())]);
         let key = (settings.is_stream, shorten(host));
-        let routes = match self.referrers.get(&place.location) {
-            Some(all) => all
-                .iter()
-                .map(|(label, first)| (label, settings.after(first)))
-                .collect(),
-            None => vec![(&place.location, settings.clone())],
-        };
-        for (label, settings) in routes {
+        for (label, settings) in self.routes(settings, place) {
             self.addresses.push(address.clone());
             self.entries.push(Entry {
                 callee: key.1.clone(),
-                label: label.clone(),
+                label,
                 scope: place.server.clone(),
                 aliases: vec![place.location.clone()],
                 policy: settings.policy(module, self.upstreams.get(&key)),

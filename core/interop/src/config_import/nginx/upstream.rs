@@ -23,7 +23,13 @@ struct FailureLimit {
     time: Option<Span>,
 }
 
-pub(super) fn read(block: &[Directive], section: &str, report: &Report<'_>) -> Upstream {
+/// Reads an upstream. `workers` is the number of worker processes, if it is known.
+pub(super) fn read(
+    block: &[Directive],
+    section: &str,
+    workers: Option<u32>,
+    report: &Report<'_>,
+) -> Upstream {
     let mut policy = Policy::default();
     policy.sections.push(report.notes.section(section));
     let (mut all, mut balance) = (Vec::new(), "round-robin");
@@ -50,6 +56,9 @@ pub(super) fn read(block: &[Directive], section: &str, report: &Report<'_>) -> U
                 "keepalive_* least_time queue sticky include fair check check_* balancer_by_lua*",
             ),
         }
+    }
+    if block.iter().all(|one| one.name != "zone") {
+        limit_each_worker(&mut all, workers, section, report);
     }
     let servers = Servers::new(all.iter().map(|(server, _)| *server));
     servers.set_balance(balance, &mut policy, section, report.notes);
@@ -78,6 +87,27 @@ pub(super) fn read(block: &[Directive], section: &str, report: &Report<'_>) -> U
         },
         max_connections: servers.set_limits(is_resolved, &mut policy),
         policy,
+    }
+}
+
+/// Without a shared memory zone, each worker process counts its own connections.
+fn limit_each_worker(
+    all: &mut [(Server, FailureLimit)],
+    workers: Option<u32>,
+    section: &str,
+    report: &Report<'_>,
+) {
+    if workers == Some(1) || all.iter().all(|(server, _)| server.max_connections == 0) {
+        return;
+    }
+    let effect = match workers {
+        Some(_) => "so it is multiplied by worker_processes",
+        None => "whose number is unknown; the simulation has one",
+    };
+    let problem = format!("without `zone`, max_conns applies to each worker process, {effect}");
+    report.notes.add(section, &problem);
+    for (server, _) in all {
+        server.max_connections = server.max_connections.saturating_mul(workers.unwrap_or(1));
     }
 }
 

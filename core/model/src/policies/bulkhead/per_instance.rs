@@ -50,7 +50,7 @@ impl Extension for InstanceLimits {
                 "expected at least one limit for a `sticky` bulkhead, found none".to_owned();
             return Err(Issue { path, problem }.into());
         }
-        if let Some(&total) = route.gate_as() {
+        if let Some(&total) = route.gate_as().filter(|_| self.has_effect()) {
             route.gates[BULKHEAD] = Some(Arc::new(Limits {
                 total,
                 instances: self,
@@ -69,7 +69,11 @@ impl InstanceLimits {
             .calls
             .get(name)
             .is_some_and(|call| call.bulkhead.is_some())
-            && !limits().instance_permits.is_empty()
+            && limits().has_effect()
+    }
+
+    fn has_effect(&self) -> bool {
+        self.sticky || self.instance_permits.iter().any(|limit| *limit > 0)
     }
 }
 

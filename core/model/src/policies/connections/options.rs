@@ -11,7 +11,8 @@ use crate::scenario::{Kind, Scenario};
 declare! {
     /// How a pool opens connections, and when they return to it.
     pub(crate) struct PoolOptions {
-        /// Connect timeout: the time limit of each round trip that opens a connection. Defaults to the call's `timeout`.
+        /// Connect timeout: the time limit of each round trip that opens a connection. Defaults to the call's `timeout`, or else
+        /// to `wait` if the callee has several instances.
         connect_timeout: Option<Span> = None, in 0.000_01..=3600.0;
         /// Holds a connection from a request's first call until its handler ends, as an open transaction or an ORM session does.
         /// A slow call to another service then exhausts the connection pool.
