@@ -116,7 +116,7 @@ fn negligible_changes(design: &Value) -> Vec<Value> {
     }
     if app["shutdown"].is_null() && app["rollout"].is_null() {
         all.push(
-            json!({ "nodes.app.rollout": { "max_surge": 0, "max_unavailable": unavailable } }),
+            json!({ "nodes.app.rollout": { "max_surge": 0, "max_unavailable": unavailable, "wait_for_exit": true } }),
         );
     }
     all

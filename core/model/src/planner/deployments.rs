@@ -88,18 +88,18 @@ fn spare_instances(scenario: &Scenario, name: &str, service: &Service, max: u32)
     else {
         return 0;
     };
-    let (surge, shutdown) = (settings.surge(max), service.shutdown.as_ref());
-    let Some(shutdown) =
-        shutdown.filter(|_| settings.strategy != Strategy::Recreate && !settings.waits_for_exit)
-    else {
+    let surge = settings.surge(max);
+    if settings.strategy == Strategy::Recreate || settings.waits_for_exit {
         return surge;
-    };
+    }
+    // Even a replica that is killed at once keeps its name until its endpoint has been removed.
+    let delay = service.shutdown.as_ref().map(|own| own.delay);
     let faults = scenario.faults.iter().filter(|fault| fault.is_enabled());
     let releases =
         faults.filter(|fault| matches!(&fault.kind, FaultKind::Rollout(own) if own.target == name));
     let outlasts_analysis = settings
         .analysis
-        .is_some_and(|own| shutdown.delay > own.interval);
+        .is_some_and(|own| delay > Some(own.interval));
     let versions = (releases.count() as u32 * (1 + u32::from(outlasts_analysis))).min(2);
     (versions * max).clamp(surge, surge + MAX_TERMINATING)
 }
