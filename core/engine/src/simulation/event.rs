@@ -165,7 +165,7 @@ pub enum Event {
     },
     /// A timer of a deployment controller or of a replica's lifecycle expires.
     Deployment(DeploymentEvent),
-    /// The earliest timer in a [`TimerList`] expires.
+    /// The earliest timer in a list of timers expires.
     FirstTimer(TimerList),
 }
 
