@@ -54,3 +54,5 @@ await lane(waiting.filter((one) => "isExclusive" in one));
 const results = (record ? all : chosen).map((one) => ({ ...one, ...predict(one), measured: measured[one.name] }));
 console.log(table(results));
 if (record) publish(results);
+// Connections to a silent host never close, and would keep the process alive.
+process.exit();
