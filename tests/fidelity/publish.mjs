@@ -33,7 +33,7 @@ export function table(results) {
     return `| ${result.name} | ${name} | ${print(result.predicted[id])} | ${print(result.measured[id])} | ${matches(result, id) ? "" : "miss "}|`;
   };
   const rows = results.flatMap((result) => result.metrics.map((id) => row(result, id)));
-  return ["| case | metric | predicted | measured | |", "|---|---|--:|--:|---|", ...rows].join("\n");
+  return ["| case | metric | predicted | measured | result |", "|---|---|--:|--:|---|", ...rows].join("\n");
 }
 
 function reference(result) {
