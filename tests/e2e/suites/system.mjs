@@ -160,7 +160,7 @@ export const tests = {
     await page.locator(".between").waitFor();
     await analyse(page, "What breaks it?");
     await dialog(page).getByText("results of the last stress test").waitFor();
-    await afterRun(page, () => button(page, "Apply the fix").click());
+    await afterRun(page, () => finding.getByRole("button", { name: "Apply the fix" }).click());
     assert.equal(await dialog(page).count(), 0);
   },
 

@@ -2,6 +2,7 @@
 
 use js_sys::Function;
 use netsplit_core::experiment;
+use netsplit_core::guidance::advisor::Advice;
 use netsplit_core::guidance::{self, Assessment, Finding, Job, Rating, Simulator};
 use netsplit_core::params::Issues;
 use netsplit_core::scenario::Document;
@@ -58,8 +59,13 @@ fn describe(finding: &Finding) -> Value {
 
 /// `design` and `experiment` are those scenarios with the fix; `null` if the fix is harmful or does not apply.
 fn describe_fix(design: &Document, finding: &Finding, fix: &Assessment, passes: bool) -> Value {
-    let fixed = |document: &Document| {
-        let fixed = fix.advice.mend(document).ok()?;
+    // A fix may retarget the experiment's fault, which the design does not have.
+    let mut for_design = fix.advice.clone();
+    for_design
+        .fix
+        .retain(|(path, _)| !path.starts_with("faults."));
+    let fixed = |advice: &Advice, document: &Document| {
+        let fixed = advice.mend(document).ok()?;
         (fix.rating != Rating::Harmful && experiment::plan(&fixed).is_ok()).then(|| fixed.text())
     };
     let effects = fix.trials.iter().map(|(_, effect)| effect.to_string());
@@ -68,7 +74,7 @@ fn describe_fix(design: &Document, finding: &Finding, fix: &Assessment, passes: 
         "passes": passes,
         "warning": fix.warning,
         "effects": effects.collect::<Value>(),
-        "design": fixed(design),
-        "experiment": fixed(&finding.document),
+        "design": fixed(&for_design, design),
+        "experiment": fixed(&fix.advice, &finding.document),
     })
 }
