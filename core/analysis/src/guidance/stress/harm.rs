@@ -127,19 +127,21 @@ impl Harm {
     }
 
     fn add_lost_writes(&mut self, document: &Document, before: &Run, after: &Run) {
-        let totals = |route: u16| [before, after].map(|run| &run.routes[usize::from(route)]);
-        // A fix may add routes, and then their indices differ.
-        let pairs = before.routes.iter().zip(&after.routes).zip(0..);
-        let pairs = pairs.filter(|((old, new), _)| old.route == new.route);
-        let mut routes: Vec<u16> = pairs
-            .filter_map(|((old, new), route)| loses_calls(old, new).then_some(route))
+        // A fix may add routes, so they are matched by name.
+        let totals = |route: u16| {
+            let old = &before.routes[usize::from(route)];
+            let new = after.routes.iter().find(|own| own.route == old.route)?;
+            Some((old, new))
+        };
+        let mut routes: Vec<_> = (0..before.routes.len() as u16)
+            .filter(|route| totals(*route).is_some_and(|(old, new)| loses_calls(old, new)))
             .collect();
         if !routes.is_empty() {
             retain_writes(document, &mut routes);
         }
         self.size += 0.1 * routes.len() as f64;
-        for route in routes.into_iter().take(MAX_NAMED) {
-            let ([old, new], name) = (totals(route).map(successes), &totals(route)[0].route);
+        for (old, new) in routes.into_iter().filter_map(totals).take(MAX_NAMED) {
+            let (name, old, new) = (&old.route, successes(old), successes(new));
             self.evidence.push(format!(
                 "Only {new} calls on {name} succeed (baseline: {old}), and clients do not see the others fail."
             ));
