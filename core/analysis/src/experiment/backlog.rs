@@ -67,8 +67,15 @@ impl fmt::Display for Backlog {
     }
 }
 
-/// The worst backlog that grows in `charts`, or else one that overflows in the run.
-pub(crate) fn find(plan: &Plan, recording: &Recording, charts: &[Chart]) -> Option<Backlog> {
+impl Backlog {
+    /// True if it counts rejected calls. The count covers the whole run.
+    pub(crate) fn is_overflow(&self) -> bool {
+        matches!(self.kind, Kind::Overflow(_))
+    }
+}
+
+/// A queue that rejects asynchronous calls during the run.
+pub(crate) fn overflowing(plan: &Plan, recording: &Recording) -> Option<Backlog> {
     let overflow = |route: u16| {
         let series = &recording.routes[usize::from(route)];
         let [rejected, served] =
@@ -81,7 +88,7 @@ pub(crate) fn find(plan: &Plan, recording: &Recording, charts: &[Chart]) -> Opti
             growth: lost as f64 / plan.duration.as_secs(),
         })
     };
-    growing(charts).or_else(|| async_routes(plan).into_iter().find_map(overflow))
+    async_routes(plan).into_iter().find_map(overflow)
 }
 
 /// The routes that an `async` step calls.
@@ -96,7 +103,7 @@ pub(crate) fn async_routes(plan: &Plan) -> BTreeSet<u16> {
 }
 
 /// The backlog that grows fastest, if any is still growing at the end.
-fn growing(charts: &[Chart]) -> Option<Backlog> {
+pub(crate) fn growing(charts: &[Chart]) -> Option<Backlog> {
     let utilisation = charts.iter().filter(|chart| chart.id == CHARTS[2]);
     let is_saturated = utilisation.flat_map(|chart| &chart.lines).any(|line| {
         let late = &line.values[line.values.len() / 2..];

@@ -82,7 +82,8 @@ impl Design {
         let is_asked = |id: &str| recording.truncated.is_none() && backlog::CHARTS.contains(&id);
         let charts = evaluation::charts_only(&Facts::new(&self.0, &recording), &is_asked);
         let answers = self.evaluate(&recording, Some(&self.with_bounded(metrics)));
-        (answers, backlog::find(&self.0, &recording, &charts))
+        let overflow = || backlog::overflowing(&self.0, &recording);
+        (answers, backlog::growing(&charts).or_else(overflow))
     }
 
     /// These metrics, and those that an objective bounds.

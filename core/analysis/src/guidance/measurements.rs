@@ -29,7 +29,7 @@ pub(super) struct Measurements {
 pub(super) struct Period {
     /// The endpoints that got requests.
     pub(super) endpoints: Vec<Endpoint>,
-    /// A backlog that still grows at the end of the range.
+    /// A backlog that still grows at the end of the range, or else a queue that overflows during the run.
     pub(super) backlog: Option<Backlog>,
 }
 
@@ -38,6 +38,8 @@ pub(super) struct Period {
 pub(super) struct Endpoint {
     /// A plural noun phrase: `checkout requests from users-eu`.
     pub(super) name: String,
+    /// The index of its request type in the plan, if it has one.
+    pub(super) request_type: Option<usize>,
     pub(super) requests: u32,
     pub(super) failed: u32,
     /// Seconds, in the order of [`QUANTILES`]. An unfinished request counts until the end of the run.
@@ -74,15 +76,16 @@ impl Measurements {
             .iter()
             .filter(|own| backlog::CHARTS.contains(&&*own.id));
         let clipped: Vec<_> = counts.map(|chart| clip(chart, &middle)).collect();
+        let overflow = backlog::overflowing(plan, recording);
         let nodes = 0..summary.nodes.len() as u16;
         Self {
             whole: Period {
                 endpoints: endpoints(plan, recording, &(first.start..last.end)),
-                backlog: backlog::find(plan, recording, &summary.charts),
+                backlog: backlog::growing(&summary.charts).or_else(|| overflow.clone()),
             },
             middle: Period {
                 endpoints: endpoints(plan, recording, &middle),
-                backlog: backlog::find(plan, recording, &clipped),
+                backlog: backlog::growing(&clipped).or(overflow),
             },
             nodes: nodes.map(|node| load(plan, recording, node)).collect(),
         }
@@ -142,6 +145,7 @@ fn endpoints(plan: &Plan, recording: &Recording, range: &Range<Instant>) -> Vec<
         let quantile = |rank: f64| latencies[(rank * latencies.len() as f64).ceil() as usize - 1];
         Endpoint {
             name: name(group),
+            request_type: (group % types).checked_sub(2),
             requests: requests.len() as u32,
             failed: requests.iter().filter(has_failed).count() as u32,
             latencies: QUANTILES.map(|(_, rank, _)| quantile(rank).as_secs()),

@@ -102,8 +102,12 @@ impl Harm {
         let usual = old.backlog.as_ref().map_or(0.0, |own| own.growth);
         if let Some(backlog) = new.backlog.as_ref().filter(|own| own.growth > 1.5 * usual) {
             harm.size += 0.1;
-            harm.evidence
-                .push(format!("{}, {backlog}.", comparison.when()));
+            let when = if backlog.is_overflow() && comparison != Comparison::Load {
+                "Over the whole run"
+            } else {
+                comparison.when()
+            };
+            harm.evidence.push(format!("{when}, {backlog}."));
         }
         for metric in LOSSES.iter().filter_map(|id| after.metric(id)) {
             let value = metric.value.unwrap_or(0.0);
@@ -223,4 +227,66 @@ fn acceptable_latency(plan: &Plan, baseline: &Run) -> f64 {
     bounds
         .reduce(f64::max)
         .unwrap_or(MIN_SLOWDOWN * baseline.value("p99"))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+    use crate::guidance::simulator::{Job, Simulator};
+
+    /// 50 requests/s for 12 s. `web` makes the `calls`, then writes to `log` asynchronously.
+    fn design(calls: &[&str], log: &Value, faults: &Value) -> Sample {
+        let mut steps: Vec<_> = calls.iter().map(|to| json!({ "call": to })).collect();
+        steps.push(json!({ "async": ["log"] }));
+        let scenario = json!({
+            "v": 1, "duration": "12s", "warmup": "0s", "faults": faults,
+            "nodes": {
+                "users": { "kind": "client" }, "cache": { "kind": "service" }, "log": log,
+                "web": { "kind": "service", "concurrency": 500, "handlers": { "any": steps } },
+            },
+            "workload": { "users": { "loop": "open", "to": "web", "rate": "50/s", "arrivals": "constant" } },
+        });
+        let run = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
+        let document = Document::from_value(scenario).unwrap();
+        Simulator::new(1, 3e5, &run).sample(&document).unwrap()
+    }
+
+    #[test]
+    fn lost_writes_are_found_although_a_fix_adds_a_route() {
+        let log = json!({ "kind": "store" });
+        let crash = json!([{ "fault": "crash", "target": "log", "at": "4s", "duration": "4s" }]);
+        let (before, after) = (
+            design(&[], &log, &json!([])),
+            design(&["cache"], &log, &crash),
+        );
+        let index = |sample: &Sample| {
+            let mut routes = sample.runs[0].routes.iter();
+            routes.position(|own| own.route == "web->log").unwrap()
+        };
+        assert_ne!(index(&before), index(&after));
+        let evidence = Harm::of(Comparison::Fault, &before, &after.runs[0]).evidence;
+        // The 200 writes of the 4 s outage are lost.
+        let lost = "Only 399 calls on web->log succeed (baseline: 599)";
+        assert!(
+            evidence.iter().any(|own| own.starts_with(lost)),
+            "{evidence:?}"
+        );
+    }
+
+    #[test]
+    fn an_overflow_is_not_attributed_to_the_time_of_the_fault() {
+        let log = |work: &str| {
+            let log = json!({ "kind": "service", "concurrency": 1, "queue": 5, "handlers": { "any": [{ "work": work }] } });
+            design(&[], &log, &json!([]))
+        };
+        let evidence = Harm::of(Comparison::Fault, &log("1ms"), &log("50ms").runs[0]).evidence;
+        // 30 of 50 calls/s are rejected for 12 s, less the 6 that the queue and the thread hold.
+        let count = evidence[0]
+            .strip_prefix("Over the whole run, ")
+            .expect(&evidence[0]);
+        let count: u32 = count.split(' ').next().unwrap().parse().unwrap();
+        assert!(count.abs_diff(354) <= 3, "{evidence:?}");
+    }
 }

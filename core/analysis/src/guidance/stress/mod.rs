@@ -283,18 +283,9 @@ fn baseline(
 /// A sentence on the endpoints that get no request while the faults are active.
 fn idle_endpoints(baseline: &Sample) -> Option<String> {
     let tested = &baseline.runs[0].measurements.middle.endpoints;
-    let is_idle = |name: &&String| {
-        let prefix = format!("{name} requests");
-        !tested.iter().any(|own| own.name.starts_with(&prefix))
-    };
-    let idle = listed(
-        baseline
-            .plan
-            .request_types
-            .iter()
-            .filter(is_idle)
-            .map(String::as_str),
-    );
+    let is_idle = |index| tested.iter().all(|own| own.request_type != Some(index));
+    let types = baseline.plan.request_types.iter().enumerate();
+    let idle = listed(types.filter_map(|(index, name)| is_idle(index).then_some(name.as_str())));
     (!idle.is_empty()).then(|| {
         format!(
             "These request types were not tested, because none arrives during the faults: {idle}."
