@@ -327,11 +327,22 @@ fn max_conns_applies_to_each_worker_without_a_zone() {
 
 #[test]
 fn a_limit_follows_a_chain_of_named_locations() {
-    let text = "limit_req_zone $server_name zone=all:1m rate=10r/s; server {
-        location @last { proxy_pass http://app; }
-        location @next { try_files $uri @last; }
-        location / { limit_req zone=all; try_files $uri @next; } }";
-    // At most 10 of 50 requests/s pass.
-    let availability = metric(&system(text, &[]), "availability");
-    assert!((0.15..=0.21).contains(&availability), "{availability}");
+    let mut locations = [
+        "location @c { proxy_pass http://app; }",
+        "location @b { try_files $uri @c; }",
+        "location @a { try_files $uri @b; }",
+        "location / { limit_req zone=all; try_files $uri @a; }",
+    ];
+    for _ in 0..locations.len() {
+        let server = locations.join(" ");
+        let text =
+            format!("limit_req_zone $server_name zone=all:1m rate=10r/s; server {{ {server} }}");
+        // At most 10 of 50 requests/s pass.
+        let availability = metric(&system(&text, &[]), "availability");
+        assert!(
+            (0.15..=0.21).contains(&availability),
+            "{text}: {availability}"
+        );
+        locations.rotate_left(1);
+    }
 }

@@ -10,7 +10,9 @@ mod upstream;
 mod variables;
 
 use std::cell::RefCell;
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use std::iter::successors;
 
 use netsplit_base::params::shorten;
 
@@ -29,6 +31,9 @@ const MARKERS: &str = "upstream proxy_pass grpc_pass fastcgi_pass uwsgi_pass scg
 
 /// Blocks that inherit settings.
 const NESTED: &str = "http stream server location if limit_except";
+
+/// nginx fails a request that needs more internal redirects.
+const MAX_REDIRECTS: usize = 10;
 
 const NOT_MODELLED: &str = "proxy_cache fastcgi_cache uwsgi_cache scgi_cache *_cache_use_stale *_limit_rate limit_rate* mirror \
     auth_request health_check error_page *_intercept_errors *_ignore_client_abort *_by_lua *_by_lua_block *_by_lua_file js_*";
@@ -83,6 +88,25 @@ pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, Found>,
 fn is_stream_server(server: &Directive) -> bool {
     let is_tcp = |one: &Directive| one.name == "proxy_pass" && !one.arg(0).contains("://");
     server.name == "server" && server.block.iter().any(is_tcp)
+}
+
+/// The named location that the block's `try_files` falls back to.
+fn fallback(block: &[Directive]) -> Option<&str> {
+    let try_files = block.iter().find(|one| one.name == "try_files")?;
+    let target = try_files.args.last()?;
+    target.starts_with('@').then_some(target)
+}
+
+/// Puts each named location before the one that it falls back to.
+fn sort_by_fallback(named: &mut [&Directive]) {
+    let next: BTreeMap<_, _> = named
+        .iter()
+        .filter_map(|one| Some((one.arg(0), fallback(&one.block)?)))
+        .collect();
+    named.sort_by_cached_key(|one| {
+        let chain = successors(next.get(one.arg(0)), |name| next.get(*name));
+        Reverse(chain.take(MAX_REDIRECTS).count())
+    });
 }
 
 #[derive(Default)]
@@ -221,7 +245,7 @@ impl File {
         let blocks = block.iter().filter(|one| is_among(&one.name, NESTED));
         let (mut named, others): (Vec<_>, Vec<_>) =
             blocks.partition(|one| one.arg(0).starts_with('@'));
-        named.sort_by_key(|one| one.block.iter().all(|own| own.name != "try_files"));
+        sort_by_fallback(&mut named);
         for nested in others.into_iter().chain(named) {
             let place = place.entering(nested);
             let mut inner = settings.entering(report.notes.section(&place.path));
@@ -242,9 +266,7 @@ impl File {
         place: &Place,
         report: &Report<'_>,
     ) {
-        let try_files = block.iter().find(|one| one.name == "try_files");
-        let target = try_files.and_then(|one| one.args.last());
-        if let Some(target) = target.filter(|target| target.starts_with('@')) {
+        if let Some(target) = fallback(block) {
             let routes = self.routes(settings, place);
             // Moving the referrers on keeps a cycle of named locations from multiplying them.
             self.referrers.remove(&place.location);
