@@ -2,7 +2,7 @@
 //! version, and lists what is not modelled.
 
 use netsplit_base::params::{Field, Issues, Path, declare};
-use netsplit_model::scenario::{Document, Scenario, canonical_path, change, read_json};
+use netsplit_model::scenario::{Call, Document, canonical_path, change, read_json};
 use serde_json::{Map, Value};
 
 declare! {
@@ -138,11 +138,7 @@ impl Policy {
         let call = groups.fold(self.value.clone(), |value, name| {
             Value::Object(Map::from_iter([(name.to_owned(), value)]))
         });
-        // Only a whole scenario knows the keys that extensions add to a call.
-        let whole =
-            serde_json::json!({ "v": 1, "nodes": {}, "workload": {}, "calls": { "a->b": call } });
-        let whole = Scenario::read(&whole, &Path::root(), &mut Issues::default());
-        let full = whole.map_or(Value::Null, |whole| whole.write()["calls"]["a->b"].take());
+        let full = Call::full_form(&call);
         let mut names = self.part.split('.');
         let own = names.try_fold(&full, |here, name| here.get(name));
         let own = own.unwrap_or(&self.value);

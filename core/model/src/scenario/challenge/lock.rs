@@ -1,7 +1,7 @@
 //! Locking. The *locked part* of a scenario is its full form, with every default, minus presentation and editable settings.
 //! A solution must have the same locked part as its challenge, so a key that is added to the format is locked without a change here.
 
-use netsplit_base::params::{Field, Issue, Issues, Path, listed, shorten};
+use netsplit_base::params::{Field, Issue, Issues, listed, shorten};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -10,7 +10,7 @@ use super::{Editable, KEY, contains, matches};
 use crate::node_kinds::{self, contract::Site};
 use crate::scenario::change::typed;
 use crate::scenario::document::get;
-use crate::scenario::{Document, Kind, Scenario, VERSION};
+use crate::scenario::{Call, Document, Kind, Scenario};
 
 /// Settings that never change a result, as the path of their parent and their key.
 const PRESENTATION: [(&str, &str); 8] = [
@@ -110,7 +110,7 @@ fn locked_part(
         for callee in node_kinds::of(node).callees(Site::new(scenario, name, node_kinds::of)) {
             let call = &mut full["calls"][format!("{name}->{callee}")];
             if call.is_null() {
-                *call = default_call();
+                *call = Call::full_form(&json!({}));
             }
         }
     }
@@ -118,13 +118,6 @@ fn locked_part(
     mask.drop_default_calls(&mut full["calls"]);
     full[KEY] = document.challenge().write();
     Ok(full)
-}
-
-/// The full form of a call without policies. Only a whole scenario has the defaults of extension keys.
-fn default_call() -> Value {
-    let whole = json!({ "v": VERSION, "nodes": {}, "workload": {}, "calls": { "a->b": {} } });
-    let whole = Scenario::read(&whole, &Path::root(), &mut Issues::default());
-    whole.map_or(Value::Null, |whole| whole.write()["calls"]["a->b"].take())
 }
 
 struct Mask<'a> {
@@ -160,7 +153,7 @@ impl Mask<'_> {
     /// An entry of `calls` with default policies equals no entry, except that it gives a load balancer its backend.
     fn drop_default_calls(&self, calls: &mut Value) {
         let Value::Object(calls) = calls else { return };
-        let unmasked = default_call();
+        let unmasked = Call::full_form(&json!({}));
         calls.retain(|name, call| {
             let caller = name.split("->").next().unwrap_or_default();
             let mut default = unmasked.clone();

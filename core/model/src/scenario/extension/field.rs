@@ -28,6 +28,17 @@ impl Scenario {
     }
 }
 
+impl Call {
+    /// The JSON of a call with all defaults, including those of extension keys; `null` if the call is invalid.
+    #[doc(hidden)]
+    pub fn full_form(call: &Value) -> Value {
+        // Only a whole scenario reads extension keys.
+        let whole = json!({ "v": VERSION, "nodes": {}, "workload": {}, "calls": { "a->b": call } });
+        let whole = Scenario::read(&whole, &Path::root(), &mut Issues::default());
+        whole.map_or(Value::Null, |whole| whole.write()["calls"]["a->b"].take())
+    }
+}
+
 impl Field for Scenario {
     const KIND: Kind = Kind::Group;
 
