@@ -32,7 +32,7 @@ pub use issue::{Issue, Issues, Path, capital, shorten};
 #[doc(hidden)]
 pub use issue::{counted, listed};
 #[doc(hidden)]
-pub use suggestion::{nearest, unknown, unknown_key};
+pub use suggestion::{KeyHint, nearest, unknown, unknown_key};
 pub use terms::{OPTION_TERMS, STANDARD_TERMS};
 #[doc(hidden)]
 pub use terms::{is_same_term, option_of};

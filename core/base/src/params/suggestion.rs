@@ -1,6 +1,6 @@
 //! Errors for unknown words: what was found, then the nearest match.
 
-use super::{STANDARD_TERMS, listed, shorten};
+use super::{Issue, STANDARD_TERMS, listed, shorten};
 
 /// The largest number of alternatives that an error lists in full.
 const MAX_LISTED: usize = 8;
@@ -76,9 +76,53 @@ pub fn unknown_key(found: &str, known: &[&str]) -> String {
     message("key", found, meant, known)
 }
 
+/// The keys that an unknown-key error offers instead.
+#[derive(PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum KeyHint<'a> {
+    /// The key that was probably meant.
+    Nearest(&'a str),
+    /// All keys of the object.
+    All(Vec<&'a str>),
+    /// One key, or a few examples.
+    Examples,
+}
+
+impl Issue {
+    /// The inverse of [`unknown_key`]; `None` for any other error. Callers that know more keys use it to improve the message.
+    ///
+    /// `Issue` is a released exhaustive type, so it cannot have a field for the hint.
+    #[doc(hidden)]
+    pub fn key_hint(&self) -> Option<KeyHint<'_>> {
+        let rest = self.problem.strip_prefix("found the unknown key \"")?;
+        let (_, fix) = rest.rsplit_once("; ")?;
+        Some(if let Some(key) = fix.split('`').nth(1) {
+            KeyHint::Nearest(key)
+        } else if let Some(all) = fix.strip_prefix("expected one of ") {
+            KeyHint::All(all.split(", ").collect())
+        } else {
+            KeyHint::Examples
+        })
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_hint_is_read_back_from_every_form_of_the_message() {
+        for (found, known, hint) in [
+            ("too", &["to", "from"][..], KeyHint::Nearest("to")),
+            ("a; `b`", &["to", "from"], KeyHint::All(vec!["to", "from"])),
+            ("colour", &["to"], KeyHint::Examples),
+            ("colour", &["to"; MAX_LISTED + 1], KeyHint::Examples),
+        ] {
+            let issue = Issue::whole(unknown_key(found, known));
+            assert_eq!(issue.key_hint(), Some(hint), "{issue}");
+        }
+        assert_eq!(Issue::whole(unknown("node", "a", ["b"])).key_hint(), None);
+    }
 
     #[test]
     fn typos_and_affixes_match_and_other_words_do_not() {

@@ -130,10 +130,11 @@ fn is_own(key: &str, value: &Value) -> bool {
 /// Suggests a key of the block for each unknown key of an inline scenario that has no suggestion.
 pub(super) fn suggest(mut issues: Issues) -> Issues {
     let names = names();
-    for Issue { path, problem } in &mut issues.0 {
-        let is_unknown = problem.contains("unknown key") && !problem.contains("did you mean");
-        if is_unknown && !path.contains('.') && nearest(path, &names).is_some() {
-            *problem = params::unknown_key(path, &names);
+    for issue in &mut issues.0 {
+        let hint = issue.key_hint();
+        let is_unknown = hint.is_some_and(|hint| !matches!(hint, params::KeyHint::Nearest(_)));
+        if is_unknown && !issue.path.contains('.') && nearest(&issue.path, &names).is_some() {
+            issue.problem = params::unknown_key(&issue.path, &names);
         }
     }
     issues
