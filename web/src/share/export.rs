@@ -34,12 +34,12 @@ fn subjects(state: &State) -> Vec<Subject> {
         figure,
         drawn,
     };
-    let mut all = Vec::new();
-    for picture in images::all() {
-        all.push(subject(&picture.name, None, Some(picture.clone())));
+    let (pictures, mut all) = (images::all(), Vec::new());
+    if !pictures.iter().any(Picture::is_diagram) {
+        all.push(subject(DIAGRAM, None, None));
     }
-    if all.iter().all(|one| one.title != DIAGRAM) {
-        all.insert(0, subject(DIAGRAM, None, None));
+    for picture in &pictures {
+        all.push(subject(&picture.name, None, Some(picture.clone())));
     }
     for name in state.figures.iter() {
         let is_shown = state.figure.as_ref().is_some_and(|one| one.name == *name);
@@ -64,8 +64,7 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
     };
     let [from, to] = *ends;
     let is_range = from >= 0.0 && to <= duration && to - from > duration * SHORTEST;
-    let can_run =
-        state.is_current() && (subject.figure.is_some() || subject.title.starts_with(DIAGRAM));
+    let can_run = state.is_current() && subject.drawn.as_ref().is_none_or(Picture::is_diagram);
     let button = |label: &'static str, format| {
         let is_gif = format == Format::Gif;
         let drawn = subject.drawn.clone().filter(|_| !is_gif);

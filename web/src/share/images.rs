@@ -33,6 +33,17 @@ pub(crate) struct Picture {
     drawn: Element,
 }
 
+impl Picture {
+    /// True for the architecture diagram.
+    pub(crate) fn is_diagram(&self) -> bool {
+        is_diagram(&self.drawn)
+    }
+}
+
+fn is_diagram(drawn: &Element) -> bool {
+    drawn.has_attribute("data-diagram")
+}
+
 /// Resolves a theme to light or dark.
 pub(crate) fn colours(chosen: Theme) -> theme::Theme {
     let is_dark = match chosen {
@@ -71,7 +82,7 @@ pub(crate) fn all() -> Vec<Picture> {
 
 /// The picture's heading, or else the name of its tab.
 fn title(drawn: &Element) -> String {
-    if drawn.has_attribute("data-diagram") {
+    if is_diagram(drawn) {
         return DIAGRAM.to_owned();
     }
     let figure = drawn.closest("figure, .study").ok().flatten();
