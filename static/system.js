@@ -50,7 +50,13 @@ document.head.append(element("link", { rel: "stylesheet", href: beside("system.c
 const counted = (count, noun) => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 /** @param {string[]} lines */
-const list = (lines) => element("ul", { className: "remarks" }, ...lines.map((line) => element("li", {}, line)));
+const list = (lines) => element("ul", { className: "remarks" }, ...lines.map((line) => element("li", {}, ...withCode(line))));
+
+/**
+ * Marks the words between backticks as code.
+ * @param {string} text
+ */
+const withCode = (text) => text.split(/`([^`]+)`/).map((part, index) => (index % 2 ? element("code", {}, part) : part));
 
 /** @param {string} text */
 const hint = (text) => element("p", { className: "hint" }, text);
