@@ -7,9 +7,8 @@ use super::Selection;
 
 /// Finds what breaks a scenario, and how to fix it.
 #[derive(Args)]
-#[command(after_help = "\
-Crashes and slows down each node in turn, fails each zone, and raises the load. Each experiment ends as harm, no harm or not
-tested. Harm is a broken SLO, an endpoint that fails or slows down during the fault, lost data, or a backlog that keeps growing.
+#[command(mut_arg("seed", |seed| seed.hide(true)), after_help = "\
+Crashes and slows down each node in turn, fails each zone, and raises the load. Each experiment ends as harm, no harm or not tested. Harm is a broken SLO, an endpoint that fails or slows down during the fault, lost data, or a backlog that keeps growing.
 
 Examples:
   netsplit report circuit-breaker --fixes 1
