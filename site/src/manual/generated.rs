@@ -54,7 +54,7 @@ fn catalogue() -> String {
 }
 
 fn metrics() -> String {
-    let mut out = "# Metric and verdict reference\n\nThis page lists every metric and verdict. A run reports only the metrics and verdicts that apply to its scenario. Use their ids in SLOs (the `objectives` key) and on the command line.\n\n## Metrics\n\n| Id | Name | Unit | Definition |\n|---|---|---|---|\n"
+    let mut out = "# Metric and verdict reference\n\nThis page lists every metric and verdict. A run reports only the metrics and verdicts that apply to its scenario. Use their ids in SLOs (the `slos` key) and on the command line.\n\n## Metrics\n\n| Id | Name | Unit | Definition |\n|---|---|---|---|\n"
         .to_owned();
     for metric in evaluation::all().flat_map(|observer| observer.metrics) {
         let unit = match metric.unit {
