@@ -188,6 +188,8 @@ export class World {
     this.prefetches = true;
     /** True if the pages animate even without `--full`. */
     this.moves = false;
+    /** A route turns off Firefox's HTTP cache. If this is true, requests to other hosts fail the test, but no route blocks them. */
+    this.needsHttpCache = false;
     /** An empty `WarmProfile`, which the first page takes unless it needs other options than a viewport and a theme. */
     this.warm = null;
     this.complaints = [];
@@ -249,7 +251,7 @@ export class World {
     });
     page.on("websocket", (socket) => this.complaints.push(`a socket was opened to ${socket.url()}`));
     const foreign = (url) => /^(https?|wss?|ftp):/.test(url.protocol) && ![this.origin, this.blog].includes(url.origin);
-    if (!process.env.FIREFOX) {
+    if (!process.env.FIREFOX || this.needsHttpCache) {
       // Chromium's resolver blocks other hosts. A route would pause every request, and can leave that of a new worker paused for ever.
       const check = (request) => {
         if (foreign(new URL(request.url())) && request.failure()?.errorText !== "csp") this.complaints.push(`a request went to ${request.url()}`);

@@ -5,7 +5,7 @@ import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync }
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { brotliDecompressSync, gzipSync } from "node:zlib";
-import { RELEASE, SITE, Skipped, World, serve } from "../harness.mjs";
+import { RELEASE, SITE, Skipped, World, launch, serve } from "../harness.mjs";
 import { metrics, settled, state } from "../page.mjs";
 
 /** The most gzip bytes of a first visit. A commit that raises it gives the reason. */
@@ -67,15 +67,18 @@ export const tests = {
       await reopens(page, world.address("labs/start/?lab=start"));
     }),
 
-  "an idle visit to the heaviest lab is within its budget": async ({ browser }) => {
+  "an idle visit to the heaviest lab is within its budget": async () => {
     releaseOnly();
+    // The routes of earlier tests turn off Firefox's HTTP cache for the whole browser.
+    const browser = await launch();
     await withServer(browser, SITE, async (world, site) => {
+      world.needsHttpCache = true;
       const lab = heaviestLab();
       await idle(await world.open(`?lab=${lab}`, { serviceWorkers: "allow" }), world, site);
       const bytes = gzipped(site.served);
       console.log(`        ${lab}: ${bytes} bytes (gzip) in ${site.served.length} requests`);
       assert.ok(bytes <= BUDGET, `expected at most ${BUDGET} bytes, found ${bytes}`);
-    });
+    }).finally(() => browser.close());
   },
 
   "each binary has a Brotli copy": async () => {
