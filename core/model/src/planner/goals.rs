@@ -1,6 +1,6 @@
 //! Resolves the objectives and claims of a scenario.
 
-use netsplit_base::params::{Issues, Path};
+use netsplit_base::params::{Issues, Path, shorten};
 use netsplit_engine::plan::{Catalogue, Goal, Notice, check_type};
 
 use crate::scenario::{Claim, Scenario};
@@ -66,10 +66,10 @@ fn check_form(claim: &Claim, catalogue: &Catalogue, path: &Path, issues: &mut Is
             if key == "price" {
                 issues.add(
                     &path.child(key),
-                    format!("expected a metric id, found {id}"),
+                    format!("expected a metric id, found {}", shorten(id)),
                 );
             } else if !catalogue.verdicts.contains(&id.as_str()) {
-                let problem = format!("expected a metric or verdict id, found {id}");
+                let problem = format!("expected a metric or verdict id, found {}", shorten(id));
                 issues.add(&path.child(key), problem);
             }
         }
