@@ -87,8 +87,8 @@ export interface Options {
 export interface Parsed {
   /** The lab that the link starts from, if any. */
   lab: string | null;
-  /** The scenario, with the link's settings applied. */
-  scenario: Scenario;
+  /** The scenario, with the link's settings applied and its aliases replaced. */
+  scenario: Scenario & CanonicalScenario;
   /** The seed. */
   seed: number;
   /** The time that the link opens at, in seconds. */

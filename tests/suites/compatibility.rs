@@ -6,9 +6,10 @@
 //! RELEASE=<tag or commit> cargo test --package netsplit-tests --test suites freeze -- --ignored
 //! ```
 //!
-//! `cli/tests/terminal/released_flags.rs` guards the command line; `tests/e2e/suites/{embed,open}.mjs` guard embed snippets and
-//! browser storage.
+//! `cli/tests/terminal/released_flags.rs` guards the command line; `tests/e2e/released/` has the elements, saved designs and
+//! TypeScript programs.
 
+mod blocks;
 mod engine;
 mod freeze;
 mod labs;

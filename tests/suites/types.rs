@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use netsplit_core::params::Field;
 use netsplit_core::scenario::{self, Step};
 use netsplit_tests::typescript::{alias, interfaces};
-use serde_json::json;
+use serde_json::{Map, Value, json};
 
 const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../static/netsplit.d.ts");
 const LINE: &str = "// Made from the core from here on.\n";
@@ -22,11 +22,54 @@ const SOURCES: [&str; 5] = [
     include_str!("../../core/base/src/params/issue.rs"),
 ];
 
+const CANONICAL: &str = "The keys of a scenario with the values that `parse` returns: options have their canonical spelling.";
+
+/// Calls `visit` with every object in a schema.
+fn each_object(schema: &mut Value, visit: fn(&mut Map<String, Value>)) {
+    match schema {
+        Value::Object(map) => {
+            visit(map);
+            map.values_mut().for_each(|inner| each_object(inner, visit));
+        }
+        Value::Array(items) => items.iter_mut().for_each(|inner| each_object(inner, visit)),
+        _ => {}
+    }
+}
+
+/// Gives a count that may be a percentage the type `any`: one release reads it as a number, and the next writes it as text.
+fn with_untyped_percentages(mut schema: Value) -> Value {
+    each_object(&mut schema, |own| {
+        let types = own.get("anyOf").and_then(Value::as_array);
+        if types.is_some_and(|all| {
+            all[0]["type"] == "integer" && all.iter().any(|one| one["pattern"] == "%$")
+        }) {
+            own.remove("anyOf");
+            own.insert("type".to_owned(), "any".into());
+        }
+    });
+    schema
+}
+
+fn without_help(mut schema: Value) -> Value {
+    each_object(&mut schema, |own| {
+        if own.get("description").is_some_and(Value::is_string) {
+            own.retain(|keyword, _| keyword != "description" && keyword != "default");
+        }
+    });
+    schema
+}
+
 #[test]
 fn the_types_are_those_of_the_core() {
     let about = "A scenario: a system with its workload, faults and SLOs.";
+    let canonical = without_help(with_untyped_percentages(scenario::annotated_schema()));
     let made = interfaces(&SOURCES, &["Summary", "Issue"])
-        + &alias("Scenario", about, &scenario::schema())
+        + &alias(
+            "Scenario",
+            about,
+            &with_untyped_percentages(scenario::schema()),
+        )
+        + &alias("CanonicalScenario", CANONICAL, &canonical)
         + &alias("Step", "One step of a handler.", &Step::schema());
     let text = std::fs::read_to_string(FILE).expect("the types are there");
     let (own, frozen) = text

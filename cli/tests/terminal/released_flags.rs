@@ -115,6 +115,21 @@ const RELEASE_4C48DD4: Commands = &[
     ("completions", "bash elvish fish powershell zsh"),
 ];
 
+/// What this release added.
+const RELEASE_2787C05: Commands = &[
+    (
+        "render start",
+        "--set=rate=400/s --seed=7 --figure=queue --chart=latency --at=12s --animate --from=1s --to=2s --theme=light|dark|auto \
+         --width=640 --height=300 --output=figure.svg -o=figure.svg",
+    ),
+    ("claims post.md docs", "--seeds=5 --json"),
+    ("lint start", "--set=rate=400/s --all"),
+    (
+        "report start",
+        "--fail-on-harm --fail-on-harm=single-point-of-failure|zone|slow-dependency|bottleneck|hard-dependency|zone,bottleneck",
+    ),
+];
+
 /// Parses a command line without running it: arguments before `--help` are checked first.
 fn parse(command: &str, flag: &str) -> Result<(), String> {
     let line = format!("{command} {flag} --help");
@@ -139,7 +154,14 @@ fn spellings(flag: &str) -> Vec<String> {
 
 #[test]
 fn released_commands_and_flags_are_accepted() {
-    for (command, flags) in [RELEASE_4C37C88, RELEASE_9019ED6, RELEASE_4C48DD4].concat() {
+    for (command, flags) in [
+        RELEASE_4C37C88,
+        RELEASE_9019ED6,
+        RELEASE_4C48DD4,
+        RELEASE_2787C05,
+    ]
+    .concat()
+    {
         for flag in flags.split(' ').flat_map(spellings) {
             assert_eq!(parse(command, &flag), Ok(()), "netsplit {command} {flag}");
         }

@@ -7,7 +7,7 @@ import { afterRun, alert, analyse, button, dialog, settled, shared, slider, tree
 import { SHOP, append, text, write } from "../workspace.mjs";
 
 /** Frozen: later releases must open these versions. */
-const SAMPLE = JSON.parse(readFileSync(new URL("../designs-v1.json", import.meta.url), "utf8"));
+const SAMPLE = JSON.parse(readFileSync(new URL("../released/2787c05/designs.json", import.meta.url), "utf8"));
 
 const designs = (page) => dialog(page).locator(".designs > li");
 

@@ -22,6 +22,7 @@ const HOSTS = {
 };
 const [CDN] = Object.values(HOSTS);
 
+const RELEASED = readFileSync(new URL("../released/2787c05/elements.html", import.meta.url), "utf8");
 const MARKUP = "</script><img src=x onerror=alert(1)>";
 const YAML = `v: 1
 duration: 2s
@@ -184,6 +185,15 @@ steps:
 
 /** @type {Record<string, (world: World) => Promise<void>>} */
 export const tests = {
+  "the elements of release 2787c05 run as they did": onPost({ body: RELEASED, files: { "/shop.yaml": YAML } }, async (page) => {
+    for (const element of await page.locator("netsplit-lab").all()) {
+      const { seed, ...groups } = JSON.parse(await element.getAttribute("data-expect"));
+      const found = await started(element);
+      assert.deepEqual([found.problems, found.seed], [[], seed ?? 1]);
+      for (const [group, values] of Object.entries(groups)) assert.deepEqual(found[group], { ...found[group], ...values });
+    }
+  }),
+
   ...Object.fromEntries(sharing),
   [`on a phone, ${LABS.length} labs have no text under 11 px and nothing cut off`]: legible,
 

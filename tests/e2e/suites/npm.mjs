@@ -85,9 +85,10 @@ export const tests = {
     assert.deepEqual(readdirSync(folder).filter((name) => name.startsWith("LICENSE")).sort(), ["LICENSE-APACHE", "LICENSE-MIT"]);
   },
 
-  "a TypeScript consumer type-checks": async () => {
-    const folder = await project({ "consumer.ts": CONSUMER });
-    assert.equal(await execute(folder, process.execPath, TSC, "--noEmit", "--strict", "--module", "nodenext", "consumer.ts"), "");
+  "a TypeScript consumer, and the program of each release, type-check": async () => {
+    const released = readdirSync(path.join(ROOT, "tests/e2e/released")).map((name) => [`${name}.ts`, read(`tests/e2e/released/${name}/program.ts`)]);
+    const files = { "consumer.ts": CONSUMER, ...Object.fromEntries(released) };
+    assert.equal(await execute(await project(files), process.execPath, TSC, "--noEmit", "--strict", "--module", "nodenext", ...Object.keys(files)), "");
   },
 
   "a browser runs a lab, and the element loads from the given site only": async (world) => {

@@ -40,7 +40,7 @@ fn written(schema: &Value, level: usize) -> String {
         Some("string") => "string".to_owned(),
         Some("integer" | "number") => "number".to_owned(),
         Some("boolean") => "boolean".to_owned(),
-        Some("null") => "null".to_owned(),
+        Some(word @ ("null" | "any")) => word.to_owned(),
         Some("array") => list(&written(
             schema.get("items").unwrap_or(&Value::Bool(true)),
             level,

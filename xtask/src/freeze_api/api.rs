@@ -133,6 +133,9 @@ impl Api {
         let (mut members, mut globbed) = (Vec::new(), Vec::new());
         for item in self.items(module.0, &self.item(module)["inner"]["module"]["items"]) {
             let item = item["inner"].get("use").unwrap_or(item);
+            if item["name"] == "internal" {
+                continue;
+            }
             let id = self.resolve(module.0, &item["id"]);
             let id = id.ok_or_else(|| format!("cannot resolve the export {item}"))?;
             if item["is_glob"] == true {

@@ -13,6 +13,13 @@ mod api_macros;
     clippy::pedantic,
     reason = "generated, and only type-checked"
 )]
+mod api_2787c05;
+#[allow(
+    unused,
+    clippy::all,
+    clippy::pedantic,
+    reason = "generated, and only type-checked"
+)]
 mod api_4c48dd4;
 #[path = "../../../doc_pages.rs"]
 mod doc_pages;
