@@ -32,7 +32,10 @@
 #[doc(hidden)]
 mod deprecated;
 
+mod collections;
 pub mod frame;
+#[doc(hidden)]
+pub mod internal;
 pub mod luck;
 pub mod machine;
 pub mod panel;

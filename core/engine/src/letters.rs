@@ -7,8 +7,8 @@
 //!
 //! Each payload type gets its table on first use, so a new protocol registers nothing here.
 
+use netsplit_base::internal::SortedMap;
 use std::any::{Any, TypeId};
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use slotmap::{SlotMap, new_key_type};
@@ -32,7 +32,7 @@ pub struct Letters {
     /// One table for each message type.
     trays: Vec<(TypeId, Box<dyn Tray>)>,
     /// The shared storage of each node.
-    shared: BTreeMap<u16, Rc<dyn Any>>,
+    shared: SortedMap<u16, Rc<dyn Any>>,
 }
 
 /// The table of in-flight messages of one type.

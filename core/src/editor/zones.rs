@@ -1,7 +1,6 @@
 //! Lists and edits the zones of a node.
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::params::{Field, Issues};
 use netsplit_model::node_kinds;
 use netsplit_model::scenario::{Document, Node};
@@ -24,7 +23,7 @@ impl Zones {
     pub fn of(document: &Document, node: &str) -> Option<Self> {
         let scenario = document.scenario().ok()?;
         let own = zones(scenario.nodes.get(node)?);
-        let all: BTreeSet<&String> = scenario.nodes.values().flat_map(zones).collect();
+        let all: SortedSet<&String> = scenario.nodes.values().flat_map(zones).collect();
         let region = own.first()?.split('/').next().unwrap_or_default();
         let mut letters = ('a'..='z').map(|letter| format!("{region}/{letter}"));
         let next = letters.find(|name| !all.contains(name)).unwrap_or_default();

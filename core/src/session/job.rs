@@ -1,8 +1,8 @@
 //! A simulation that advances in slices.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::Seed;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
@@ -67,7 +67,7 @@ fn without_positions(document: &Document) -> Option<String> {
     document.get(POSITIONS)?;
     document.scenario().ok()?;
     let entries = document.value().as_object()?.iter();
-    let others: BTreeMap<_, _> = entries.filter(|(key, _)| *key != POSITIONS).collect();
+    let others: SortedMap<_, _> = entries.filter(|(key, _)| *key != POSITIONS).collect();
     serde_json::to_string(&others).ok()
 }
 

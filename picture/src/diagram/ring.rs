@@ -1,8 +1,7 @@
 //! The links and messages between the processes of a node that is drawn as a ring.
 
-use std::collections::BTreeSet;
-
 use netsplit_base::frame::RouteFrame;
+use netsplit_base::internal::SortedSet;
 use netsplit_base::topology::{LinkShape, RouteShape};
 
 use super::{Part, View, node, words};
@@ -34,7 +33,7 @@ fn part(view: &View<'_>, index: u32, route: &RouteShape) -> Option<Element> {
     // Both directions share a line; it is cut if either is.
     let pair = |link: &LinkShape| (link.from.min(link.to), link.from.max(link.to));
     let cut = view.frame.cut.iter();
-    let cut: BTreeSet<_> = cut
+    let cut: SortedSet<_> = cut
         .filter_map(|link| Some(pair(view.topology.links.get(*link as usize)?)))
         .collect();
     let [mut whole, mut severed] = [const { String::new() }; 2];

@@ -1,8 +1,8 @@
 //! Draws the ends of several replicas' logs in shared columns, so that an index has the same position in every row.
 
-use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
+use netsplit_base::internal::SortedSet;
 use netsplit_model::figures::replicas::Log;
 
 use super::Canvas;
@@ -19,7 +19,7 @@ pub(super) struct LogGrid {
 }
 
 /// Divides the newest indices into about `slots` columns. Each of the `ends` is the last index of a column.
-fn columns(ends: &BTreeSet<u32>, slots: u32) -> Vec<RangeInclusive<u32>> {
+fn columns(ends: &SortedSet<u32>, slots: u32) -> Vec<RangeInclusive<u32>> {
     let per_run = (slots * 2 / 3 / (ends.len() as u32).saturating_sub(1).max(1)).max(1);
     let mut columns = Vec::new();
     for (after, end) in ends.iter().zip(ends.iter().skip(1)) {

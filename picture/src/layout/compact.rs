@@ -1,7 +1,6 @@
 //! Compact boxes for large systems: a short name above a thin load bar.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::topology::Topology;
 
 use super::{Crowd, Form, NodeBox, measure};
@@ -66,8 +65,8 @@ fn majority(labels: &[String], affix: fn(&str) -> Option<&str>) -> &str {
     shared.map_or("", |(affix, _)| affix)
 }
 
-fn counts<'a>(words: impl Iterator<Item = &'a str>) -> BTreeMap<&'a str, usize> {
-    let mut counts = BTreeMap::new();
+fn counts<'a>(words: impl Iterator<Item = &'a str>) -> SortedMap<&'a str, usize> {
+    let mut counts = SortedMap::new();
     for word in words {
         *counts.entry(word).or_default() += 1;
     }

@@ -2,8 +2,7 @@
 //!
 //! Coordinates are `along`, in the flow direction, and `cross`, perpendicular to it. [`Grid::point`] converts them to x and y.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::topology::Topology;
 
@@ -43,7 +42,7 @@ pub(super) struct Grid {
     pub(super) placed: bool,
     /// The maximum number of layers that a call crosses through passages. Longer calls run straight, behind the boxes.
     reach: usize,
-    passages: BTreeMap<(usize, usize), usize>,
+    passages: SortedMap<(usize, usize), usize>,
 }
 
 /// A box, or a passage for calls of a node; boxes come first, in the order of the nodes.
@@ -132,7 +131,7 @@ impl Grid {
             links: Vec::new(),
             placed: false,
             reach: 0,
-            passages: BTreeMap::new(),
+            passages: SortedMap::new(),
         };
         grid.fill(split);
         grid.reach = grid.reach(calls);

@@ -1,7 +1,6 @@
 //! A uniform grid of curves and occupied rectangles, so that the cost of a collision test is independent of the diagram's size.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
 
 use crate::geometry::{Point, Rect};
@@ -13,7 +12,7 @@ const CROWDED: usize = 96;
 
 /// A spatial index of the canvas.
 pub(super) struct Room {
-    cells: BTreeMap<(i32, i32), Cell>,
+    cells: SortedMap<(i32, i32), Cell>,
     /// The area available for labels.
     bounds: Rect,
 }
@@ -31,7 +30,7 @@ impl Room {
     /// An empty index that allows labels within `bounds`.
     pub(super) fn of(bounds: Rect) -> Self {
         Self {
-            cells: BTreeMap::new(),
+            cells: SortedMap::new(),
             bounds: bounds.grown(0.01),
         }
     }

@@ -1,8 +1,8 @@
 //! Places each call's label, or tag, beside its curve without overlapping boxes or other labels.
 
 use std::cmp::Ordering;
-use std::collections::BTreeMap;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::topology::Topology;
 
 use super::Wire;
@@ -63,8 +63,8 @@ pub(super) fn tagged(
 /// Each call's preferred label position, as a fraction of its curve: away from the endpoint with more calls.
 fn clearest(topology: &Topology) -> Vec<f64> {
     let routes = topology.routes.iter();
-    let mut leaving = BTreeMap::<u32, u32>::new();
-    let mut arriving = BTreeMap::<u32, u32>::new();
+    let mut leaving = SortedMap::<u32, u32>::new();
+    let mut arriving = SortedMap::<u32, u32>::new();
     for route in routes.clone() {
         *leaving.entry(route.from).or_default() += 1;
         *arriving.entry(route.to).or_default() += 1;

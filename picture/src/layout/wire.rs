@@ -1,7 +1,6 @@
 //! Ports at the boxes and curves between them.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::topology::Topology;
 
@@ -23,7 +22,7 @@ enum Side {
 type Exit = (usize, usize);
 
 /// Each port's coordinate perpendicular to the flow direction.
-type Ports = BTreeMap<(usize, Side, Exit), f64>;
+type Ports = SortedMap<(usize, Side, Exit), f64>;
 
 /// The curve of each route, from caller to callee.
 pub(super) fn curves(topology: &Topology, grid: &Grid) -> Vec<Option<Curve>> {

@@ -3,9 +3,10 @@
 //! A shape is written once for each range of frames in which it does not change. A single CSS animation counts the frames, and
 //! each range derives its opacity from that count. Print, reduced motion and viewers without CSS animation show one still frame.
 
-use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::ops::Range;
+
+use netsplit_base::internal::SortedMap;
 
 use super::element;
 use crate::scene::{Element, Scene, Shape};
@@ -92,7 +93,7 @@ fn write_siblings(out: &mut String, frames: &[&[Element]], start: usize, still: 
 fn tracks<'a>(frames: &[&'a [Element]], start: usize) -> Vec<Track<'a>> {
     let mut merged: Vec<Track<'a>> = Vec::new();
     for (frame, shapes) in (start..).zip(frames) {
-        let mut live: BTreeMap<String, Vec<usize>> = BTreeMap::new();
+        let mut live: SortedMap<String, Vec<usize>> = SortedMap::new();
         for (index, track) in merged.iter().enumerate() {
             if track.frames().end == frame {
                 live.entry(track.markup.clone()).or_default().push(index);

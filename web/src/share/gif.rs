@@ -1,8 +1,7 @@
 //! Encodes animated GIFs.
 
-use std::collections::BTreeMap;
-
 use gif::{DisposalMethod, Encoder, EncodingError, Frame, Repeat};
+use netsplit_base::internal::SortedMap;
 use netsplit_core::sort;
 
 /// Pixels are RGBA.
@@ -110,7 +109,7 @@ impl GifWriter {
 
 /// Returns palette indices and a palette of the most frequent colours. Other colours map to the nearest entry.
 fn quantize(pixels: &[Option<Colour>]) -> (Vec<u8>, Vec<u8>) {
-    let mut counts: BTreeMap<Colour, usize> = BTreeMap::new();
+    let mut counts: SortedMap<Colour, usize> = SortedMap::new();
     for colour in pixels.iter().flatten() {
         *counts.entry(*colour).or_default() += 1;
     }
@@ -130,7 +129,7 @@ fn quantize(pixels: &[Option<Colour>]) -> (Vec<u8>, Vec<u8>) {
         };
         common.iter().enumerate().map(apart).min()
     };
-    let places: BTreeMap<Colour, u8> = counts
+    let places: SortedMap<Colour, u8> = counts
         .keys()
         .filter_map(|colour| Some((*colour, nearest(*colour)?.1)))
         .collect();

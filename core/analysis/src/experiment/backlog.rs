@@ -1,8 +1,8 @@
 //! Detects a backlog that is still growing when a run ends, or that overflows its queue. Request SLOs miss it if the work is asynchronous.
 
-use std::collections::BTreeSet;
 use std::fmt;
 
+use netsplit_base::internal::SortedSet;
 use netsplit_base::summary::{Chart, Line};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Op, Plan, Program};
@@ -92,7 +92,7 @@ pub(crate) fn overflowing(plan: &Plan, recording: &Recording) -> Option<Backlog>
 }
 
 /// The routes that an `async` step calls.
-pub(crate) fn async_routes(plan: &Plan) -> BTreeSet<u16> {
+pub(crate) fn async_routes(plan: &Plan) -> SortedSet<u16> {
     let nodes = plan.settings[0].nodes.iter();
     let programs = nodes.flat_map(|node| node.handlers.all());
     programs

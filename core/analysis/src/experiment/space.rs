@@ -1,7 +1,6 @@
 //! Parameter spaces: the values of `--over NAME=VALUES`, and their Cartesian product.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::params::{Issue, Issues};
 use netsplit_model::scenario::Document;
 use serde::{Deserialize, Serialize};
@@ -78,7 +77,7 @@ impl Axis {
             (_, None) => values.split(',').map(str::to_owned).collect(),
         };
         // A repeated value would count each of its seeds twice.
-        let mut seen = BTreeSet::new();
+        let mut seen = SortedSet::new();
         values.retain(|value| seen.insert(value.clone()));
         Ok(Self::new(name.trim(), values))
     }
@@ -217,7 +216,7 @@ impl Space {
     /// If two axes set the same parameter, or the scenario cannot be parsed.
     pub fn check_distinct(&self, document: &Document) -> Result<(), Issues> {
         let scenario = document.scenario()?;
-        let mut owners = BTreeMap::new();
+        let mut owners = SortedMap::new();
         for Axis { name, .. } in &self.axes {
             let control = scenario.controls.iter().find(|own| own.name == *name);
             let path = control.and_then(|own| own.path.as_ref()).unwrap_or(name);

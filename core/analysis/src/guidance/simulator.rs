@@ -1,10 +1,10 @@
 //! Runs scenarios for lint: every design on the same seeds, and no run twice.
 
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::{Arc, OnceLock};
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::{Holds, Summary};
 use netsplit_engine::plan::Plan;
@@ -85,7 +85,7 @@ pub struct Simulator<'a> {
     seeds: u32,
     budget: f64,
     run: &'a dyn Fn(&[Job]) -> Vec<Summary>,
-    cache: RefCell<BTreeMap<RunKey, Rc<Run>>>,
+    cache: RefCell<SortedMap<RunKey, Rc<Run>>>,
     events: Cell<u64>,
 }
 

@@ -1,7 +1,8 @@
 //! The trace as events of processes and the messages between them, on which causality is defined.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Entry, Observation, Recording, What};
@@ -86,9 +87,9 @@ struct Scribe<'a> {
     plan: &'a Plan,
     recording: &'a Recording,
     causal_trace: CausalTrace,
-    flying: BTreeMap<Identity, VecDeque<u32>>,
+    flying: SortedMap<Identity, VecDeque<u32>>,
     /// Chains of users, by client and user.
-    users: BTreeMap<(u16, u32), u32>,
+    users: SortedMap<(u16, u32), u32>,
 }
 
 impl CausalTrace {
@@ -101,8 +102,8 @@ impl CausalTrace {
                 chains: plan.shape.processes.len() as u32,
                 ..Self::default()
             },
-            flying: BTreeMap::new(),
-            users: BTreeMap::new(),
+            flying: SortedMap::new(),
+            users: SortedMap::new(),
         };
         scribe.write();
         scribe.causal_trace

@@ -1,7 +1,6 @@
 //! Selects the operations of a history to draw.
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::panel::Tone;
 use netsplit_base::sort;
 use netsplit_checker::history::workload::{End, Step, Tree};
@@ -77,7 +76,7 @@ fn of_keys(judged: &JudgedKeys) -> Excerpt {
     let proof = violation.map_or_else(Vec::new, |violation| violation.with_writes(history));
     let proof = &proof[proof.len().saturating_sub(PROOF)..];
     let key = |index: &usize| history.operations[*index].key;
-    let keys: BTreeSet<u32> = proof.iter().map(key).collect();
+    let keys: SortedSet<u32> = proof.iter().map(key).collect();
     let operations = history.operations.iter().enumerate();
     let related =
         operations.filter(|(_, operation)| keys.is_empty() || keys.contains(&operation.key));
@@ -143,7 +142,7 @@ fn around(related: &[usize], proof: &[usize]) -> Vec<usize> {
         places.len() + AROUND
     };
     let most = most.min(related.len());
-    let mut chosen: BTreeSet<usize> = places.iter().copied().collect();
+    let mut chosen: SortedSet<usize> = places.iter().copied().collect();
     let mut distance = 1;
     while chosen.len() < most && !places.is_empty() {
         for place in &places {

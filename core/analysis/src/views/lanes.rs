@@ -1,8 +1,9 @@
 //! Assigns overlapping time intervals to separate lanes.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
+use std::collections::BinaryHeap;
 
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 
 /// Operations with their rows, in order of start time.
@@ -22,13 +23,13 @@ pub(super) type Row = (u16, u32);
 #[derive(Debug, Default)]
 #[doc(hidden)]
 pub struct Lanes {
-    groups: BTreeMap<u16, Group>,
+    groups: SortedMap<u16, Group>,
 }
 
 #[derive(Debug, Default)]
 struct Group {
     lanes: u32,
-    free: BTreeSet<u32>,
+    free: SortedSet<u32>,
     /// Taken lanes, each with the moment when it becomes free.
     taken: BinaryHeap<Reverse<(Instant, u32)>>,
 }

@@ -16,7 +16,6 @@ mod stretch;
 mod tests;
 mod why;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 pub use csv::csv_cell;
@@ -29,6 +28,7 @@ pub use why::{
     Row, Spent, WantedRequests, Waterfall, Why,
 };
 
+use netsplit_base::internal::SortedMap;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 
@@ -44,7 +44,7 @@ pub struct Viewer {
     recording: Arc<Recording>,
     causal_trace: Option<CausalTrace>,
     /// Lanes of the operations of a source, on one key or on all keys.
-    lanes: BTreeMap<(Option<u32>, Option<u32>), Assigned>,
+    lanes: SortedMap<(Option<u32>, Option<u32>), Assigned>,
 }
 
 impl Viewer {
@@ -54,7 +54,7 @@ impl Viewer {
             plan,
             recording,
             causal_trace: None,
-            lanes: BTreeMap::new(),
+            lanes: SortedMap::new(),
         }
     }
 }

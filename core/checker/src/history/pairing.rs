@@ -1,7 +1,8 @@
 //! Pairing: events become operations, each invocation with the completion of the same process.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::params::{Issue, shorten};
 use netsplit_base::sort;
 
@@ -63,9 +64,9 @@ pub(super) fn history_of_records(mut records: Vec<Record>) -> Result<History, Is
 }
 
 /// The clients that called while another call of theirs had not returned; records are in the order of their calls.
-fn overlapping(records: &[Record]) -> BTreeSet<String> {
-    let mut free: BTreeMap<&str, Option<u64>> = BTreeMap::new();
-    let mut overlapping = BTreeSet::new();
+fn overlapping(records: &[Record]) -> SortedSet<String> {
+    let mut free: SortedMap<&str, Option<u64>> = SortedMap::new();
+    let mut overlapping = SortedSet::new();
     for record in records {
         let name = record.invocation.process.as_str();
         let returned = record.completion.as_ref().and_then(|event| event.time);
@@ -81,10 +82,10 @@ fn overlapping(records: &[Record]) -> BTreeSet<String> {
 /// State after some of the events.
 #[derive(Default)]
 struct Pairing {
-    indices: BTreeMap<String, u32>,
+    indices: SortedMap<String, u32>,
     /// Names of the processes, by index.
     processes: Vec<String>,
-    keys: BTreeMap<Value, u32>,
+    keys: SortedMap<Value, u32>,
     operations: Vec<Operation>,
     /// By process: its operation in flight, and the invocation of that.
     open: Vec<Option<(usize, HistoryEvent)>>,
@@ -102,7 +103,7 @@ impl Pairing {
     /// Adds the events of one moment, in an order that is possible for each process.
     fn add_all(&mut self, at: Moment, events: Vec<HistoryEvent>) -> Result<(), Issue> {
         let mut turns: Vec<Turns> = Vec::new();
-        let mut places = BTreeMap::new();
+        let mut places = SortedMap::new();
         for event in events {
             let process = self.process(&event);
             let place = *places.entry(process).or_insert(turns.len());

@@ -8,9 +8,9 @@
 //! As in register histories, an operation is an invocation followed by a completion from the same process. The workload's checker
 //! interprets the values. Operations that do not overlap need not name a process.
 
-use std::collections::BTreeMap;
 use std::fmt;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::params::{Issue, shorten};
 
 use super::error::at_line;
@@ -151,7 +151,7 @@ pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
         events = overlap_ties(events);
     }
     let mut steps: Vec<Step> = Vec::new();
-    let mut open: BTreeMap<String, usize> = BTreeMap::new();
+    let mut open: SortedMap<String, usize> = SortedMap::new();
     for (turn, event) in (0..).zip(events) {
         let end = match event.kind {
             Kind::Invoke => {
@@ -208,7 +208,7 @@ fn overlap_ties(events: Vec<PlainEvent>) -> Vec<PlainEvent> {
     }
     let mut ranks = Vec::with_capacity(events.len());
     for tie in ties() {
-        let mut spans = BTreeMap::new();
+        let mut spans = SortedMap::new();
         for (place, event) in tie.iter().enumerate() {
             spans.entry(&event.process).or_insert((place, place)).1 = place;
         }

@@ -1,7 +1,9 @@
 //! The work that a replica does for other replicas. Each job occupies one of the process's threads for a service time.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::ops::Range;
+
+use netsplit_base::internal::{SortedMap, SortedSet};
 
 use super::Runtime;
 use crate::vocabulary::RequestKind;
@@ -70,13 +72,13 @@ pub(super) enum Finished<M> {
 
 /// The running and waiting jobs of a replica. `M` is the type of its messages.
 pub(super) struct Backlog<M> {
-    running: BTreeMap<u32, Running<M>>,
+    running: SortedMap<u32, Running<M>>,
     /// Replicated writes that wait for a job, each with its sender.
     writes: VecDeque<(u32, M)>,
     /// The number of log entries whose work has started.
     started: u64,
     /// The positions of those whose work is not finished.
-    unfinished: BTreeSet<u64>,
+    unfinished: SortedSet<u64>,
     /// The number of jobs so far, including those before a crash.
     jobs: u32,
 }
@@ -84,10 +86,10 @@ pub(super) struct Backlog<M> {
 impl<M> Default for Backlog<M> {
     fn default() -> Self {
         Self {
-            running: BTreeMap::new(),
+            running: SortedMap::new(),
             writes: VecDeque::new(),
             started: 0,
-            unfinished: BTreeSet::new(),
+            unfinished: SortedSet::new(),
             jobs: 0,
         }
     }

@@ -1,7 +1,6 @@
 //! The transactional outbox relay, for any driver that commits events together with its data.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Span;
 use netsplit_machines::events::{Outbox, OutboxInput, OutboxOutput};
 
@@ -23,7 +22,7 @@ pub struct Outgoing {
 pub struct Relay {
     outbox: Outbox,
     /// The events by number, each with its count of publish attempts.
-    events: BTreeMap<u32, (Outgoing, u16)>,
+    events: SortedMap<u32, (Outgoing, u16)>,
     /// The generation of the polling timer.
     looks: u32,
 }

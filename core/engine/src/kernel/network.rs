@@ -1,7 +1,6 @@
 //! Links: whether and when a message arrives.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::{DrawKey, Entity, Fortune, Luck, Purpose, Sampler};
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, SECOND, Span};
@@ -77,7 +76,7 @@ pub struct Network<M> {
     /// Sending process of each link.
     senders: Vec<u32>,
     /// Messages held at partitioned links, by sender and link, oldest first. A heal or a crash visits only its own entries.
-    held: BTreeMap<(u32, u32), Vec<Held<M>>>,
+    held: SortedMap<(u32, u32), Vec<Held<M>>>,
     /// Number of messages that were ever held.
     ever_held: u64,
     /// Number of messages that are held.
@@ -118,7 +117,7 @@ impl<M> Network<M> {
         Self {
             links: vec![Line::default(); senders.len()],
             senders,
-            held: BTreeMap::new(),
+            held: SortedMap::new(),
             ever_held: 0,
             now_held: 0,
         }

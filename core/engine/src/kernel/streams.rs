@@ -9,8 +9,7 @@
 //! transmission is acknowledged, as RACK does (RFC 8985), or else after a timeout that doubles each time. Acknowledgements are
 //! never lost, and there is no congestion control.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::{Instant, Span};
 
 use super::network::TRIES;
@@ -62,7 +61,7 @@ struct Segment<M> {
 
 /// The messages of a stream from its first lost one on.
 struct Backlog<M> {
-    segments: BTreeMap<u64, Segment<M>>,
+    segments: SortedMap<u64, Segment<M>>,
     /// The segments lost since the last transmission that arrives.
     undetected: Vec<u64>,
 }
@@ -72,8 +71,8 @@ pub(crate) struct Streams<M> {
     /// The time of the latest delivery on each link that has only one connection.
     last_on_link: Vec<Instant>,
     /// The time of the latest delivery on each pooled connection.
-    last_on_connection: BTreeMap<StreamId, Instant>,
-    backlogs: BTreeMap<StreamId, Backlog<M>>,
+    last_on_connection: SortedMap<StreamId, Instant>,
+    backlogs: SortedMap<StreamId, Backlog<M>>,
     /// The number of segments ever created.
     created: u64,
     /// The number of segments in all backlogs.
@@ -84,8 +83,8 @@ impl<M: Copy> Streams<M> {
     pub(crate) fn new(links: usize) -> Self {
         Self {
             last_on_link: vec![Instant::ZERO; links],
-            last_on_connection: BTreeMap::new(),
-            backlogs: BTreeMap::new(),
+            last_on_connection: SortedMap::new(),
+            backlogs: SortedMap::new(),
             created: 0,
             len: 0,
         }
@@ -124,7 +123,7 @@ impl<M: Copy> Streams<M> {
 
     fn insert(&mut self, stream: StreamId, base: u64, message: M) -> SegmentId {
         let backlog = self.backlogs.entry(stream).or_insert_with(|| Backlog {
-            segments: BTreeMap::new(),
+            segments: SortedMap::new(),
             undetected: Vec::new(),
         });
         let segment = Segment {

@@ -2,10 +2,10 @@
 
 use std::any::{Any, TypeId};
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::fmt;
 use std::rc::Rc;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::summary::Line;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
@@ -112,7 +112,7 @@ impl<'a> Facts<'a> {
     pub fn levels(&self, noted: impl Iterator<Item = (&'a Observation, i64)>) -> Vec<Line> {
         let (shape, course) = (&self.plan.shape, Course::of(self.recording));
         let mut known = vec![0; shape.processes.len()];
-        let mut by_node: BTreeMap<u16, (i64, Vec<i64>)> = BTreeMap::new();
+        let mut by_node: SortedMap<u16, (i64, Vec<i64>)> = SortedMap::new();
         for (seen, number) in noted {
             let process = seen.process as usize;
             let (start, bins) = by_node

@@ -1,6 +1,6 @@
 //! The nodes with data that a request may reach.
 
-use std::collections::BTreeSet;
+use netsplit_base::internal::SortedSet;
 
 use super::{Op, Settings, Shape};
 use crate::vocabulary::{RequestKind, Verb};
@@ -9,9 +9,9 @@ use crate::vocabulary::{RequestKind, Verb};
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[doc(hidden)]
 pub struct DataPath {
-    caches: BTreeSet<u16>,
+    caches: SortedSet<u16>,
     /// Nodes that keep writes.
-    backends: BTreeSet<u16>,
+    backends: SortedSet<u16>,
     has_values: bool,
 }
 
@@ -27,7 +27,7 @@ impl DataPath {
         verb: Verb,
         kind: RequestKind,
     ) -> Self {
-        let (mut path, mut visited) = (Self::default(), BTreeSet::new());
+        let (mut path, mut visited) = (Self::default(), SortedSet::new());
         // The flag is set behind a node that calls on its own, such as a broker: any handler may run there.
         let mut next: Vec<_> = routes.into_iter().map(|route| (route, false)).collect();
         while let Some((route, any_handler)) = next.pop() {

@@ -1,9 +1,9 @@
 //! The resolved settings that may change during a run.
 
-use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::sync::Arc;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::{Sampler, Zipf};
 use netsplit_base::time::Instant;
 use netsplit_machines::resilience::ProbeSettings;
@@ -180,7 +180,7 @@ impl Settings {
     /// Estimates the numbers of client requests and simulation events in a fault-free run that lasts until `end`.
     #[doc(hidden)]
     pub fn expected(&self, shape: &Shape, end: Instant) -> Expected {
-        let mut known = BTreeMap::new();
+        let mut known = SortedMap::new();
         let mut expected = Expected::default();
         for (node, route) in self.nodes.iter().zip(&shape.client_routes) {
             let (Some(workload), Some(route)) = (&node.workload, route) else {
@@ -201,7 +201,7 @@ impl Settings {
         &self,
         shape: &Shape,
         (route, endpoint): (u16, u16),
-        known: &mut BTreeMap<(u16, u16), f64>,
+        known: &mut SortedMap<(u16, u16), f64>,
     ) -> f64 {
         if let Some(events) = known.get(&(route, endpoint)) {
             return *events;

@@ -1,8 +1,8 @@
 //! A store whose replicas all take writes, see [`netsplit_machines::replication::multi_leader`].
 
 use std::any::Any;
-use std::collections::BTreeSet;
 
+use netsplit_base::internal::SortedSet;
 use netsplit_base::time::Instant;
 use netsplit_machines::replication::multi_leader::{
     Change, Dot, Input, Message, MultiLeader, MultiLeaderSettings, Reply, Timer, Write,
@@ -23,7 +23,7 @@ pub(super) struct MultiLeaderReplica {
     /// The generation of the anti-entropy timer.
     exchanges: u32,
     /// Writes that it has applied or queued. Anti-entropy sends queued writes again, and they must not be applied twice.
-    received: BTreeSet<Dot>,
+    received: SortedSet<Dot>,
 }
 
 /// The anti-entropy timer. Timers of delayed writes are numbered by the process's incarnation.
@@ -40,7 +40,7 @@ impl MultiLeaderReplica {
             settings,
             life: 0,
             exchanges: 0,
-            received: BTreeSet::new(),
+            received: SortedSet::new(),
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Calls that write two keys, which appear twice in a single-key history.
 
-use std::collections::BTreeMap;
+use netsplit_base::internal::SortedMap;
 
 use super::{Observation, StoreCall};
 use crate::vocabulary::Observed;
@@ -14,7 +14,7 @@ pub fn with_second_keys<'a>(
         Observed::Paired { request, keys, .. } => Some(((request, keys[0]), keys[1])),
         _ => None,
     });
-    let seconds: BTreeMap<_, _> = seconds.collect();
+    let seconds: SortedMap<_, _> = seconds.collect();
     let mut all = Vec::new();
     for &&call in calls {
         let second = seconds

@@ -1,7 +1,6 @@
 //! Work that is unfinished when a run ends: verdicts must not mistake a backlog for a violation.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::luck::Seed;
 use netsplit_base::time::Instant;
 
@@ -16,11 +15,11 @@ pub struct Unfinished {
     /// See [`Recording::seed`](super::Recording::seed).
     pub(crate) seed: Option<Seed>,
     /// Pairs of a client request and a node that has work for it.
-    work: BTreeSet<(u32, u16)>,
+    work: SortedSet<(u32, u16)>,
     /// Processes that are down or still restoring their state.
-    unready: BTreeSet<u32>,
+    unready: SortedSet<u32>,
     /// The events in the storage of each process, sorted.
-    events: BTreeMap<u32, Vec<(u16, u32)>>,
+    events: SortedMap<u32, Vec<(u16, u32)>>,
     pub(crate) retried_writes: Vec<RetriedWrite>,
 }
 

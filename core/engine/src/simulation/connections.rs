@@ -3,7 +3,7 @@
 //! A host that goes down closes nothing, so its outgoing connections still count against its callees' limits. Its incoming connections are
 //! reset when it comes back.
 
-use std::collections::BTreeMap;
+use netsplit_base::internal::SortedMap;
 
 use super::run::Simulation;
 use crate::packet::{CallId, Request};
@@ -81,7 +81,7 @@ impl Simulation {
         self.close_all(lost);
     }
 
-    fn close_all(&mut self, accepted: BTreeMap<CallId, u32>) {
+    fn close_all(&mut self, accepted: SortedMap<CallId, u32>) {
         for (call, link) in accepted {
             self.send_close(link ^ 1, call);
         }

@@ -9,8 +9,9 @@
 //!
 //! Compare-and-set makes it a universal object: Herlihy 1991, "Wait-free synchronization".
 
+use netsplit_base::internal::SortedMap;
+
 use super::StateMachine;
-use std::collections::BTreeMap;
 
 #[doc(hidden)]
 pub use crate::deprecated::key_value::*;
@@ -53,7 +54,7 @@ pub enum CommandResult {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct KeyValue {
-    values: BTreeMap<u32, u32>,
+    values: SortedMap<u32, u32>,
 }
 
 impl KeyValue {

@@ -1,8 +1,9 @@
 //! Client sessions, which deduplicate retried commands.
 
+use netsplit_base::internal::SortedMap;
+
 use super::StateMachine;
 use super::shared_map::SharedMap;
-use std::collections::BTreeMap;
 
 /// A command's deduplication ID: its client session and sequence number. Every retry carries the same stamp.
 #[doc(alias = "RequestId")]
@@ -24,14 +25,14 @@ struct Session<A> {
     /// Lowest sequence number whose reply may still be requested.
     unanswered: u64,
     /// Replies by sequence number.
-    answers: BTreeMap<u64, A>,
+    answers: SortedMap<u64, A>,
 }
 
 impl<A> Session<A> {
     fn new() -> Self {
         Self {
             unanswered: 0,
-            answers: BTreeMap::new(),
+            answers: SortedMap::new(),
         }
     }
 

@@ -66,12 +66,12 @@ fn digit(key: u64, level: u32) -> usize {
 #[cfg(feature = "serde")]
 mod serialization {
     use super::{Node, SharedMap};
+    use netsplit_base::internal::SortedMap;
     use serde::{Deserialize, Deserializer, Serialize, Serializer};
-    use std::collections::BTreeMap;
 
     impl<V: Serialize> Serialize for SharedMap<V> {
         fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-            let mut entries = BTreeMap::new();
+            let mut entries = SortedMap::new();
             let mut stack = Vec::from_iter(&self.root);
             while let Some(node) = stack.pop() {
                 match &**node {
@@ -88,7 +88,7 @@ mod serialization {
     impl<'de, V: Deserialize<'de> + Clone> Deserialize<'de> for SharedMap<V> {
         fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
             let mut map = Self::default();
-            for (key, value) in BTreeMap::<u64, V>::deserialize(deserializer)? {
+            for (key, value) in SortedMap::<u64, V>::deserialize(deserializer)? {
                 map.get_or_insert_with(key, || value.clone());
             }
             Ok(map)

@@ -13,7 +13,8 @@
 //!
 //! Source: Ongaro 2014 (dissertation), section 6.4.
 
-use std::collections::{BTreeMap, VecDeque};
+use netsplit_base::internal::SortedMap;
+use std::collections::VecDeque;
 
 /// A read that waits until its leader is confirmed.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -30,7 +31,7 @@ pub(super) struct Waiting<Q, R> {
     /// Number of rounds so far.
     round: u64,
     /// Commands by index.
-    writes: BTreeMap<u64, R>,
+    writes: SortedMap<u64, R>,
     /// Reads in order of arrival, and so of rounds.
     reads: VecDeque<Read<Q, R>>,
 }
@@ -39,7 +40,7 @@ impl<Q, R> Default for Waiting<Q, R> {
     fn default() -> Self {
         Self {
             round: 0,
-            writes: BTreeMap::new(),
+            writes: SortedMap::new(),
             reads: VecDeque::new(),
         }
     }

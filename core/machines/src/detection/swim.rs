@@ -1,7 +1,6 @@
 //! The SWIM membership protocol.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::{Draw, mixed};
 use netsplit_base::time::{Instant, Span};
 
@@ -94,7 +93,7 @@ pub struct Swim {
     /// The last sequence number used.
     numbers: u32,
     /// Indirect pings by local sequence number: the requester and its sequence number.
-    relays: BTreeMap<u32, (u32, u32)>,
+    relays: SortedMap<u32, (u32, u32)>,
     /// The sequence number at the start of this period. Older relays are discarded when the period ends.
     last_period: u32,
     /// Updates still being gossiped, with their transmission counts.
@@ -123,7 +122,7 @@ impl Swim {
             asked: None,
             turns: Vec::new(),
             numbers: 0,
-            relays: BTreeMap::new(),
+            relays: SortedMap::new(),
             last_period: 0,
             rumours: Vec::new(),
         }

@@ -1,6 +1,6 @@
 //! Event sourcing with snapshots.
 
-use std::collections::{BTreeMap, BTreeSet};
+use netsplit_base::internal::{SortedMap, SortedSet};
 
 /// A domain event that changes an entity's balance.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -65,15 +65,15 @@ pub struct EventStore {
     /// Durable: the code version that last started from the first event. Later versions may have extended its snapshot.
     code: u32,
     /// Volatile: the newest event of each entity in the log, whether the disk has it or not.
-    newest: BTreeMap<u32, u32>,
+    newest: SortedMap<u32, u32>,
     /// Volatile: every event in the log.
-    known: BTreeSet<u32>,
+    known: SortedSet<u32>,
     /// Volatile: the state after applying the durable events.
-    entities: BTreeMap<u32, Entity>,
+    entities: SortedMap<u32, Entity>,
     /// Volatile: number of applied events.
     applied: usize,
     /// Volatile: entities that have changed since the last snapshot began.
-    changed: BTreeSet<u32>,
+    changed: SortedSet<u32>,
     /// Volatile: the snapshot being written, as a delta from the previous one.
     next: Option<Snapshot>,
 }
@@ -81,7 +81,7 @@ pub struct EventStore {
 /// The state after some event.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 struct Snapshot {
-    entities: BTreeMap<u32, Entity>,
+    entities: SortedMap<u32, Entity>,
     /// Number of events covered.
     events: usize,
 }

@@ -1,6 +1,6 @@
 //! Consumer groups and rebalancing.
 
-use std::collections::BTreeSet;
+use netsplit_base::internal::SortedSet;
 
 /// The rebalance protocol of a consumer group.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -68,7 +68,7 @@ pub struct Group {
 struct Member {
     is_up: bool,
     has_joined: bool,
-    partitions: BTreeSet<u16>,
+    partitions: SortedSet<u16>,
 }
 
 impl Group {
@@ -77,7 +77,7 @@ impl Group {
         let member = Member {
             is_up: true,
             has_joined: false,
-            partitions: BTreeSet::new(),
+            partitions: SortedSet::new(),
         };
         Self {
             rebalance,
@@ -189,7 +189,7 @@ impl Group {
     }
 
     /// Revokes and returns all of a member's partitions.
-    fn take_all(&mut self, member: u16) -> BTreeSet<u16> {
+    fn take_all(&mut self, member: u16) -> SortedSet<u16> {
         let taken = std::mem::take(&mut self.members[member as usize].partitions);
         for partition in &taken {
             self.owners[*partition as usize] = None;
@@ -200,7 +200,7 @@ impl Group {
     /// Assigns unowned partitions to the least loaded members, then moves partitions until the counts differ by at most one.
     fn share_out(&mut self, changes: &mut Vec<GroupChange>) {
         let up = (0..).zip(&self.members).filter(|(_, own)| own.is_up);
-        let mut counts: BTreeSet<(usize, u16)> = up
+        let mut counts: SortedSet<(usize, u16)> = up
             .map(|(place, own)| (own.partitions.len(), place))
             .collect();
         for partition in 0..self.owners.len() as u16 {

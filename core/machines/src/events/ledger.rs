@@ -1,6 +1,6 @@
 //! Event-driven reservations.
 
-use std::collections::{BTreeMap, BTreeSet};
+use netsplit_base::internal::{SortedMap, SortedSet};
 
 /// The numeric event type that triggers a [`Transition`].
 #[doc(alias = "EventType")]
@@ -73,7 +73,7 @@ pub enum Change {
 #[doc(alias = "reservation")]
 #[derive(Clone, Debug, Default)]
 pub struct Ledger {
-    orders: BTreeMap<u32, Order>,
+    orders: SortedMap<u32, Order>,
     taken: u64,
     buffered: u64,
 }
@@ -85,11 +85,11 @@ struct Order {
     taken: u32,
     is_refused: bool,
     /// Received events, by sequence number.
-    heard: BTreeMap<u32, Meaning>,
+    heard: SortedMap<u32, Meaning>,
     /// The highest sequence number received without a gap.
     complete: u32,
     /// Events buffered behind a gap.
-    buffered: BTreeSet<u32>,
+    buffered: SortedSet<u32>,
     /// Events waiting for their guard.
     waiting: Vec<Meaning>,
     /// Number of events of the last replay.

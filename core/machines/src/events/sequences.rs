@@ -1,6 +1,6 @@
 //! Per-entity sequence numbers.
 
-use std::collections::BTreeMap;
+use netsplit_base::internal::SortedMap;
 
 /// Assigns sequence numbers to each entity's events, from 1, in the order in which brokers accept them.
 ///
@@ -17,7 +17,7 @@ pub struct Sequences {
     /// Pairs of a reader and a topic.
     followed: Vec<(u16, u8)>,
     /// By reader, entity and event; without an event, the last number of the entity.
-    numbers: BTreeMap<(u16, u32, Option<u32>), u32>,
+    numbers: SortedMap<(u16, u32, Option<u32>), u32>,
 }
 
 impl Sequences {

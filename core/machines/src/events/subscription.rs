@@ -1,7 +1,8 @@
 //! Event delivery to one subscriber.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Span;
 
 /// Delivery settings of a [`Subscription`]: ordering, concurrency and redelivery.
@@ -132,7 +133,7 @@ pub struct Subscription {
     settings: SubscriptionSettings,
     lanes: Vec<Lane>,
     /// Events that have not come to an end.
-    open: BTreeMap<u32, Open>,
+    open: SortedMap<u32, Open>,
 }
 
 /// Events that are delivered in turn.
@@ -221,7 +222,7 @@ impl Subscription {
         Self {
             settings,
             lanes: vec![Lane::default(); lanes as usize],
-            open: BTreeMap::new(),
+            open: SortedMap::new(),
         }
     }
 

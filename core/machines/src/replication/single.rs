@@ -1,6 +1,6 @@
 //! An unreplicated store.
 
-use std::collections::BTreeMap;
+use netsplit_base::internal::SortedMap;
 
 /// A write-ahead log (WAL) record: one write to one key.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -93,9 +93,9 @@ pub enum SingleReply {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Single {
     /// Volatile: the values, as of the last write.
-    values: BTreeMap<u32, u32>,
+    values: SortedMap<u32, u32>,
     /// Volatile: the number of each key's latest unsynced record.
-    unsynced: BTreeMap<u32, u64>,
+    unsynced: SortedMap<u32, u64>,
     /// Volatile: records since the process started.
     records: u64,
     /// Volatile: durable records since the process started.

@@ -5,16 +5,17 @@
 //!                                                    timeout: another replica must serve it
 //! ```
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::ops::RangeInclusive;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::{Instant, Span};
 
 /// Reads `R` that wait for a position `P`, such as a log index.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Waiting<P, R> {
     /// Reads by required position and sequence number.
-    reads: BTreeMap<(P, u64), R>,
+    reads: SortedMap<(P, u64), R>,
     /// Deadlines in order, including those of reads already served.
     patience: VecDeque<(Instant, (P, u64))>,
     /// The next sequence number.
@@ -24,7 +25,7 @@ pub(super) struct Waiting<P, R> {
 impl<P, R> Default for Waiting<P, R> {
     fn default() -> Self {
         Self {
-            reads: BTreeMap::new(),
+            reads: SortedMap::new(),
             patience: VecDeque::new(),
             number: 0,
         }

@@ -3,10 +3,11 @@
 mod hashing;
 mod weighted;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::Draw;
 
 use super::minima::Minima;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::ops::Range;
 
 /// Load-balancing policy.
@@ -90,7 +91,7 @@ impl LoadBalancer {
 
     /// Sets each process's distance for [`Policy::Nearest`], in any unit.
     pub fn place(&mut self, distances: &[u8]) {
-        let mut groups: BTreeMap<u8, VecDeque<u32>> = BTreeMap::new();
+        let mut groups: SortedMap<u8, VecDeque<u32>> = SortedMap::new();
         for (process, distance) in (0..).zip(distances) {
             groups.entry(*distance).or_default().push_back(process);
         }

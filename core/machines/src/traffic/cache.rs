@@ -1,7 +1,6 @@
 //! An LRU cache with stampede protection.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::ln;
 use netsplit_base::time::{Instant, Span};
 
@@ -57,11 +56,11 @@ pub enum Lookup {
 #[derive(Clone, PartialEq, Debug)]
 pub struct Cache<T> {
     settings: CacheSettings,
-    entries: BTreeMap<u32, Entry>,
+    entries: SortedMap<u32, Entry>,
     /// Keys by when they were used last.
-    order: BTreeMap<u64, u32>,
+    order: SortedMap<u64, u32>,
     uses: u64,
-    loads: BTreeMap<u32, Load<T>>,
+    loads: SortedMap<u32, Load<T>>,
     /// Number of the next load.
     next: u32,
 }
@@ -89,10 +88,10 @@ impl<T> Cache<T> {
     pub fn new(settings: CacheSettings) -> Self {
         Self {
             settings,
-            entries: BTreeMap::new(),
-            order: BTreeMap::new(),
+            entries: SortedMap::new(),
+            order: SortedMap::new(),
             uses: 0,
-            loads: BTreeMap::new(),
+            loads: SortedMap::new(),
             next: 0,
         }
     }

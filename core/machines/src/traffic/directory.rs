@@ -1,6 +1,7 @@
 //! The shard directory and live key migration.
 
-use std::collections::{BTreeMap, VecDeque};
+use netsplit_base::internal::SortedMap;
+use std::collections::VecDeque;
 
 /// The migration of one key. `from` equals `to` if the key no longer needs to move.
 #[doc(alias = "Migration")]
@@ -52,7 +53,7 @@ pub struct Directory<T> {
     /// Keys waiting to migrate.
     misplaced: VecDeque<u32>,
     /// Keys with requests in flight or a migration in progress.
-    busy: BTreeMap<u32, Busy<T>>,
+    busy: SortedMap<u32, Busy<T>>,
     /// Number of keys being migrated.
     moving: u32,
     /// Number of keys of each shard.
@@ -91,7 +92,7 @@ impl<T> Directory<T> {
             wanted: places.clone(),
             places,
             misplaced: VecDeque::new(),
-            busy: BTreeMap::new(),
+            busy: SortedMap::new(),
             moving: 0,
             counts,
         }

@@ -1,6 +1,6 @@
 //! Key migration with several routers.
 
-use std::collections::{BTreeMap, BTreeSet};
+use netsplit_base::internal::{SortedMap, SortedSet};
 
 use super::Move;
 
@@ -54,9 +54,9 @@ pub enum HandoverStep {
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Handovers {
     /// By handover number: the move, and the routers that have not drained its key.
-    open: BTreeMap<u32, (Move, BTreeSet<u32>)>,
+    open: SortedMap<u32, (Move, SortedSet<u32>)>,
     /// The number of each key's open handover.
-    numbers: BTreeMap<u32, u32>,
+    numbers: SortedMap<u32, u32>,
     last: u32,
     /// True from a timeout until a key is drained again.
     is_probing: bool,
@@ -122,8 +122,8 @@ impl Handovers {
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct FrozenKeys {
     /// The number of the latest handover of each key.
-    latest: BTreeMap<u32, u32>,
-    frozen: BTreeSet<u32>,
+    latest: SortedMap<u32, u32>,
+    frozen: SortedSet<u32>,
 }
 
 impl FrozenKeys {

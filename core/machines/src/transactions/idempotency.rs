@@ -11,8 +11,9 @@
 //!
 //! Sources: IETF draft "The Idempotency-Key HTTP Header Field", section 2; Helland 2012, "Idempotence is not a medical condition".
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 
 /// How to handle a duplicate that arrives while the original attempt is still running.
@@ -45,9 +46,9 @@ pub enum Admission<A> {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct IdempotencyKeys<K, T, A> {
     /// Volatile: the keys in progress, with their waiting duplicates.
-    running: BTreeMap<K, Vec<T>>,
+    running: SortedMap<K, Vec<T>>,
     /// The first answer of each key.
-    done: BTreeMap<K, A>,
+    done: SortedMap<K, A>,
     /// The expiry time of each completed key, earliest first.
     ends: VecDeque<(Instant, K)>,
 }
@@ -55,8 +56,8 @@ pub struct IdempotencyKeys<K, T, A> {
 impl<K, T, A> Default for IdempotencyKeys<K, T, A> {
     fn default() -> Self {
         Self {
-            running: BTreeMap::new(),
-            done: BTreeMap::new(),
+            running: SortedMap::new(),
+            done: SortedMap::new(),
             ends: VecDeque::new(),
         }
     }

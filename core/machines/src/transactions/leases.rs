@@ -16,7 +16,8 @@
 //! Sources: Gray and Cheriton 1989, "Leases"; Burrows 2006, "The Chubby lock service", section 2.4 (sequencers); Kleppmann
 //! 2016, "How to do distributed locking" (fencing).
 
-use std::collections::{BTreeMap, VecDeque};
+use netsplit_base::internal::SortedMap;
+use std::collections::VecDeque;
 
 /// A granted lock with its fencing token. `T` identifies an owner.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -32,7 +33,7 @@ pub struct Grant<T> {
 /// A lock service that grants leases in FIFO order. The [module documentation](self) explains expiry and fencing.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Leases<T> {
-    held: BTreeMap<u32, Held<T>>,
+    held: SortedMap<u32, Held<T>>,
     /// The last token.
     tokens: u32,
     /// Requests queued during the grace period after a crash; `None` outside that period.
@@ -49,7 +50,7 @@ struct Held<T> {
 impl<T> Default for Leases<T> {
     fn default() -> Self {
         Self {
-            held: BTreeMap::new(),
+            held: SortedMap::new(),
             tokens: 0,
             early: None,
         }
@@ -127,11 +128,11 @@ impl<T> Leases<T> {
 
 /// The highest fencing token that a store has seen for each lock, used to detect stale holders. `T` identifies an owner.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Fence<T>(BTreeMap<u32, (u32, T)>);
+pub struct Fence<T>(SortedMap<u32, (u32, T)>);
 
 impl<T> Default for Fence<T> {
     fn default() -> Self {
-        Self(BTreeMap::new())
+        Self(SortedMap::new())
     }
 }
 

@@ -12,7 +12,8 @@
 //! Deferred detection follows PostgreSQL's row locks (`README.tuplock` in its source): only the head of a queue waits for the holders, and
 //! the other waiters wait for the head. So a head that holds no lock can be a victim, and a new head starts a new wait.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use netsplit_base::internal::{SortedMap, SortedSet};
+use std::collections::VecDeque;
 
 /// How a lock is held.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -37,11 +38,11 @@ pub(super) enum Taken {
 /// All locks, by item.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(super) struct Locks {
-    by_item: BTreeMap<u32, Lock>,
+    by_item: SortedMap<u32, Lock>,
     /// Items that each transaction has locked.
-    held: BTreeMap<u32, Vec<u32>>,
+    held: SortedMap<u32, Vec<u32>>,
     /// The item that each waiting transaction waits for.
-    waits_for: BTreeMap<u32, u32>,
+    waits_for: SortedMap<u32, u32>,
     /// True if a transaction may wait in a cycle until [`Self::is_deadlocked`] finds it.
     pub(super) defers_detection: bool,
     /// With deferred detection: waiters that have become the head of their queue.
@@ -50,7 +51,7 @@ pub(super) struct Locks {
 
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 struct Lock {
-    holders: BTreeMap<u32, Mode>,
+    holders: SortedMap<u32, Mode>,
     queue: VecDeque<(u32, Mode)>,
 }
 
@@ -110,7 +111,7 @@ impl Locks {
 
     /// True if a transaction is part of a cycle in the wait-for graph.
     pub(super) fn is_deadlocked(&self, transaction: u32) -> bool {
-        let mut seen = BTreeSet::new();
+        let mut seen = SortedSet::new();
         let mut next = self.blockers(transaction);
         while let Some(blocker) = next.pop() {
             if blocker == transaction {
@@ -140,7 +141,7 @@ impl Locks {
 
     /// True if waiting for `item` would close a cycle in the wait-for graph.
     fn closes_circle(&self, transaction: u32, item: u32) -> bool {
-        let mut seen = BTreeSet::new();
+        let mut seen = SortedSet::new();
         let mut next: Vec<_> = self.awaited_behind(item, transaction).collect();
         while let Some(item) = next.pop() {
             let lock = self.by_item.get(&item);

@@ -16,7 +16,9 @@
 //! Sources: Das et al. 2010, "`G-Store`", section 4 (one owner locks and logs for a group of keys); Gray and Reuter 1992, "Transaction
 //! Processing", chapter 10 (redo must be idempotent).
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
+
+use netsplit_base::internal::{SortedMap, SortedSet};
 
 use super::locks::{Locks, Mode, Taken};
 
@@ -85,11 +87,11 @@ pub enum Output<T> {
 pub struct Pairs<T> {
     locks: Locks,
     /// Open requests, by ticket.
-    open: BTreeMap<u32, Open<T>>,
+    open: SortedMap<u32, Open<T>>,
     tickets: u32,
     /// Tickets that may take their next lock.
     woken: VecDeque<u32>,
-    committed: BTreeSet<Pair>,
+    committed: SortedSet<Pair>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -127,10 +129,10 @@ impl<T> Default for Pairs<T> {
     fn default() -> Self {
         Self {
             locks: Locks::default(),
-            open: BTreeMap::new(),
+            open: SortedMap::new(),
             tickets: 0,
             woken: VecDeque::new(),
-            committed: BTreeSet::new(),
+            committed: SortedSet::new(),
         }
     }
 }
@@ -138,7 +140,7 @@ impl<T> Default for Pairs<T> {
 impl<T: Copy> Pairs<T> {
     /// Starts the coordinator from its log, and redoes committed transactions that did not finish.
     pub fn recover(log: &[Record], out: &mut Vec<Output<T>>) -> Self {
-        let (mut pairs, mut unfinished) = (Self::default(), BTreeMap::new());
+        let (mut pairs, mut unfinished) = (Self::default(), SortedMap::new());
         for record in log {
             match *record {
                 Record::Committed(pair, found) => {

@@ -3,8 +3,7 @@
 //! A single process applies a write when it acknowledges it. A replicated store may apply a write and then fail to respond, or acknowledge
 //! a write and then lose it, so its data decides.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::vocabulary::{DecreeChange, Observed, written_by};
@@ -13,14 +12,14 @@ use crate::stores::leadership::final_log;
 
 pub(super) fn count(facts: &Facts<'_>) -> u32 {
     let shape = &facts.plan.shape;
-    let mut duplicates: BTreeMap<_, u32> = BTreeMap::new();
+    let mut duplicates: SortedMap<_, u32> = SortedMap::new();
     for seen in &facts.recording.observations {
         if let Observed::Repeated { request } = seen.what {
             let node = shape.processes[seen.process as usize].node;
             *duplicates.entry((node, request)).or_default() += 1;
         }
     }
-    let mut stores = BTreeMap::new();
+    let mut stores = SortedMap::new();
     for write in facts.recording.unfinished.retried_writes() {
         let node = &shape.topology.nodes[usize::from(write.store)];
         let versions = stores
@@ -79,7 +78,7 @@ impl Versions {
                 } => Some((chosen.writes, decree.into(), 0)),
                 _ => None,
             });
-        let versions: BTreeSet<_> = versions.collect();
+        let versions: SortedSet<_> = versions.collect();
         Self {
             values: versions.into_iter().map(|(value, ..)| value).collect(),
             is_complete: false,

@@ -2,8 +2,7 @@
 //!
 //! No single component guarantees recovery or fault isolation, so these are checked only if an objective names them.
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::sort;
 use netsplit_base::summary::{Better, Evidence};
 use netsplit_base::time::Instant;
@@ -129,7 +128,7 @@ fn exposures(facts: &Facts<'_>) -> Vec<Exposure> {
     let mut hit = hit_nodes(facts.plan);
     hit.retain(|(_, from)| *from < facts.recording.end);
     sort::by_key(&mut hit, |(_, from)| *from);
-    let mut known: BTreeSet<_> = hit.iter().map(|(node, _)| *node).collect();
+    let mut known: SortedSet<_> = hit.iter().map(|(node, _)| *node).collect();
     let mut all = Vec::new();
     for (because_of, from) in hit {
         let mut callees = vec![because_of];

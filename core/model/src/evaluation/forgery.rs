@@ -1,7 +1,6 @@
 //! Forged requests: how many were executed, and where first.
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::summary::{Better, Evidence};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
@@ -51,7 +50,7 @@ fn executions<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, u
 
 fn accepted(facts: &Facts<'_>) -> usize {
     let requests = executions(facts).map(|(_, request)| request);
-    requests.collect::<BTreeSet<_>>().len()
+    requests.collect::<SortedSet<_>>().len()
 }
 
 /// A pass needs a forged request that was rejected as unauthorised: one that merely failed proves nothing.

@@ -1,7 +1,6 @@
 //! Faults whose targets did not exist while they were active, because an autoscaler or a rollout had not created them or had removed them.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::{Notice, Plan, PlannedFault};
 use netsplit_engine::recording::Recording;
@@ -37,9 +36,9 @@ pub fn missed_faults(plan: &Plan, recording: &Recording) -> Vec<Notice> {
 }
 
 /// By process: the periods in which it did not exist, in order.
-fn absences(plan: &Plan, recording: &Recording) -> BTreeMap<u32, Vec<(Instant, Instant)>> {
+fn absences(plan: &Plan, recording: &Recording) -> SortedMap<u32, Vec<(Instant, Instant)>> {
     let from_start = |process| (process, vec![(Instant::ZERO, Instant::NEVER)]);
-    let mut all: BTreeMap<_, _> = plan.absent_processes().map(from_start).collect();
+    let mut all: SortedMap<_, _> = plan.absent_processes().map(from_start).collect();
     for seen in &recording.observations {
         match seen.what {
             Observed::Deployment(DeploymentChange::Created { .. }) => {

@@ -1,7 +1,6 @@
 //! The number of replicas over time, for nodes under a deployment controller.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Derived, Facts};
 use netsplit_engine::plan::Capacity;
@@ -62,7 +61,7 @@ pub(super) struct Counts {
 }
 
 /// The counts of every deployment, by node.
-pub(super) struct ReplicaCounts(pub(super) BTreeMap<u16, Counts>);
+pub(super) struct ReplicaCounts(pub(super) SortedMap<u16, Counts>);
 
 impl Derived for ReplicaCounts {
     fn of(facts: &Facts<'_>) -> Self {
@@ -70,7 +69,7 @@ impl Derived for ReplicaCounts {
             let (all, updated) = (Steps::new(own.replicas), Steps::new(0));
             (own.node, Counts { all, updated })
         });
-        let mut nodes: BTreeMap<_, _> = of_plan.collect();
+        let mut nodes: SortedMap<_, _> = of_plan.collect();
         if nodes.is_empty() {
             return Self(nodes);
         }

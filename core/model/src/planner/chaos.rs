@@ -7,8 +7,7 @@
 //!
 //! The faults are drawn before the run, so each is an ordinary fault with a name, a timeline mark and a log line.
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::luck::{self, DrawKey, Luck, Purpose, Seed};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::Shape;
@@ -47,7 +46,7 @@ fn drawn(chaos: &Chaos, (from, to): (Span, Span), shape: &Shape) -> Vec<Fault> {
         Found::Leader { .. } | Found::Vanished | Found::Unknown => Vec::new(),
     };
     // Whoever is named twice is hit once.
-    let all: BTreeSet<u32> = chaos.targets.iter().flat_map(found).collect();
+    let all: SortedSet<u32> = chaos.targets.iter().flat_map(found).collect();
     let servers = all
         .into_iter()
         .filter(|process| !target::is_client(shape, *process));

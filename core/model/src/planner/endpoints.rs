@@ -1,7 +1,8 @@
 //! Named endpoints: their numbering, the check of calls to them, and the search for call cycles.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::params::{Issues, Path, shorten, unknown};
 
 use super::calls::site;
@@ -32,7 +33,7 @@ pub(crate) fn called(scenario: &Scenario) -> impl Iterator<Item = &String> {
 /// The endpoint names that calls, health checks and probes use, sorted.
 pub(crate) fn names(scenario: &Scenario) -> Vec<String> {
     let checked = super::health::endpoints(scenario);
-    let names: BTreeSet<_> = called(scenario).chain(checked).collect();
+    let names: SortedSet<_> = called(scenario).chain(checked).collect();
     names.into_iter().cloned().collect()
 }
 
@@ -58,7 +59,7 @@ pub(crate) fn check_endpoint(
     path: &Path,
     issues: &mut Issues,
 ) {
-    let (mut next, mut visited) = (vec![callee.to_owned()], BTreeSet::new());
+    let (mut next, mut visited) = (vec![callee.to_owned()], SortedSet::new());
     while let Some(name) = next.pop() {
         let (Some(kind), true) = (caller.kind_of(&name), visited.insert(name.clone())) else {
             continue;
@@ -99,7 +100,7 @@ pub(super) fn check_cycles(scenario: &Scenario, issues: &mut Issues) {
     let mut search = Search {
         scenario,
         stack: Vec::new(),
-        heights: BTreeMap::new(),
+        heights: SortedMap::new(),
     };
     for (name, node) in &scenario.nodes {
         let handlers = node_kinds::of(node).handlers();
@@ -116,7 +117,7 @@ pub(super) fn check_cycles(scenario: &Scenario, issues: &mut Issues) {
 struct Search<'a> {
     scenario: &'a Scenario,
     stack: Vec<Target>,
-    heights: BTreeMap<Target, usize>,
+    heights: SortedMap<Target, usize>,
 }
 
 impl Search<'_> {
@@ -149,10 +150,10 @@ impl Search<'_> {
     }
 
     /// The calls that a call to a target may cause. A node that calls later, such as a broker, ends the chain.
-    fn callees(&self, (name, endpoint): &Target) -> BTreeSet<Target> {
+    fn callees(&self, (name, endpoint): &Target) -> SortedSet<Target> {
         let site = site(self.scenario, name);
         let Some(kind) = site.kind_of(name).filter(|kind| !kind.traits().calls_later) else {
-            return BTreeSet::new();
+            return SortedSet::new();
         };
         let Some(handlers) = kind.handlers() else {
             let callees = kind.callees(site).into_iter();

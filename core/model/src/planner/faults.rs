@@ -1,8 +1,8 @@
 //! Resolves the times and targets of faults, and the settings after each `set`.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use netsplit_base::internal::SortedSet;
 use netsplit_base::params::{Field, Issue, Issues, Path, is_item_name, shorten};
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
@@ -166,7 +166,7 @@ fn disabled(index: usize, path: Path, label: String) -> PlannedFault {
 
 /// Checks that fault names are valid and unique.
 fn check_names(scenario: &Scenario, issues: &mut Issues) {
-    let mut names = BTreeSet::new();
+    let mut names = SortedSet::new();
     for (index, fault) in scenario.faults.iter().enumerate() {
         let path = || {
             let faults = Path::root().child("faults");

@@ -1,8 +1,8 @@
 //! Lays out processes, routes and links.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::Entity;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::topology::{LinkShape, NodeShape, ProcessShape, RouteShape, Topology};
@@ -172,7 +172,7 @@ fn add_links(shape: &mut Shape, route: u16, from: u16, to: u16) {
         first(from)..first(from) + shape.replicas(from),
         first(to)..first(to) + shape.replicas(to),
     );
-    let mut known = BTreeMap::new();
+    let mut known = SortedMap::new();
     for caller in callers {
         for callee in callees.clone() {
             let profile = profile(shape, route, caller, callee, &mut known);
@@ -196,7 +196,7 @@ fn profile(
     route: u16,
     one: u32,
     other: u32,
-    known: &mut BTreeMap<Distance, u16>,
+    known: &mut SortedMap<Distance, u16>,
 ) -> u16 {
     let zone = |process: u32| shape.topology.processes[process as usize].zone.as_str();
     let distance = distance(zone(one), zone(other));

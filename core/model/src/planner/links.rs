@@ -1,7 +1,6 @@
 //! Links: which latency, loss and bandwidth each has.
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::luck::Distribution;
 use netsplit_base::params::{Path, listed, shorten};
 use netsplit_base::time::Span;
@@ -15,7 +14,7 @@ use crate::scenario::{Network, Scenario, Transport};
 pub(super) fn empty_regions(scenario: &Scenario, shape: &Shape) -> Vec<Notice> {
     let processes = shape.topology.processes.iter();
     let zones = processes.filter_map(|process| process.zone.split_once('/'));
-    let known: BTreeSet<&str> = zones.map(|(region, _)| region).collect();
+    let known: SortedSet<&str> = zones.map(|(region, _)| region).collect();
     let path = Path::root().child("network").child("regions");
     let pairs = scenario.network.regions.keys();
     let sides = pairs.flat_map(|pair| pair.split('~').map(move |side| (pair, side)));

@@ -1,7 +1,6 @@
 //! The time range in which the value of a `set` fault applies, for timelines and charts.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Field;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
@@ -20,7 +19,7 @@ pub(super) fn end_replaced(scenario: &Scenario, faults: &mut [PlannedFault]) {
     });
     let mut sets: Vec<_> = sets.collect();
     sort::by_key(&mut sets, |(from, place, _)| (*from, *place));
-    let (mut latest, mut initial) = (BTreeMap::new(), None);
+    let (mut latest, mut initial) = (SortedMap::new(), None);
     for (from, place, set) in sets {
         if let Some(earlier) = latest.insert(&set.path, place) {
             faults[earlier].replaced = faults[earlier].replaced.min(from);

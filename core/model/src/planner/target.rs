@@ -1,7 +1,6 @@
 //! Targets of faults: `app`, `app/2`, `db/c1`, `zone:eu/a`, `region:eu`, `leader:db`, `leader:db+1`.
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::sort;
 use netsplit_engine::plan::Shape;
 
@@ -118,7 +117,7 @@ pub(super) fn monitors_in(shape: &Shape, targets: &[impl AsRef<str>]) -> Vec<u32
     let is_covered = |zone: &&&str| targets.iter().any(|target| covers(target.as_ref(), zone));
     let has_majority = |monitor: &u32| {
         let node = &topology.nodes[shape.processes[*monitor as usize].node as usize];
-        let zones: BTreeSet<_> = node.member_processes().map(zone).collect();
+        let zones: SortedSet<_> = node.member_processes().map(zone).collect();
         2 * zones.iter().filter(is_covered).count() > zones.len()
     };
     let monitors = shape.multi_zone_monitors.iter().copied();

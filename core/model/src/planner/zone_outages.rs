@@ -1,7 +1,6 @@
 //! Zone and region crashes that overlap: together they may take a multi-zone monitor's quorum, which none of them does alone.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
 use netsplit_engine::plan::{PlannedFault, Shape};
 
@@ -21,7 +20,7 @@ pub(super) fn add_monitors(scenario: &Scenario, shape: &Shape, faults: &mut [Pla
         .filter_map(|(place, fault)| Some((fault.from, place, area(fault)?)))
         .collect();
     sort::by_key(&mut crashes, |(from, ..)| *from);
-    let mut down_until = BTreeMap::new();
+    let mut down_until = SortedMap::new();
     for (from, place, area) in crashes {
         let fault = &mut faults[place];
         let until = down_until.entry(area).or_insert(fault.to);

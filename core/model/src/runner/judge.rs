@@ -1,7 +1,6 @@
 //! Evaluates recordings: metrics, charts, verdicts and objectives.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::summary::{FaultSpan, Holds, Metric, ObjectiveResult, Summary, Verdict};
 use netsplit_base::time::Instant;
 use netsplit_engine::ENGINE;
@@ -86,8 +85,8 @@ fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
 }
 
 /// By fault: the time at which a deployment controller completed, rolled back or superseded its rollout.
-fn rollout_ends(plan: &Plan, recording: &Recording) -> BTreeMap<u32, Instant> {
-    let (mut running, mut ends) = (BTreeMap::new(), BTreeMap::new());
+fn rollout_ends(plan: &Plan, recording: &Recording) -> SortedMap<u32, Instant> {
+    let (mut running, mut ends) = (SortedMap::new(), SortedMap::new());
     if plan.deployments.iter().all(|own| own.releases.is_empty()) {
         return ends;
     }

@@ -20,9 +20,9 @@ mod tests;
 mod trial;
 pub(super) mod validate;
 
-use std::collections::BTreeSet;
 use std::ops::{Range, RangeInclusive};
 
+use netsplit_base::internal::SortedSet;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::Holds;
 use netsplit_model::scenario::Document;
@@ -256,7 +256,7 @@ impl Optimizer {
     /// come first: a burst of load that breaks one design tends to break its neighbours.
     fn batch(&self, candidate: &Candidate, offsets: Range<u32>, count: u32) -> Vec<Slot> {
         let first = self.options.first_seed;
-        let mut taken: BTreeSet<_> = candidate.runs().map(|run| run.seed).collect();
+        let mut taken: SortedSet<_> = candidate.runs().map(|run| run.seed).collect();
         let hard = self.hard_seeds.iter().copied();
         let hard = hard.filter(|seed| offsets.contains(&seed.wrapping_sub(first)));
         let all = offsets.clone().map(|offset| first.wrapping_add(offset));

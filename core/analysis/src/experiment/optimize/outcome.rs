@@ -1,7 +1,6 @@
 //! The result of an optimization.
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::sort;
 use netsplit_base::summary::Holds;
 use netsplit_base::unit::Unit;
@@ -283,7 +282,7 @@ impl Optimizer {
         // Alpha spending: attempt k gets 1 / (k (k + 1)) of the error probability, which sums to 1 over all attempts.
         let alpha = (1.0 - CONFIDENCE) / f64::from(attempts * (attempts + 1));
         let verdicts = winner.runs().flat_map(|run| &run.failed_verdicts);
-        let verdicts: BTreeSet<_> = verdicts.cloned().collect();
+        let verdicts: SortedSet<_> = verdicts.cloned().collect();
         Confirmation {
             first_seed: self.options.first_seed.wrapping_add(self.options.seeds),
             runs: chance.runs,

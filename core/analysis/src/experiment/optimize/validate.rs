@@ -1,7 +1,6 @@
 //! Checks that refuse a search before its first run.
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::Better;
 use netsplit_base::unit::Unit;
@@ -71,7 +70,7 @@ pub(super) fn space(
         return Err(Issue { path, problem }.into());
     }
     // An invalid combination is skipped, but a value that fits no combination is a mistake.
-    let mut valid: BTreeSet<_> = first.0.into_iter().collect();
+    let mut valid: SortedSet<_> = first.0.into_iter().collect();
     for axis in space.axes() {
         for value in &axis.values {
             let setting = (axis.name.clone(), value.clone());

@@ -1,6 +1,6 @@
 //! Puts the results of parallel trials back in order.
 
-use std::collections::BTreeMap;
+use netsplit_base::internal::SortedMap;
 
 use crate::experiment::{TrialNumber, TrialResult};
 
@@ -10,7 +10,7 @@ pub(super) struct Race {
     round: u32,
     given: u32,
     taken: u32,
-    early: BTreeMap<u32, TrialResult>,
+    early: SortedMap<u32, TrialResult>,
 }
 
 impl Race {

@@ -1,7 +1,6 @@
 //! Counts the runs of a search that found no violation.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::summary::Holds;
 
 use crate::experiment::{Inconclusive, InconclusiveRuns, TrialResult};
@@ -13,7 +12,7 @@ pub(super) struct Tally {
     pub(super) passed: u32,
     pub(super) inconclusive: InconclusiveRuns,
     /// For each objective or verdict, the runs in which it passed.
-    pub(super) checked: BTreeMap<String, u32>,
+    pub(super) checked: SortedMap<String, u32>,
 }
 
 impl Tally {

@@ -1,16 +1,15 @@
 //! Cycles among services, which named endpoints allow.
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_engine::plan::Shape;
 
 /// The back edges of a depth-first search that starts at the clients. Without them, synchronous calls form no cycle.
-pub(super) fn back_edges(shape: &Shape) -> BTreeSet<u16> {
+pub(super) fn back_edges(shape: &Shape) -> SortedSet<u16> {
     let mut search = Search {
         shape,
         stack: Vec::new(),
-        visited: BTreeSet::new(),
-        back_edges: BTreeSet::new(),
+        visited: SortedSet::new(),
+        back_edges: SortedSet::new(),
     };
     let nodes = 0..shape.traits.len() as u16;
     let clients = nodes.clone().filter(|node| shape.is_client(*node));
@@ -21,8 +20,8 @@ pub(super) fn back_edges(shape: &Shape) -> BTreeSet<u16> {
 struct Search<'a> {
     shape: &'a Shape,
     stack: Vec<u16>,
-    visited: BTreeSet<u16>,
-    back_edges: BTreeSet<u16>,
+    visited: SortedSet<u16>,
+    back_edges: SortedSet<u16>,
 }
 
 impl Search<'_> {

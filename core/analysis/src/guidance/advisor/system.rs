@@ -1,6 +1,8 @@
 //! The input of the rules: a scenario with its plan, and its estimated traffic without failures.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+
+use netsplit_base::internal::SortedSet;
 
 use netsplit_base::params::{Field, Issues, Path};
 use netsplit_base::time::Span;
@@ -34,7 +36,7 @@ pub(super) struct System<'a> {
     /// For each node, whether every incoming call propagates a deadline.
     bounded: Vec<bool>,
     /// Routes that lead back to a service earlier in the call chain. Walks over services leave them out.
-    back_edges: BTreeSet<u16>,
+    back_edges: SortedSet<u16>,
 }
 
 /// Requests of one sort at one node: the node, the request type, the endpoint (0 if none) and the operation.
@@ -65,7 +67,7 @@ impl<'a> System<'a> {
             flows: BTreeMap::new(),
             attempts: Vec::new(),
             bounded: Vec::new(),
-            back_edges: BTreeSet::new(),
+            back_edges: SortedSet::new(),
         };
         let routes = 0..system.plan.shape.routes.len() as u16;
         system.routes = routes.filter(|route| system.has_policies(*route)).collect();

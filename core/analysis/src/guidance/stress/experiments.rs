@@ -1,7 +1,6 @@
 //! The baseline of a stress test, and the faults that it injects.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::params::{Field, Issues};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
@@ -109,8 +108,8 @@ pub(super) fn faults(baseline: &Sample) -> Vec<Experiment> {
 }
 
 /// The zones in which servers start, each with the node of every such server.
-pub(super) fn zones(plan: &Plan) -> BTreeMap<&str, Vec<u16>> {
-    let (topology, mut zones) = (&plan.shape.topology, BTreeMap::<_, Vec<_>>::new());
+pub(super) fn zones(plan: &Plan) -> SortedMap<&str, Vec<u16>> {
+    let (topology, mut zones) = (&plan.shape.topology, SortedMap::<_, Vec<_>>::new());
     let nodes = topology.nodes.iter().zip(0..);
     for (_, node) in nodes.filter(|(node, _)| node.kind != "client") {
         for process in plan.initial_processes(node) {

@@ -1,7 +1,6 @@
 //! The delivery of each event to each subscriber, from the observations of a run.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::{Observation, Recording};
@@ -26,7 +25,7 @@ pub(super) struct Delivery {
 }
 
 /// Deliveries by broker node, event number and subscriber node.
-type Deliveries = BTreeMap<(u16, u32, u16), Delivery>;
+type Deliveries = SortedMap<(u16, u32, u16), Delivery>;
 
 /// Every delivery of a run, in the order of publication.
 pub(super) fn all(shape: &Shape, recording: &Recording) -> Vec<Delivery> {
@@ -37,7 +36,7 @@ pub(super) fn all(shape: &Shape, recording: &Recording) -> Vec<Delivery> {
             Observed::Event { event, change } => Some((seen, event, change)),
             _ => None,
         });
-    let mut routes: BTreeMap<RequestKind, BTreeSet<u16>> = BTreeMap::new();
+    let mut routes: SortedMap<RequestKind, SortedSet<u16>> = SortedMap::new();
     for (_, event, change) in changes.clone() {
         if let Some(route) = route(change) {
             routes.entry(event.topic()).or_default().insert(route);

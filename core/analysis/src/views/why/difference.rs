@@ -1,7 +1,6 @@
 //! Compares the latency breakdowns of slow and typical requests.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Shape;
@@ -43,7 +42,7 @@ impl Means {
 }
 
 /// Latency components, keyed by activity and location.
-type Parts = BTreeMap<(Spent, Place), Means>;
+type Parts = SortedMap<(Spent, Place), Means>;
 
 impl Viewer {
     /// Compares the latency breakdowns of slow and typical requests. `steps` must cover the requests of both groups.
@@ -159,7 +158,7 @@ fn parts(followed: &Followed<'_>, groups: &Groups) -> Parts {
         (&groups.slow, slow as fn(&mut Means, f64)),
         (&groups.usual, usual),
     ] {
-        let mut sums: BTreeMap<(Spent, Place), u128> = BTreeMap::new();
+        let mut sums: SortedMap<(Spent, Place), u128> = SortedMap::new();
         for piece in group.iter().flat_map(|request| followed.pieces(*request)) {
             *sums.entry((piece.spent, piece.place)).or_default() += u128::from(piece.time.0);
         }

@@ -6,8 +6,7 @@
 //!
 //! The metrics `event_p99` and `event_mean` start at "stored". An event counts once for each subscriber.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
@@ -184,7 +183,7 @@ impl EventSample {
             delays.iter().map(|(_, time)| time.0).sum::<u64>()
         });
         let slow = &slow[slow.len() - self.slow..];
-        let mut means: BTreeMap<Delay, [f64; 2]> = BTreeMap::new();
+        let mut means: SortedMap<Delay, [f64; 2]> = SortedMap::new();
         for (column, group) in [slow, &usual].into_iter().enumerate() {
             for (delay, time) in group
                 .iter()

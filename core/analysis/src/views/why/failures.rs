@@ -3,9 +3,9 @@
 //! A handler that fails because of a call reports a plain error, so the client's outcome says little. Each failure is followed down
 //! the calls to the place where it began. A timeout is attributed to the largest part of the attempt's critical path.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
@@ -92,7 +92,7 @@ impl FailureSample {
     /// Groups the failures by root cause.
     pub(super) fn explain(&self, followed: &Followed<'_>) -> Failures {
         let shape = &followed.plan.shape;
-        let mut by_cause: BTreeMap<Root, Vec<(u32, Place)>> = BTreeMap::new();
+        let mut by_cause: SortedMap<Root, Vec<(u32, Place)>> = SortedMap::new();
         for request in &self.followed {
             let root = followed.root(*request);
             let place = root.place.of_node(shape);
@@ -152,7 +152,7 @@ impl Root {
     }
 
     /// The cause in words. A process is named if it is the only one of `places`.
-    fn says(self, places: &BTreeSet<Place>, shape: &Shape) -> String {
+    fn says(self, places: &SortedSet<Place>, shape: &Shape) -> String {
         let (outcome, name) = (self.word(), self.place.name(shape));
         let what = match places.first() {
             Some(Place::Process(process)) if places.len() == 1 => {
@@ -230,7 +230,7 @@ impl Followed<'_> {
         attempt: &Attempt,
     ) -> Option<(Spent, Place)> {
         let to = attempt.over.min(self.recording.end);
-        let mut times: BTreeMap<(Spent, Place), Span> = BTreeMap::new();
+        let mut times: SortedMap<(Spent, Place), Span> = SortedMap::new();
         for piece in self.attempt_pieces(journey, call, attempt, to) {
             let spent = match (piece.spent, piece.place) {
                 (Spent::InVain, Place::Process(process))

@@ -1,7 +1,6 @@
 //! Reduces operations to accesses: the values that they read and wrote, interned as integers per key.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issue;
 
 use super::Guarantee;
@@ -54,7 +53,7 @@ pub(super) struct Accesses {
 /// Interns each key's values as integers.
 struct Numbers<'o> {
     options: &'o Options,
-    of: Vec<BTreeMap<Value, u32>>,
+    of: Vec<SortedMap<Value, u32>>,
     count: u32,
 }
 
@@ -83,7 +82,7 @@ impl Accesses {
     ) -> Result<Self, Issue> {
         let mut numbers = Numbers {
             options,
-            of: vec![BTreeMap::new(); history.keys.len()],
+            of: vec![SortedMap::new(); history.keys.len()],
             count: 0,
         };
         let keys = 0..history.keys.len() as u32;
@@ -229,7 +228,7 @@ impl Numbers<'_> {
 
 /// Sets each access's session and successor, and returns the accesses by session. Processes with the same name form one session.
 fn assign_sessions(history: &History, accesses: &mut [Access]) -> Vec<Vec<u32>> {
-    let mut names = BTreeMap::new();
+    let mut names = SortedMap::new();
     let named = history.processes.iter().zip(0..);
     let named: Vec<u32> = named
         .map(|(name, process)| *names.entry(name).or_insert(process))

@@ -11,7 +11,7 @@
 //!
 //! Source: Dechter 1990, "Enhancement schemes for constraint processing: backjumping, learning, and cutset decomposition".
 
-use std::collections::{BTreeMap, BTreeSet};
+use netsplit_base::internal::{SortedMap, SortedSet};
 
 use super::graph::Graph;
 
@@ -32,7 +32,7 @@ struct Node {
 /// Why a search has found no order.
 pub(super) enum Failure {
     /// These nodes cannot be ordered.
-    Cycle(BTreeSet<usize>),
+    Cycle(SortedSet<usize>),
     /// The step budget ran out.
     Exhausted,
 }
@@ -41,9 +41,9 @@ pub(super) enum Failure {
 #[derive(Default)]
 struct Nogood {
     /// Pairs of writes, of which the first comes before the second.
-    choices: BTreeSet<(usize, usize)>,
+    choices: SortedSet<(usize, usize)>,
     /// The nodes that show it.
-    nodes: BTreeSet<usize>,
+    nodes: SortedSet<usize>,
 }
 
 /// The reason why a node waits.
@@ -76,11 +76,11 @@ struct Search<'a> {
     order: Vec<(usize, usize)>,
     places: Vec<usize>,
     /// The writes of each key in that order.
-    writes: BTreeMap<usize, Vec<usize>>,
+    writes: SortedMap<usize, Vec<usize>>,
     /// For each value, the number of its leading reads that are placed.
     read: Vec<usize>,
     /// Nogoods, keyed by the write that they caused to be undone.
-    learned: BTreeMap<usize, Vec<Nogood>>,
+    learned: SortedMap<usize, Vec<Nogood>>,
     reached: usize,
 }
 
@@ -118,9 +118,9 @@ pub(super) fn order(graph: &Graph<'_>, end: usize, steps: &mut u64) -> Result<()
         steps,
         order: Vec::new(),
         places: vec![UNPLACED; nodes.len()],
-        writes: BTreeMap::new(),
+        writes: SortedMap::new(),
         read: vec![0; nodes.len()],
-        learned: BTreeMap::new(),
+        learned: SortedMap::new(),
         reached: 0,
     };
     search.spend(nodes.len())?;
@@ -150,7 +150,7 @@ impl Search<'_> {
 
     /// Follows what a goal waits for, until it is placed or a cycle is met.
     fn pursue(&mut self, goal: usize) -> Result<(), Failure> {
-        let (mut path, mut met) = (vec![goal], BTreeSet::from([goal]));
+        let (mut path, mut met) = (vec![goal], SortedSet::from([goal]));
         while let Some(&node) = path.last() {
             self.spend(1 + self.learned.get(&node).map_or(0, Vec::len))?;
             match self.wait(node).map(|wait| wait.nodes(node)[0]) {
@@ -206,7 +206,7 @@ impl Search<'_> {
     /// Explores the wait-for graph from a node on a cycle. Either places a node, or learns a nogood and backjumps.
     fn resolve(&mut self, start: usize) -> Result<(), Failure> {
         let mut found = Nogood::default();
-        let (mut open, mut met) = (vec![start], BTreeSet::from([start]));
+        let (mut open, mut met) = (vec![start], SortedSet::from([start]));
         while let Some(node) = open.pop() {
             let Some(wait) = self.wait(node) else {
                 return self.place(node);

@@ -9,7 +9,7 @@
 //!
 //! Source: Bouajjani, Enea, Guerraoui and Hamza 2017, "On verifying causal consistency", section 3.
 
-use std::collections::BTreeMap;
+use netsplit_base::internal::SortedMap;
 
 use super::graph::{Edge, Exhausted, Graph};
 
@@ -63,7 +63,7 @@ fn implied_edges(
     let mut ordered = vec![(0, 0); graph.after.len()];
     for (session, reads) in (1..).zip(sessions) {
         // For each key: the writes in the session's past, and how many of them completed reads have ordered.
-        let mut keys: BTreeMap<u32, (Vec<u32>, usize)> = BTreeMap::new();
+        let mut keys: SortedMap<u32, (Vec<u32>, usize)> = SortedMap::new();
         for &read in reads {
             stack.extend(graph.previous(read));
             while let Some(node) = stack.pop() {

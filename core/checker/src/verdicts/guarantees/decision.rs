@@ -1,7 +1,8 @@
 //! Decides the guarantees of one history. History files and simulated runs both come here.
 
 use std::cell::{Cell, OnceCell};
-use std::collections::BTreeSet;
+
+use netsplit_base::internal::SortedSet;
 
 use super::accesses::{Accesses, Source};
 use super::backjumping::{self, Failure};
@@ -33,7 +34,7 @@ impl Decision {
     const UNLOCATED: Self = Self::Violated(Vec::new());
 
     pub(super) fn violated(others: impl Iterator<Item = u32>, read: u32) -> Self {
-        let others: BTreeSet<_> = others.filter(|other| *other != read).collect();
+        let others: SortedSet<_> = others.filter(|other| *other != read).collect();
         Self::Violated(others.into_iter().chain([read]).collect())
     }
 }

@@ -14,7 +14,7 @@
 //!
 //! Source: Terry, Demers, Petersen, Spreitzer, Theimer and Welch 1994, "Session guarantees for weakly consistent replicated data".
 
-use std::collections::BTreeMap;
+use netsplit_base::internal::SortedMap;
 
 use super::graph::{Exhausted, Graph};
 use super::{Decision, Guarantee};
@@ -145,7 +145,7 @@ struct Scan<'g> {
     session: u32,
     keys: Vec<KeyState>,
     /// For each write, the session's first completed read of it.
-    first_reads: BTreeMap<u32, u32>,
+    first_reads: SortedMap<u32, u32>,
     past: Traversal<'g>,
     causes: Traversal<'g>,
     dependencies: Traversal<'g>,
@@ -159,7 +159,7 @@ pub(super) fn check(graph: &Graph<'_>, guarantee: Guarantee) -> Result<Decision,
         graph,
         session: 0,
         keys: vec![KeyState::default(); graph.accesses.initial.len()],
-        first_reads: BTreeMap::new(),
+        first_reads: SortedMap::new(),
         past: Traversal::new(graph, guarantee),
         causes: Traversal::new(graph, Guarantee::Causal),
         dependencies: Traversal::new(graph, guarantee),

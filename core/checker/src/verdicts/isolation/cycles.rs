@@ -3,7 +3,9 @@
 //! Two-transaction cycles, the most common kind, are always found. The search for longer ones has a step budget, so in a large component
 //! the result may not be the shortest.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
+
+use netsplit_base::internal::SortedMap;
 
 use super::graph::{Components, Graph};
 use super::{Dependency, Edge};
@@ -68,7 +70,7 @@ fn shortest(
     steps: &mut usize,
 ) -> Option<Vec<Edge>> {
     let is_moment = |node| node >= graph.transactions();
-    let mut came_by: BTreeMap<u32, Edge> = BTreeMap::new();
+    let mut came_by: SortedMap<u32, Edge> = SortedMap::new();
     let mut next = VecDeque::from([start]);
     while let Some(node) = next.pop_front() {
         for edge in graph
@@ -101,7 +103,7 @@ fn shortest(
 }
 
 /// The edges of a cycle, from its start on.
-fn way_to(start: u32, came_by: &BTreeMap<u32, Edge>) -> Vec<Edge> {
+fn way_to(start: u32, came_by: &SortedMap<u32, Edge>) -> Vec<Edge> {
     let (mut way, mut at) = (Vec::new(), start);
     while let Some(edge) = came_by.get(&at) {
         way.push(*edge);

@@ -1,6 +1,6 @@
 //! The real-time check of strict serializability.
 
-use std::collections::BTreeMap;
+use netsplit_base::internal::SortedMap;
 
 use super::graph::Graph;
 use super::{Anomaly, Dependency, Edge, Finding, History, Update, cycles, dependencies};
@@ -105,8 +105,8 @@ fn updates(history: &History, periods: &[Period]) -> Vec<Update> {
 }
 
 /// By item and start of a writer: the first to end of those that began then or later.
-fn first_to_end(periods: &[Period]) -> BTreeMap<(u32, u32), u32> {
-    let (mut firsts, mut writers) = (BTreeMap::new(), BTreeMap::new());
+fn first_to_end(periods: &[Period]) -> SortedMap<(u32, u32), u32> {
+    let (mut firsts, mut writers) = (SortedMap::new(), SortedMap::new());
     for (number, period) in periods.iter().enumerate().rev() {
         let own = (period.ended, number as u32);
         for &item in &period.written {
@@ -119,8 +119,8 @@ fn first_to_end(periods: &[Period]) -> BTreeMap<(u32, u32), u32> {
 }
 
 /// By item and writer of each version that was read: the first moment at which its writer or a reader had ended.
-fn known_since(history: &History, periods: &[Period]) -> BTreeMap<(u32, Option<u32>), u32> {
-    let mut known = BTreeMap::new();
+fn known_since(history: &History, periods: &[Period]) -> SortedMap<(u32, Option<u32>), u32> {
+    let mut known = SortedMap::new();
     for (reader, period) in history.transactions.iter().zip(periods) {
         for read in &reader.reads {
             let written = read

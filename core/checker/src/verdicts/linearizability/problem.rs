@@ -4,7 +4,7 @@
 //! with the same effect form a class, and differ only in invocation time: an order that uses any `n` of a class can use the first `n`
 //! instead. The search therefore tracks only a count per class.
 
-use std::collections::{BTreeMap, BTreeSet};
+use netsplit_base::internal::{SortedMap, SortedSet};
 
 use super::Options;
 use super::model::{Effect, State, States};
@@ -26,7 +26,7 @@ pub(super) struct Problem<'h> {
     /// Operations that may have taken effect.
     pub(super) classes: Vec<Class>,
     /// The states that indeterminate compare-and-sets expect.
-    pub(super) chains: BTreeSet<State>,
+    pub(super) chains: SortedSet<State>,
     /// True if a failed compare-and-set requires a different value, so that even unobserved values matter.
     pub(super) difference_matters: bool,
 }
@@ -116,7 +116,7 @@ impl<'h> Timeline<'h> {
 /// True if a process has both a return and the call of another operation among the events of one moment.
 fn ties(operations: &[&Operation], events: &[(Moment, bool, u32)]) -> bool {
     let process = |operation: u32| operations[operation as usize].process;
-    let mut returned = BTreeMap::new();
+    let mut returned = SortedMap::new();
     let mut returns = events.iter().filter(|(_, is_return, _)| *is_return);
     let twice = returns.any(|(.., operation)| {
         let other = returned.insert(process(*operation), *operation);
@@ -157,7 +157,7 @@ impl<'h> Problem<'h> {
                 called: 0,
             }],
             classes: Vec::new(),
-            chains: BTreeSet::new(),
+            chains: SortedSet::new(),
             difference_matters: effects
                 .iter()
                 .any(|effect| matches!(effect, Some(Effect::Mismatch(_)))),
@@ -174,8 +174,8 @@ impl<'h> Problem<'h> {
     ) {
         let operations = timeline.operations;
         let mut numbers = vec![NONE; operations.len()];
-        let mut last_of_process = BTreeMap::new();
-        let mut classes = BTreeMap::new();
+        let mut last_of_process = SortedMap::new();
+        let mut classes = SortedMap::new();
         for event in &timeline.events {
             let index = event.operation as usize;
             let (operation, Some(effect)) = (operations[index], effects[index]) else {
@@ -225,7 +225,7 @@ impl<'h> Problem<'h> {
     }
 
     /// An operation that must come after another is not interchangeable: it is a class of its own.
-    fn maybe(&mut self, effect: Effect, after: u32, classes: &mut BTreeMap<Effect, usize>) {
+    fn maybe(&mut self, effect: Effect, after: u32, classes: &mut SortedMap<Effect, usize>) {
         let before = self.nodes.len() as u32 - 1;
         let next = self.classes.len();
         let class = match after {
@@ -273,7 +273,7 @@ fn states<'h>(
 /// Only then does the list not show that one came before the other.
 fn previous(
     operations: &[&Operation],
-    last_of_process: &BTreeMap<u32, u32>,
+    last_of_process: &SortedMap<u32, u32>,
     operation: &Operation,
 ) -> Option<u32> {
     let last = *last_of_process.get(&operation.process)?;

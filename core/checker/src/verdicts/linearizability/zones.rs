@@ -14,8 +14,7 @@
 //! that replaced the same value are a violation. Failed compare-and-sets are checked only against the order that writes every value as
 //! early as possible; if that fails, the search decides.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
 
 use super::options::{FailedCas, Model, Nil, Options};
@@ -65,7 +64,7 @@ struct Stretch {
 /// The values of one key, with their writes, reads and failed compare-and-sets.
 struct Values<'h> {
     options: &'h Options,
-    numbers: BTreeMap<&'h Value, u32>,
+    numbers: SortedMap<&'h Value, u32>,
     held: Vec<Held>,
     writes: Vec<Write>,
     missed: Vec<(u32, Span)>,
@@ -83,7 +82,7 @@ pub(super) fn judge<'h>(
 ) -> Option<bool> {
     let mut values = Values {
         options,
-        numbers: BTreeMap::new(),
+        numbers: SortedMap::new(),
         held: Vec::new(),
         writes: Vec::new(),
         missed: Vec::new(),

@@ -3,8 +3,7 @@
 //! A transaction with an unknown outcome counts as committed if one of its writes was read, and as aborted otherwise. Its own reads
 //! are unknown. No other choice can satisfy a level that this one violates.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issue;
 use netsplit_base::summary::Holds;
 
@@ -90,7 +89,7 @@ pub(super) struct Analysis<'a> {
     pub(super) versions: Vec<KeyVersions>,
     pub(super) anomalies: Anomalies,
     keys: Keys<'a>,
-    by_value: BTreeMap<(u32, &'a Value), WriteId>,
+    by_value: SortedMap<(u32, &'a Value), WriteId>,
     is_committed: Vec<bool>,
     /// For each key, the latest read of another transaction's version.
     latest_read: Vec<Option<VersionRead>>,
@@ -103,10 +102,10 @@ impl<'a> Analysis<'a> {
         level: IsolationLevel,
         syntax: &Syntax,
     ) -> Result<(Self, Vec<Read<'a>>), Issue> {
-        let (mut keys, mut by_value) = (Keys::default(), BTreeMap::new());
+        let (mut keys, mut by_value) = (Keys::default(), SortedMap::new());
         let (mut writes, mut reads) = (Vec::<Write<'a>>::new(), Vec::new());
         for (step, number) in steps.iter().zip(0..) {
-            let mut latest = BTreeMap::new();
+            let mut latest = SortedMap::new();
             for (function, key, value) in parts(step)? {
                 let key = keys.number(key);
                 match value {
@@ -273,7 +272,7 @@ impl<'a> Analysis<'a> {
             ordered.sort_unstable();
             (versions.unordered).retain(|writer| ordered.binary_search(writer).is_err());
         }
-        let mut processes = BTreeMap::new();
+        let mut processes = SortedMap::new();
         let transactions = self.steps.iter().map(|step| {
             let next = processes.len() as u32;
             Interval {

@@ -1,7 +1,6 @@
 //! The anomalies found in a history of transactions: their names, and a bounded amount of evidence.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
 
 use super::transactions::Keys;
@@ -71,7 +70,7 @@ pub(super) enum Detail {
 #[derive(Default)]
 pub(super) struct Anomalies {
     /// The count of each kind, and its first examples.
-    kinds: BTreeMap<Kind, (usize, Vec<Anomaly>)>,
+    kinds: SortedMap<Kind, (usize, Vec<Anomaly>)>,
     pub(super) cycle: Option<Cycle>,
 }
 

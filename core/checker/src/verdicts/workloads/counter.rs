@@ -67,7 +67,7 @@ fn judge(turns: Vec<(u32, Turn<'_>)>, initial: i64) -> Result<Judgement, Issue> 
     let (mut begun, mut ended) = (Sums::default(), Sums::default());
     begun.add(initial);
     ended.add(initial);
-    let mut open = std::collections::BTreeMap::new();
+    let mut open = netsplit_base::internal::SortedMap::new();
     let (mut reads, mut evidence) = (0, Vec::new());
     for (_, turn) in turns {
         match turn {

@@ -7,8 +7,7 @@
 //!
 //! The reads alone show it, so a history need not have the writes. As in Jepsen's test of long forks, reads of the same keys are compared.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issue;
 use netsplit_base::sort;
 
@@ -35,7 +34,7 @@ pub(super) fn only_reads(steps: &[Step]) -> bool {
 }
 
 pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
-    let (mut values, mut reads) = (BTreeMap::new(), Vec::new());
+    let (mut values, mut reads) = (SortedMap::new(), Vec::new());
     for step in steps.iter().filter(|step| step.end == End::Done) {
         reads.push(Read::of(step, &mut values)?);
     }
@@ -78,7 +77,7 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
 
 /// Reads of keys whose writes have all failed.
 fn aborted_reads(steps: &[Step], reads: &[&Read<'_>]) -> Vec<Fault> {
-    let mut writers: BTreeMap<&Value, &Step> = BTreeMap::new();
+    let mut writers: SortedMap<&Value, &Step> = SortedMap::new();
     for step in steps {
         let writes = parts(step).into_iter().flatten();
         for (_, key, _) in writes.filter(|(function, ..)| *function == "w") {
@@ -105,7 +104,7 @@ fn overlap(reads: &[&Read<'_>]) -> Option<String> {
     let groups = reads.chunk_by(|one, other| one.keys == other.keys);
     let groups = groups.map(|all| all[0]).filter(|one| one.keys.len() > 1);
     let mut keys = groups.flat_map(|one| one.keys.iter().map(|key| (key, one.step.line)));
-    let mut lines = BTreeMap::new();
+    let mut lines = SortedMap::new();
     let (key, other, line) =
         keys.find_map(|(key, line)| Some((key, lines.insert(key, line)?, line)))?;
     Some(format!(
@@ -115,7 +114,7 @@ fn overlap(reads: &[&Read<'_>]) -> Option<String> {
 
 impl<'a> Read<'a> {
     /// The reads of a transaction. `values` has the value of each key so far.
-    fn of(step: &'a Step, values: &mut BTreeMap<&'a Value, &'a Tree>) -> Result<Self, Issue> {
+    fn of(step: &'a Step, values: &mut SortedMap<&'a Value, &'a Tree>) -> Result<Self, Issue> {
         let (mut keys, mut seen) = (Vec::new(), Vec::new());
         for (word, key, value) in parts(step)? {
             let is_there = *value != Tree::Leaf(Value::Nil);

@@ -9,8 +9,7 @@
 //!
 //! Sources: the model `multi-register` of Knossos; Lowe 2017, "Testing for linearizability", section 4 (just-in-time linearization).
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::params::{Issue, listed};
 use netsplit_base::sort;
 
@@ -141,7 +140,7 @@ impl<'a> Search<'a> {
 
     /// The most completions that any order explains; `None` if the steps are used up.
     fn furthest(&self, mut steps: u64) -> Option<usize> {
-        let (mut next, mut seen, mut furthest) = (vec![self.start()], BTreeSet::new(), 0);
+        let (mut next, mut seen, mut furthest) = (vec![self.start()], SortedSet::new(), 0);
         while let Some(state) = next.pop() {
             furthest = state.explained.max(furthest);
             if furthest == self.completions.len() {
@@ -216,7 +215,7 @@ impl<'a> Search<'a> {
 
     /// The first transaction that no order explains, with the writes that it may have read.
     fn fault(&self, stuck: &Transaction<'_>) -> Fault {
-        let keys: BTreeSet<usize> = stuck.keys(false).collect();
+        let keys: SortedSet<usize> = stuck.keys(false).collect();
         let writers = keys
             .into_iter()
             .flat_map(|key| self.writers(key, stuck.step));

@@ -3,8 +3,7 @@
 //! `drain` dequeues all remaining elements. A history should end with it, since elements left in the queue count as lost. Duplicates are
 //! reported but allowed (at-least-once delivery), as in Jepsen's total-queue checker.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issue;
 
 use super::{Fault, Judgement, Step, Tree, told_list, unfit, unknown};
@@ -37,7 +36,7 @@ impl Count<'_> {
 }
 
 /// All elements.
-type Counts<'a> = BTreeMap<&'a Value, Count<'a>>;
+type Counts<'a> = SortedMap<&'a Value, Count<'a>>;
 
 /// The counts of an element, created on first use.
 fn of<'c, 'a>(

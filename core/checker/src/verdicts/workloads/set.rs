@@ -4,8 +4,7 @@
 //! As in Jepsen's `set-full`, an indeterminate add may or may not appear, and earlier reads may be stale. If adds are `[key element]`
 //! tuples, each key is a separate set, read with `[key nil]`.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::params::Issue;
 
 use super::{Fault, Judgement, Step, Tree, told_list, unfit, unknown};
@@ -16,9 +15,9 @@ use crate::history::workload::End;
 #[derive(Default)]
 struct Set<'a> {
     /// Elements whose addition has not failed, each with the turn at which it was first invoked.
-    tried: BTreeMap<&'a Value, u32>,
+    tried: SortedMap<&'a Value, u32>,
     /// Elements known to have been present, each with the first operation that showed it.
-    known: BTreeMap<&'a Value, &'a Step>,
+    known: SortedMap<&'a Value, &'a Step>,
     /// The read that began last, and what it found.
     last: Option<(&'a Step, &'a [Tree])>,
 }
@@ -69,9 +68,9 @@ pub(in crate::verdicts) fn is_keyed(steps: &[Step]) -> bool {
 }
 
 /// The sets by their keys; a single one has the key nil.
-fn sets(steps: &[Step]) -> Result<BTreeMap<&Value, Set<'_>>, Issue> {
+fn sets(steps: &[Step]) -> Result<SortedMap<&Value, Set<'_>>, Issue> {
     let is_keyed = is_keyed(steps);
-    let mut sets: BTreeMap<_, Set<'_>> = BTreeMap::new();
+    let mut sets: SortedMap<_, Set<'_>> = SortedMap::new();
     for step in steps {
         let (key, asked) = if is_keyed {
             let allowed = "a tuple [key value], as in the first add";
@@ -132,7 +131,7 @@ impl<'a> Set<'a> {
     /// Elements that were there at some time, and that the last read has not found.
     fn missing(&self) -> impl Iterator<Item = (&&'a Value, &&'a Step)> {
         let found = self.last.iter().flat_map(|(_, found)| *found);
-        let found: BTreeSet<_> = found.filter_map(Tree::leaf).collect();
+        let found: SortedSet<_> = found.filter_map(Tree::leaf).collect();
         self.known
             .iter()
             .filter(move |(element, _)| !found.contains(*element))

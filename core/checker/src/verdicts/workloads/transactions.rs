@@ -1,7 +1,6 @@
 //! The micro-operations and keys of transactions, shared by all transactional workloads.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issue;
 
 use super::{Fault, Step, Tree, Workload, unfit, unknown};
@@ -51,7 +50,7 @@ pub(super) fn workload(step: &Step) -> Option<Workload> {
 
 /// Finds an internal inconsistency: a read that contradicts the transaction's own last read or write of the key.
 pub(super) fn internal(step: &Step) -> Option<Fault> {
-    let mut known = BTreeMap::new();
+    let mut known = SortedMap::new();
     let (_, key, _) = parts(step).ok()?.into_iter().find(|&(word, key, value)| {
         known.insert(key, value).is_some_and(|last| last != value) && word == "r"
     })?;
@@ -64,7 +63,7 @@ pub(super) fn internal(step: &Step) -> Option<Fault> {
 
 /// Numbers of keys, in the order in which they were first seen.
 #[derive(Default)]
-pub(super) struct Keys<'a>(BTreeMap<&'a Value, u32>);
+pub(super) struct Keys<'a>(SortedMap<&'a Value, u32>);
 
 impl<'a> Keys<'a> {
     pub(super) fn number(&mut self, key: &'a Value) -> u32 {

@@ -1,6 +1,6 @@
 //! Timers identified by a key.
 
-use std::collections::BTreeMap;
+use netsplit_base::internal::SortedMap;
 
 use crate::driver::TimerKey;
 
@@ -10,8 +10,8 @@ pub struct Alarms<K> {
     /// The number of this group of timers in its process.
     timer: u32,
     settings: u32,
-    things: BTreeMap<u32, K>,
-    running: BTreeMap<K, u32>,
+    things: SortedMap<u32, K>,
+    running: SortedMap<K, u32>,
 }
 
 impl<K: Copy + Ord> Alarms<K> {
@@ -20,8 +20,8 @@ impl<K: Copy + Ord> Alarms<K> {
         Self {
             timer,
             settings: 0,
-            things: BTreeMap::new(),
-            running: BTreeMap::new(),
+            things: SortedMap::new(),
+            running: SortedMap::new(),
         }
     }
 

@@ -1,7 +1,6 @@
 //! Saga steps that are ordinary calls, to a service or to a transaction of a database.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Span;
 use netsplit_machines::transactions::saga::{Key, Report};
 
@@ -101,11 +100,11 @@ pub(crate) fn is_rejection(outcome: Outcome) -> bool {
 /// The calls that an orchestrator has in flight.
 #[derive(Default)]
 pub(super) struct PendingCalls {
-    by_number: BTreeMap<u32, StepCall>,
+    by_number: SortedMap<u32, StepCall>,
     /// The number of the latest call of each step.
-    latest: BTreeMap<Key, u32>,
+    latest: SortedMap<Key, u32>,
     /// Sagas whose timer has expired while a call was within its own timeout.
-    pub(super) overdue: BTreeSet<u64>,
+    pub(super) overdue: SortedSet<u64>,
     /// Number of calls so far, across restarts.
     count: u32,
 }

@@ -1,8 +1,8 @@
 //! Commands in flight between a saga orchestrator or 2PC coordinator and its participants.
 
-use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::{DrawKey, Purpose, Sampler};
 use netsplit_base::time::Instant;
 
@@ -63,11 +63,11 @@ impl Sender {
 }
 
 /// The commands that an orchestrator or coordinator has sent and that await a response. Each counts as an in-flight attempt in the call statistics.
-pub struct Unanswered<K>(BTreeMap<K, u16>);
+pub struct Unanswered<K>(SortedMap<K, u16>);
 
 impl<K> Default for Unanswered<K> {
     fn default() -> Self {
-        Self(BTreeMap::new())
+        Self(SortedMap::new())
     }
 }
 
@@ -105,7 +105,7 @@ impl<K: Copy + Ord> Unanswered<K> {
 /// The commands that a participant is processing until their service time elapses. They hold no thread, but count as load.
 pub struct InService<C> {
     /// By number, each with its arrival time.
-    commands: BTreeMap<u32, (Instant, C)>,
+    commands: SortedMap<u32, (Instant, C)>,
     /// Commands so far, across restarts.
     count: u32,
 }
@@ -113,7 +113,7 @@ pub struct InService<C> {
 impl<C> Default for InService<C> {
     fn default() -> Self {
         Self {
-            commands: BTreeMap::new(),
+            commands: SortedMap::new(),
             count: 0,
         }
     }

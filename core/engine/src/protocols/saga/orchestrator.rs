@@ -1,8 +1,11 @@
 //! The driver of a saga orchestrator: it turns requests into commands to participants.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
+use std::collections::BTreeSet;
+
+use netsplit_base::internal::SortedSet;
 use netsplit_base::machine::Output as Machines;
 use netsplit_base::time::Span;
 use netsplit_machines::transactions::saga::{
@@ -42,7 +45,7 @@ pub(super) struct OrchestratorDriver {
     log: TransactionLog<Record<Command>, Done>,
     archive: Archive<Record<Command>>,
     /// Requests that wait for their saga.
-    requests: BTreeSet<TaskId>,
+    requests: SortedSet<TaskId>,
     calls: PendingCalls,
     /// Steps without a compensation, which count as compensated once the current outputs are handled.
     skipped: VecDeque<Key>,
@@ -73,7 +76,7 @@ impl OrchestratorDriver {
             log,
             archive: Archive::default(),
             settings,
-            requests: BTreeSet::new(),
+            requests: SortedSet::new(),
             calls: PendingCalls::default(),
             skipped: VecDeque::new(),
             timers: Alarms::new(timer),

@@ -9,9 +9,9 @@
 //! late. The records themselves stay in the participant's [`Disk`], and count only if the store returns their key. A segment that was not
 //! acknowledged before a crash is never read, since no reply depended on it.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Span;
 
 use crate::driver::{Errand, Runtime, TimerKey};
@@ -40,7 +40,7 @@ pub struct StoredLog {
     /// Indices of the segments that have not been requested yet.
     unread: Range<usize>,
     /// Calls that are in flight or wait to be made again, by number.
-    calls: BTreeMap<u32, Errand>,
+    calls: SortedMap<u32, Errand>,
     /// Number of calls so far, across restarts.
     made: u32,
 }

@@ -1,7 +1,8 @@
 //! The calls in flight.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::Fortune;
 use slotmap::{SecondaryMap, SlotMap};
 
@@ -30,11 +31,11 @@ pub(crate) struct Calls {
     all: SlotMap<CallId, Call>,
     by_process: ProcessIndex<CallId>,
     /// The calls of each task on routes with `cancel`, including finished calls.
-    cancellable: BTreeMap<TaskId, Vec<CallId>>,
+    cancellable: SortedMap<TaskId, Vec<CallId>>,
     /// Results that drivers have not received yet.
     results: VecDeque<OutboundResult>,
     /// The lineage of each ended call whose request may still arrive. A packet has no room for it.
-    ended_lineages: BTreeMap<CallId, Fortune>,
+    ended_lineages: SortedMap<CallId, Fortune>,
     /// The connections that each task holds between its calls, with their routes. A crash leaves stale entries, which are never read.
     pub(crate) held: SecondaryMap<TaskId, Vec<(u16, Tickets)>>,
     may_repeat: bool,
@@ -48,10 +49,10 @@ impl Calls {
         Self {
             all: SlotMap::with_key(),
             by_process: ProcessIndex::new(plan),
-            cancellable: BTreeMap::new(),
+            cancellable: SortedMap::new(),
             held: SecondaryMap::new(),
             results: VecDeque::new(),
-            ended_lineages: BTreeMap::new(),
+            ended_lineages: SortedMap::new(),
             may_repeat: plan.settings.iter().any(|settings| settings.may_repeat()),
             may_duplicate: profiles.any(|profile| profile.duplicate > 0.0),
         }

@@ -3,8 +3,7 @@
 //! All runnable threads advance at the same rate, so one counter holds the service that each has received. A thread finishes when
 //! the counter reaches its value at the thread's start plus the thread's demand. Each operation costs O(log n).
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::{Instant, Span};
 
 use crate::driver::TaskId;
@@ -23,8 +22,8 @@ pub(crate) struct Cpu {
     updated: Instant,
     /// Service that a thread would have received if it had always been runnable.
     service: Span,
-    by_finish: BTreeSet<(Span, TaskId)>,
-    finishes: BTreeMap<TaskId, Span>,
+    by_finish: SortedSet<(Span, TaskId)>,
+    finishes: SortedMap<TaskId, Span>,
     /// CPU time since the start of the run.
     used: Span,
     period: Period,
@@ -48,8 +47,8 @@ impl Cpu {
             wake_at: Instant::NEVER,
             updated: Instant::ZERO,
             service: Span::ZERO,
-            by_finish: BTreeSet::new(),
-            finishes: BTreeMap::new(),
+            by_finish: SortedSet::new(),
+            finishes: SortedMap::new(),
             used: Span::ZERO,
             period: Period::default(),
         }

@@ -1,7 +1,6 @@
 //! The writes that nodes have executed, to recognise duplicates. All retries of a write share its lineage.
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::luck::Fortune;
 
 use super::task::Task;
@@ -20,9 +19,9 @@ struct Submission {
 #[derive(Default)]
 pub(crate) struct Executions {
     /// Acknowledged writes, by lineage and key.
-    writes: BTreeSet<(Fortune, u32)>,
+    writes: SortedSet<(Fortune, u32)>,
     /// Acknowledged calls to stores that execute the attempts of a call only once.
-    calls: BTreeSet<(Fortune, u32)>,
+    calls: SortedSet<(Fortune, u32)>,
     submissions: Vec<Submission>,
 }
 

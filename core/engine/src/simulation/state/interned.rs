@@ -1,6 +1,6 @@
 //! Immutable message content that does not fit into a packet. The packet carries a handle.
 
-use std::collections::BTreeMap;
+use netsplit_base::internal::SortedMap;
 
 /// One handle for each distinct value. Values are never removed, so lost, late and duplicated messages need no bookkeeping.
 ///
@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 #[derive(Default)]
 pub(crate) struct Interned<T> {
     values: Vec<T>,
-    handles: BTreeMap<T, u32>,
+    handles: SortedMap<T, u32>,
 }
 
 impl<T: Clone + Ord> Interned<T> {

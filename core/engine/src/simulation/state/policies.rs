@@ -1,9 +1,9 @@
 //! Call policies: the state that each calling process keeps for each of its routes.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::{DrawKey, Luck, Purpose};
 use netsplit_base::time::Instant;
 use netsplit_machines::detection::HealthChecks;
@@ -64,7 +64,7 @@ pub(crate) struct CallPolicies {
     configured: Vec<[bool; GATES]>,
     routes: Vec<RouteState>,
     /// The processes that a call has tried, for the calls whose retries depend on them.
-    tried: BTreeMap<CallId, Tried>,
+    tried: SortedMap<CallId, Tried>,
     pub(crate) lists: Interned<Rc<InstanceSet>>,
 }
 
@@ -81,7 +81,7 @@ impl CallPolicies {
                 .load_balancers()
                 .map(|_| RouteState::default())
                 .collect(),
-            tried: BTreeMap::new(),
+            tried: SortedMap::new(),
         };
         policies.set_distances(plan);
         policies

@@ -1,7 +1,6 @@
 //! The state of a process: its driver, clock, timers and connections.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::{Instant, Span};
 
 use super::cpu::Cpu;
@@ -78,9 +77,9 @@ impl Machine {
 #[derive(Default)]
 pub(crate) struct Connections {
     /// The accepted connections, each with the link from its caller.
-    accepted: BTreeMap<CallId, u32>,
+    accepted: SortedMap<CallId, u32>,
     /// The connections lost in a host failure, whose callers have not been notified.
-    lost: BTreeMap<CallId, u32>,
+    lost: SortedMap<CallId, u32>,
     /// Number of connections opened and closed so far.
     acts: u32,
 }
@@ -109,14 +108,14 @@ impl Connections {
     }
 
     /// Drops all connections. Returns those that the host closes at once: none if it is down.
-    pub(crate) fn crash(&mut self, host_is_up: bool) -> BTreeMap<CallId, u32> {
+    pub(crate) fn crash(&mut self, host_is_up: bool) -> SortedMap<CallId, u32> {
         if !host_is_up {
             self.lost.append(&mut self.accepted);
         }
         std::mem::take(&mut self.accepted)
     }
 
-    pub(crate) fn take_lost(&mut self) -> BTreeMap<CallId, u32> {
+    pub(crate) fn take_lost(&mut self) -> SortedMap<CallId, u32> {
         std::mem::take(&mut self.lost)
     }
 
@@ -133,7 +132,7 @@ pub(crate) struct Timers {
     /// A monotonic clock: it drifts but never jumps.
     passed: Clock,
     /// By number of the timer: its end by that clock, and the event that follows.
-    running: BTreeMap<u32, (Instant, Event)>,
+    running: SortedMap<u32, (Instant, Event)>,
     /// Timers so far.
     count: u32,
     /// Number of rate changes so far. An event scheduled before the last one is stale.

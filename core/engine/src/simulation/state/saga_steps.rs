@@ -16,8 +16,7 @@
 
 mod barrier;
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_machines::transactions::saga::{Effect, Key};
 
 use self::barrier::{Barrier, WriteId};
@@ -31,11 +30,11 @@ use crate::vocabulary::Outcome;
 #[derive(Default)]
 pub(crate) struct SagaSteps {
     /// Includes ended calls, whose requests may still arrive.
-    calls: BTreeMap<CallId, StepContext>,
-    steps: BTreeMap<Key, StepState>,
+    calls: SortedMap<CallId, StepContext>,
+    steps: SortedMap<Key, StepState>,
     pairings: Pairings,
     /// The newest timeline of each database's log, by node.
-    timelines: BTreeMap<u16, u32>,
+    timelines: SortedMap<u16, u32>,
 }
 
 /// The step that a call works for, as a header would propagate it.

@@ -1,7 +1,8 @@
 //! The tasks of all processes, and the worker pools that run them.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_machines::traffic::{Admission, Next, Pool, PoolSettings};
 use slotmap::SlotMap;
@@ -32,13 +33,13 @@ pub(crate) struct Tasks {
     /// Tasks that can run their next instruction.
     ready: VecDeque<TaskId>,
     /// The task of each attempt on a route with `cancel`.
-    cancellable: BTreeMap<(CallId, u16), TaskId>,
+    cancellable: SortedMap<(CallId, u16), TaskId>,
     /// Writes that were executed, if any write may be repeated.
     pub(crate) executions: Executions,
     may_be_tied: bool,
     pub(crate) forks: Forks,
     /// The tasks inside a `locked` step, by lock service and key. Some may have crashed since.
-    lock_holders: BTreeMap<(u16, u32), Vec<TaskId>>,
+    lock_holders: SortedMap<(u16, u32), Vec<TaskId>>,
 }
 
 impl Tasks {
@@ -48,9 +49,9 @@ impl Tasks {
             all: SlotMap::with_key(),
             by_process: ProcessIndex::new(plan),
             workers: processes.map(|_| Workers::default()).collect(),
-            lock_holders: BTreeMap::new(),
+            lock_holders: SortedMap::new(),
             ready: VecDeque::new(),
-            cancellable: BTreeMap::new(),
+            cancellable: SortedMap::new(),
             executions: Executions::default(),
             forks: Forks::default(),
             may_be_tied: plan.settings.iter().any(|settings| settings.may_tie()),

@@ -4,9 +4,9 @@ mod ordered;
 
 pub(crate) use ordered::Sharing;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::{Fortune, Luck, Purpose};
 use netsplit_base::time::Instant;
 
@@ -145,7 +145,7 @@ pub(crate) struct Transport {
     /// By link.
     sharing: Vec<Sharing>,
     payloads: Letters,
-    conversations: BTreeMap<u64, Conversation>,
+    conversations: SortedMap<u64, Conversation>,
 }
 
 impl Transport {
@@ -158,7 +158,7 @@ impl Transport {
             sharing: Sharing::of_links(plan),
             network: Network::new(links.map(|link| link.from).collect()),
             payloads: Letters::default(),
-            conversations: BTreeMap::new(),
+            conversations: SortedMap::new(),
         }
     }
 

@@ -1,7 +1,8 @@
 //! Session guarantees by key version: the contents of the [`SessionVersions`] that messages carry, and the versions that users remember.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
+
+use netsplit_base::internal::SortedMap;
 
 use super::dependencies::Dependencies;
 use super::interned::Interned;
@@ -18,11 +19,11 @@ type User = (u16, u32);
 pub(crate) struct Versions {
     is_enabled: bool,
     /// The version at each store.
-    vectors: Interned<Rc<BTreeMap<u16, u64>>>,
+    vectors: Interned<Rc<SortedMap<u16, u64>>>,
     /// The payloads of requests that carry versions.
     payloads: Interned<(PayloadTag, u32, SessionVersions)>,
     /// By user and key: the newest versions in any successful response.
-    remembered: BTreeMap<(User, u32), SessionVersions>,
+    remembered: SortedMap<(User, u32), SessionVersions>,
     /// Present only if a store tracks causal dependencies.
     dependencies: Option<Dependencies>,
 }

@@ -39,12 +39,12 @@ mod tests;
 pub use durable::{Durable, Entry, Record, Slot};
 pub use message::{Accept, Effect, Effects, Input, MultiPaxosMessage, Parameters, Role, Timer};
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::machine::Output;
 
 use super::paxos::Ballot;
 use super::{ClientReply, Payload, Sessions, StateMachine};
 use leader::Leading;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// A log index. The first entry has index 1.
@@ -72,7 +72,7 @@ pub struct MultiPaxos<C, S: StateMachine<C>, R> {
     /// The highest ballot seen in any message.
     heard: Ballot,
     /// Promises to a candidate, with what each replica has accepted.
-    promises: BTreeMap<u32, Arc<[Slot<C>]>>,
+    promises: SortedMap<u32, Arc<[Slot<C>]>>,
     applied: Sessions<S, S::Reply>,
     /// Replication progress and pending requests. Empty unless this replica leads.
     leading: Leading<S::Query, R>,
@@ -106,7 +106,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             joined: 0,
             leader: None,
             heard: Ballot::default(),
-            promises: BTreeMap::new(),
+            promises: SortedMap::new(),
             applied: Sessions::default(),
             leading: Leading::default(),
             checkpoint: None,

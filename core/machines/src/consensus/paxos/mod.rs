@@ -37,7 +37,7 @@ pub use message::{
     Effect, Effects, Input, Number, Parameters, PaxosMessage, Proposal, Record, Timer,
 };
 
-use std::collections::BTreeMap;
+use netsplit_base::internal::SortedMap;
 
 use super::{Sessions, StateMachine, quorum};
 use proposer::Proposer;
@@ -55,7 +55,7 @@ pub struct Paxos<C, S: StateMachine<C>, R> {
     /// Durable: the chosen values, in decree order.
     chosen: Vec<Proposal<C>>,
     /// Durable: the undecided decrees in which this process has taken part.
-    open: BTreeMap<Number, Decree<Proposal<C>>>,
+    open: SortedMap<Number, Decree<Proposal<C>>>,
     /// Volatile: the state after applying all chosen values.
     applied: Sessions<S, S::Reply>,
     /// Volatile: pending client requests and the current ballot.
@@ -69,7 +69,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
             me,
             parameters,
             chosen: Vec::new(),
-            open: BTreeMap::new(),
+            open: SortedMap::new(),
             applied: Sessions::default(),
             proposer: Proposer::default(),
         };

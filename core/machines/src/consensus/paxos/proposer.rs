@@ -3,9 +3,10 @@
 //! A proposal takes requests from the front of the queue, so a chosen value completes as many requests as it has commands. A read is
 //! proposed as a no-op: once that is chosen, every write acknowledged before the read arrived has been applied.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
+use netsplit_base::internal::SortedSet;
 use netsplit_base::machine::Output;
 use netsplit_base::time::Span;
 
@@ -22,7 +23,7 @@ pub(super) struct Proposer<C, Q, R> {
     /// The ballots of the next decree in which this process proposed its pending requests.
     own: Vec<Ballot>,
     /// Acceptors that rejected the current ballot.
-    refusals: BTreeSet<u32>,
+    refusals: SortedSet<u32>,
     /// The highest ballot reported in a rejection for the next decree.
     heard: Ballot,
 }
@@ -33,7 +34,7 @@ impl<C, Q, R> Default for Proposer<C, Q, R> {
             waiting: VecDeque::new(),
             standing: None,
             own: Vec::new(),
-            refusals: BTreeSet::new(),
+            refusals: SortedSet::new(),
             heard: Ballot::default(),
         }
     }

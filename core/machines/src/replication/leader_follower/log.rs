@@ -1,6 +1,8 @@
 //! A replica's log, and how much of it is durable and applied.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
+
+use netsplit_base::internal::SortedMap;
 
 use super::Record;
 
@@ -37,11 +39,11 @@ pub(super) struct Log {
     /// Volatile: the sequence number of each unsynced record, and the last log index that it makes durable.
     writing: VecDeque<(u64, u64)>,
     /// Volatile: values of the keys, from the entries up to `applied`, each with the index of its entry.
-    table: BTreeMap<u32, (u32, u64)>,
+    table: SortedMap<u32, (u32, u64)>,
     /// Volatile: the last applied index.
     applied: u64,
     /// Volatile: the index of each key's last unapplied entry.
-    ahead: BTreeMap<u32, u64>,
+    ahead: SortedMap<u32, u64>,
     /// Volatile: for each applied entry, the index of the entry that it overwrote; 0 if none.
     undo: Vec<u64>,
     checkpoint: Checkpoint,

@@ -1,6 +1,6 @@
 //! Counters and sets, and how their concurrent updates merge.
 
-use std::collections::BTreeMap;
+use netsplit_base::internal::SortedMap;
 
 use super::{Vector, Write};
 
@@ -78,7 +78,7 @@ impl Update {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Crdt {
     content: u32,
-    items: BTreeMap<u8, Item>,
+    items: SortedMap<u8, Item>,
 }
 
 /// An item of an observed-remove set. It is present unless removals have observed all of its additions.

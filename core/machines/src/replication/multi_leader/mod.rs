@@ -42,9 +42,10 @@ mod tests;
 mod vector;
 mod versions;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::machine;
 use netsplit_base::time::{Instant, Span};
 
@@ -246,7 +247,7 @@ pub struct MultiLeader<T> {
     /// The writes visible to reads. All of them are durable.
     shown: Vector,
     /// Writes received out of order, buffered until their predecessors arrive.
-    early: BTreeMap<Dot, Write>,
+    early: SortedMap<Dot, Write>,
     /// The write of each record that is on its way to the disk.
     syncing: VecDeque<Dot>,
     /// Number of records that have become durable since the process started.
@@ -258,7 +259,7 @@ pub struct MultiLeader<T> {
     /// The latest timestamp of any write.
     latest: u64,
     /// The visible versions of each key.
-    keys: BTreeMap<u32, Versions>,
+    keys: SortedMap<u32, Versions>,
     /// Volatile: waiting reads, by key and required timestamp.
     waiting: Waiting<(u32, u64), T>,
     /// Changes not yet drained by the driver.
@@ -279,13 +280,13 @@ impl<T> MultiLeader<T> {
             logs: vec![Vec::new(); settings.replicas as usize],
             durable: Vector::default(),
             shown: Vector::default(),
-            early: BTreeMap::new(),
+            early: SortedMap::new(),
             syncing: VecDeque::new(),
             synced: 0,
             released: 0,
             sent: 0,
             latest: 0,
-            keys: BTreeMap::new(),
+            keys: SortedMap::new(),
             waiting: Waiting::default(),
             changes: Vec::new(),
         };

@@ -1,6 +1,6 @@
 //! The versions of a key at one replica, and conflict resolution between them.
 
-use std::collections::BTreeMap;
+use netsplit_base::internal::SortedMap;
 
 use super::content::Crdt;
 use super::{Conflicts, Data, Dot, Vector, Write};
@@ -9,7 +9,7 @@ use super::{Conflicts, Data, Dot, Vector, Write};
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Versions {
     /// The surviving writes, oldest first.
-    writes: BTreeMap<(u64, Dot), Write>,
+    writes: SortedMap<(u64, Dot), Write>,
     crdt: Crdt,
 }
 

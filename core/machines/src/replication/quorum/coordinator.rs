@@ -9,11 +9,11 @@
 //!
 //! All of its state is volatile: a crash forgets the operations, and their clients get no answer.
 
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 
 use super::stand_ins::{Presence, StandIns};
 use super::{Output, QuorumMessage, QuorumReply, QuorumSettings, Round, Timer, Version, Versioned};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// Phase of an operation: the answers that its coordinator waits for.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -56,9 +56,9 @@ struct Pending<T> {
     phase: Phase,
     settings: QuorumSettings,
     /// Copies that replicas have reported.
-    copies: BTreeMap<u32, Option<Versioned>>,
+    copies: SortedMap<u32, Option<Versioned>>,
     /// Replicas that have the version being written.
-    holders: BTreeSet<u32>,
+    holders: SortedSet<u32>,
     /// Spares that stand in for replicas in this phase.
     stand_ins: StandIns,
 }
@@ -207,7 +207,7 @@ pub(super) struct Coordinator<T> {
     presence: Presence,
     /// Round of the next operation.
     round: Round,
-    operations: BTreeMap<Round, Pending<T>>,
+    operations: SortedMap<Round, Pending<T>>,
 }
 
 /// Generator of versions.
@@ -241,7 +241,7 @@ impl<T: Clone> Coordinator<T> {
                 incarnation,
                 number,
             },
-            operations: BTreeMap::new(),
+            operations: SortedMap::new(),
         }
     }
 
@@ -444,8 +444,8 @@ impl<T: Clone> Coordinator<T> {
             seen,
             phase,
             settings: self.settings,
-            copies: BTreeMap::new(),
-            holders: BTreeSet::new(),
+            copies: SortedMap::new(),
+            holders: SortedSet::new(),
             stand_ins: StandIns::default(),
         }
     }

@@ -1,7 +1,8 @@
 //! The newest version of each key, and whether it is durable.
 
-use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
+
+use netsplit_base::internal::SortedMap;
 
 use super::Versioned;
 
@@ -9,9 +10,9 @@ use super::Versioned;
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Copies<K> {
     /// Durable, by the log.
-    newest: BTreeMap<K, Versioned>,
+    newest: SortedMap<K, Versioned>,
     /// Volatile: the record number of each version that may not be durable yet.
-    unsynced: BTreeMap<K, u64>,
+    unsynced: SortedMap<K, u64>,
     /// Volatile: records since the process started.
     records: u64,
 }
@@ -19,8 +20,8 @@ pub(super) struct Copies<K> {
 impl<K> Default for Copies<K> {
     fn default() -> Self {
         Self {
-            newest: BTreeMap::new(),
-            unsynced: BTreeMap::new(),
+            newest: SortedMap::new(),
+            unsynced: SortedMap::new(),
             records: 0,
         }
     }

@@ -5,7 +5,7 @@
 //! spare <--- Written --- back: the hint is dropped, and two more are sent, until none is left
 //! ```
 
-use std::collections::BTreeMap;
+use netsplit_base::internal::SortedMap;
 
 use super::copies::Copies;
 use super::{Output, QuorumMessage, Record, Round, Versioned};
@@ -23,9 +23,9 @@ pub(super) struct Hints {
     /// Volatile: round of the next handover.
     round: Round,
     /// Volatile: unacknowledged hints of the current handoff attempt.
-    under_way: BTreeMap<Round, (Place, Versioned)>,
+    under_way: SortedMap<Round, (Place, Versioned)>,
     /// Volatile: the next key to send to each replica in this attempt.
-    next: BTreeMap<u32, u32>,
+    next: SortedMap<u32, u32>,
 }
 
 impl Hints {
@@ -47,8 +47,8 @@ impl Hints {
                 incarnation,
                 number,
             },
-            under_way: BTreeMap::new(),
-            next: BTreeMap::new(),
+            under_way: SortedMap::new(),
+            next: SortedMap::new(),
         }
     }
 

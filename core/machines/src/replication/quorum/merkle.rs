@@ -10,8 +10,7 @@
 //! A node's hash covers all versions below it, so subtrees with equal hashes are skipped. Source: Merkle 1987, "A digital signature based
 //! on a conventional encryption function".
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::luck::mixed;
 
 use super::Version;
@@ -32,9 +31,9 @@ pub type Sums = [u64; CHILDREN as usize];
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct MerkleTree {
     /// Hashes by node number. A missing node has hash 0.
-    sums: BTreeMap<u32, u64>,
+    sums: SortedMap<u32, u64>,
     /// The keys of each leaf.
-    keys: BTreeSet<(u32, u32)>,
+    keys: SortedSet<(u32, u32)>,
 }
 
 impl MerkleTree {
@@ -152,7 +151,7 @@ mod tests {
     fn every_key_has_a_leaf() {
         let tree = tree(&[(0, 1), (1, 1), (u32::MAX, 1)]);
         let leaves = FIRST_LEAF..FIRST_LEAF + LEAVES;
-        let keys: BTreeSet<_> = leaves.flat_map(|leaf| tree.keys_of(leaf)).collect();
-        assert_eq!(keys, BTreeSet::from([0, 1, u32::MAX]));
+        let keys: SortedSet<_> = leaves.flat_map(|leaf| tree.keys_of(leaf)).collect();
+        assert_eq!(keys, SortedSet::from([0, 1, u32::MAX]));
     }
 }

@@ -3,8 +3,7 @@
 //! A process is unreachable once it has missed a request and sent nothing for `patience`. Unreachable replicas still receive requests, so
 //! their first response clears the mark.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::{Instant, Span};
 
 use super::QuorumSettings;
@@ -13,8 +12,8 @@ use super::QuorumSettings;
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Presence {
     /// Time of the last message of each.
-    heard: BTreeMap<u32, Instant>,
-    away: BTreeSet<u32>,
+    heard: SortedMap<u32, Instant>,
+    away: SortedSet<u32>,
 }
 
 impl Presence {
@@ -38,7 +37,7 @@ impl Presence {
 
 /// The spares of one operation, keyed by the replica that each replaces.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub(super) struct StandIns(BTreeMap<u32, u32>);
+pub(super) struct StandIns(SortedMap<u32, u32>);
 
 impl StandIns {
     /// The replica that a response from `from` counts for; `None` for an unassigned spare.

@@ -10,14 +10,14 @@
 //!
 //! Source: Cahill, Röhm and Fekete 2008, "Serializable isolation for snapshot databases", section 3.
 
-use std::collections::BTreeMap;
+use netsplit_base::internal::SortedMap;
 
 /// In place of the last concurrent transaction: all are concurrent, until [`Certifier::release`].
 pub(super) const PENDING: u32 = u32::MAX;
 
 /// Traces of committed transactions that others may not have seen, by item.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(super) struct Certifier(BTreeMap<u32, Vec<Trace>>);
+pub(super) struct Certifier(SortedMap<u32, Vec<Trace>>);
 
 /// A committed or prepared transaction's access to an item.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

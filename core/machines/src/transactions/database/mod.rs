@@ -23,11 +23,13 @@ mod expression;
 mod prepared;
 mod versions;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 pub use execution::{Execution, Formula, Statement};
 pub use expression::Expression;
 pub use versions::Version;
+
+use netsplit_base::internal::SortedMap;
 
 use super::locks::{Locks, Mode, Taken};
 use certifier::{Candidate, Certifier, PENDING};
@@ -88,7 +90,7 @@ struct Open {
     /// The last commit before it began.
     snapshot: u32,
     reads: Vec<(u32, u32)>,
-    writes: BTreeMap<u32, i64>,
+    writes: SortedMap<u32, i64>,
     /// True once it has voted in a two-phase commit.
     is_prepared: bool,
 }
@@ -115,7 +117,7 @@ pub struct Database {
     committing: VecDeque<(u32, Open)>,
     locks: Locks,
     certifier: Certifier,
-    open: BTreeMap<u32, Open>,
+    open: SortedMap<u32, Open>,
     /// The last transaction that has begun.
     begun: u32,
     /// Blocked transactions that have been granted their lock.
@@ -137,7 +139,7 @@ impl Database {
             committing: VecDeque::new(),
             locks: Locks::default(),
             certifier: Certifier::default(),
-            open: BTreeMap::new(),
+            open: SortedMap::new(),
             begun: 0,
             woken: VecDeque::new(),
         };

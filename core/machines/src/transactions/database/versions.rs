@@ -1,6 +1,6 @@
 //! Multi-version storage (MVCC) for snapshot reads.
 
-use std::collections::BTreeMap;
+use netsplit_base::internal::SortedMap;
 
 /// One version of an item (one column of one row): its value, and the commit that wrote it.
 ///
@@ -25,14 +25,14 @@ pub(super) struct Versions {
     /// The initial column values of every row.
     start: Vec<i64>,
     /// Versions of the items that were written, oldest first.
-    items: BTreeMap<u32, Vec<Version>>,
+    items: SortedMap<u32, Vec<Version>>,
 }
 
 impl Versions {
     pub(super) fn new(start: Vec<i64>) -> Self {
         Self {
             start,
-            items: BTreeMap::new(),
+            items: SortedMap::new(),
         }
     }
 

@@ -1,10 +1,10 @@
 //! The saga orchestrator and its log.
 
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::machine;
 use netsplit_base::time::Span;
 
 use super::{Key, Order, Report, SagaOutcome, SagaReply, Step};
-use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -139,7 +139,7 @@ struct Saga<C, T> {
     /// Volatile: attempts of the current command; 0 if the saga was abandoned.
     attempt: u32,
     /// Volatile: the parallel steps that have already replied.
-    answered: BTreeSet<u32>,
+    answered: SortedSet<u32>,
     /// Volatile: requests that wait for the outcome.
     requests: Vec<T>,
 }
@@ -183,13 +183,13 @@ struct Saga<C, T> {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Orchestrator<C, T> {
     settings: SagaSettings,
-    sagas: BTreeMap<u64, Saga<C, T>>,
+    sagas: SortedMap<u64, Saga<C, T>>,
 }
 
 impl<C: Clone, T> Orchestrator<C, T> {
     /// Starts the orchestrator from its log, and outputs the commands that resume unfinished sagas.
     pub fn recover(settings: SagaSettings, log: &[Record<C>], out: &mut Vec<Output<C, T>>) -> Self {
-        let sagas = BTreeMap::new();
+        let sagas = SortedMap::new();
         let mut orchestrator = Self { settings, sagas };
         for record in log {
             orchestrator.replay(record);
@@ -345,7 +345,7 @@ impl<C: Clone, T> Saga<C, T> {
             steps,
             phase,
             attempt: 1,
-            answered: BTreeSet::new(),
+            answered: SortedSet::new(),
             requests: Vec::new(),
         }
     }

@@ -1,9 +1,9 @@
 //! A saga participant that holds accounts.
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::machine;
 
 use super::{Key, Order, Report, Step};
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// A command for the built-in participant, which models a bank: a debit or a credit on one account.
@@ -109,9 +109,9 @@ pub type ParticipantOutput = machine::Output<Report, Entry, (), (), ()>;
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Participant {
     /// Durable: balance of each account.
-    balances: BTreeMap<u32, i64>,
+    balances: SortedMap<u32, i64>,
     /// Durable: the outcome of each step.
-    effects: BTreeMap<Key, Effect>,
+    effects: SortedMap<Key, Effect>,
 }
 
 impl Participant {
@@ -119,7 +119,7 @@ impl Participant {
     pub fn recover(opened: &[(u32, i64)], log: &[Entry]) -> Self {
         let mut participant = Self {
             balances: opened.iter().copied().collect(),
-            effects: BTreeMap::new(),
+            effects: SortedMap::new(),
         };
         for entry in log {
             participant.apply(*entry);

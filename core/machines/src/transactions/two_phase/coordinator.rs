@@ -1,10 +1,10 @@
 //! The 2PC and 3PC coordinator.
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::machine;
 
 use super::transaction::{Phase, Transaction};
 use super::{Answer, Decision, Order, Patience, Phases};
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Record of the coordinator's log.
@@ -82,7 +82,7 @@ pub struct Coordinator<C, T> {
     patience: Patience,
     life: u32,
     /// Committed and 3PC transactions are durable; all others are volatile.
-    transactions: BTreeMap<u64, Transaction<C, T>>,
+    transactions: SortedMap<u64, Transaction<C, T>>,
 }
 
 impl<C: Clone, T> Coordinator<C, T> {
@@ -94,7 +94,7 @@ impl<C: Clone, T> Coordinator<C, T> {
         log: &[CoordinatorRecord<C>],
         out: &mut Vec<CoordinatorOutput<C, T>>,
     ) -> Self {
-        let mut transactions = BTreeMap::new();
+        let mut transactions = SortedMap::new();
         for record in log {
             match record {
                 CoordinatorRecord::Begun {

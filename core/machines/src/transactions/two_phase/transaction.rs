@@ -1,10 +1,10 @@
 //! The coordinator's state for one transaction.
 
+use netsplit_base::internal::SortedSet;
 use netsplit_base::machine;
 
 use super::coordinator::{CoordinatorOutput, CoordinatorRecord};
 use super::{Decision, Key, Order, Patience, Peers, Phases};
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The coordinator's progress through the commit protocol for one transaction.
@@ -30,7 +30,7 @@ pub(super) struct Transaction<C, T> {
     phases: Phases,
     pub(super) phase: Phase,
     /// The branches that have not responded in this phase.
-    missing: BTreeSet<u32>,
+    missing: SortedSet<u32>,
     /// Number of attempts in this phase.
     pub(super) attempt: u32,
     /// Requests that wait for the outcome.

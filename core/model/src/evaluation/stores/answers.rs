@@ -3,8 +3,7 @@
 //! A read is compared with the writes to its key that share a backend or a cache with it. A backend without values, such as a
 //! database, always answers fresh; a cache entry from it carries the number of the read that loaded it, and is as old as that read.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Derived, Facts};
 use netsplit_engine::plan::DataPath;
@@ -41,7 +40,7 @@ fn path(facts: &Facts<'_>, (client, kind, writes): Source) -> DataPath {
 pub(super) fn reads_have_values(facts: &Facts<'_>) -> bool {
     let requests = (0..).zip(&facts.recording.operations);
     let reads = requests.filter(|(_, own)| own.is_full() && !own.kind.mutates());
-    let sources: BTreeSet<_> = reads
+    let sources: SortedSet<_> = reads
         .map(|(request, _)| source(facts.recording, request))
         .collect();
     sources
@@ -53,7 +52,7 @@ pub(super) fn reads_have_values(facts: &Facts<'_>) -> bool {
 fn as_store_calls(facts: &Facts<'_>) -> Vec<StoreCall> {
     let recording = facts.recording;
     let requests = || (0..).zip(&recording.operations);
-    let mut paths = BTreeMap::new();
+    let mut paths = SortedMap::new();
     for (request, _) in requests() {
         let source = source(recording, request);
         paths.entry(source).or_insert_with(|| path(facts, source));
@@ -65,7 +64,7 @@ fn as_store_calls(facts: &Facts<'_>) -> Vec<StoreCall> {
         }
     }
     // By source: the stores that it concerns, and whether its path has values.
-    let mut targets = BTreeMap::new();
+    let mut targets = SortedMap::new();
     for (source @ (.., writes), path) in &paths {
         let concerns = |store: &DataPath| {
             if *writes {
@@ -103,10 +102,10 @@ fn store_call(store: u16, request: u32, own: &ClientRequest, has_values: bool) -
 
 /// For each request whose transaction read a version that was overwritten before the request ended: when the overwriting request
 /// began. That is the race in which a slow load puts an old value into the cache after its invalidation.
-fn overwritten(recording: &Recording) -> BTreeMap<u32, Instant> {
+fn overwritten(recording: &Recording) -> SortedMap<u32, Instant> {
     let operation = |request: u32| recording.operations.get(request as usize);
     // By database and item: the last commit; by version as well: the request that overwrote it, and when.
-    let (mut versions, mut successors) = (BTreeMap::new(), BTreeMap::new());
+    let (mut versions, mut successors) = (SortedMap::new(), SortedMap::new());
     let (mut reads, mut written) = (Vec::new(), Vec::new());
     for seen in &recording.observations {
         let Observed::Transaction { request, change } = seen.what else {
@@ -128,7 +127,7 @@ fn overwritten(recording: &Recording) -> BTreeMap<u32, Instant> {
             | TransactionChange::Lost { .. } => {}
         }
     }
-    let mut overwritten = BTreeMap::new();
+    let mut overwritten = SortedMap::new();
     for (request, version) in reads {
         if let Some(&(writer, at)) = successors.get(&version)
             && let (Some(read), Some(write)) = (operation(request), operation(writer))

@@ -1,7 +1,6 @@
 //! The histories of a run: the calls to each store, and the requests of clients. Verdicts, staleness metrics and exports all read these.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_checker::history::{Call, Clock, Completion, History, Moment, Operation, Value};
@@ -46,7 +45,7 @@ fn may_replay(plan: &Plan, store: usize) -> bool {
 /// A replayed write took effect during the first call, so it starts with that call. The response to a replayed compare-and-set says
 /// nothing about the present value.
 fn backdate_replays(calls: &mut [StoreCall]) {
-    let (mut firsts, mut is_sorted) = (BTreeMap::new(), true);
+    let (mut firsts, mut is_sorted) = (SortedMap::new(), true);
     for call in calls.iter_mut().filter(|call| call.kind.mutates()) {
         match firsts.get(&(call.key, call.value)) {
             Some(_) if call.kind == Verb::CompareAndSet => call.outcome = None,
@@ -106,7 +105,7 @@ pub(super) fn of_clients(facts: &Facts<'_>) -> Vec<StoreCall> {
 /// appearance.
 #[doc(hidden)]
 pub fn users_of(recording: &Recording, calls: &[StoreCall]) -> Vec<u32> {
-    let mut numbers = BTreeMap::new();
+    let mut numbers = SortedMap::new();
     let number = |call: &StoreCall| {
         let request = recording.operations.get(call.request as usize);
         let user = request.map_or(u64::MAX, |own| {

@@ -1,7 +1,6 @@
 //! The time until a client's write has reached every store, including asynchronous writes.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::{Facts, quantiles};
 use netsplit_engine::vocabulary::{Outcome, RequestKind};
@@ -20,7 +19,7 @@ pub(super) fn p99(facts: &Facts<'_>) -> Option<f64> {
         let (count, last) = reached.fold((0, own.completed), |(count, last), (_, ended)| {
             (count + 1, last.max(*ended))
         });
-        let is_done = count >= stores.get(&kind(facts, request)).map_or(0, BTreeSet::len);
+        let is_done = count >= stores.get(&kind(facts, request)).map_or(0, SortedSet::len);
         let until = if is_done { last } else { Instant::NEVER };
         until.min(facts.recording.end) - own.completed
     });
@@ -29,8 +28,8 @@ pub(super) fn p99(facts: &Facts<'_>) -> Option<f64> {
 }
 
 /// The end of the last write call, by request and store; `NEVER` if one is unfinished.
-fn written(facts: &Facts<'_>) -> BTreeMap<(u32, u16), Instant> {
-    let mut written = BTreeMap::new();
+fn written(facts: &Facts<'_>) -> SortedMap<(u32, u16), Instant> {
+    let mut written = SortedMap::new();
     let calls = facts.recording.store_calls.iter();
     let writes = calls.filter(|call| call.kind.mutates());
     for call in writes.filter(|call| matches!(call.outcome, None | Some(Outcome::Success))) {
@@ -43,9 +42,9 @@ fn written(facts: &Facts<'_>) -> BTreeMap<(u32, u16), Instant> {
 /// The stores that writes of each type reach.
 fn stores(
     facts: &Facts<'_>,
-    written: &BTreeMap<(u32, u16), Instant>,
-) -> BTreeMap<RequestKind, BTreeSet<u16>> {
-    let mut stores: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+    written: &SortedMap<(u32, u16), Instant>,
+) -> SortedMap<RequestKind, SortedSet<u16>> {
+    let mut stores: SortedMap<_, SortedSet<_>> = SortedMap::new();
     for (request, store) in written.keys() {
         let reached = stores.entry(kind(facts, *request)).or_default();
         reached.insert(*store);

@@ -6,8 +6,7 @@
 //! read                             |--- 1 ---|      stale: 2 was confirmed before it began, and began after 1 was
 //! ```
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::{Derived, Facts};
 use netsplit_engine::recording::StoreCall;
@@ -135,7 +134,7 @@ pub(super) fn dated_reads(
     writes.dedup_by_key(|call| (call.invoked, call.store, call.key, call.value));
     writes.sort_by_key(|call| call.completed);
     let mut writes = writes.into_iter().peekable();
-    let mut known: BTreeMap<u64, Confirmed> = BTreeMap::new();
+    let mut known: SortedMap<u64, Confirmed> = SortedMap::new();
     let unwritten = Confirmed::default();
     let reads = calls.iter().filter(|call| is_read(call));
     let judged = reads.map(|read| {

@@ -1,7 +1,6 @@
 //! An index of the transactions of one coordinator, or of the orders of all ledgers.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::panel::Tone;
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, SECOND, Span};
@@ -97,7 +96,7 @@ impl Index {
             statuses: vec![Vec::new(); plan.shape.processes.len()],
         };
         // The record of each transaction id, and of each event of a broker.
-        let mut ids = BTreeMap::new();
+        let mut ids = SortedMap::new();
         for seen in &recording.observations {
             index.observe(plan, seen, (node, &mut ids));
         }
@@ -113,7 +112,7 @@ impl Index {
         &mut self,
         plan: &Plan,
         seen: &Observation,
-        (node, ids): (u32, &mut BTreeMap<u64, usize>),
+        (node, ids): (u32, &mut SortedMap<u64, usize>),
     ) {
         let is_order = self.protocol == Protocol::Choreography;
         if let Observed::Event { event, change } = seen.what
@@ -161,7 +160,7 @@ impl Index {
     }
 
     /// The position of a transaction, which starts now if it is new.
-    fn open(&mut self, seen: &Observation, id: u64, ids: &mut BTreeMap<u64, usize>) -> usize {
+    fn open(&mut self, seen: &Observation, id: u64, ids: &mut SortedMap<u64, usize>) -> usize {
         let position = *ids.entry(id).or_insert(self.records.len());
         if position == self.records.len() {
             self.records.push(Record {
@@ -239,7 +238,7 @@ impl Index {
     }
 
     fn read_trace(&mut self, plan: &Plan, recording: &Recording) {
-        let mut requests = BTreeMap::new();
+        let mut requests = SortedMap::new();
         for position in &self.featured {
             let record = &mut self.records[*position];
             requests.insert(u64::from(record.request), *position);

@@ -1,7 +1,8 @@
 //! Tracks event ages for topics with a retention period.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::vocabulary::{EventId, RequestKind};
 
@@ -11,7 +12,7 @@ use super::plan::SubscriptionPlan;
 const SOON: Span = Span(1_000);
 
 /// The events that are subject to retention, by topic.
-pub(super) struct Ages(BTreeMap<RequestKind, Topic>);
+pub(super) struct Ages(SortedMap<RequestKind, Topic>);
 
 /// The events of a topic.
 struct Topic {

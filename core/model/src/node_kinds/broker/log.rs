@@ -1,7 +1,6 @@
 //! A broker's storage for unfinished events: memory, a local disk or a replicated log.
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::luck::Entity;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{Driver, Runtime, TaskId, begin_sync};
@@ -161,7 +160,7 @@ impl DiskLog {
         }
         // What says that an event is done must be durable before the event may go.
         let fresh = self.disk.fresh().iter().filter_map(Record::committed);
-        let fresh: BTreeSet<_> = fresh.map(|(_, event)| event).collect();
+        let fresh: SortedSet<_> = fresh.map(|(_, event)| event).collect();
         let is_open = |event| is_open(event) || fresh.contains(&event);
         self.disk.compact(|record| record.is_needed(is_open));
         self.full = CLEAN.max(self.disk.records() * 2);

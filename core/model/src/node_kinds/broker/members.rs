@@ -8,9 +8,9 @@
 //! A restart and a missed poll interval also cause a rebalance. In Kafka the consumer enforces the poll interval and sends `LeaveGroup`;
 //! here the broker times each delivery, which differs by one network delay.
 
-use std::collections::BTreeMap;
 use std::convert::Infallible;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::{Instant, Span};
 use netsplit_machines::detection::{FixedTimeout, Listener, Opinion, Output, Wake};
 use netsplit_machines::events::{Group, GroupChange, Input};
@@ -24,7 +24,7 @@ pub(super) struct Members {
     group: Group,
     consumers: Vec<Consumer>,
     /// The member that processes each delivery, if the poll interval is limited.
-    in_flight: BTreeMap<DeliveryId, u16>,
+    in_flight: SortedMap<DeliveryId, u16>,
 }
 
 /// An event and the number of its delivery.
@@ -82,7 +82,7 @@ impl Members {
         };
         Self {
             consumers: vec![consumer; usize::from(members)],
-            in_flight: BTreeMap::new(),
+            in_flight: SortedMap::new(),
             listener,
             group: Group::new(plan.rebalance, partitions, members).with_initial(plan.initial),
             plan,

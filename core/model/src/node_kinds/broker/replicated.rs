@@ -5,8 +5,7 @@
 //!           publishers know      earlier entries are committed: it delivers
 //! ```
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{
     Driver, Effect, MachineSettings, Protocol, Replica, Runtime, TaskId, TimerKey, Timers,
@@ -152,7 +151,7 @@ fn last_event(records: &[Record]) -> EventId {
 /// The events that no subscription has finished. They may not have been acknowledged yet.
 fn unfinished(records: &[Record]) -> Vec<Request> {
     let done = records.iter().filter_map(Record::committed);
-    let done: BTreeSet<_> = done.map(|(_, event)| event).collect();
+    let done: SortedSet<_> = done.map(|(_, event)| event).collect();
     let events = records.iter().flat_map(Record::published);
     let open = events.filter(|event| !done.contains(&event.event_id().number()));
     open.collect()
@@ -177,7 +176,7 @@ pub(super) struct LogProcess {
 struct Known {
     /// The term in which it has gathered them from its log.
     term: u64,
-    calls: BTreeSet<CallId>,
+    calls: SortedSet<CallId>,
 }
 
 impl LogProcess {

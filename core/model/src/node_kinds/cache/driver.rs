@@ -1,8 +1,8 @@
 //! The driver of a cache: lookups, fills, invalidations and write-behind.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::{DrawKey, Purpose};
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{Deed, Driver, MachineSettings, Runtime, TaskId, TimerKey};
@@ -21,9 +21,9 @@ pub(super) struct CacheDriver {
     number: u32,
     cache: Cache<TaskId>,
     /// By key: the last write.
-    unsaved: BTreeMap<u32, Unsaved>,
+    unsaved: SortedMap<u32, Unsaved>,
     /// The purpose of each running timer, by generation.
-    timers: BTreeMap<u32, Alarm>,
+    timers: SortedMap<u32, Alarm>,
     /// Timers and draws so far.
     settings_so_far: u32,
     draws: u64,
@@ -51,8 +51,8 @@ impl CacheDriver {
             cache: Cache::new(settings.cache),
             settings,
             number,
-            unsaved: BTreeMap::new(),
-            timers: BTreeMap::new(),
+            unsaved: SortedMap::new(),
+            timers: SortedMap::new(),
             settings_so_far: 0,
             draws: 0,
         }

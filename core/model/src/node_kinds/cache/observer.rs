@@ -1,7 +1,6 @@
 //! Cache metrics: the hit ratio, and writes lost in a crash.
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::summary::{Better, Line};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
@@ -87,7 +86,7 @@ pub(crate) fn unconfirmed_flushes(facts: &Facts<'_>) -> usize {
     let routes = caches
         .flat_map(|(node, _)| &shape.routes_of[shape.processes[node.first as usize].node as usize]);
     let calls = routes.flat_map(|route| facts.calls_of(shape.routes[*route as usize].to.into()));
-    let (mut interrupted, mut failed) = (0, BTreeSet::new());
+    let (mut interrupted, mut failed) = (0, SortedSet::new());
     for call in calls.filter(|call| call.kind.mutates()) {
         match call.outcome {
             None => interrupted += usize::from(call.invoked + IN_TRANSIT < facts.recording.end),

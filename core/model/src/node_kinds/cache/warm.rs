@@ -1,9 +1,9 @@
 //! The keys that a warm cache holds at the start of a run.
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 use std::ops::Range;
 
+use netsplit_base::internal::SortedSet;
 use netsplit_base::sort;
 use netsplit_machines::traffic::LoadBalancer;
 
@@ -18,7 +18,7 @@ impl Cache {
         }
         let shards = if self.sharded { self.replicas } else { 1 };
         let mut lists = vec![Vec::new(); shards as usize];
-        let (mut hashing, mut seen) = (LoadBalancer::new(0..shards), BTreeSet::new());
+        let (mut hashing, mut seen) = (LoadBalancer::new(0..shards), SortedSet::new());
         let mut room = u64::from(shards) * u64::from(self.capacity);
         let ranges = key_ranges(site);
         let keys = by_popularity(&ranges).filter(|key| seen.insert(*key));
@@ -38,7 +38,7 @@ impl Cache {
 
 /// The key ranges of the workloads that can reach the node, longest first.
 fn key_ranges(site: Site<'_>) -> Vec<Range<u32>> {
-    let (mut callers, mut next) = (BTreeSet::new(), vec![site.name]);
+    let (mut callers, mut next) = (SortedSet::new(), vec![site.name]);
     while let Some(callee) = next.pop() {
         next.extend(site.callers_of(callee).filter(|one| callers.insert(*one)));
     }

@@ -1,9 +1,9 @@
 //! The resolved settings of a database.
 
 use std::any::Any;
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use netsplit_base::internal::SortedSet;
 use netsplit_base::luck::Sampler;
 use netsplit_base::time::Span;
 use netsplit_base::topology::NodeShape;
@@ -235,7 +235,7 @@ impl MachineSettings for Settings {
     }
 
     fn column_changes(&self, transaction: u32) -> Vec<(u32, i64)> {
-        let (mut row, mut written) = (self.start.clone(), BTreeSet::new());
+        let (mut row, mut written) = (self.start.clone(), SortedSet::new());
         for planned in self
             .transactions
             .get(transaction as usize)

@@ -1,7 +1,6 @@
 //! The driver of an event store: it logs and applies events, takes snapshots, and replays after a restart.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::{DrawKey, Purpose};
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{
@@ -50,7 +49,7 @@ pub(super) struct EventStoreDriver {
     /// The current code version.
     code: u32,
     /// The balance of each entity as it was observed last.
-    observed: BTreeMap<u32, i32>,
+    observed: SortedMap<u32, i32>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -81,7 +80,7 @@ impl EventStoreDriver {
             stage: Stage::Open,
             timers: 0,
             code: 0,
-            observed: BTreeMap::new(),
+            observed: SortedMap::new(),
         }
     }
 

@@ -1,7 +1,6 @@
 //! The driver of a projection: it applies its event store's events and serves reads from the result.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::luck::DrawKey;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey, Way};
@@ -20,9 +19,9 @@ pub(super) struct ProjectionDriver {
     number: u32,
     reader: LogReader,
     /// The newest event of each entity that it has seen.
-    newest: BTreeMap<u32, u32>,
+    newest: SortedMap<u32, u32>,
     /// All events that it has seen.
-    seen: BTreeSet<u32>,
+    seen: SortedSet<u32>,
     /// The events that it works on.
     batch: Vec<EntityEvent>,
     checkpoint: Option<Checkpoint>,
@@ -30,7 +29,7 @@ pub(super) struct ProjectionDriver {
     /// The start of the rebuild in progress, if any.
     since: Option<Instant>,
     /// Reads that wait for an event, by its number.
-    waiting: BTreeMap<u32, Vec<(TaskId, u32)>>,
+    waiting: SortedMap<u32, Vec<(TaskId, u32)>>,
     /// True while a poll is in flight.
     asks: bool,
     /// The generation of its timer.
@@ -41,8 +40,8 @@ pub(super) struct ProjectionDriver {
 #[derive(Clone, Default)]
 struct Checkpoint {
     position: u32,
-    newest: BTreeMap<u32, u32>,
-    seen: BTreeSet<u32>,
+    newest: SortedMap<u32, u32>,
+    seen: SortedSet<u32>,
 }
 
 /// Readiness of a projection to answer reads.
@@ -61,13 +60,13 @@ impl ProjectionDriver {
             settings,
             number,
             reader: LogReader::default(),
-            newest: BTreeMap::new(),
-            seen: BTreeSet::new(),
+            newest: SortedMap::new(),
+            seen: SortedSet::new(),
             batch: Vec::new(),
             checkpoint: None,
             readiness: Readiness::Ready,
             since: None,
-            waiting: BTreeMap::new(),
+            waiting: SortedMap::new(),
             asks: false,
             timers: 0,
         }

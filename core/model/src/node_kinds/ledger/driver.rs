@@ -1,8 +1,8 @@
 //! The driver of a ledger: it consumes events, logs the changes and publishes the resulting events.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::{DrawKey, Purpose};
 use netsplit_engine::driver::{
     Driver, MachineSettings, Outgoing, Relay, Runtime, TaskId, TimerKey, begin_sync,
@@ -107,8 +107,8 @@ impl LedgerDriver {
     }
 
     /// The durable outgoing events that the disk does not mark as relayed.
-    fn outbox(&self) -> BTreeMap<u32, Outgoing> {
-        let mut waiting = BTreeMap::new();
+    fn outbox(&self) -> SortedMap<u32, Outgoing> {
+        let mut waiting = SortedMap::new();
         for record in self.disk.durable() {
             match record {
                 Record::Heard { told, .. } => waiting.extend(told.iter().copied()),

@@ -4,8 +4,7 @@ mod money;
 
 pub(in crate::node_kinds) use money::money_conserved;
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::params::listed;
 use netsplit_base::summary::{Better, Evidence};
 use netsplit_base::time::{Instant, Span};
@@ -144,7 +143,7 @@ impl Order {
 }
 
 /// The orders before the cool-down, by request, and the number left out because they are half done with events still pending.
-struct Orders(BTreeMap<u32, Order>, usize);
+struct Orders(SortedMap<u32, Order>, usize);
 
 impl Orders {
     /// Metrics leave out the warm-up; verdicts do not.
@@ -161,7 +160,7 @@ impl Derived for Orders {
         let operations = &facts.recording.operations;
         let is_checked = |order: u32| operations[order as usize].arrived < to;
         let ledgers: Vec<_> = ledgers(facts.plan).map(|node| node.first).collect();
-        let mut orders = BTreeMap::new();
+        let mut orders = SortedMap::new();
         for seen in &facts.recording.observations {
             let Observed::Order { order, change } = seen.what else {
                 continue;

@@ -1,7 +1,6 @@
 //! The driver of a rate limit service: it admits, delays or rejects requests.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
 use netsplit_engine::letters::Letter;
@@ -14,9 +13,9 @@ use super::plan::Settings;
 /// The rate limiters, per key if configured, and the delayed requests.
 pub(super) struct LimiterDriver {
     settings: Settings,
-    limits: BTreeMap<u32, RateLimiter>,
+    limits: SortedMap<u32, RateLimiter>,
     /// The delayed requests, by timer generation.
-    waiting: BTreeMap<u32, TaskId>,
+    waiting: SortedMap<u32, TaskId>,
     timers: u32,
 }
 
@@ -27,8 +26,8 @@ impl LimiterDriver {
     pub(super) fn new(settings: Settings) -> Self {
         Self {
             settings,
-            limits: BTreeMap::new(),
-            waiting: BTreeMap::new(),
+            limits: SortedMap::new(),
+            waiting: SortedMap::new(),
             timers: 0,
         }
     }

@@ -1,7 +1,6 @@
 //! The driver of a lock service: grants, waiters and lease expiry.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::replicated_log::{self, Cursor, ReplicatedLog, Turn};
 use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
@@ -18,13 +17,13 @@ pub(super) struct LocksDriver {
     settings: Settings,
     leases: Leases<Asker>,
     /// The leases that run, by their tokens, which name their timers.
-    running: BTreeMap<u32, Lease>,
+    running: SortedMap<u32, Lease>,
     /// The incarnation: the number of crashes so far.
     life: u32,
     /// `None` for a single instance. A grant waits in the log until it is committed.
     log: Option<Box<ReplicatedLog<Entry, Grant<Asker>>>>,
     /// Requests for a lock that have no response yet.
-    pending: BTreeSet<TaskId>,
+    pending: SortedSet<TaskId>,
     cursor: Cursor,
     checkpoint: Checkpoint,
 }
@@ -33,7 +32,7 @@ pub(super) struct LocksDriver {
 #[derive(Default)]
 struct Checkpoint {
     last_token: u32,
-    leases: BTreeMap<u32, Lease>,
+    leases: SortedMap<u32, Lease>,
 }
 
 /// An entry of the replicated log.
@@ -71,10 +70,10 @@ impl LocksDriver {
         Self {
             settings,
             leases: Leases::default(),
-            running: BTreeMap::new(),
+            running: SortedMap::new(),
             life: 0,
             log: (replicas > 1).then(|| Box::new(ReplicatedLog::new(number, replicas))),
-            pending: BTreeSet::new(),
+            pending: SortedSet::new(),
             cursor: Cursor::default(),
             checkpoint: Checkpoint::default(),
         }

@@ -1,7 +1,6 @@
 //! Registry metrics: how long dead instances stay listed, and the requests sent to them.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
 use netsplit_base::summary::Better;
 use netsplit_base::time::Instant;
@@ -109,7 +108,7 @@ struct Lists {
     /// Times at which a process that was up was dropped.
     mistakes: Vec<Instant>,
     /// Changes of state of each process.
-    states: BTreeMap<u32, Vec<(Instant, State)>>,
+    states: SortedMap<u32, Vec<(Instant, State)>>,
 }
 
 impl Derived for Lists {
@@ -139,7 +138,7 @@ struct Known {
 }
 
 impl Lists {
-    fn observe(&mut self, seen: &Observation, known: &mut BTreeMap<u32, Known>) {
+    fn observe(&mut self, seen: &Observation, known: &mut SortedMap<u32, Known>) {
         match seen.what {
             Observed::Thinks { of, opinion } => {
                 if let Some(own) = known.get_mut(&of) {

@@ -3,8 +3,7 @@
 mod pairs;
 mod replicas;
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{
     Driver, Errand, MachineSettings, Reach, Runtime, TaskId, TimerKey, begin_sync,
@@ -28,15 +27,15 @@ pub(super) struct RouterDriver {
     directory: Directory<Visit>,
     pairs: Pairs<Passed>,
     /// Failed transaction writes that await a retry, by timer generation.
-    failed: BTreeMap<u32, Visit>,
+    failed: SortedMap<u32, Visit>,
     /// The durable shard assignment of each key.
     noted: Vec<u16>,
     disk: Disk<Note, Note>,
     transfers: Transfers,
     /// Purpose of each call, by its number.
-    calls: BTreeMap<u32, Aim>,
+    calls: SortedMap<u32, Aim>,
     /// Queries to several shards that have not all answered.
-    queries: BTreeMap<TaskId, Query>,
+    queries: SortedMap<TaskId, Query>,
     /// Calls so far.
     numbers: u32,
     /// The generation of the migration timer; `runs` is true while it is set.
@@ -109,12 +108,12 @@ impl RouterDriver {
             settings,
             directory: Directory::new(Vec::new()),
             pairs: Pairs::default(),
-            failed: BTreeMap::new(),
+            failed: SortedMap::new(),
             noted: Vec::new(),
             disk: Disk::default(),
             transfers: Transfers::default(),
-            calls: BTreeMap::new(),
-            queries: BTreeMap::new(),
+            calls: SortedMap::new(),
+            queries: SortedMap::new(),
             numbers: 0,
             timer: 0,
             runs: false,

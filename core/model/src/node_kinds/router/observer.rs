@@ -4,8 +4,7 @@ mod guarantees;
 mod pairs;
 mod table;
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::summary::{Better, Line};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
@@ -112,7 +111,7 @@ fn shards(plan: &Plan) -> Vec<usize> {
 }
 
 /// The copies that routers have made: when, of which key, to which node.
-struct Copies(BTreeSet<(Instant, u32, usize)>);
+struct Copies(SortedSet<(Instant, u32, usize)>);
 
 impl Derived for Copies {
     fn of(facts: &Facts<'_>) -> Self {

@@ -1,8 +1,8 @@
 //! Validates and plans saga orchestrators and participants.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use netsplit_base::internal::SortedSet;
 use netsplit_base::params::{Issues, Path, listed, shorten, unknown};
 use netsplit_engine::driver::replicated_log;
 use netsplit_engine::plan::{NodeSettings, Notice, Op, Program, Traits};
@@ -92,7 +92,7 @@ impl NodeKind for Orchestrator {
             }
         }
         self.check_shards(site, &path.child("shards"), issues);
-        let names: BTreeSet<&str> = self
+        let names: SortedSet<&str> = self
             .participants()
             .chain(self.routed_shards(site))
             .collect();
@@ -286,7 +286,7 @@ impl Orchestrator {
             let problem = format!("`shards` needs protocol two-phase; found {protocol}");
             issues.add(path, problem);
         }
-        let mut names = BTreeSet::new();
+        let mut names = SortedSet::new();
         for (place, name) in self.shards.iter().enumerate() {
             let path = path.child(&place.to_string());
             check_kind(site.scenario, name, "participant", &path, issues);

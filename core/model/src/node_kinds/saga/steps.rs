@@ -1,7 +1,6 @@
 //! Validates and resolves the steps of an orchestrator that call services and databases.
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::params::{Issues, Path, shorten};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::Notice;
@@ -147,7 +146,7 @@ impl SagaStep {
 impl Orchestrator {
     /// A notice if two 2PC steps lock the same value. They are separate transactions, so the second waits for the first one's decision.
     pub(super) fn self_deadlock(&self, site: Site<'_>, path: &Path) -> Option<Notice> {
-        let mut locked = BTreeSet::new();
+        let mut locked = SortedSet::new();
         let mut steps = self.steps.iter().enumerate();
         let (index, (at, column)) = steps.find_map(|(index, step)| {
             let mut columns = written_columns(site, step)?.into_iter();
@@ -164,7 +163,10 @@ impl Orchestrator {
 }
 
 /// The database and name of each column that a step writes; `None` unless the step is a transaction at a database.
-fn written_columns<'a>(site: Site<'a>, step: &'a SagaStep) -> Option<BTreeSet<(&'a str, &'a str)>> {
+fn written_columns<'a>(
+    site: Site<'a>,
+    step: &'a SagaStep,
+) -> Option<SortedSet<(&'a str, &'a str)>> {
     let SagaStep::Transaction(step) = step else {
         return None;
     };
@@ -200,7 +202,7 @@ impl ServiceStep {
 
 /// Reports a callee that is neither a service nor a load balancer in front of services.
 fn check_service(site: Site<'_>, callee: &str, path: &Path, issues: &mut Issues) {
-    let (mut next, mut visited) = (vec![callee.to_owned()], BTreeSet::new());
+    let (mut next, mut visited) = (vec![callee.to_owned()], SortedSet::new());
     while let Some(name) = next.pop() {
         if !visited.insert(name.clone()) {
             continue;

@@ -1,7 +1,6 @@
 //! Notices of handlers that run a transaction several times at a database that deduplicates it.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::params::{Path, shorten};
 use netsplit_engine::plan::Notice;
 
@@ -10,7 +9,7 @@ use crate::node_kinds::contract::Site;
 use crate::scenario::Step;
 
 /// The number of executions of each transaction, by its database and name.
-type Executions<'a> = BTreeMap<(&'a str, &'a str), u32>;
+type Executions<'a> = SortedMap<(&'a str, &'a str), u32>;
 
 /// One notice for each such transaction of each handler.
 pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Notice> {

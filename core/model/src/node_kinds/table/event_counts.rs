@@ -1,7 +1,6 @@
 //! The events of each request, counted against its writes. A request that writes to several outboxes rightly has several events.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_engine::observer::{Derived, Facts};
 use netsplit_engine::vocabulary::{Observed, RequestKind, TransactionChange, written_by};
 use netsplit_machines::events::EventChange;
@@ -12,13 +11,13 @@ use crate::node_kinds::database::outboxes;
 #[derive(Default)]
 pub(super) struct EventCounts {
     /// Requests with an event that was published more than once.
-    pub(super) repeated: BTreeSet<u32>,
+    pub(super) repeated: SortedSet<u32>,
     /// Requests with an event that has not left its outbox.
-    pub(super) incomplete: BTreeSet<u32>,
+    pub(super) incomplete: SortedSet<u32>,
     /// Requests with a published event whose outbox has lost all their commits.
-    pub(super) orphaned: BTreeSet<u32>,
+    pub(super) orphaned: SortedSet<u32>,
     /// Requests that lost some commits and have surplus events, which may be phantoms or duplicates.
-    pub(super) ambiguous: BTreeSet<u32>,
+    pub(super) ambiguous: SortedSet<u32>,
 }
 
 /// One request in one topic.
@@ -35,7 +34,7 @@ struct Count {
 impl Derived for EventCounts {
     fn of(facts: &Facts<'_>) -> Self {
         let outboxes: Vec<_> = outboxes(facts.plan).collect();
-        let mut counts: BTreeMap<(u32, RequestKind), Count> = BTreeMap::new();
+        let mut counts: SortedMap<(u32, RequestKind), Count> = SortedMap::new();
         for seen in &facts.recording.observations {
             if let Observed::Event {
                 event,

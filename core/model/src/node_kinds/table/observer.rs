@@ -1,7 +1,6 @@
 //! Checks for dual-write anomalies: rows without an event, and events without a row.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::summary::{Better, Evidence};
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
@@ -96,7 +95,7 @@ impl Pair {
 }
 
 /// Rows and events before the cool-down, by request, and the number of requests left out because their second half is still pending.
-struct Pairs(BTreeMap<u32, Pair>, usize);
+struct Pairs(SortedMap<u32, Pair>, usize);
 
 impl Pairs {
     fn count(&self, which: impl Fn(&Pair) -> bool) -> usize {
@@ -119,7 +118,7 @@ impl Derived for Pairs {
             .map(NodeShape::processes)
             .collect();
         let counts = facts.get::<EventCounts>();
-        let mut pairs: BTreeMap<_, Pair> = BTreeMap::new();
+        let mut pairs: SortedMap<_, Pair> = SortedMap::new();
         for seen in &facts.recording.observations {
             let is_row = tables.iter().any(|own| own.contains(&seen.process));
             match seen.what {

@@ -1,7 +1,6 @@
 //! Outbox delay: the time from the commit of a row until a broker stores its event.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::summary::Better;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
@@ -35,7 +34,7 @@ fn p99(facts: &Facts<'_>) -> Option<f64> {
 /// The delays in one outbox. A commit that was lost before its event was published has none.
 fn delays(facts: &Facts<'_>, node: &NodeShape, topic: RequestKind) -> Vec<Span> {
     let recording = facts.recording;
-    let mut commits: BTreeMap<u32, (Instant, Option<Instant>)> = BTreeMap::new();
+    let mut commits: SortedMap<u32, (Instant, Option<Instant>)> = SortedMap::new();
     for seen in &recording.observations {
         match seen.what {
             Observed::Stored { value, .. } if node.processes().contains(&seen.process) => {

@@ -1,7 +1,6 @@
 //! The side of 2PC that a `participant` and a `database` share: answers to their coordinators, and the observations of a branch.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_engine::driver::Runtime;
 use netsplit_engine::protocols::saga::commands::Sender;
 use netsplit_engine::vocabulary::{CommitmentChange, MessageKind, Observed};
@@ -13,7 +12,7 @@ use crate::scenario::Kind;
 
 /// The orchestrators that send commands to a node, by route: the number of replicas and the timeouts of each.
 #[derive(Clone, Debug)]
-pub(in crate::node_kinds) struct Coordinators(BTreeMap<u16, (u32, Patience)>);
+pub(in crate::node_kinds) struct Coordinators(SortedMap<u16, (u32, Patience)>);
 
 impl Coordinators {
     pub(in crate::node_kinds) fn new(resolver: &Resolver<'_>) -> Self {

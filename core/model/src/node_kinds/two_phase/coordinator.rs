@@ -1,8 +1,9 @@
 //! The driver of a 2PC coordinator: it turns requests into commands to participants.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::machine::Output;
 use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey, Way};
 use netsplit_engine::letters::Letter;
@@ -38,7 +39,7 @@ pub(super) struct CoordinatorDriver {
     unanswered: Unanswered<Key>,
     under_way: BTreeSet<u64>,
     /// By the route to each router: the route to the shard of each key.
-    directories: BTreeMap<u16, Vec<u16>>,
+    directories: SortedMap<u16, Vec<u16>>,
 }
 
 /// Records the shard of each branch of a new transaction.
@@ -94,7 +95,7 @@ impl CoordinatorDriver {
             timers: Alarms::new(timer),
             unanswered: Unanswered::default(),
             under_way: BTreeSet::new(),
-            directories: BTreeMap::new(),
+            directories: SortedMap::new(),
         }
     }
 

@@ -1,7 +1,8 @@
 //! The driver of a 2PC participant: it executes and logs commands, replies, and exchanges messages with its peers.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
+use netsplit_base::internal::SortedSet;
 use netsplit_base::machine::Output;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{Driver, Errand, MachineSettings, Runtime, TaskId, TimerKey};
@@ -47,7 +48,7 @@ fn surviving(
     (kept, gone): (Vec<BranchRecord>, Vec<BranchRecord>),
     run: &mut dyn Runtime,
 ) -> Vec<BranchRecord> {
-    let damaged: BTreeSet<_> = gone.iter().map(|record| record.branch.key).collect();
+    let damaged: SortedSet<_> = gone.iter().map(|record| record.branch.key).collect();
     for branch in &damaged {
         run.observe(lost(*branch));
     }

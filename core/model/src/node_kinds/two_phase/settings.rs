@@ -1,9 +1,9 @@
 //! The resolved settings of 2PC coordinators and participants.
 
 use std::any::Any;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::mixed;
 use netsplit_engine::driver::{Driver, MachineSettings, Way};
 use netsplit_engine::packet::Request;
@@ -54,7 +54,7 @@ pub(in crate::node_kinds) struct ParticipantSettings {
     pub(super) store: Option<u16>,
     pub(super) coordinators: Coordinators,
     /// For the termination protocol, by coordinator node: the address of each branch's participant. `None` is this participant.
-    pub(super) peers: BTreeMap<u16, Vec<Option<Way>>>,
+    pub(super) peers: SortedMap<u16, Vec<Option<Way>>>,
 }
 
 pub(super) fn patience(node: &Orchestrator) -> Patience {
@@ -101,7 +101,7 @@ impl CoordinatorSettings {
     pub(super) fn parts_of(
         &self,
         request: &Request,
-        directories: &BTreeMap<u16, Vec<u16>>,
+        directories: &SortedMap<u16, Vec<u16>>,
     ) -> Option<Arc<[(u32, Command)]>> {
         let part = |(order, place): (&OrderPlan, u64)| {
             let (order, key) = if let Some(directory) = directories.get(&order.route) {

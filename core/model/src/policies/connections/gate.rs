@@ -6,8 +6,9 @@
 //!
 //! Behind the DNS name of a primary, only new connections look up the address. An open connection stays with its instance after a failover.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_engine::gate::{Admission, Caller, Connection, Gate, GateSettings, Notes, Ticket};
 use netsplit_engine::packet::CallId;
@@ -24,14 +25,14 @@ pub(super) struct PoolGate {
     pools: Vec<Pool>,
     /// The index of the pool in which a connection may have become free.
     current: usize,
-    open: BTreeMap<CallId, Open>,
+    open: SortedMap<CallId, Open>,
     /// Open connections by the end of their lifetime.
-    expiries: BTreeSet<(Instant, CallId)>,
+    expiries: SortedSet<(Instant, CallId)>,
     /// The instances that load balancing leaves out, in ascending order.
     excluded: Vec<u32>,
     leases: Notes<Leased>,
     /// Connections that are being opened for a particular call, with that call.
-    reserved: BTreeMap<CallId, CallId>,
+    reserved: SortedMap<CallId, CallId>,
     /// Calls that may go on without passing through a pool's queue.
     granted: VecDeque<(CallId, Ticket)>,
     /// Time of its next wake-up.
@@ -67,11 +68,11 @@ impl PoolGate {
             settings,
             pools: Vec::new(),
             current: 0,
-            open: BTreeMap::new(),
-            expiries: BTreeSet::new(),
+            open: SortedMap::new(),
+            expiries: SortedSet::new(),
             excluded: Vec::new(),
             leases: Notes::default(),
-            reserved: BTreeMap::new(),
+            reserved: SortedMap::new(),
             granted: VecDeque::new(),
             wakes_at: None,
             wakes: 0,

@@ -1,7 +1,6 @@
 //! Connections: how many were tried, refused and open.
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::summary::Better;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
@@ -95,7 +94,7 @@ fn pooled_routes(plan: &Plan) -> impl Iterator<Item = (u16, u16)> {
 }
 
 /// The nodes that call through a connection pool.
-fn pool_owners(plan: &Plan) -> BTreeSet<u16> {
+fn pool_owners(plan: &Plan) -> SortedSet<u16> {
     pooled_routes(plan).map(|(from, _)| from).collect()
 }
 

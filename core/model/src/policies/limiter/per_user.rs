@@ -1,9 +1,9 @@
 //! A rate limit for each user, like nginx's `limit_req` with the client's address as its key.
 
 use std::any::Any;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::params::{Issues, declare};
 use netsplit_base::time::Instant;
 use netsplit_engine::gate::{Admission, Caller, Gate, GateSettings, Ticket};
@@ -53,7 +53,7 @@ impl GateSettings for PerUser {
     fn gate(&self, _: Instant) -> Box<dyn Gate> {
         Box::new(UserGate {
             rate: self.0,
-            users: BTreeMap::new(),
+            users: SortedMap::new(),
         })
     }
 
@@ -64,7 +64,7 @@ impl GateSettings for PerUser {
 
 struct UserGate {
     rate: RateSettings,
-    users: BTreeMap<u32, RateLimiter>,
+    users: SortedMap<u32, RateLimiter>,
 }
 
 impl Gate for UserGate {

@@ -1,7 +1,6 @@
 //! Leaders of each store over time, and the time without one.
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
@@ -73,7 +72,7 @@ pub(super) fn terms(facts: &Facts<'_>) -> Option<f64> {
         match leadership {
             // Each replica has ballots of its own, so their numbers have gaps.
             Leadership::ByQuorum(_) => {
-                let ballots: BTreeSet<_> = terms.filter(|ballot| *ballot > 0).collect();
+                let ballots: SortedSet<_> = terms.filter(|ballot| *ballot > 0).collect();
                 ballots.len() as f64
             }
             Leadership::ByMajority | Leadership::Appointed => f64::from(terms.max().unwrap_or(0)),

@@ -1,8 +1,8 @@
 //! Acknowledged writes that were lost in a leader change.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::observer::{Derived, Facts, Loss};
 use netsplit_engine::protocols::LogEntry;
@@ -18,7 +18,7 @@ pub(super) fn find(facts: &Facts<'_>) -> Vec<Loss> {
 }
 
 /// The final logs, by the first process of their store.
-struct FinalLogs(BTreeMap<u32, Rc<[LogEntry]>>);
+struct FinalLogs(SortedMap<u32, Rc<[LogEntry]>>);
 
 impl Derived for FinalLogs {
     fn of(facts: &Facts<'_>) -> Self {
@@ -84,14 +84,14 @@ fn masked(
             } => Some((request, seen)),
             _ => None,
         });
-    let mut by_request: BTreeMap<u32, Vec<&Observation>> = BTreeMap::new();
+    let mut by_request: SortedMap<u32, Vec<&Observation>> = SortedMap::new();
     for (request, seen) in lost {
         by_request.entry(request).or_default().push(seen);
     }
     if by_request.is_empty() {
         return Vec::new();
     }
-    let mut kept: BTreeMap<_, i64> = BTreeMap::new();
+    let mut kept: SortedMap<_, i64> = SortedMap::new();
     for entry in log {
         *kept.entry((entry.key, entry.value)).or_default() += 1;
     }
@@ -117,7 +117,7 @@ fn since_when(facts: &Facts<'_>, store: &NodeShape, mut lost: Vec<&StoreCall>) -
     let mut replicas = ReplicaLogs::of(store);
     let mut losses = Vec::new();
     // Every index at which a lost value was appended, so that an election needs no scan of the log.
-    let mut indices: BTreeMap<u32, Vec<u32>> = BTreeMap::new();
+    let mut indices: SortedMap<u32, Vec<u32>> = SortedMap::new();
     for call in &lost {
         indices.entry(call.value).or_default();
     }
@@ -183,6 +183,6 @@ impl Begin {
 }
 
 /// Every value in the log of a replica, with its key: one request may write several keys.
-fn values(log: &[LogEntry]) -> BTreeSet<(u32, u32)> {
+fn values(log: &[LogEntry]) -> SortedSet<(u32, u32)> {
     log.iter().map(|one| (one.key, one.value)).collect()
 }

@@ -5,9 +5,9 @@ pub mod params;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use netsplit_base::internal::SortedSet;
 use netsplit_base::params::{Issues, Path, shorten};
 use netsplit_base::topology::Auxiliaries;
 use netsplit_engine::driver::MachineSettings;
@@ -91,7 +91,7 @@ impl StoreMode for Quorum {
     /// Each region has to have quorums of its own.
     fn check_zones(&self, zones: &[String], path: &Path, issues: &mut Issues) {
         let regions = |processes| (0..processes).map(|process| region_of(zones, process));
-        let all: BTreeSet<_> = regions(self.replicas + self.coordinators).collect();
+        let all: SortedSet<_> = regions(self.replicas + self.coordinators).collect();
         for region in all.into_iter().filter(|_| self.local) {
             let replicas = regions(self.replicas).filter(|other| *other == region);
             let count = replicas.count() as u32;

@@ -1,7 +1,6 @@
 //! Idempotency keys of stores and databases, see [`netsplit_machines::transactions::idempotency`].
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{Runtime, TaskId};
 use netsplit_engine::vocabulary::{Observed, Outcome};
@@ -14,7 +13,7 @@ pub(crate) struct Keys<K> {
     settings: Idempotency,
     known: IdempotencyKeys<K, TaskId, Outcome>,
     /// Every write that was acknowledged and not lost. The store does not know this; it is there to count what the keys let through.
-    confirmed: BTreeSet<K>,
+    confirmed: SortedSet<K>,
 }
 
 impl<K: Ord + Copy> Keys<K> {
@@ -22,7 +21,7 @@ impl<K: Ord + Copy> Keys<K> {
         Self {
             settings,
             known: IdempotencyKeys::default(),
-            confirmed: BTreeSet::new(),
+            confirmed: SortedSet::new(),
         }
     }
 
@@ -93,7 +92,7 @@ impl<K: Ord + Copy> Keys<K> {
 
     /// Drops the keys that do not survive a crash. `log` holds the durable writes.
     pub(super) fn crash(&mut self, log: &[K]) {
-        let log: BTreeSet<_> = log.iter().collect();
+        let log: SortedSet<_> = log.iter().collect();
         self.confirmed.retain(|record| log.contains(record));
         let is_durable = self.settings.durable;
         self.known

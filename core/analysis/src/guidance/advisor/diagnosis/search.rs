@@ -3,9 +3,9 @@
 //! Candidates are screened on one seed on which the check fails. A candidate that passes there is confirmed on all seeds. One that only
 //! comes closer is kept, and the search continues from the symptoms of its run.
 
-use std::collections::BTreeSet;
 use std::fmt;
 
+use netsplit_base::internal::SortedSet;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::node_kinds;
 use netsplit_model::scenario::Document;
@@ -52,7 +52,7 @@ pub(super) struct Search<'a> {
     /// The simulator's event count at which the search stops.
     deadline: f64,
     /// The designs that were tried, as text.
-    tried: BTreeSet<String>,
+    tried: SortedSet<String>,
 }
 
 /// The result of a search.
@@ -97,7 +97,7 @@ impl<'a> Search<'a> {
             simulator,
             incident: None,
             deadline: simulator.events() + part * simulator.budget(),
-            tried: BTreeSet::new(),
+            tried: SortedSet::new(),
         }
     }
 

@@ -6,7 +6,7 @@
 //!
 //! Where each of many transactions precedes each of many others, the edges pass through a junction node.
 
-use std::collections::BTreeMap;
+use netsplit_base::internal::SortedMap;
 
 use super::digraph::Digraph;
 use super::{Interval, KeyVersions, Observations, VersionRead};
@@ -232,7 +232,7 @@ impl Polygraph {
     }
 
     fn add_process_order(&mut self, transactions: &[Interval]) {
-        let mut latest = BTreeMap::new();
+        let mut latest = SortedMap::new();
         for (number, transaction) in (0..).zip(transactions) {
             if let Some(&previous) = latest.get(&transaction.process) {
                 self.add_before(previous, number, Dependency::RealTime, 0);

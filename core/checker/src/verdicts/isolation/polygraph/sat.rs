@@ -5,7 +5,7 @@
 //!
 //! Source: Eén and Sörensson 2003, "An Extensible SAT-solver" (watched literals, first unique implication point).
 
-use std::collections::BTreeSet;
+use netsplit_base::internal::SortedSet;
 use std::ops::Not;
 
 /// A variable with a value.
@@ -176,7 +176,7 @@ impl<T: Copy + Ord> Solver<T> {
         let is_latest = |literal: &Literal| self.level(*literal) == self.decisions.len();
         let is_open = |literal: &Literal| self.level(*literal) > 0;
         let mut tag = self.tag(conflict);
-        let mut set: BTreeSet<_> = conflict.literals.iter().copied().filter(is_open).collect();
+        let mut set: SortedSet<_> = conflict.literals.iter().copied().filter(is_open).collect();
         let mut latest = set.iter().copied().filter(is_latest).count();
         for literal in self.trail.iter().rev() {
             if latest == 1 {

@@ -4,7 +4,7 @@
 //! suggest, and decides the order of a pair of chains only when they overlap, so the quadratic set of all pairs is never built. A
 //! decision that closes a cycle with known edges is pruned for good; other cycles lead to backtracking.
 
-use std::collections::{BTreeMap, BTreeSet};
+use netsplit_base::internal::{SortedMap, SortedSet};
 
 use super::build::{Chain, Layout, Polygraph};
 use super::cycle::Rank;
@@ -36,7 +36,7 @@ pub(super) fn run(polygraph: Polygraph, observed: &Observations, steps: &mut u64
         graph,
         precedence: polygraph.precedence,
         solver: Solver::new(),
-        variables: BTreeMap::new(),
+        variables: SortedMap::new(),
         pairs: Vec::new(),
         edge_literals: Vec::new(),
         cycles: Vec::new(),
@@ -74,7 +74,7 @@ struct ChainOrder {
     chains: Vec<Chain>,
     layout: Layout,
     /// The key, the position of the first commit, and the index of each chain.
-    sorted: BTreeSet<(u32, u32, usize)>,
+    sorted: SortedSet<(u32, u32, usize)>,
     /// The position under which each chain is in `sorted`.
     positions: Vec<u32>,
     /// Each node at an end of a chain with the index of that chain, sorted.
@@ -173,7 +173,7 @@ struct Search {
     precedence: Precedence,
     solver: Solver<Tag>,
     /// The positive literal of each pair in `pairs`.
-    variables: BTreeMap<Pair, Literal>,
+    variables: SortedMap<Pair, Literal>,
     /// For each variable, the order that its positive literal stands for.
     pairs: Vec<Pair>,
     /// For each edge after the fixed ones, the literal that added it.

@@ -10,8 +10,7 @@
 //! otherwise            runs, unless the step is closed       runs if a transaction that it undoes has committed
 //! ```
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::Fortune;
 
 use super::{SagaSteps, StepCall, StepState};
@@ -48,7 +47,7 @@ struct Write {
     was_skipped: bool,
 }
 
-type Timelines = BTreeMap<u16, u32>;
+type Timelines = SortedMap<u16, u32>;
 
 impl Write {
     fn is_committed(&self) -> bool {
@@ -68,9 +67,9 @@ type Calls = ((CallId, u16), Procedure);
 /// The transactions of one step.
 #[derive(Default)]
 pub(super) struct Barrier {
-    writes: BTreeMap<WriteId, Write>,
+    writes: SortedMap<WriteId, Write>,
     /// The lineage of each call, in order. A retry further down has the lineage of the call that it repeats.
-    lineages: BTreeMap<Calls, Vec<Fortune>>,
+    lineages: SortedMap<Calls, Vec<Fortune>>,
 }
 
 impl Barrier {

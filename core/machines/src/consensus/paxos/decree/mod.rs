@@ -1,6 +1,6 @@
 //! Single-decree Paxos.
 
-use std::collections::{BTreeMap, BTreeSet};
+use netsplit_base::internal::{SortedMap, SortedSet};
 
 /// A ballot (proposal number). It includes the proposer's index, so two proposers never use the same ballot.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
@@ -53,11 +53,11 @@ pub struct Decree<V> {
     /// Durable: the last accepted value.
     accepted: Option<Accepted<V>>,
     /// The promises for this replica's ballot, each with the acceptor's last accepted value.
-    promises: BTreeMap<u32, Option<Accepted<V>>>,
+    promises: SortedMap<u32, Option<Accepted<V>>>,
     /// The value proposed in this replica's ballot, once a quorum has promised.
     proposal: Option<V>,
     /// Acceptors that have accepted that proposal.
-    accepts: BTreeSet<u32>,
+    accepts: SortedSet<u32>,
 }
 
 impl<V> Default for Decree<V> {
@@ -72,9 +72,9 @@ impl<V> Decree<V> {
         Self {
             ballot,
             accepted,
-            promises: BTreeMap::new(),
+            promises: SortedMap::new(),
             proposal: None,
-            accepts: BTreeSet::new(),
+            accepts: SortedSet::new(),
         }
     }
 

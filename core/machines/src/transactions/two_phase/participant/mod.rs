@@ -4,11 +4,12 @@ mod termination;
 
 pub use termination::{PeerMessage, PeerWord};
 
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::machine;
 
 use super::{Answer, Decision, Key, Order, Patience, Peers};
 use crate::transactions::saga::Command;
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use termination::{Claim, Stance};
 
 /// A transaction branch: one participant's part of a transaction.
@@ -117,7 +118,7 @@ struct Lock {
     /// The holder's transaction ID and coordinator incarnation.
     holder: (u64, u32),
     /// The holder's prepared branches.
-    promised: BTreeSet<Key>,
+    promised: SortedSet<Key>,
     /// Queued branches, each with its `willing` flag.
     waiting: VecDeque<(Branch, bool)>,
 }
@@ -137,17 +138,17 @@ struct Lock {
 pub struct Participant {
     patience: Patience,
     /// Durable: balance of each account.
-    balances: BTreeMap<u32, i64>,
+    balances: SortedMap<u32, i64>,
     /// Durable: the prepared branches.
-    prepared: BTreeMap<Key, Doubt>,
+    prepared: SortedMap<Key, Doubt>,
     /// Durable: the committed branches.
-    done: BTreeMap<Key, Branch>,
+    done: SortedMap<Key, Branch>,
     /// Durable: the aborted branches that peers may ask about.
-    forgotten: BTreeSet<Key>,
+    forgotten: SortedSet<Key>,
     /// Holders are rebuilt from the prepared branches; wait queues are volatile.
-    locks: BTreeMap<u32, Lock>,
+    locks: SortedMap<u32, Lock>,
     /// Volatile: the account that each part waits for.
-    waiting: BTreeMap<Key, u32>,
+    waiting: SortedMap<Key, u32>,
     /// Sum of all balances.
     total: i64,
 }
@@ -371,7 +372,7 @@ impl Participant {
                 doubt.ready = turn == Turn::PreCommitted;
                 let lock = self.locks.entry(account).or_insert_with(|| Lock {
                     holder: branch.holder(),
-                    promised: BTreeSet::new(),
+                    promised: SortedSet::new(),
                     waiting: VecDeque::new(),
                 });
                 lock.promised.insert(key);

@@ -1,8 +1,8 @@
 //! The termination protocol, which resolves in-doubt branches without the coordinator.
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 
+use netsplit_base::internal::SortedSet;
 use netsplit_base::machine;
 use netsplit_base::time::Span;
 
@@ -66,7 +66,7 @@ pub(super) enum Stance {
     /// Becomes the backup coordinator.
     TakeOver,
     /// Acts as backup coordinator, and awaits acknowledgements from these branches.
-    Lead(BTreeSet<u32>),
+    Lead(SortedSet<u32>),
 }
 
 impl Stance {

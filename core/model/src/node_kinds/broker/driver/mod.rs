@@ -3,9 +3,9 @@
 mod deliveries;
 mod recovery;
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
 use netsplit_engine::letters::Letter;
@@ -24,18 +24,18 @@ pub(super) struct BrokerDriver {
     settings: Settings,
     subscriptions: Vec<Subscription>,
     /// The consumer group of each subscription that has one.
-    groups: BTreeMap<usize, Members>,
+    groups: SortedMap<usize, Members>,
     /// The index range of each topic's subscriptions.
-    topics: BTreeMap<RequestKind, Range<usize>>,
+    topics: SortedMap<RequestKind, Range<usize>>,
     /// Events by number, as long as any subscription needs them.
-    events: BTreeMap<u32, Kept>,
+    events: SortedMap<u32, Kept>,
     /// The events that are subject to retention.
     ages: Ages,
     log: Log,
     /// The publish calls seen so far, for the idempotent producer. A replicated log keeps its own set.
-    known: BTreeSet<CallId>,
+    known: SortedSet<CallId>,
     /// The purpose of each running timer, by generation.
-    alarms: BTreeMap<u32, Alarm>,
+    alarms: SortedMap<u32, Alarm>,
     timers: u32,
     /// The last event number. It survives restarts, so numbers are never reused.
     numbered: u32,
@@ -72,7 +72,7 @@ struct Kept {
 impl BrokerDriver {
     /// Creates the driver of process `number`.
     pub(super) fn new(settings: Settings, number: u32) -> Self {
-        let mut topics: BTreeMap<_, Range<usize>> = BTreeMap::new();
+        let mut topics: SortedMap<_, Range<usize>> = SortedMap::new();
         for (place, own) in settings.subscriptions.iter().enumerate() {
             topics.entry(own.topic).or_insert(place..place).end = place + 1;
         }
@@ -83,9 +83,9 @@ impl BrokerDriver {
             log: Log::new(&settings, number),
             settings,
             topics,
-            events: BTreeMap::new(),
-            known: BTreeSet::new(),
-            alarms: BTreeMap::new(),
+            events: SortedMap::new(),
+            known: SortedSet::new(),
+            alarms: SortedMap::new(),
             timers: 0,
             numbered: 0,
             backlog: 0,
@@ -188,7 +188,7 @@ fn subscriptions(plans: &[SubscriptionPlan]) -> Vec<Subscription> {
 }
 
 /// The groups of those subscriptions that have one.
-fn groups(plans: &[SubscriptionPlan]) -> BTreeMap<usize, Members> {
+fn groups(plans: &[SubscriptionPlan]) -> SortedMap<usize, Members> {
     let all = plans.iter().enumerate();
     let groups = all.filter_map(|(place, plan)| {
         let members = Members::new(plan.group?, plan.settings.parallel);

@@ -1,7 +1,6 @@
 //! Recovers a broker's log after a restart or an election, and records lost events.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{Driver, Runtime};
 use netsplit_engine::packet::Request;
@@ -44,8 +43,8 @@ impl BrokerDriver {
     }
 
     /// The unfinished events of a log by subscription, each with its arrival time.
-    pub(super) fn open(&self, records: &[Record]) -> BTreeMap<(u32, usize), (Request, Instant)> {
-        let mut open = BTreeMap::new();
+    pub(super) fn open(&self, records: &[Record]) -> SortedMap<(u32, usize), (Request, Instant)> {
+        let mut open = SortedMap::new();
         for record in records {
             for event in record.published() {
                 let id = event.event_id();
@@ -108,7 +107,7 @@ impl BrokerDriver {
         };
         let committed = records.map(|records| {
             let committed = records.iter().filter_map(Record::committed);
-            committed.collect::<BTreeSet<_>>()
+            committed.collect::<SortedSet<_>>()
         });
         let is_gone = |place, event| {
             let committed = committed.as_ref();

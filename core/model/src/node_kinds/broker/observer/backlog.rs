@@ -1,7 +1,6 @@
 //! Looks up the events that are pending at the end of a run in the storage of their brokers.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::observer::{Derived, Facts, IN_TRANSIT};
 use netsplit_engine::vocabulary::{Observed, ReplicaRole};
@@ -30,7 +29,7 @@ struct Storage {
 }
 
 /// The storage of each broker, by its first process.
-struct Brokers(BTreeMap<u32, Storage>);
+struct Brokers(SortedMap<u32, Storage>);
 
 impl Derived for Brokers {
     fn of(facts: &Facts<'_>) -> Self {

@@ -1,7 +1,6 @@
 //! Event chains: the total duration of the events that a request causes, and whether it causes too many.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::summary::Better;
 use netsplit_base::time::{Instant, Span};
@@ -72,7 +71,7 @@ fn chains(facts: &Facts<'_>) -> Vec<Span> {
         Fate::Dead | Fate::Lost(_) => None,
     };
     // By request: the first event, and the end of the last; none if one never comes to a good end.
-    let mut chains: BTreeMap<u32, (Instant, Option<Instant>)> = BTreeMap::new();
+    let mut chains: SortedMap<u32, (Instant, Option<Instant>)> = SortedMap::new();
     for own in &facts.get::<Journeys>().0 {
         let (_, last) = chains
             .entry(own.request)
@@ -91,7 +90,7 @@ fn published_twice(facts: &Facts<'_>) -> usize {
     let ((from, to), operations) = (facts.window(), &facts.recording.operations);
     let mut repeated: Vec<u32> = Vec::new();
     for topic in plain_topics(plan) {
-        let mut due: BTreeMap<(Verb, RequestKind), usize> = BTreeMap::new();
+        let mut due: SortedMap<(Verb, RequestKind), usize> = SortedMap::new();
         for (request, events) in published(&journeys, topic) {
             let operation = &operations[request as usize];
             let kinds = &facts.recording.kinds;

@@ -1,7 +1,6 @@
 //! Consumer group metrics: partition assignment, time without an owner, and lag per partition.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
 use netsplit_base::summary::{Better, Line};
 use netsplit_base::time::{Instant, Span};
@@ -107,10 +106,10 @@ fn name(plan: &Plan, (topic, _, partition): Place) -> String {
 }
 
 /// The deliveries in each partition of a consumer group.
-fn by_partition(facts: &Facts<'_>) -> BTreeMap<Place, Vec<Journey>> {
+fn by_partition(facts: &Facts<'_>) -> SortedMap<Place, Vec<Journey>> {
     let parallel = groups(facts.plan).map(|own| ((own.topic, own.route), own.settings.parallel));
-    let parallel: BTreeMap<_, _> = parallel.collect();
-    let mut all: BTreeMap<_, Vec<Journey>> = BTreeMap::new();
+    let parallel: SortedMap<_, _> = parallel.collect();
+    let mut all: SortedMap<_, Vec<Journey>> = SortedMap::new();
     for own in &facts.get::<Journeys>().0 {
         if let Some(parallel) = parallel.get(&(own.event.topic(), own.to)) {
             let place = (own.event.topic(), own.to, (own.key % parallel) as u16);
@@ -124,7 +123,7 @@ fn by_partition(facts: &Facts<'_>) -> BTreeMap<Place, Vec<Journey>> {
 #[derive(Default)]
 struct Owners {
     rebalances: u32,
-    partitions: BTreeMap<Place, Partition>,
+    partitions: SortedMap<Place, Partition>,
 }
 
 #[derive(Default)]
@@ -194,7 +193,7 @@ impl Partition {
 impl Derived for Owners {
     fn of(facts: &Facts<'_>) -> Self {
         let mut all = Self::default();
-        let mut down = BTreeMap::new();
+        let mut down = SortedMap::new();
         for seen in &facts.recording.observations {
             all.observe(facts.plan, seen, &mut down);
         }
@@ -212,7 +211,7 @@ impl Derived for Owners {
 }
 
 impl Owners {
-    fn observe(&mut self, plan: &Plan, seen: &Observation, down: &mut BTreeMap<u32, bool>) {
+    fn observe(&mut self, plan: &Plan, seen: &Observation, down: &mut SortedMap<u32, bool>) {
         match seen.what {
             // What a process says of itself is true.
             Observed::Thinks { of, opinion } if of == seen.process => {

@@ -1,7 +1,6 @@
 //! The delivery history of each event, rebuilt from the observations of brokers and subscribers.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Derived, Facts, IN_TRANSIT};
 use netsplit_engine::plan::{Plan, Shape};
@@ -77,7 +76,7 @@ impl Derived for Journeys {
             subscribers: subscribers(&facts.plan.shape, &routes),
             shape: &facts.plan.shape,
             routes,
-            places: BTreeMap::new(),
+            places: SortedMap::new(),
             journeys: Vec::new(),
         };
         for seen in &facts.recording.observations {
@@ -111,14 +110,14 @@ fn is_being_delivered(facts: &Facts<'_>, own: &Journey) -> bool {
 pub(in crate::node_kinds) fn is_pending<'a>(facts: &Facts<'a>) -> impl Fn(u32) -> bool + use<'a> {
     let journeys = facts.get::<Journeys>();
     let waiting = journeys.0.iter().filter(|own| own.fate() == Fate::Waits);
-    let waiting: BTreeSet<u32> = waiting.map(|own| own.request).collect();
+    let waiting: SortedSet<u32> = waiting.map(|own| own.request).collect();
     let unfinished = &facts.recording.unfinished;
     move |request| waiting.contains(&request) || unfinished.has(request)
 }
 
 /// The routes to the subscribers of each topic.
-fn routes(plan: &Plan) -> BTreeMap<RequestKind, Vec<u16>> {
-    let mut routes: BTreeMap<_, Vec<u16>> = BTreeMap::new();
+fn routes(plan: &Plan) -> SortedMap<RequestKind, Vec<u16>> {
+    let mut routes: SortedMap<_, Vec<u16>> = SortedMap::new();
     let all = plan.nodes_with::<Settings>();
     for own in all.flat_map(|(_, settings)| &settings.subscriptions) {
         routes.entry(own.topic).or_default().push(own.route);
@@ -129,8 +128,8 @@ fn routes(plan: &Plan) -> BTreeMap<RequestKind, Vec<u16>> {
 /// The place of each subscriber among those of its topic, by its node.
 fn subscribers(
     shape: &Shape,
-    routes: &BTreeMap<RequestKind, Vec<u16>>,
-) -> BTreeMap<(RequestKind, u16), usize> {
+    routes: &SortedMap<RequestKind, Vec<u16>>,
+) -> SortedMap<(RequestKind, u16), usize> {
     let all = routes.iter().flat_map(|(topic, routes)| {
         let places = routes.iter().enumerate();
         places.map(|(place, route)| ((*topic, shape.routes[*route as usize].to), place))
@@ -139,11 +138,11 @@ fn subscribers(
 }
 
 struct Fold<'a> {
-    subscribers: BTreeMap<(RequestKind, u16), usize>,
+    subscribers: SortedMap<(RequestKind, u16), usize>,
     shape: &'a Shape,
-    routes: BTreeMap<RequestKind, Vec<u16>>,
+    routes: SortedMap<RequestKind, Vec<u16>>,
     /// Index of the first journey of each event.
-    places: BTreeMap<EventId, usize>,
+    places: SortedMap<EventId, usize>,
     journeys: Vec<Journey>,
 }
 

@@ -9,8 +9,7 @@ mod journeys;
 mod replicas;
 mod transforms;
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::summary::{Better, Line};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
@@ -262,7 +261,7 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let subscriptions = brokers.flat_map(|(_, settings)| &settings.subscriptions);
     // By route: how many more events came than went, bin by bin.
     let none = || vec![0_i64; course.bins()];
-    let mut changes: BTreeMap<u16, Vec<i64>> =
+    let mut changes: SortedMap<u16, Vec<i64>> =
         subscriptions.map(|own| (own.route, none())).collect();
     let mut sum = none();
     for own in &all.0 {

@@ -3,8 +3,7 @@
 //! The check compares the durable log with the events that each handler should have published, so a subscriber may handle an event twice
 //! and still pass. A subscriber that publishes nothing must process each event once.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::summary::{Evidence, Holds};
 use netsplit_engine::observer::{Facts, IN_TRANSIT, Judgement, VerdictDefinition};
 use netsplit_engine::plan::{Op, Plan};
@@ -38,7 +37,7 @@ pub(super) fn transforms(plan: &Plan) -> Vec<Transform> {
     let of_handler = |own: &SubscriptionPlan| {
         let node = plan.shape.routes[own.route as usize].to;
         let handlers = &plan.settings[0].nodes[node as usize].handlers;
-        let mut topics: BTreeMap<RequestKind, usize> = BTreeMap::new();
+        let mut topics: SortedMap<RequestKind, usize> = SortedMap::new();
         for op in handlers.of(Verb::Event, own.topic).ops() {
             if let Op::Publish { topic, .. } | Op::Enclose(topic) = op {
                 *topics.entry(*topic).or_default() += 1;
@@ -56,7 +55,7 @@ pub(super) fn transforms(plan: &Plan) -> Vec<Transform> {
 }
 
 /// Events of a topic for each request, each counted once however many subscribe.
-pub(super) fn published(journeys: &Journeys, topic: RequestKind) -> BTreeMap<u32, usize> {
+pub(super) fn published(journeys: &Journeys, topic: RequestKind) -> SortedMap<u32, usize> {
     let mut events: Vec<_> = journeys
         .0
         .iter()
@@ -64,7 +63,7 @@ pub(super) fn published(journeys: &Journeys, topic: RequestKind) -> BTreeMap<u32
         .collect();
     events.retain(|(event, _)| event.topic() == topic);
     events.dedup();
-    let mut all = BTreeMap::new();
+    let mut all = SortedMap::new();
     for (_, request) in events {
         *all.entry(request).or_default() += 1;
     }
@@ -150,7 +149,7 @@ fn check_transforms(facts: &Facts<'_>, journeys: &Journeys, transforms: &[Transf
                 && matches!(own.fate(), Fate::Handled | Fate::Lost(_))
         });
         for own in handled {
-            let count = |all: &BTreeMap<u32, usize>| all.get(&own.request).copied().unwrap_or(0);
+            let count = |all: &SortedMap<u32, usize>| all.get(&own.request).copied().unwrap_or(0);
             let (found, due) = (count(&made), count(&causes) * way.times);
             match found.cmp(&due) {
                 std::cmp::Ordering::Equal => right += 1,

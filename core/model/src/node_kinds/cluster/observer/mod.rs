@@ -202,7 +202,7 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let count = |counts: fn(State) -> bool| {
         let mut changes = vec![0_i32; course.bins()];
         for own in &courses.0 {
-            let mut before = std::collections::BTreeMap::new();
+            let mut before = netsplit_base::internal::SortedMap::new();
             for (at, member, state) in &own.states {
                 let now = i32::from(counts(*state));
                 let was = before.insert(*member, now).unwrap_or(0);

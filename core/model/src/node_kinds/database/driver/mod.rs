@@ -10,8 +10,9 @@ mod transactions;
 mod two_phase;
 mod wal;
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{
     Driver, EmbeddedStore, MachineSettings, Relay, Runtime, TaskId, TimerKey,
@@ -71,16 +72,16 @@ pub(super) struct DatabaseDriver {
     /// Effects that wait for a record, in log order.
     completions: VecDeque<(Lsn, Completion)>,
     /// Plain requests in their service time, by number.
-    plain: BTreeMap<u32, Query>,
+    plain: SortedMap<u32, Query>,
     /// The keys that have a value, if the inspector shows their number: on the only replica of a database without transactions.
-    keys: Option<BTreeSet<u32>>,
+    keys: Option<SortedSet<u32>>,
     database: Database,
     /// The observers' number of each commit of `database`.
     commits: Vec<u32>,
     /// The last owner of each distributed lock, by client request.
     fence: Fence<u32>,
     /// By transaction number.
-    running: BTreeMap<u32, Running>,
+    running: SortedMap<u32, Running>,
     idempotency: Option<Keys<IdempotencyKey>>,
     relay: Relay,
     /// Events published since the relay last logged its progress.
@@ -100,13 +101,13 @@ impl DatabaseDriver {
             is_replica: number < settings.replicas,
             can_lose_commits: !matches!(settings.storage, Storage::Disk),
             completions: VecDeque::new(),
-            plain: BTreeMap::new(),
+            plain: SortedMap::new(),
             keys: (number == 0 && settings.replicas == 1 && settings.transactions.is_empty())
-                .then(BTreeSet::new),
+                .then(SortedSet::new),
             database: Database::recover(settings.isolation, settings.start.clone(), &[]),
             commits: Vec::new(),
             fence: Fence::default(),
-            running: BTreeMap::new(),
+            running: SortedMap::new(),
             idempotency: settings.idempotency.clone().map(Keys::new),
             relay: Relay::default(),
             since_checkpoint: 0,
@@ -196,7 +197,7 @@ impl DatabaseDriver {
         self.idempotency = settings.idempotency.clone().map(Keys::new);
         self.recovered = Checkpoint::default();
         self.completions.clear();
-        self.keys.iter_mut().for_each(BTreeSet::clear);
+        self.keys.iter_mut().for_each(SortedSet::clear);
         self.commits.clear();
         self.fence = Fence::default();
         self.relay.crash();

@@ -9,8 +9,9 @@
 //! Each record is one entry of the store's log, so lag, failover and lost writes are the store's. The barrier makes the store apply all
 //! entries of earlier leaders, so the read that follows returns the last record that survived.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::{Entity, Fortune};
 use netsplit_engine::driver::{Driver, EmbeddedStore, Runtime, StoreReply, TaskId};
 use netsplit_engine::packet::Request;
@@ -44,7 +45,7 @@ pub(super) struct Replication {
     /// The term in which the store leads.
     term: Option<u64>,
     is_promoted: bool,
-    pending: BTreeMap<TaskId, Purpose>,
+    pending: SortedMap<TaskId, Purpose>,
     /// Writes that arrived during the promotion.
     held: VecDeque<Query>,
 }
@@ -66,7 +67,7 @@ impl Replication {
             replica,
             term: None,
             is_promoted: false,
-            pending: BTreeMap::new(),
+            pending: SortedMap::new(),
             held: VecDeque::new(),
         }
     }

@@ -10,9 +10,9 @@
 //!
 //! Only the primary takes part. A new primary finds the prepared transactions in its log, locks their rows again and asks for the decisions.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{Runtime, TimerKey};
 use netsplit_engine::packet::{Packet, Request};
@@ -32,11 +32,11 @@ use crate::node_kinds::two_phase::branch::reached;
 /// The primary's parts of distributed transactions.
 pub(super) struct Branches {
     /// The branches that are executing their statements.
-    executing: BTreeMap<Key, Executing>,
-    in_doubt: BTreeMap<Key, InDoubt>,
+    executing: SortedMap<Key, Executing>,
+    in_doubt: SortedMap<Key, InDoubt>,
     /// The inquiry timers of the branches in doubt.
     timers: Alarms<Key>,
-    committed: BTreeSet<Key>,
+    committed: SortedSet<Key>,
 }
 
 struct Executing {
@@ -58,10 +58,10 @@ struct InDoubt {
 impl Branches {
     pub(super) fn new() -> Self {
         Self {
-            executing: BTreeMap::new(),
-            in_doubt: BTreeMap::new(),
+            executing: SortedMap::new(),
+            in_doubt: SortedMap::new(),
             timers: Alarms::new(timers::INQUIRY),
-            committed: BTreeSet::new(),
+            committed: SortedSet::new(),
         }
     }
 

@@ -12,9 +12,9 @@
 mod checkpoint;
 mod timelines;
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::Runtime;
 use netsplit_engine::packet::Request;
@@ -105,13 +105,13 @@ pub(super) struct Wal {
     entries: Vec<Entry>,
     timelines: Timelines,
     /// The commits that decide each subject. Only a promotion extends this index.
-    subjects: BTreeMap<Subject, Vec<(Lsn, ())>>,
+    subjects: SortedMap<Subject, Vec<(Lsn, ())>>,
     /// The number of records that `subjects` covers.
     indexed: u32,
     /// Versions by key.
-    values: BTreeMap<u32, Vec<(Lsn, u32)>>,
+    values: SortedMap<u32, Vec<(Lsn, u32)>>,
     /// Versions by item, which is a column of a row.
-    items: BTreeMap<u32, Vec<(Lsn, Version)>>,
+    items: SortedMap<u32, Vec<(Lsn, Version)>>,
     /// The last acknowledged record of the newest timeline.
     acknowledged: Lsn,
 }

@@ -3,8 +3,7 @@
 //! Requests arrive until the end, so a busy row may hold half of an unfinished request. Such a row is checked without the changes of
 //! those requests, and as of the last time that it was at rest.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{Facts, IN_TRANSIT, Judgement};
 use netsplit_machines::transactions::database::Formula;
@@ -33,7 +32,7 @@ enum Finding {
 
 fn progress<'a>(facts: &Facts<'a>) -> impl Fn(u32) -> Progress + use<'a> {
     let is_pending = broker::is_pending(facts);
-    let mut open: BTreeSet<u32> = saga::observer::unfinished_requests(facts);
+    let mut open: SortedSet<u32> = saga::observer::unfinished_requests(facts);
     open.extend(two_phase::requests_in_doubt(facts));
     let (recording, (_, cool_down)) = (facts.recording, facts.window());
     move |number| {
@@ -58,7 +57,7 @@ impl Versions<'_> {
     /// The latest version that holds only whole requests.
     fn last_at_rest(&self) -> Option<usize> {
         let requests = self.0.iter().map(|(row, _)| row.ended.request);
-        let last_of: BTreeMap<_, _> = requests.zip(0..).collect();
+        let last_of: SortedMap<_, _> = requests.zip(0..).collect();
         let finished = self.0.iter().take_while(|own| own.1 == Progress::Finished);
         let (mut open_until, mut at_rest) = (0, None);
         for (index, (row, _)) in finished.enumerate() {
@@ -112,7 +111,7 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     let (mut count, mut unknown, mut breaches) = (0, 0, Vec::new());
     let databases = transactional(facts.plan).zip(&all.0);
     for ((_, settings), ended) in databases.filter(|((_, own), _)| !own.at_rest.is_empty()) {
-        let mut rows: BTreeMap<u32, Versions<'_>> = BTreeMap::new();
+        let mut rows: SortedMap<u32, Versions<'_>> = SortedMap::new();
         for row in written(settings, ended).filter(|row| !row.ended.is_lost) {
             let (number, progress) = (row.number, progress(row.ended.request));
             rows.entry(number).or_default().0.push((row, progress));

@@ -1,7 +1,6 @@
 //! The transactions of a run, rebuilt from observations.
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Derived, Facts};
 use netsplit_engine::vocabulary::{Observed, TransactionChange};
@@ -60,7 +59,7 @@ impl Derived for Transactions {
         let databases = transactional(facts.plan);
         let all = databases.map(|(node, _)| {
             let (mut ended, mut reads, mut writes) = (Vec::new(), Vec::new(), Vec::new());
-            let (mut follows, mut lost) = (None, BTreeSet::new());
+            let (mut follows, mut lost) = (None, SortedSet::new());
             for seen in facts.observations_of(node) {
                 let Observed::Transaction { request, change } = seen.what else {
                     continue;
@@ -106,7 +105,7 @@ impl Derived for Transactions {
 }
 
 /// The node and number of every commit that is still in its database at the end of the run.
-pub(in crate::node_kinds) fn surviving_commits(facts: &Facts<'_>) -> BTreeSet<(u16, u32)> {
+pub(in crate::node_kinds) fn surviving_commits(facts: &Facts<'_>) -> SortedSet<(u16, u32)> {
     let all = facts.get::<Transactions>();
     let node = |one: &Ended| facts.plan.shape.processes[one.process as usize].node;
     let kept = all.ended().filter(|one| !one.is_lost);

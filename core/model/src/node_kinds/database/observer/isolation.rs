@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::params::capital;
 use netsplit_base::summary::Evidence;
 use netsplit_base::unit::Unit;
@@ -37,7 +38,7 @@ impl Reports {
 
 /// Converts transactions to the checker's history, keeping their indices. Commit numbers give the version order.
 fn history(ended: &[Ended]) -> History {
-    let mut writers = BTreeMap::new();
+    let mut writers = SortedMap::new();
     let mut versions: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (place, one) in ended.iter().enumerate() {
         if let Some(commit) = one.commit().filter(|commit| *commit > 0) {

@@ -1,7 +1,6 @@
 //! Checks the invariants of a database after every commit.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::summary::Evidence;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{Facts, Judgement};
@@ -35,8 +34,8 @@ pub(super) fn written<'a>(
     ended: &'a [Ended],
 ) -> impl Iterator<Item = Row<'a>> {
     let (columns, start) = (settings.start.len() as u32, settings.start.clone());
-    let mut rows: BTreeMap<u32, Vec<i64>> = BTreeMap::new();
-    let mut by_commit: BTreeMap<u32, Vec<i64>> = BTreeMap::new();
+    let mut rows: SortedMap<u32, Vec<i64>> = SortedMap::new();
+    let mut by_commit: SortedMap<u32, Vec<i64>> = SortedMap::new();
     let commits = ended.iter().filter(|one| !one.writes.is_empty());
     commits.map(move |one| {
         let number = one.writes[0].0 / columns;

@@ -1,7 +1,6 @@
 //! A table of a database's rows at one instant, most recently written first.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Moment, NodeTable};
@@ -57,7 +56,7 @@ impl NodeTable for Rows {
                 break;
             }
         }
-        let mut rows: BTreeMap<u32, Vec<i64>> = BTreeMap::new();
+        let mut rows: SortedMap<u32, Vec<i64>> = SortedMap::new();
         for (_, item, value) in &self.writes[..known] {
             let row = item / columns;
             if shown.contains(&row) {

@@ -1,7 +1,6 @@
 //! Checks that each entity's state matches its events, and measures replay after a restart.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::summary::{Better, Evidence, Line};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
@@ -166,7 +165,7 @@ impl Account {
 struct History {
     /// Index of its node.
     node: usize,
-    accounts: BTreeMap<u32, Account>,
+    accounts: SortedMap<u32, Account>,
     /// Time of each event.
     appended: Vec<Instant>,
     /// Snapshots: the time, and the number of events that each covers.
@@ -180,7 +179,7 @@ impl History {
     fn of(facts: &Facts<'_>, node: usize, shape: &NodeShape) -> Self {
         let mut own = Self {
             node,
-            accounts: BTreeMap::new(),
+            accounts: SortedMap::new(),
             appended: Vec::new(),
             snapshots: Vec::new(),
             parted: Vec::new(),

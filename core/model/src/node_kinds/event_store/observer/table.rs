@@ -1,7 +1,6 @@
 //! A table of an event store's entities at one instant, each with the events behind its balance.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Moment, NodeTable};
@@ -24,7 +23,7 @@ struct Balances {
     /// By time.
     changes: Vec<Change>,
     /// Indices in `changes` by entity.
-    places: BTreeMap<u32, Vec<u32>>,
+    places: SortedMap<u32, Vec<u32>>,
 }
 
 /// A balance has changed.
@@ -62,7 +61,7 @@ pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dy
         })
     });
     let changes: Vec<_> = changes.collect();
-    let mut places: BTreeMap<_, Vec<u32>> = BTreeMap::new();
+    let mut places: SortedMap<_, Vec<u32>> = SortedMap::new();
     for (place, change) in (0..).zip(&changes) {
         places.entry(change.entity).or_default().push(place);
     }

@@ -1,7 +1,6 @@
 //! Sharding guarantees: each key has one owner, and data residency rules are kept.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
@@ -68,7 +67,7 @@ fn one_shard_a_key(facts: &Facts<'_>) -> Judgement {
     let mut written = 0_u32;
     for (_, own) in routers(facts.plan) {
         let turns = turns(facts, own);
-        let mut places: BTreeMap<u32, usize> = BTreeMap::new();
+        let mut places: SortedMap<u32, usize> = SortedMap::new();
         for (_, key, shard, turn) in turns {
             let before = places.insert(key, shard).filter(|before| *before != shard);
             let Turn::Written(call) = turn else {
@@ -90,7 +89,7 @@ fn one_shard_a_key(facts: &Facts<'_>) -> Judgement {
 /// The migrations and writes at a router's shards, in order, including migrations by other routers.
 fn turns<'a>(facts: &Facts<'a>, own: &RouterSettings) -> Vec<(Instant, u32, usize, Turn<'a>)> {
     let place = |place: usize| shard_node(facts.plan, own, place as u16);
-    let nodes: BTreeSet<usize> = (0..own.routes.len()).map(place).collect();
+    let nodes: SortedSet<usize> = (0..own.routes.len()).map(place).collect();
     let mut turns = Vec::new();
     for (node, router) in routers(facts.plan) {
         turns.extend(moves(facts, node, router).filter(|(_, _, shard, _)| nodes.contains(shard)));

@@ -1,7 +1,6 @@
 //! Checks the atomicity of two-key transactions: no read sees their values before the commit, or older values after it.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
@@ -39,11 +38,11 @@ struct Read {
 struct History {
     reads: Vec<Read>,
     /// By key: the commits in order, each with its request.
-    commits: BTreeMap<u32, Vec<(Instant, u32)>>,
+    commits: SortedMap<u32, Vec<(Instant, u32)>>,
     /// By key and value of a transaction: the request, and the moment of its commit, which may be never.
-    transactions: BTreeMap<(u32, u32), (u32, Instant)>,
+    transactions: SortedMap<(u32, u32), (u32, Instant)>,
     /// By key and value: the first moment at which it had surely been written.
-    known: BTreeMap<(u32, u32), Instant>,
+    known: SortedMap<(u32, u32), Instant>,
 }
 
 impl History {
@@ -115,7 +114,7 @@ impl History {
     }
 
     /// The committed transaction that a read misses. A single write that was `repeated` may have come again after it.
-    fn missed(&self, read: &Read, repeated: &BTreeSet<u32>) -> Option<u32> {
+    fn missed(&self, read: &Read, repeated: &SortedSet<u32>) -> Option<u32> {
         let (commits, found) = (self.commits.get(&read.key)?, (read.key, read.value));
         let (at, request) =
             *commits[..commits.partition_point(|(at, _)| *at < read.began)].last()?;
@@ -130,7 +129,7 @@ impl History {
         (read.ended < committed).then_some(request)
     }
 
-    fn fault(&self, read: &Read, repeated: &BTreeSet<u32>) -> Option<Evidence> {
+    fn fault(&self, read: &Read, repeated: &SortedSet<u32>) -> Option<Evidence> {
         let missed = self
             .missed(read, repeated)
             .map(|other| (other, "a value older than the write", "had"));

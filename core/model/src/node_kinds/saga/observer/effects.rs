@@ -6,8 +6,7 @@
 //! | is a command to a participant | the participant's durable log |
 //! | calls a service without transactions | the executions of its handlers |
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::protocols::saga::pairing::{Pairing, Pairings, Procedure, Scope, Undo};
@@ -39,14 +38,14 @@ pub(super) struct Effects<'a> {
     plan: &'a Plan,
     recording: &'a Recording,
     pairings: Pairings,
-    surviving: BTreeSet<(u16, u32)>,
+    surviving: SortedSet<(u16, u32)>,
     /// How often the action and the compensation of a call have run to their end.
-    executions: BTreeMap<Key, (usize, usize)>,
+    executions: SortedMap<Key, (usize, usize)>,
 }
 
 impl<'a> Effects<'a> {
     pub(super) fn of(facts: &Facts<'a>) -> Self {
-        let mut executions: BTreeMap<_, (usize, usize)> = BTreeMap::new();
+        let mut executions: SortedMap<_, (usize, usize)> = SortedMap::new();
         for seen in &facts.recording.observations {
             if let Observed::Saga { saga, change } = seen.what
                 && let SagaChange::Step {
@@ -140,7 +139,7 @@ fn check_balance(done: usize, undone: usize) -> Option<Anomaly> {
 struct StepData<'a> {
     pairing: &'a Pairing,
     writes: &'a [SagaWrite],
-    surviving: &'a BTreeSet<(u16, u32)>,
+    surviving: &'a SortedSet<(u16, u32)>,
     /// How often the action's handler has run to its end.
     executions: usize,
 }

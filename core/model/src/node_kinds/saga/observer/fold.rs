@@ -1,7 +1,6 @@
 //! The durable state of sagas at one instant, from the logs of the orchestrator and the participants.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Observation, Recording};
@@ -135,7 +134,7 @@ impl Saga {
 
 /// Every saga that had started by `until`, ordered by id.
 pub fn sagas(plan: &Plan, recording: &Recording, until: Instant) -> Vec<Saga> {
-    let mut sagas = BTreeMap::new();
+    let mut sagas = SortedMap::new();
     let observations = &recording.observations;
     let known = observations.partition_point(|observation| observation.at <= until);
     for Observation { at, process, what } in observations[..known].iter().copied() {

@@ -10,8 +10,7 @@ mod table;
 pub use fold::{Saga, SagaStep, sagas};
 pub(in crate::node_kinds) use reachability::separated;
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_base::summary::Better;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
@@ -76,7 +75,7 @@ impl All {
 }
 
 /// The client requests whose saga has neither ended nor been abandoned at the end of the run.
-pub(in crate::node_kinds) fn unfinished_requests(facts: &Facts<'_>) -> BTreeSet<u32> {
+pub(in crate::node_kinds) fn unfinished_requests(facts: &Facts<'_>) -> SortedSet<u32> {
     let all = facts.get::<All>();
     let open = all.0.iter().filter(|saga| saga.is_under_way());
     open.map(Saga::request).collect()

@@ -1,7 +1,6 @@
 //! Finds the participants that an orchestrator or coordinator cannot reach when a run ends.
 
-use std::collections::BTreeSet;
-
+use netsplit_base::internal::SortedSet;
 use netsplit_engine::kernel::Conditions;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::RoutePlan;
@@ -33,7 +32,7 @@ fn is_usable(facts: &Facts<'_>, conditions: &Conditions, route: &RoutePlan) -> b
 }
 
 /// The pairs of a calling and a called node that faults separate at the end of the run.
-pub(in crate::node_kinds) fn separated(facts: &Facts<'_>) -> BTreeSet<(u16, u16)> {
+pub(in crate::node_kinds) fn separated(facts: &Facts<'_>) -> SortedSet<(u16, u16)> {
     let (plan, recording) = (facts.plan, facts.recording);
     let is_active = |fault: usize| {
         let own = &plan.faults[fault];

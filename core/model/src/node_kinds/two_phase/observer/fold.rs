@@ -1,7 +1,6 @@
 //! The durable state of distributed transactions at one instant.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Observation, Recording};
@@ -142,11 +141,11 @@ impl Transaction {
 
 /// Every transaction that had started by `until`, ordered by id and coordinator incarnation.
 pub(super) fn transactions(plan: &Plan, recording: &Recording, until: Instant) -> Vec<Transaction> {
-    let mut all: BTreeMap<(u64, u16), Transaction> = BTreeMap::new();
+    let mut all: SortedMap<(u64, u16), Transaction> = SortedMap::new();
     let observations = &recording.observations;
     let known = observations.partition_point(|observation| observation.at <= until);
     // The life in which each process began each transaction last. A deposed leader may still run its own attempt.
-    let mut lives: BTreeMap<(u64, u32), u16> = BTreeMap::new();
+    let mut lives: SortedMap<(u64, u32), u16> = SortedMap::new();
     for Observation { at, process, what } in observations[..known].iter().copied() {
         let Observed::Commitment {
             transaction,

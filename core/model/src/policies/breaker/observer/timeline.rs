@@ -1,7 +1,6 @@
 //! State timelines of breakers.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
@@ -55,7 +54,7 @@ pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
 
 /// Every breaker, by the name of its process and route, with its changes.
 fn changes(plan: &Plan, recording: &Recording) -> Vec<(String, Changes)> {
-    let mut observed: BTreeMap<(u16, u32), Changes> = BTreeMap::new();
+    let mut observed: SortedMap<(u16, u32), Changes> = SortedMap::new();
     for observation in &recording.observations {
         if let Observed::Breaker { route, to, .. } = observation.what {
             let of = observed.entry((route, observation.process)).or_default();

@@ -3,8 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, ReplicaRole};
@@ -77,11 +76,11 @@ pub(in crate::stores) struct InvariantChecker {
     /// For each replica the index up to which its log is known to be what was committed.
     agreed: Vec<u32>,
     /// The leader of each term.
-    leaders: BTreeMap<u32, u32>,
+    leaders: SortedMap<u32, u32>,
     /// Elections won.
     elections: u32,
     /// By index and term.
-    originals: BTreeMap<(u32, u32), Original>,
+    originals: SortedMap<(u32, u32), Original>,
     committed: Vec<Committed>,
     two_leaders: Option<Breach>,
     mismatch: Option<Breach>,
@@ -100,9 +99,9 @@ impl InvariantChecker {
             first,
             logs: ReplicaLogs::new(first, replicas),
             agreed: vec![0; replicas as usize],
-            leaders: BTreeMap::new(),
+            leaders: SortedMap::new(),
             elections: 0,
-            originals: BTreeMap::new(),
+            originals: SortedMap::new(),
             committed: Vec::new(),
             two_leaders: None,
             mismatch: None,

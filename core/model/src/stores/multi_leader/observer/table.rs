@@ -1,7 +1,6 @@
 //! A table of the current values at one instant, with a row per replica and a column per key.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use netsplit_engine::observer::{Moment, NodeTable};
 use netsplit_engine::plan::Plan;
@@ -22,7 +21,7 @@ const SPELLED: usize = 2;
 
 /// Values of the keys that were written last, by key and replica; the value merged last comes first. A counter or a set has its
 /// content in their place.
-type Values = BTreeMap<u32, Vec<Vec<u32>>>;
+type Values = SortedMap<u32, Vec<Vec<u32>>>;
 
 #[derive(Debug)]
 struct Store {
@@ -67,7 +66,7 @@ impl Store {
             .iter()
             .rev()
             .filter(|seen| (shape.first..shape.first + shape.members()).contains(&seen.process));
-        let (mut values, mut replaced) = (Values::new(), BTreeSet::new());
+        let (mut values, mut replaced) = (Values::new(), SortedSet::new());
         for seen in own.take(LOOKED_AT) {
             let here = seen.process - shape.first;
             let is_register = self.data == Data::Register;
@@ -116,7 +115,7 @@ fn keys(values: &Values) -> StateTableRow {
 }
 
 fn cell(data: Data, key: u32, all: &[Vec<u32>], replica: usize) -> Cell {
-    let sorted = |values: &Vec<u32>| values.iter().copied().collect::<BTreeSet<_>>();
+    let sorted = |values: &Vec<u32>| values.iter().copied().collect::<SortedSet<_>>();
     let own = sorted(&all[replica]);
     let differs = all.iter().any(|other| sorted(other) != own);
     let newest = own.last().copied().unwrap_or_default();

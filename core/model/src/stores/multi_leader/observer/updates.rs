@@ -5,8 +5,7 @@
 //!
 //! Source: Burckhardt et al. 2014, "Replicated data types: specification, verification, optimality", section 3.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Derived, Facts, Judgement};
@@ -86,17 +85,17 @@ enum Wrong {
 #[derive(Default)]
 struct Audit {
     /// By replica: the version vector of its writes, and that of their dependencies.
-    replicas: BTreeMap<u32, (Vector, Vector)>,
+    replicas: SortedMap<u32, (Vector, Vector)>,
     /// By replica: the time since which it has lacked a causal dependency.
-    incomplete: BTreeMap<u32, Instant>,
+    incomplete: SortedMap<u32, Instant>,
     /// By replica and key.
-    keys: BTreeMap<(u32, u32), Key>,
+    keys: SortedMap<(u32, u32), Key>,
     /// By key: the most increments that a replica has missed.
-    short: BTreeMap<u32, u32>,
+    short: SortedMap<u32, u32>,
     /// Additions that were undone.
-    gone: BTreeSet<u32>,
+    gone: SortedSet<u32>,
     /// Removals that were undone.
-    back: BTreeSet<u32>,
+    back: SortedSet<u32>,
 }
 
 /// The updates of a key at a replica.
@@ -104,9 +103,9 @@ struct Audit {
 struct Key {
     increments: u32,
     /// The last addition, by item and the replica that took it.
-    added: BTreeMap<(u8, u32), u32>,
+    added: SortedMap<(u8, u32), u32>,
     /// The last removal, likewise.
-    removed: BTreeMap<(u8, u32), u32>,
+    removed: SortedMap<(u8, u32), u32>,
 }
 
 impl Audit {
@@ -211,7 +210,7 @@ fn evidence(facts: &Facts<'_>, store: &Writes, applied: &Applied, wrong: Wrong) 
             )
         }
     };
-    let writes = BTreeSet::from([write, applied.write]).into_iter();
+    let writes = SortedSet::from([write, applied.write]).into_iter();
     Evidence {
         at: applied.at.as_secs(),
         requests: writes.map(made).filter_map(request).collect(),

@@ -7,8 +7,7 @@
 //!
 //! The replicas' version vectors are not consulted: a write depends on the writes that its replica had merged.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::observer::{Derived, Facts};
@@ -91,7 +90,7 @@ pub(super) struct Writes {
     /// By write and replica.
     merged: Vec<Merged>,
     /// Writes by key and replica that took them, in their order.
-    by_key: BTreeMap<(u32, u32), Vec<u32>>,
+    by_key: SortedMap<(u32, u32), Vec<u32>>,
     /// Number of keys whose values differ between replicas, from each moment on.
     pub(super) differing: Vec<(Instant, u32)>,
     pub(super) disorders: Vec<Disorder>,
@@ -203,8 +202,8 @@ struct Fold {
     numbers: Vec<Vec<u32>>,
     /// Writes that each replica has merged.
     has: Vec<Vector>,
-    shown: BTreeMap<(u32, u32), Shown>,
-    spread: BTreeMap<u32, Spread>,
+    shown: SortedMap<(u32, u32), Shown>,
+    spread: SortedMap<u32, Spread>,
     /// Number of keys whose values differ between replicas.
     differing: u32,
     /// The write that was merged last.
@@ -220,7 +219,7 @@ impl Fold {
                 members,
                 made: Vec::new(),
                 merged: Vec::new(),
-                by_key: BTreeMap::new(),
+                by_key: SortedMap::new(),
                 differing: Vec::new(),
                 disorders: Vec::new(),
                 applied: Vec::new(),
@@ -228,8 +227,8 @@ impl Fold {
             },
             numbers: vec![Vec::new(); members as usize],
             has: vec![Vector::default(); members as usize],
-            shown: BTreeMap::new(),
-            spread: BTreeMap::new(),
+            shown: SortedMap::new(),
+            spread: SortedMap::new(),
             differing: 0,
             last: None,
         }

@@ -1,7 +1,6 @@
 //! The Paxos instances of a store, rebuilt from observations: proposals, chosen values and the first safety violation.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{BallotId, DecreeChange, DecreeValue, Observed};
@@ -20,9 +19,9 @@ pub(super) struct Chosen {
 #[derive(Clone, Default, Debug)]
 pub(super) struct Decree {
     /// Start of each of its ballots. A duel has thousands.
-    begun: BTreeMap<BallotId, Instant>,
+    begun: SortedMap<BallotId, Instant>,
     /// Acceptances: the ballot and the process.
-    accepted: BTreeSet<(BallotId, u32)>,
+    accepted: SortedSet<(BallotId, u32)>,
     pub(super) chosen: Option<Chosen>,
 }
 
@@ -78,7 +77,7 @@ impl Decree {
 
     /// True if several proposers competed before the value was chosen.
     pub(super) fn is_contested(&self) -> bool {
-        let proposers: BTreeSet<_> = self.open_ballots().map(BallotId::proposer).collect();
+        let proposers: SortedSet<_> = self.open_ballots().map(BallotId::proposer).collect();
         proposers.len() > 1
     }
 

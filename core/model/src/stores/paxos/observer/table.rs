@@ -1,7 +1,6 @@
 //! A table of promises and accepted values at one instant, with a row per process and a column per recent log entry.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use netsplit_engine::observer::{Moment, NodeTable};
 use netsplit_engine::plan::Plan;
@@ -81,13 +80,13 @@ impl NodeTable for Store {
 }
 
 impl Store {
-    fn parts(&self, moment: &Moment<'_>) -> BTreeMap<(u32, u32), Part> {
+    fn parts(&self, moment: &Moment<'_>) -> SortedMap<(u32, u32), Part> {
         let shape = &moment.plan.shape.topology.nodes[self.node as usize];
         let observations = &moment.recording.observations;
         let until = observations.partition_point(|seen| seen.at <= moment.at);
         let own = observations[..until].iter().rev();
         let own = own.filter(|seen| shape.processes().contains(&seen.process));
-        let mut parts = BTreeMap::<_, Part>::new();
+        let mut parts = SortedMap::<_, Part>::new();
         for seen in own.take(LOOKED_AT) {
             let Observed::Decree {
                 decree,

@@ -1,7 +1,6 @@
 //! Hinted handoff metrics: the number and age of the writes that spares hold.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::sort;
 use netsplit_base::summary::Line;
 use netsplit_base::time::{Instant, Span};
@@ -23,7 +22,7 @@ struct Hints(Vec<Hint>);
 
 impl Derived for Hints {
     fn of(facts: &Facts<'_>) -> Self {
-        let (mut all, mut kept) = (Vec::new(), BTreeMap::new());
+        let (mut all, mut kept) = (Vec::new(), SortedMap::new());
         for seen in observations(facts) {
             match seen.what {
                 Observed::Hinted { key, home, .. } => {
@@ -91,7 +90,7 @@ pub(super) fn p99(facts: &Facts<'_>) -> Option<f64> {
 
 /// A line for each store.
 pub(super) fn lines(facts: &Facts<'_>) -> Vec<Line> {
-    let mut kept: BTreeMap<u32, BTreeSet<(u8, u32)>> = BTreeMap::new();
+    let mut kept: SortedMap<u32, SortedSet<(u8, u32)>> = SortedMap::new();
     let noted = observations(facts).filter_map(|seen| {
         let own = kept.entry(seen.process).or_default();
         match seen.what {

@@ -3,8 +3,7 @@
 //! A later or concurrent write may replace a write. Under clock skew, last-write-wins can instead keep an earlier write, and discard the
 //! new one although it is acknowledged.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::observer::{Facts, Loss};
@@ -15,7 +14,7 @@ use super::stores;
 use super::under_replicated::{Version, stored_version};
 
 /// The acknowledged writes by key and value. Of the retries of one write, the last counts.
-fn acknowledged<'a>(facts: &Facts<'a>, store: &NodeShape) -> BTreeMap<(u32, u32), &'a StoreCall> {
+fn acknowledged<'a>(facts: &Facts<'a>, store: &NodeShape) -> SortedMap<(u32, u32), &'a StoreCall> {
     let node = facts.plan.shape.processes[store.first as usize].node;
     let calls = facts.calls_of(node.into()).into_iter();
     let writes = calls.filter(|call| call.kind.mutates() && call.outcome == Some(Outcome::Success));
@@ -32,7 +31,7 @@ pub(super) fn find(facts: &Facts<'_>) -> Vec<Loss> {
 /// The writes at whose acknowledgement the highest version on any disk was still that of an earlier write.
 fn discarded(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
     // For each key, the versions that were the highest in turn.
-    let mut winners: BTreeMap<u32, Vec<(Instant, Version)>> = BTreeMap::new();
+    let mut winners: SortedMap<u32, Vec<(Instant, Version)>> = SortedMap::new();
     for seen in facts.observations_of(store) {
         if let Some((key, version)) = stored_version(seen) {
             let of_key = winners.entry(key).or_default();
@@ -64,7 +63,7 @@ pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
     let is_down = |process| facts.recording.unfinished.is_unready(process);
     let count = |store: &NodeShape| {
         let writes = acknowledged(facts, store);
-        let mut keys: BTreeMap<u32, (Version, Version)> = BTreeMap::new();
+        let mut keys: SortedMap<u32, (Version, Version)> = SortedMap::new();
         for seen in facts.observations_of(store) {
             let Some((key, version)) = stored_version(seen) else {
                 continue;

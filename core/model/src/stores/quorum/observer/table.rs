@@ -1,8 +1,8 @@
 //! A table of a quorum store's durable versions at one instant, with a row per replica and a column per key. The hints on spares follow.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use netsplit_engine::observer::{Moment, NodeTable};
 use netsplit_engine::plan::Plan;
@@ -25,7 +25,7 @@ struct Copy {
 }
 
 /// The newest version at each replica, by key.
-type Copies = BTreeMap<u32, Vec<Option<Copy>>>;
+type Copies = SortedMap<u32, Vec<Option<Copy>>>;
 
 /// The state table of a quorum store.
 #[derive(Debug)]
@@ -103,12 +103,12 @@ impl Store {
     }
 
     /// By spare and key: the last write that it keeps for a replica, and for which.
-    fn hints(&self, moment: &Moment<'_>) -> BTreeMap<(u32, u32), (u8, u32)> {
+    fn hints(&self, moment: &Moment<'_>) -> SortedMap<(u32, u32), (u8, u32)> {
         let spares = spares(moment.plan, self.node);
         let observations = &moment.recording.observations;
         let until = observations.partition_point(|observation| observation.at <= moment.at);
         let own = observations[..until].iter().rev();
-        let (mut hints, mut seen) = (BTreeMap::new(), BTreeSet::new());
+        let (mut hints, mut seen) = (SortedMap::new(), SortedSet::new());
         for observation in own
             .filter(|observation| spares.contains(&observation.process))
             .take(LOOKED_AT)

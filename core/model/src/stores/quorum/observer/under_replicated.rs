@@ -1,7 +1,6 @@
 //! Under-replicated writes: those for which a replica has neither the write nor a newer version of its key.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::summary::{Evidence, Line};
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
@@ -59,7 +58,7 @@ impl Versions {
 struct Copies {
     /// Index of its first replica.
     first: u32,
-    keys: BTreeMap<u32, Versions>,
+    keys: SortedMap<u32, Versions>,
     /// The number of writes that each replica currently lacks.
     lacking: Vec<i64>,
     /// The number of writes that each replica lacked at each sample point.
@@ -71,7 +70,7 @@ impl Copies {
         let replicas = store.members() as usize;
         Self {
             first: store.first,
-            keys: BTreeMap::new(),
+            keys: SortedMap::new(),
             lacking: vec![0; replicas],
             over_time: vec![Vec::new(); replicas],
         }

@@ -3,9 +3,9 @@
 //! A promotion reads only the records since the previous checkpoint. The new primary starts with empty tables, and looks up older rows,
 //! fencing tokens, idempotency keys and 2PC decisions in the log when a request needs them.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_engine::driver::Runtime;
 use netsplit_machines::transactions::two_phase::Key;
 
@@ -22,7 +22,7 @@ pub(in super::super) struct Checkpoint {
     /// The number of keys that have a value.
     pub(in super::super) keys: u64,
     /// The prepare records without a decision.
-    pub(in super::super) in_doubt: BTreeMap<Key, Rc<Record>>,
+    pub(in super::super) in_doubt: SortedMap<Key, Rc<Record>>,
 }
 
 /// A key by which a primary looks up a commit.

@@ -10,8 +10,7 @@ mod account;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeMap;
-
+use netsplit_base::internal::SortedMap;
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Facts, Judgement};
@@ -50,7 +49,7 @@ struct Changed {
 
 /// Checks the breakers of a recording.
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
-    let mut accounts = BTreeMap::new();
+    let mut accounts = SortedMap::new();
     match go_through(facts.plan, &steps(facts.recording), &mut accounts) {
         Ok(()) => Judgement::checked(
             accounts.len(),
@@ -105,10 +104,10 @@ fn steps(recording: &Recording) -> Vec<Step> {
     steps
 }
 
-type Accounts = BTreeMap<(u32, u16), Account>;
+type Accounts = SortedMap<(u32, u16), Account>;
 
 fn go_through(plan: &Plan, steps: &[Step], accounts: &mut Accounts) -> Result<(), (Step, Wrong)> {
-    let mut last = BTreeMap::new();
+    let mut last = SortedMap::new();
     let timetable = Timetable::new(plan);
     for step in steps {
         let Some(settings) = timetable.at(step.at, step.route) else {
