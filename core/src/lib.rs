@@ -71,6 +71,8 @@ pub use netsplit_model::{
 #[doc(hidden)]
 pub mod editor;
 #[doc(hidden)]
+pub mod internal;
+#[doc(hidden)]
 pub mod session;
 
 #[doc(hidden)]

@@ -4,6 +4,7 @@ use std::sync::LazyLock;
 
 use netsplit_core::config_import::{Import, ImportFormat, ImportOptions, import_with};
 use netsplit_core::input::Refusal;
+use netsplit_core::internal::WholeCall;
 use netsplit_core::params::Issues;
 use netsplit_core::scenario::Call;
 
@@ -59,7 +60,7 @@ fn judge(text: &str) {
 fn check(import: &Import) {
     for policies in import.policies.values() {
         let mut issues = Issues::default();
-        let _ = Call::read_extended(policies, &mut issues);
+        let _ = WholeCall::read(policies, &mut issues);
         assert!(issues.is_empty(), "a scenario refuses {policies}: {issues}");
     }
     if let Err(refusal) = import.settings_for("shop->cart") {

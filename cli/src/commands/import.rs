@@ -2,6 +2,7 @@
 
 use netsplit_core::config_import::{ImportOptions, detect, import_with};
 use netsplit_core::input::Refusal;
+use netsplit_core::internal::{WholeCall, merge};
 use netsplit_core::params::{Issue, Issues, listed};
 use netsplit_core::scenario::{change, read_json};
 use netsplit_core::session::drop_defaults;
@@ -33,9 +34,8 @@ pub(super) fn import(import: &Import) -> Result<bool, Issues> {
         Some((scenario, call)) => {
             let (link, original) = source::open_with_text(scenario)?;
             let mut document = link.document.clone();
-            let existing = document.scenario()?.calls.get(call).cloned();
-            let existing = existing.unwrap_or_default();
-            let merge = read.merge(format, call, &existing).map_err(refuse)?;
+            let existing = WholeCall::of(&*document.scenario()?, call);
+            let merge = merge(&read, format, call, &existing).map_err(refuse)?;
             change(&mut document, &merge.settings)?;
             // Programs read the output for plain JSON, so that keeps every field.
             if original

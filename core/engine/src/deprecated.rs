@@ -3,6 +3,8 @@
 //! Four of them take types of `netsplit-model`, which this crate cannot name. They take a trait instead, which that crate implements.
 //! Each trait also holds through [`Deref`], so that arguments coerce as they do for a concrete type.
 
+pub(crate) mod extensions;
+
 use std::ops::{Deref, Range};
 
 use netsplit_base::luck::Sampler;

@@ -51,6 +51,8 @@ pub mod deprecated;
 
 pub mod driver;
 pub mod gate;
+#[doc(hidden)]
+pub mod internal;
 pub mod kernel;
 pub mod letters;
 pub mod observer;

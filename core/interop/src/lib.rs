@@ -38,6 +38,8 @@ pub mod block;
 pub mod config_export;
 pub mod config_import;
 pub mod input;
+#[doc(hidden)]
+pub mod internal;
 pub mod latency_import;
 pub mod products;
 pub mod run_export;

@@ -2,7 +2,8 @@
 //! version, and lists what is not modelled.
 
 use netsplit_base::params::{Field, Issues, Path, declare};
-use netsplit_model::scenario::{Call, Document, canonical_path, change, read_json};
+use netsplit_model::internal::WholeCall;
+use netsplit_model::scenario::{Document, canonical_path, change, read_json};
 use serde_json::{Map, Value};
 
 declare! {
@@ -138,7 +139,8 @@ impl Policy {
         let call = groups.fold(self.value.clone(), |value, name| {
             Value::Object(Map::from_iter([(name.to_owned(), value)]))
         });
-        let full = Call::full_form(&call);
+        let full =
+            WholeCall::read(&call, &mut Issues::default()).map_or(Value::Null, |call| call.write());
         let mut names = self.part.split('.');
         let own = names.try_fold(&full, |here, name| here.get(name));
         let own = own.unwrap_or(&self.value);

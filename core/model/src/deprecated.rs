@@ -6,11 +6,13 @@ use netsplit_base::time::Instant;
 use netsplit_base::topology::Auxiliaries;
 use netsplit_engine::deprecated::{DocumentSource, ScenarioSource, StepCompiler};
 use netsplit_engine::plan::{Catalogue, Goal, Notice, Plan, Program};
+use serde_json::Value;
 
 use crate::node_kinds::contract::Resolver;
 use crate::node_kinds::saga::params::{Moves, SagaStep};
 use crate::replay::Replay;
-use crate::scenario::{Document, Node, Place, Replication, Scenario, Step};
+use crate::scenario::extension::WholeCall;
+use crate::scenario::{Call, Document, Node, Place, Replication, Scenario, Step};
 use crate::{node_kinds, planner, runner, stores};
 
 pub(crate) mod scenario {
@@ -120,5 +122,20 @@ impl StepCompiler for Resolver<'_> {
 
     fn to_program(&self, steps: &[Step], writes: bool) -> Program {
         node_kinds::compile::compile(self, steps, writes)
+    }
+}
+
+#[doc(hidden)]
+impl Call {
+    #[deprecated = "read the call as part of a `Scenario`"]
+    pub fn full_form(call: &Value) -> Value {
+        WholeCall::read(call, &mut Issues::default()).map_or(Value::Null, |whole| whole.write())
+    }
+
+    #[deprecated = "read the call as part of a `Scenario`"]
+    pub fn read_extended(value: &Value, issues: &mut Issues) -> Option<(Self, Vec<String>)> {
+        let whole = WholeCall::read(value, issues)?;
+        let paths = whole.extension_paths();
+        Some((whole.call, paths))
     }
 }

@@ -42,6 +42,8 @@ mod deprecated;
 pub mod assumptions;
 pub mod evaluation;
 pub mod figures;
+#[doc(hidden)]
+pub mod internal;
 pub mod link;
 pub mod node_kinds;
 pub mod planner;

@@ -6,9 +6,9 @@ use std::io::BufReader;
 
 use netsplit_core::config_import::{self, ImportOptions};
 use netsplit_core::input::{self, Decoder, Refusal};
+use netsplit_core::internal::{WholeCall, merge};
 use netsplit_core::latency_import::{self, LatencyOptions};
-use netsplit_core::params::{Field, Issues, Path};
-use netsplit_core::scenario::Call;
+use netsplit_core::params::{Field, Issues};
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -35,7 +35,7 @@ pub fn decode_file(bytes: &[u8]) -> Result<String, String> {
 #[wasm_bindgen(js_name = readConfiguration, skip_typescript)]
 pub fn read_configuration(call: &str, policies: &str, bytes: &[u8], options: &str) -> String {
     let policies = serde_json::from_str(policies).unwrap_or_default();
-    let existing = Call::read(&policies, &Path::root(), &mut Issues::default()).unwrap_or_default();
+    let existing = WholeCall::read(&policies, &mut Issues::default()).unwrap_or_default();
     reading(configuration(
         call,
         &existing,
@@ -65,7 +65,7 @@ impl Options {
 
 fn configuration(
     call: &str,
-    existing: &Call,
+    existing: &WholeCall,
     bytes: &[u8],
     chosen: &Options,
 ) -> Result<Value, Refusal> {
@@ -80,7 +80,7 @@ fn configuration(
     options.method = chosen.get("method");
     options.profile = chosen.get("profile");
     let import = config_import::import_with(&text, &options)?;
-    let merge = import.merge(format, call, existing)?;
+    let merge = merge(&import, format, call, existing)?;
     let notes = [import.notes, merge.notes].concat();
     Ok(json!({
         "summary": format!("Read {} configuration.", format.name()),

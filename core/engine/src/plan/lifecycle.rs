@@ -2,6 +2,7 @@
 
 use netsplit_base::time::Span;
 
+use super::options::PlanOptions;
 use super::{Settings, Shape};
 
 /// How the replicas of a node start, and how they leave load balancing. The values are fixed for a run.
@@ -25,25 +26,33 @@ impl LifecycleSettings {
     pub const ENDPOINT_DELAY: Span = Span::from_millis(500);
 }
 
+impl Default for LifecycleSettings {
+    fn default() -> Self {
+        Self {
+            has_endpoints: false,
+            endpoint_delay: Self::ENDPOINT_DELAY,
+            remove_exited: false,
+            startup_probe: true,
+            monitor: None,
+        }
+    }
+}
+
 #[doc(hidden)]
 impl Settings {
     /// The lifecycle settings of a node.
     pub fn lifecycle(&self, node: u16) -> LifecycleSettings {
-        let own = self.node_extensions(node.into()).get().copied();
-        own.unwrap_or(LifecycleSettings {
-            has_endpoints: false,
-            endpoint_delay: LifecycleSettings::ENDPOINT_DELAY,
-            remove_exited: false,
-            startup_probe: true,
-            monitor: None,
-        })
+        let own = PlanOptions::of(self).lifecycles.get(usize::from(node));
+        own.copied().unwrap_or_default()
     }
 
     /// Changes the lifecycle settings of a node.
     pub fn edit_lifecycle(&mut self, node: u16, edit: impl FnOnce(&mut LifecycleSettings)) {
-        let mut own = self.lifecycle(node);
-        edit(&mut own);
-        self.node_extensions_mut(node.into()).insert(own);
+        let nodes = self.nodes.len();
+        PlanOptions::edit(self, |own| {
+            own.lifecycles.resize(nodes, LifecycleSettings::default());
+            edit(&mut own.lifecycles[usize::from(node)]);
+        });
     }
 
     /// Returns the processes in `target` except failover monitors, which a rollout does not replace. A single-process target is returned unchanged.

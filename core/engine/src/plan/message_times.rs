@@ -9,7 +9,7 @@ use crate::vocabulary::MessageKind;
 #[derive(Clone, Debug, Default)]
 pub struct MessageTimes {
     times: Vec<(MessageKind, Sampler)>,
-    pub(super) extensions: Extensions,
+    pub(crate) extensions: Extensions,
 }
 
 impl MessageTimes {

@@ -2,20 +2,19 @@
 //!
 //! This module only defines the data. The planner of `netsplit-model` builds it, so the engine does not depend on node kinds.
 
+pub(crate) mod assumptions;
 mod capacity;
 mod cpu;
-#[doc(hidden)]
-pub mod data_access;
 mod data_path;
 mod deployment;
 mod dynamic_target;
-mod extensions;
 mod fault;
 mod goal;
 mod health;
 mod lifecycle;
 mod message_times;
 mod notice;
+pub(crate) mod options;
 mod program;
 mod route;
 mod run_limits;
@@ -25,6 +24,8 @@ mod shape;
 use std::sync::Arc;
 
 #[doc(hidden)]
+pub use crate::deprecated::extensions::{Extensions, data_access};
+#[doc(hidden)]
 pub use capacity::Capacity;
 pub use cpu::CpuSettings;
 #[doc(hidden)]
@@ -33,8 +34,6 @@ pub use deployment::{DeploymentPlan, Release};
 pub use dynamic_target::{DynamicTarget, LeaderTarget, ResolvedTarget};
 #[doc(hidden)]
 pub use dynamic_target::{Hits, Sides, links_between};
-#[doc(hidden)]
-pub use extensions::Extensions;
 pub use fault::{Change, Outages, PlannedFault, Rollout, Turns};
 pub use goal::{Catalogue, Comparison, Goal, check_type};
 pub use health::{CheckSettings, HealthCheckSettings};

@@ -391,7 +391,8 @@ pub struct Handlers {
     endpoints: BTreeMap<u16, [Program; 2]>,
     /// Request types that run their own program at every endpoint, because the node rejects them.
     rejected: Vec<RequestKind>,
-    pub(super) extensions: super::Extensions,
+    pub(super) options: Option<std::sync::Arc<super::options::PlanOptions>>,
+    pub(crate) extensions: super::Extensions,
 }
 
 impl Handlers {
@@ -403,6 +404,7 @@ impl Handlers {
             types: BTreeMap::new(),
             endpoints: BTreeMap::new(),
             rejected: Vec::new(),
+            options: None,
             extensions: super::Extensions::default(),
         }
     }

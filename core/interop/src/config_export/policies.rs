@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter;
 
-use netsplit_base::params::{Field, Issues};
+use netsplit_base::params::Field;
 use netsplit_base::time::{SECOND, Span};
+use netsplit_model::internal::WholeCall;
 use netsplit_model::scenario::{Call, Failed, Growth, Limit, Retry, Scenario};
 
 /// A call with its policies.
@@ -45,8 +46,7 @@ pub(super) fn of(scenario: &Scenario) -> Vec<Policies> {
     for policies in &mut all {
         let (_, callee) = policies.called.split_once("->").unwrap_or_default();
         policies.replicas = written["nodes"][callee]["replicas"].as_u64();
-        let read = Call::read_extended(&written["calls"][&policies.called], &mut Issues::default());
-        policies.extensions = read.unwrap_or_default().1;
+        policies.extensions = WholeCall::of(scenario, &policies.called).extension_paths();
     }
     all
 }

@@ -1,6 +1,7 @@
 //! Merges imported policies into the existing policies of a call.
 
-use netsplit_base::params::{Field, Issues, Path};
+use netsplit_base::params::{Field, Issues};
+use netsplit_model::internal::WholeCall;
 use netsplit_model::scenario::Call;
 use serde_json::{Value, json};
 
@@ -33,40 +34,53 @@ impl Import {
         call: &str,
         existing: &Call,
     ) -> Result<Merge, Refusal> {
-        let mut policies = names::for_call(&self.policies, call)?.clone();
-        let mut notes = Vec::new();
-        if existing.retry.attempts > 1 && has_call_timeout(format, &policies) {
-            policies["deadline"] = policies["timeout"].take();
-            remove(&mut policies, "timeout");
-            let product = format.name();
-            notes.push(format!("The {product} timeout covers all retry attempts, so it is imported as the call's deadline."));
-        }
-        let is_proxy = matches!(format, ImportFormat::Nginx | ImportFormat::Haproxy);
-        if existing.connections.is_some() {
-            let replaces_bulkhead = is_proxy && existing.bulkhead.is_some();
-            notes.extend(size_pool(&mut policies, replaces_bulkhead).map(str::to_owned));
-        }
-        if is_proxy {
-            reset_extensions(&mut policies, existing);
-        }
-        let mut settings = value_settings(call, policies);
-        let prefix = format!("calls.{call}.");
-        settings.retain(|(path, _)| path.starts_with(&prefix));
-        let set: Vec<_> = settings
-            .iter()
-            .map(|(path, _)| &path[prefix.len()..])
-            .collect();
-        let before = existing.write();
-        let mut kept = unchanged("", &before, &set);
-        kept.retain(|path| is_configured(existing, &before, path));
-        if !kept.is_empty() {
-            notes.push(format!(
+        merge(self, format, call, &existing.clone().into())
+    }
+}
+
+/// Like [`Import::merge`], for a call with its extension keys.
+///
+/// # Errors
+/// If several different policies could apply.
+pub fn merge(
+    import: &Import,
+    format: ImportFormat,
+    call: &str,
+    existing: &WholeCall,
+) -> Result<Merge, Refusal> {
+    let mut policies = names::for_call(&import.policies, call)?.clone();
+    let mut notes = Vec::new();
+    if existing.retry.attempts > 1 && has_call_timeout(format, &policies) {
+        policies["deadline"] = policies["timeout"].take();
+        remove(&mut policies, "timeout");
+        let product = format.name();
+        notes.push(format!("The {product} timeout covers all retry attempts, so it is imported as the call's deadline."));
+    }
+    let is_proxy = matches!(format, ImportFormat::Nginx | ImportFormat::Haproxy);
+    if existing.connections.is_some() {
+        let replaces_bulkhead = is_proxy && existing.bulkhead.is_some();
+        notes.extend(size_pool(&mut policies, replaces_bulkhead).map(str::to_owned));
+    }
+    if is_proxy {
+        reset_extensions(&mut policies, existing);
+    }
+    let mut settings = value_settings(call, policies);
+    let prefix = format!("calls.{call}.");
+    settings.retain(|(path, _)| path.starts_with(&prefix));
+    let set: Vec<_> = settings
+        .iter()
+        .map(|(path, _)| &path[prefix.len()..])
+        .collect();
+    let before = existing.write();
+    let mut kept = unchanged("", &before, &set);
+    kept.retain(|path| is_configured(existing, &before, path));
+    if !kept.is_empty() {
+        notes.push(format!(
                 "These settings were not imported, so they keep their current values in the scenario: {}.",
                 kept.join(", ")
             ));
-        }
-        Ok(Merge { settings, notes })
     }
+    Ok(Merge { settings, notes })
 }
 
 /// Applies imported concurrency limits to the call's connection pool. Returns a note if there are any.
@@ -96,18 +110,16 @@ fn size_pool(policies: &mut Value, replaces_bulkhead: bool) -> Option<&'static s
     })
 }
 
-/// Resets the extension keys that an earlier import may have left in a policy that this import sets. `existing` does not show them.
-fn reset_extensions(policies: &mut Value, existing: &Call) {
-    let (retries, has_bulkhead) = (existing.retry.attempts > 1, existing.bulkhead.is_some());
-    for (exists, policy, key, default) in [
-        (retries, "retry", "redispatch", Value::Null),
-        (retries, "retry", "backoff_on", Value::Null),
-        (retries, "retry", "after_reset", json!(true)),
-        (has_bulkhead, "bulkhead", "instance_permits", json!([])),
-        (has_bulkhead, "bulkhead", "sticky", json!(false)),
-    ] {
-        if exists && let Some(Value::Object(policy)) = policies.get_mut(policy) {
-            policy.entry(key).or_insert(default);
+/// Resets the extension keys that a proxy's configuration leaves out of a policy that it replaces.
+fn reset_extensions(policies: &mut Value, existing: &WholeCall) {
+    let (before, default) = (existing.call.write(), Call::default().write());
+    let imported = WholeCall::read(policies, &mut Issues::default()).unwrap_or_default();
+    for (path, value) in imported.extension_defaults() {
+        let (policy, key) = path.split_once('.').unwrap_or_default();
+        // A connection pool belongs to the application, and an import only sizes it.
+        let is_replaced = policy != "connections" && before[policy] != default[policy];
+        if is_replaced && let Some(Value::Object(policy)) = policies.get_mut(policy) {
+            policy.entry(key).or_insert_with(|| value.clone());
         }
     }
 }
@@ -139,12 +151,12 @@ fn unchanged(prefix: &str, group: &Value, set: &[&str]) -> Vec<String> {
 }
 
 /// Whether the value at a path differs from its default. `written` is the call as JSON.
-fn is_configured(call: &Call, written: &Value, path: &str) -> bool {
+fn is_configured(call: &WholeCall, written: &Value, path: &str) -> bool {
     if path == "retry.attempts" {
         return call.retry.attempts > 1;
     }
     let mut without = written.clone();
     remove(&mut without, path);
-    let read = Call::read(&without, &Path::root(), &mut Issues::default());
+    let read = WholeCall::read(&without, &mut Issues::default());
     read.is_none_or(|read| read.write() != *written)
 }

@@ -10,7 +10,7 @@ mod format;
 mod grpc;
 mod haproxy;
 mod istio;
-mod merge;
+pub(crate) mod merge;
 mod message;
 mod names;
 mod nginx;
@@ -26,7 +26,7 @@ mod tests;
 use std::collections::BTreeMap;
 
 use netsplit_base::params::{Issues, listed, shorten};
-use netsplit_model::scenario::Call;
+use netsplit_model::internal::WholeCall;
 use serde_json::Value;
 
 use crate::config_export::Format;
@@ -202,7 +202,7 @@ fn fitted(name: &str, mut value: Value, notes: &Notes) -> Value {
     loop {
         let mut issues = Issues::default();
         // Only the issues matter.
-        let _ = Call::read_extended(&value, &mut issues);
+        let _ = WholeCall::read(&value, &mut issues);
         let Some(issue) = issues.0.first() else {
             return value;
         };

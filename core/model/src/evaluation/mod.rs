@@ -33,7 +33,7 @@ use netsplit_engine::observer::{
 };
 use netsplit_engine::recording::Recording;
 
-use crate::assumptions::Assumptions;
+use crate::assumptions;
 use crate::node_kinds;
 use crate::policies;
 
@@ -125,7 +125,7 @@ pub fn measure_only(facts: &Facts<'_>, ids: Option<&[&str]>) -> Vec<Metric> {
         .into_iter()
         .partition(|metric| facts.plan.wants(&metric.id));
     metrics.extend(others);
-    Assumptions::of(facts.plan).mark_costs(&mut metrics);
+    assumptions::mark_costs(facts.plan, &mut metrics);
     metrics
 }
 

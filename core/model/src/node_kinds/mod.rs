@@ -34,10 +34,6 @@ pub(crate) use table::torn_writes;
 
 use netsplit_engine::observer::Observer;
 
-pub(crate) use self::service::lifecycle::{
-    EndpointRemoval, LagTarget, StartupProbeSwitch, only_consumes,
-};
-pub(crate) use self::service::params::{ReplacementPolicy, RolloutPercentages};
 use crate::node_kinds::contract::NodeKind;
 use crate::scenario::{Kind, Node};
 

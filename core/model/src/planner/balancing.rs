@@ -6,6 +6,7 @@ use netsplit_machines::traffic::Policy;
 
 use crate::node_kinds;
 use crate::node_kinds::contract::NodeKind;
+use crate::scenario::extension::WholeCall;
 use crate::scenario::{Balance, Call, RetryHost, Scenario};
 
 /// Weights are counted in thousandths. This is also the largest weight, and the inverse of the smallest.
@@ -24,8 +25,9 @@ fn is_sharded(scenario: &Scenario, name: &str) -> bool {
 
 /// The policies of the call with this name. For a sharded callee, consistent hashing replaces the default algorithm. The nearest
 /// instance of an in-process cache is the caller's own.
-pub(super) fn effective_call(scenario: &Scenario, name: &str) -> Call {
-    let mut call = scenario.calls.get(name).cloned().unwrap_or_default();
+pub(super) fn effective_call(scenario: &Scenario, name: &str) -> WholeCall {
+    let mut whole = WholeCall::of(scenario, name);
+    let call = &mut whole.call;
     if callee(scenario, name).is_some_and(|callee| callee.traits().is_in_process) {
         call.balance = Balance::Nearest;
     }
@@ -36,7 +38,7 @@ pub(super) fn effective_call(scenario: &Scenario, name: &str) -> Call {
             call.retry.host = RetryHost::Any;
         }
     }
-    call
+    whole
 }
 
 pub(super) fn policy(call: &Call) -> Policy {

@@ -1,13 +1,13 @@
 //! Finds the services whose replicas change during a run, and the number of processes that each needs.
 
 use netsplit_base::params::{Issues, Path, shorten};
-use netsplit_base::time::Span;
-use netsplit_engine::plan::{DeploymentPlan, PlannedFault, Release, Settings, Shape};
+use netsplit_engine::plan::{DeploymentPlan, PlannedFault, Release};
 use netsplit_machines::traffic::{RolloutSettings, Strategy};
 
 use crate::node_kinds::contract::{Hosting, Site};
 use crate::node_kinds::service::params::{Autoscale, RolloutStrategy, Service};
-use crate::node_kinds::{self, LagTarget};
+use crate::node_kinds::{self};
+use crate::scenario::extension::NodeKeys;
 use crate::scenario::{FaultKind, Kind, Node, Rollout, Scenario, Set};
 
 /// The range of a service's `replicas`.
@@ -104,23 +104,6 @@ fn spare_instances(scenario: &Scenario, name: &str, service: &Service, max: u32)
     (versions * max).clamp(surge, surge + MAX_TERMINATING)
 }
 
-/// Tells the engine which nodes have endpoint lists, and which processes are failover monitors.
-pub(super) fn set_lifecycles(scenario: &Scenario, shape: &Shape, settings: &mut Settings) {
-    for (index, node) in (0..).zip(scenario.nodes.values()) {
-        if matches!(node.kind, Kind::Service(_)) {
-            settings.edit_lifecycle(index, |own| {
-                own.has_endpoints = true;
-                if node_kinds::only_consumes(scenario, shape, index) {
-                    own.endpoint_delay = Span::ZERO;
-                }
-            });
-        } else if node_kinds::of(node).has_failover_monitor() {
-            let last = shape.topology.nodes[index as usize].processes().next_back();
-            settings.edit_lifecycle(index, |own| own.monitor = last);
-        }
-    }
-}
-
 /// Reports faults that cannot scale or roll out their target.
 pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
     for (index, fault) in scenario.faults.iter().enumerate() {
@@ -175,9 +158,7 @@ pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<Deplo
         plan.autoscale = service.autoscale.as_ref().map(Autoscale::settings);
         plan.shutdown = service.shutdown.as_ref().map(|own| (own.delay, own.grace));
         if let Some(settings) = &mut plan.autoscale {
-            plan.target_lag = scenario
-                .extension::<LagTarget>(&format!("nodes.{name}.autoscale"))
-                .lag;
+            plan.target_lag = NodeKeys::of(scenario, name).autoscale.lag;
             if plan.target_lag.is_some() {
                 // Lag is reported as a percentage of its target.
                 settings.target = 1.0;

@@ -6,7 +6,9 @@ use netsplit_base::internal::SortedSet;
 use netsplit_base::params::{Field, Issue, Issues, Path, is_item_name, shorten};
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
+use netsplit_engine::internal::PlanOptions;
 use netsplit_engine::kernel::Effect;
+use netsplit_engine::plan::Plan;
 use netsplit_engine::plan::{
     Change, DynamicTarget, Hits, LeaderTarget, Notice, Outages, PlannedFault, Rollout, Settings,
     Shape, Sides, Turns, links_between,
@@ -82,7 +84,11 @@ pub(super) fn resolve(
             leaders: Vec::new(),
         };
         let (hit, label) = (finder.resolve(&fault.kind), label(fault, scenario, shape));
-        super::missing_target::record(finder.missing, fault, &mut settings[0]);
+        if let Some(notice) = finder.missing.filter(|_| fault.is_enabled()) {
+            PlanOptions::edit(Arc::make_mut(&mut settings[0]), |own| {
+                own.missing_target.get_or_insert(notice);
+            });
+        }
         if !fault.is_enabled() {
             resolved.notices.truncate(known_notices);
             check_disabled(scenario, fault, &path, &mut issues);
@@ -329,6 +335,12 @@ fn check_path(scenario: &Scenario, path: &str) -> Result<(), Issue> {
         }
         Some(_) => Ok(()),
     }
+}
+
+/// The warning for the first enabled fault that targets an instance, zone or region that the scenario does not use, if any.
+#[doc(hidden)]
+pub fn missing_target(plan: &Plan) -> Option<&Notice> {
+    PlanOptions::of(&plan.settings[0]).missing_target.as_ref()
 }
 
 /// Effect of a crash on a process.

@@ -19,7 +19,6 @@ pub(crate) mod hosts;
 mod layout;
 mod links;
 mod message_times;
-mod missing_target;
 mod nodes;
 mod policies;
 mod set_ranges;
@@ -30,7 +29,7 @@ mod target;
 mod unused_policies;
 mod zone_outages;
 
-pub use missing_target::missing_target;
+pub use faults::missing_target;
 pub use story::check_story;
 
 use std::sync::Arc;
@@ -62,8 +61,7 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
     issues.or(())?;
     let shape = layout::shape(scenario)?;
     let mut tables = Tables::default();
-    let mut initial = settings::resolve(scenario, &shape, &mut tables)?;
-    deployments::set_lifecycles(scenario, &shape, &mut initial);
+    let initial = settings::resolve(scenario, &shape, &mut tables)?;
     let mut settings = vec![Arc::new(initial)];
     let mut resolved = faults::resolve(scenario, &shape, &mut settings, &mut tables)?;
     zone_outages::add_monitors(scenario, &shape, &mut resolved.faults);

@@ -11,11 +11,16 @@ use netsplit_machines::resilience::{
 use super::{balancing, calls, health, hosts, unused_policies};
 use crate::node_kinds;
 use crate::policies;
+use crate::scenario::extension::WholeCall;
 use crate::scenario::{self, Call, Failed, Fallback, Scenario, Transport};
 
-/// The policies of the call of that name; a call without an entry has the defaults.
-pub(super) fn resolve(scenario: &Scenario, shape: &Shape, name: &str) -> RouteSettings {
-    let mut call = balancing::effective_call(scenario, name);
+/// The policies of the call of that name.
+pub(super) fn resolve(
+    scenario: &Scenario,
+    shape: &Shape,
+    name: &str,
+    mut call: WholeCall,
+) -> RouteSettings {
     let callee = name.split_once("->").map(|(_, callee)| callee);
     let instances = callee.and_then(|callee| shape.node(callee));
     let instances = instances.map_or(0, |node| shape.replicas(node));
@@ -25,10 +30,15 @@ pub(super) fn resolve(scenario: &Scenario, shape: &Shape, name: &str) -> RouteSe
     let caller = caller.and_then(|caller| scenario.nodes.get(caller));
     let shares_out = caller.is_some_and(|caller| node_kinds::of(caller).traits().has_groups);
     let has_leader = (traits.is_store || traits.is_led) && instances > 1;
-    let is_addressed =
-        has_leader || shares_out || policies::InstanceLimits::are_set(scenario, name);
-    policies::connections::imply(&mut call, is_addressed);
-    RouteSettings {
+    let limits_instances = call.keys.bulkhead.has_effect();
+    let has_shared_pool = !limits_instances
+        && call
+            .connections
+            .as_ref()
+            .is_some_and(|own| !own.per_instance);
+    policies::connections::imply(&mut call.call, has_leader || shares_out || limits_instances);
+    let connect_timeout = policies::connections::connect_timeout(&call, instances);
+    let mut route = RouteSettings {
         timeout: call.timeout,
         deadline: call.deadline,
         propagate: call.propagate,
@@ -51,14 +61,14 @@ pub(super) fn resolve(scenario: &Scenario, shape: &Shape, name: &str) -> RouteSe
             .as_ref()
             .is_some_and(|own| own.per_instance),
         dns_ttl: call.dns.as_ref().map(|own| own.ttl),
-        connect_timeout: policies::connections::connect_timeout(&call, instances),
-        binds: call.connections.is_some() || shares_out,
+        connect_timeout: call.keys.connections.connect_timeout.or(connect_timeout),
+        binds: call.connections.is_some() || shares_out || limits_instances,
         health_check: call
             .health_check
             .as_ref()
             .map(|own| health::health_check(own, shape)),
         discovery: discovery(scenario, shape, name, &call),
-        gates: policies::gates(&call),
+        gates: policies::all_gates(&call),
         breaker_counts_calls: policies::breaker::counts_calls(&call),
         connect_round_trips: policies::connections::round_trips(&call),
         fallback: call.fallback == Fallback::Static,
@@ -66,6 +76,38 @@ pub(super) fn resolve(scenario: &Scenario, shape: &Shape, name: &str) -> RouteSe
         selection: balancing::selection(&call, instances),
         request_size: call.request_size.0,
         response_size: call.response_size.0,
+    };
+    if has_shared_pool {
+        policies::connections::share_behind_dns(&mut route);
+    }
+    route
+}
+
+/// Reports extension keys that cannot be honoured. A call that only a control enables has no route, and is not checked.
+pub(super) fn check_keys(scenario: &Scenario, name: &str, call: &WholeCall, issues: &mut Issues) {
+    let (keys, path) = (&call.keys, Path::root().child("calls").child(name));
+    let mut refuse =
+        |policy, key, problem: &str| issues.add(&path.child(policy).child(key), problem);
+    if keys.connections.connect_timeout.is_some() && call.reconnect.is_some() {
+        let problem =
+            "expected either `connect_timeout` or `reconnect`, found both; use `reconnect.timeout`";
+        refuse("connections", "connect_timeout", problem);
+    }
+    let caller = &scenario.nodes[name.split("->").next().unwrap_or_default()].kind;
+    if keys.connections.hold && !matches!(caller, scenario::Kind::Service(_)) {
+        let found = caller.word();
+        let problem = format!(
+            "expected a service as the caller, found a node of kind {found}; remove `hold`"
+        );
+        refuse("connections", "hold", &problem);
+    }
+    if keys.bulkhead.sticky && keys.bulkhead.instance_permits.is_empty() {
+        let problem = "expected at least one limit for a `sticky` bulkhead, found none";
+        refuse("bulkhead", "instance_permits", problem);
+    }
+    if keys.retry.redispatch.is_some() && call.retry.host == scenario::RetryHost::Same {
+        let problem = "expected `host` to be other, any or untried, found same, which never redispatches; remove `redispatch`";
+        refuse("retry", "redispatch", problem);
     }
 }
 

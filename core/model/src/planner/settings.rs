@@ -1,12 +1,15 @@
 //! Resolves every value that may change in the middle of a run.
 
-use netsplit_base::params::Issues;
-use netsplit_engine::plan::{Settings, Shape};
+use netsplit_base::params::{Issues, Path};
+use netsplit_engine::internal::{PlanOptions, RouteOptions};
+use netsplit_engine::plan::{LifecycleSettings, Settings, Shape};
 
-use super::{global, links, message_times, nodes, policies};
+use super::{balancing, global, links, message_times, nodes, policies};
 use crate::node_kinds::contract::Tables;
-use crate::policies::share_behind_dns;
-use crate::scenario::{Scenario, extension};
+use crate::node_kinds::{self, service};
+use crate::scenario::extension::NodeKeys;
+use crate::scenario::{Kind, Scenario};
+use crate::stores;
 
 /// Resolves the values of a scenario for a shape that was made from it.
 ///
@@ -17,24 +20,71 @@ pub(super) fn resolve(
     shape: &Shape,
     tables: &mut Tables,
 ) -> Result<Settings, Issues> {
-    let names = || shape.topology.routes.iter().map(|route| &route.name);
     let types = scenario.requests.values();
     let priorities = types.map(|one| one.priority as u8);
     let topics = shape.topics.iter().map(|_| 0);
     let mut settings = Settings {
         priorities: [0].into_iter().chain(priorities).chain(topics).collect(),
         nodes: nodes::resolve(&*global::loaded(scenario)?, shape, tables)?,
-        routes: names()
-            .map(|name| {
-                let route = policies::resolve(scenario, shape, name);
-                share_behind_dns(scenario, name, route)
-            })
-            .collect(),
+        routes: Vec::new(),
         profiles: links::profiles(scenario, shape),
-        message_times: names()
-            .map(|name| message_times::resolve(scenario, name))
-            .collect(),
+        message_times: Vec::new(),
     };
-    extension::apply(scenario, shape, &mut settings)?;
-    Ok(settings)
+    let (mut options, mut issues) = (PlanOptions::default(), Issues::default());
+    let mut leader_reads = Vec::new();
+    for (node, name) in (0..).zip(scenario.nodes.keys()) {
+        let (keys, path) = (
+            NodeKeys::of(scenario, name),
+            Path::root().child("nodes").child(name),
+        );
+        options
+            .lifecycles
+            .push(lifecycle(scenario, shape, node, &keys, &mut issues));
+        stores::check_followers(
+            &keys,
+            &settings.nodes[usize::from(node)],
+            &path,
+            &mut issues,
+        );
+        leader_reads.push(keys.followers.leader_reads);
+    }
+    for (route, plan) in shape.topology.routes.iter().zip(&shape.routes) {
+        let (name, call) = (
+            &route.name,
+            balancing::effective_call(scenario, &route.name),
+        );
+        policies::check_keys(scenario, name, &call, &mut issues);
+        let own = RouteOptions {
+            holds_connection: call.keys.connections.hold,
+            reads_from_followers: !leader_reads[usize::from(plan.to)],
+        };
+        let mut route = policies::resolve(scenario, shape, name, call);
+        route.binds |= own.reads_from_followers;
+        settings.routes.push(route);
+        settings
+            .message_times
+            .push(message_times::resolve(scenario, name));
+        options.routes.push(own);
+    }
+    options.store(&mut settings);
+    issues.or(settings)
+}
+
+fn lifecycle(
+    scenario: &Scenario,
+    shape: &Shape,
+    node: u16,
+    keys: &NodeKeys,
+    issues: &mut Issues,
+) -> LifecycleSettings {
+    let own = &shape.topology.nodes[usize::from(node)];
+    let declared = &scenario.nodes[&own.name];
+    if let Kind::Service(service) = &declared.kind {
+        return service::lifecycle::resolve(service, keys, (scenario, shape, node), issues);
+    }
+    let mut settings = LifecycleSettings::default();
+    if node_kinds::of(declared).has_failover_monitor() {
+        settings.monitor = own.processes().next_back();
+    }
+    settings
 }

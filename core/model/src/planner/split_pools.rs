@@ -5,7 +5,7 @@ use netsplit_engine::plan::{Notice, Plan, RouteSettings};
 
 use super::balancing;
 use crate::node_kinds;
-use crate::policies::{InstanceLimits, follows_dns, picks_instances};
+use crate::policies::{follows_dns, picks_instances};
 use crate::scenario::{Document, Scenario};
 
 /// One notice for each such pool that the document declares as shared, or whose layout decides the outcome of a failover.
@@ -38,8 +38,9 @@ fn cause(
     name: &str,
     settings: &RouteSettings,
 ) -> (&'static str, &'static str) {
-    let limits = InstanceLimits::are_set(scenario, name).then_some("`bulkhead.instance_permits`");
-    let policy = picks_instances(&balancing::effective_call(scenario, name));
+    let call = balancing::effective_call(scenario, name);
+    let limits = (call.keys.bulkhead.has_effect()).then_some("`bulkhead.instance_permits`");
+    let policy = picks_instances(&call);
     if follows_dns(settings) {
         ("follower reads", ", or read from the leader only")
     } else if let Some(policy) = limits.or(policy) {

@@ -4,7 +4,7 @@ use netsplit_base::params::{Field, Path, shorten};
 use netsplit_engine::plan::Notice;
 
 use crate::node_kinds;
-use crate::policies::UserLimit;
+use crate::scenario::extension::CallKeys;
 use crate::scenario::{
     Balance, Call, Eject, Fallback, Kind, Node, Replication, Scenario, Workload,
 };
@@ -24,7 +24,7 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
         }
         let path = Path::root().child("calls").child(route).child("eject");
         notices.extend(call.eject.as_ref().and_then(|own| ejection(own, &path)));
-        if call.limit.is_some() {
+        if call.limit.is_some() && CallKeys::of(scenario, route).limit.per_user {
             notices.extend(user_limit(scenario, &format!("calls.{route}.limit")));
         }
     }
@@ -34,7 +34,7 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
 /// A notice if a rate limit applies to each user, and no user sends a second request.
 fn user_limit(scenario: &Scenario, owner: &str) -> Option<Notice> {
     let is_anonymous = |own: &Workload| matches!(own, Workload::Open(open) if open.users.is_none());
-    (scenario.extension::<UserLimit>(owner).per_user && scenario.workload.values().all(is_anonymous)).then(|| {
+    scenario.workload.values().all(is_anonymous).then(|| {
         let problem = "the rate limit rejects nothing, because every request of a workload without `users` comes from a new user";
         Notice::new(&Path::root().child(owner).child("per_user"), problem.to_owned(), "set the workload's `users`")
     })

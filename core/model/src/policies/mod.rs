@@ -16,9 +16,8 @@ use netsplit_engine::observer::Observer;
 use netsplit_engine::plan::RouteSettings;
 
 use crate::scenario::Call;
-pub(crate) use bulkhead::InstanceLimits;
-pub(crate) use connections::{options::PoolOptions, picks_instances, share_behind_dns};
-pub(crate) use limiter::UserLimit;
+use crate::scenario::extension::WholeCall;
+pub(crate) use connections::picks_instances;
 
 /// The observers (metric, check and chart definitions) for admission control policies, such as circuit breakers.
 pub const OBSERVERS: &[Observer] = &[
@@ -35,6 +34,21 @@ pub fn gates(call: &Call) -> Gates {
         breaker::gate(call),
         connections::gate(call),
     ]
+}
+
+/// Like [`gates`], with the limits per user and per instance.
+pub(crate) fn all_gates(call: &WholeCall) -> Gates {
+    let mut gates = gates(call);
+    let [limiter, bulkhead, ..] = &mut gates;
+    if call.keys.limit.per_user {
+        *limiter = limiter.take().map(limiter::per_user);
+    }
+    if call.keys.bulkhead.has_effect() {
+        *bulkhead = bulkhead
+            .take()
+            .map(|total| bulkhead::per_instance(total, &call.keys.bulkhead));
+    }
+    gates
 }
 
 /// Validates a call's admission control policies, and adds any errors to `issues`.

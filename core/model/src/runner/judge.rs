@@ -9,7 +9,7 @@ use netsplit_engine::plan::{Goal, Plan};
 use netsplit_engine::recording::{Budget, ClientRequest, Recording};
 use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 
-use crate::assumptions::Assumptions;
+use crate::assumptions::{self, Assumptions};
 use crate::evaluation::{self, requests::Latencies};
 
 /// Evaluates a recording: computes its metrics, charts, verdicts (built-in checks) and SLO results.
@@ -158,7 +158,7 @@ pub fn objective_of(
         metrics,
         objective(want, goal, metrics, verdicts),
     );
-    Assumptions::of(facts.plan).qualify(goal, &mut result);
+    assumptions::qualify(Assumptions::of(facts.plan), goal, &mut result);
     result
 }
 

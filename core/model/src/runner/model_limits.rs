@@ -2,8 +2,8 @@
 //!
 //! Each limit is reported once, with the first node or call at which the run meets it.
 
+use netsplit_engine::internal::PlanOptions;
 use netsplit_engine::kernel::{Effect, LinkProfile};
-use netsplit_engine::plan::data_access::HoldsConnection;
 use netsplit_engine::plan::{NodeSettings, Plan, PlannedFault, Release, RouteSettings};
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{DeploymentChange, HealthChange, Observed, Outcome};
@@ -273,10 +273,7 @@ impl<'a> Call<'a> {
     }
 
     fn holds_connection(&self) -> bool {
-        self.plan.settings[0]
-            .route_extensions(self.route)
-            .get::<HoldsConnection>()
-            .is_some()
+        PlanOptions::route(&self.plan.settings[0], self.route).holds_connection
     }
 
     /// True if attempts timed out, and the timeout allows one round trip but not the three of a new TLS 1.3 connection.

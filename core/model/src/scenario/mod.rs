@@ -165,6 +165,7 @@ pub fn annotated_schema() -> Value {
     schema["title"] = "Netsplit scenario".into();
     schema["properties"][params::SCHEMA] = serde_json::json!({ "type": "string" });
     schema["$defs"] = serde_json::json!({ "step": Step::schema() });
+    extension::field::describe_steps(&mut schema["$defs"]["step"]);
     schema
 }
 

@@ -15,7 +15,7 @@ pub mod quorum;
 pub mod raft;
 pub mod single;
 
-pub(crate) use leader_follower::options::{FollowerOptions, with_min_in_sync};
+pub(crate) use leader_follower::options::{check_followers, with_min_in_sync};
 pub use mode::{ReplicaWork, StoreMode};
 pub(crate) use quorum::observer::{stored_version, stranded_writes};
 // Durability and idempotency keys are the same in a database, whatever its replication mode.

@@ -3,7 +3,7 @@
 use crate::driver::TaskId;
 use crate::gate::{GATES, Ticket};
 use crate::packet::CallId;
-use crate::plan::data_access::HoldsConnection;
+use crate::plan::options::PlanOptions;
 use crate::simulation::run::Simulation;
 use crate::simulation::state::call::{Call, Tickets};
 use crate::vocabulary::{NO_REQUEST, Outcome};
@@ -14,8 +14,8 @@ pub(super) const POOL: usize = GATES - 1;
 impl Simulation {
     /// The task that holds a call's connection. Subtasks share the connection of their request.
     fn holder(&self, call: &Call) -> Option<TaskId> {
-        let extensions = self.settings.route_extensions(call.route.into());
-        extensions.get::<HoldsConnection>()?;
+        let options = PlanOptions::route(&self.settings, call.route.into());
+        options.holds_connection.then_some(())?;
         let task = self.tasks.forks.root(call.caller.task()?);
         self.tasks.get(task).map(|_| task)
     }

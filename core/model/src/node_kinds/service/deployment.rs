@@ -2,13 +2,12 @@
 
 use netsplit_base::params::{Issues, Path, Share, choices, declare};
 use netsplit_base::time::Span;
-use netsplit_engine::plan::{Settings, Shape};
 use netsplit_machines::traffic::{
     self, AutoscalerSettings, RolloutSettings, ScalingRules, SelectPolicy,
 };
 
-use crate::scenario::extension::Extension;
-use crate::scenario::{Kind, Scenario, defaults};
+use crate::scenario::extension::NodeKeys;
+use crate::scenario::{Scenario, defaults};
 
 declare! {
     /// The Kubernetes Horizontal Pod Autoscaler (HPA): it scales the number of replicas by the ratio of their utilisation to the target.
@@ -106,81 +105,6 @@ declare! {
     }
 }
 
-declare! {
-    /// The counts of a [`RolloutPolicy`] that are given as percentages of the desired replicas.
-    pub(crate) struct RolloutPercentages {
-        /// Extra replicas, rounded up.
-        max_surge: Option<Share> = None, in 0.0..=10.0, @fixed;
-        /// Unavailable replicas, rounded down.
-        max_unavailable: Option<Share> = None, in 0.0..=1.0, @fixed;
-        /// Canary replicas, rounded up.
-        canary: Option<Share> = None, in 0.000_1..=1.0, @fixed;
-    }
-}
-
-impl Extension for RolloutPercentages {
-    const OWNER: &'static [&'static str] = &["nodes", "*", "kind=service", "rollout"];
-    const PERCENTAGES: bool = true;
-
-    /// Checks percentages by the rules for counts. [`RolloutPolicy::settings`] passes them to the engine.
-    fn apply(
-        self,
-        owner: &str,
-        scenario: &Scenario,
-        _: &Shape,
-        _: &mut Settings,
-    ) -> Result<(), Issues> {
-        let name = owner.split('.').nth(1).unwrap_or_default();
-        let mut issues = Issues::default();
-        if let Kind::Service(service) = &scenario.nodes[name].kind
-            && let Some(mut policy) = service.rollout.clone()
-        {
-            let count = |ratio: Option<Share>| ratio.map(|ratio| u32::from(ratio.0 > 0.0));
-            policy.max_surge = policy.max_surge.or(count(self.max_surge));
-            policy.max_unavailable = policy.max_unavailable.or(count(self.max_unavailable));
-            policy.canary = policy.canary.or(count(self.canary));
-            policy.check(&Path::root().child(owner), &mut issues);
-        }
-        issues.or(())
-    }
-}
-
-declare! {
-    /// When a rollout replaces a terminating replica.
-    pub(crate) struct ReplacementPolicy {
-        /// Counts terminating replicas towards `max_surge`. With a surge of 0, a new replica then starts only after the old replica
-        /// has exited, as in a Kubernetes `StatefulSet`.
-        wait_for_exit: bool = false, @fixed;
-    }
-}
-
-impl Extension for ReplacementPolicy {
-    const OWNER: &'static [&'static str] = RolloutPercentages::OWNER;
-
-    /// Checks the strategy. [`RolloutPolicy::settings`] passes the value to the engine.
-    fn apply(
-        self,
-        owner: &str,
-        scenario: &Scenario,
-        _: &Shape,
-        _: &mut Settings,
-    ) -> Result<(), Issues> {
-        let name = owner.split('.').nth(1).unwrap_or_default();
-        let mut issues = Issues::default();
-        if let Kind::Service(service) = &scenario.nodes[name].kind
-            && service
-                .rollout
-                .as_ref()
-                .is_some_and(|own| own.strategy == RolloutStrategy::BlueGreen)
-        {
-            let problem =
-                "`wait_for_exit` needs the strategy rolling, canary or recreate; found blue-green";
-            issues.add(&Path::root().child(owner).child("wait_for_exit"), problem);
-        }
-        issues.or(())
-    }
-}
-
 choices! {
     /// A deployment strategy.
     pub enum RolloutStrategy {
@@ -269,11 +193,12 @@ impl RolloutPolicy {
             RolloutStrategy::Canary => traffic::Strategy::Canary(self.canary.unwrap_or(1)),
         });
         (settings.max_surge, settings.max_unavailable) = (self.max_surge, self.max_unavailable);
-        let owner = format!("nodes.{service}.rollout");
-        settings.waits_for_exit = scenario
-            .extension::<ReplacementPolicy>(&owner)
-            .wait_for_exit;
-        let percentages: RolloutPercentages = scenario.extension(&owner);
+        let NodeKeys {
+            rollout,
+            percentages,
+            ..
+        } = NodeKeys::of(scenario, service);
+        settings.waits_for_exit = rollout.wait_for_exit;
         for (ratio, given) in [
             (&mut settings.surge_ratio, percentages.max_surge),
             (&mut settings.unavailable_ratio, percentages.max_unavailable),
@@ -290,6 +215,25 @@ impl RolloutPolicy {
             analysis
         });
         settings
+    }
+
+    /// Checks the extension keys. Percentages follow the rules for counts.
+    pub(super) fn check_keys(&self, keys: &NodeKeys, path: &Path, issues: &mut Issues) {
+        let count = |ratio: Option<Share>| ratio.map(|ratio| u32::from(ratio.0 > 0.0));
+        let counts = Self {
+            max_surge: self.max_surge.or(count(keys.percentages.max_surge)),
+            max_unavailable: self
+                .max_unavailable
+                .or(count(keys.percentages.max_unavailable)),
+            canary: self.canary.or(count(keys.percentages.canary)),
+            ..self.clone()
+        };
+        counts.check(path, issues);
+        if keys.rollout.wait_for_exit && self.strategy == RolloutStrategy::BlueGreen {
+            let problem =
+                "`wait_for_exit` needs the strategy rolling, canary or recreate; found blue-green";
+            issues.add(&path.child("wait_for_exit"), problem);
+        }
     }
 
     pub(super) fn check(&self, path: &Path, issues: &mut Issues) {

@@ -12,7 +12,6 @@ pub use super::deployment::{
     Autoscale, RolloutAnalysis, RolloutPolicy, RolloutStrategy, ScalingBehavior, ScalingLimits,
     ScalingSelect, Shutdown,
 };
-pub(crate) use super::deployment::{ReplacementPolicy, RolloutPercentages};
 use crate::node_kinds::shared::node;
 use crate::scenario::{Probe, Step};
 

@@ -13,7 +13,7 @@ use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::{Bulkhead, BulkheadSettings, Entry};
 
 use crate::scenario::Call;
-pub(crate) use per_instance::InstanceLimits;
+pub(super) use per_instance::per_instance;
 
 /// The resolved settings of a bulkhead.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -7,74 +7,24 @@ use std::any::Any;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use netsplit_base::params::{Issue, Issues, declare};
 use netsplit_base::time::Instant;
-use netsplit_engine::gate::{Admission, Assignment, BULKHEAD, Caller, Gate, GateSettings, Ticket};
+use netsplit_engine::gate::{Admission, Assignment, Caller, Gate, GateSettings, Ticket};
 use netsplit_engine::packet::CallId;
-use netsplit_engine::plan::{Settings, Shape};
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::BulkheadSettings;
 
-use crate::scenario::Scenario;
-use crate::scenario::extension::{Extension, route_settings};
+use crate::scenario::extension::InstanceLimits;
 
-declare! {
-    /// The per-instance limits of a bulkhead.
-    pub(crate) struct InstanceLimits {
-        /// Maximum number of concurrent requests to each instance of the callee, in instance order, like `maxconn` in HAProxy and
-        /// `max_conns` in nginx. The last entry also applies to all further instances, and 0 means unlimited. Load balancing skips an
-        /// instance that is at its limit. `permits` still limits the total.
-        instance_permits: Vec<u32> = Vec::new(), @fixed;
-        /// Queues a request at the instance that load balancing picks, even if other instances are below their `instance_permits`, as
-        /// HAProxy does with hashing. Each instance then has a queue of size `queue`.
-        sticky: bool = false, @fixed;
-    }
-}
-
-impl Extension for InstanceLimits {
-    const OWNER: &'static [&'static str] = &["calls", "*", "bulkhead"];
-
-    fn apply(
-        self,
-        owner: &str,
-        _: &Scenario,
-        shape: &Shape,
-        settings: &mut Settings,
-    ) -> Result<(), Issues> {
-        let Some(route) = route_settings(owner, shape, settings) else {
-            return Ok(());
-        };
-        if self.instance_permits.is_empty() {
-            let path = format!("{owner}.instance_permits");
-            let problem =
-                "expected at least one limit for a `sticky` bulkhead, found none".to_owned();
-            return Err(Issue { path, problem }.into());
-        }
-        if let Some(&total) = route.gate_as().filter(|_| self.has_effect()) {
-            route.gates[BULKHEAD] = Some(Arc::new(Limits {
-                total,
-                instances: self,
-            }));
-            route.binds = true;
-        }
-        Ok(())
-    }
-}
-
-impl InstanceLimits {
-    /// True if the call of that name limits each instance.
-    pub(crate) fn are_set(scenario: &Scenario, name: &str) -> bool {
-        let limits = || scenario.extension::<Self>(&format!("calls.{name}.bulkhead"));
-        scenario
-            .calls
-            .get(name)
-            .is_some_and(|call| call.bulkhead.is_some())
-            && limits().has_effect()
-    }
-
-    fn has_effect(&self) -> bool {
-        self.sticky || self.instance_permits.iter().any(|limit| *limit > 0)
-    }
+/// Adds limits per instance to a bulkhead.
+pub(in crate::policies) fn per_instance(
+    bulkhead: Arc<dyn GateSettings>,
+    limits: &InstanceLimits,
+) -> Arc<dyn GateSettings> {
+    let Some(&total) = bulkhead.as_any().downcast_ref() else {
+        return bulkhead;
+    };
+    let instances = limits.clone();
+    Arc::new(Limits { total, instances })
 }
 
 #[derive(Debug)]

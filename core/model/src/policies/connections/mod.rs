@@ -4,7 +4,6 @@ mod gate;
 #[cfg(test)]
 mod handshake_tests;
 pub(super) mod observer;
-pub(crate) mod options;
 pub mod params;
 mod pool;
 
@@ -17,7 +16,7 @@ use netsplit_engine::gate::{Gate, GateSettings};
 use netsplit_engine::plan::RouteSettings;
 use netsplit_machines::resilience::{ConnectBackoff, ConnectionSettings};
 
-use crate::scenario::{Balance, Call, RetryHost, Scenario, defaults};
+use crate::scenario::{Balance, Call, RetryHost, defaults};
 use params::{Connections, Tls};
 
 /// The resolved settings of a pool.
@@ -99,22 +98,12 @@ pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
     }))
 }
 
-/// Gives a call one pool for the DNS name of its callee's primary, unless it asks for a pool per instance. Follower reads keep theirs.
-pub(crate) fn share_behind_dns(
-    scenario: &Scenario,
-    name: &str,
-    mut route: RouteSettings,
-) -> RouteSettings {
-    let pool = scenario
-        .calls
-        .get(name)
-        .and_then(|call| call.connections.as_ref());
+/// Gives a call that does not ask for a pool per instance one pool for the DNS name of its callee's primary. Follower reads keep theirs.
+pub(crate) fn share_behind_dns(route: &mut RouteSettings) {
     if route.has_primary
         && route.dns_ttl.is_some()
-        && pool.is_some_and(|own| !own.per_instance)
         && let Some(&own) = route.gate_as::<Settings>()
         && own.reconnect.is_none()
-        && !super::InstanceLimits::are_set(scenario, name)
     {
         route.pools_per_instance = route.spreads_reads;
         let [.., gate] = &mut route.gates;
@@ -124,7 +113,6 @@ pub(crate) fn share_behind_dns(
             ..own
         }));
     }
-    route
 }
 
 /// The time limit of each round trip of a handshake. One of several instances must not hold a place in the pool for ever.

@@ -16,7 +16,7 @@ use netsplit_machines::resilience::{
 };
 
 use crate::scenario::{Adaptive, Call, LeakyBucket, Limit, Throttle, TokenBucket, Window};
-pub(crate) use per_user::UserLimit;
+pub(super) use per_user::per_user;
 
 /// The resolved settings of a limit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -4,45 +4,20 @@ use std::any::Any;
 use std::sync::Arc;
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::params::{Issues, declare};
 use netsplit_base::time::Instant;
 use netsplit_engine::gate::{Admission, Caller, Gate, GateSettings, Ticket};
 use netsplit_engine::packet::CallId;
-use netsplit_engine::plan::{Settings, Shape};
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::{RateLimiter, RateSettings};
-
-use crate::scenario::Scenario;
-use crate::scenario::extension::{Extension, route_settings};
 
 /// Exceeds the number of users that a client may have.
 const USERS_PER_CLIENT: u32 = 1 << 20;
 
-declare! {
-    /// The scope of a rate limit.
-    pub(crate) struct UserLimit {
-        /// Applies the rate limit to each user separately, like a limit per client address in nginx. In an open-loop workload without
-        /// `users`, every request comes from a new user and is never limited.
-        per_user: bool = false, @fixed;
-    }
-}
-
-impl Extension for UserLimit {
-    const OWNER: &'static [&'static str] = &["calls", "*", "limit", "by=token-bucket"];
-
-    fn apply(
-        self,
-        owner: &str,
-        _: &Scenario,
-        shape: &Shape,
-        settings: &mut Settings,
-    ) -> Result<(), Issues> {
-        if let Some(route) = route_settings(owner, shape, settings)
-            && let Some(&super::Settings::Rate(rate)) = route.gate_as()
-        {
-            route.gates[0] = Some(Arc::new(PerUser(rate)));
-        }
-        Ok(())
+/// Applies a rate limit to each user separately.
+pub(in crate::policies) fn per_user(limiter: Arc<dyn GateSettings>) -> Arc<dyn GateSettings> {
+    match limiter.as_any().downcast_ref() {
+        Some(&super::Settings::Rate(rate)) => Arc::new(PerUser(rate)),
+        _ => limiter,
     }
 }
 

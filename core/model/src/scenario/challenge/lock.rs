@@ -3,14 +3,15 @@
 
 use netsplit_base::params::{Field, Issue, Issues, listed, shorten};
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::validate::declaration;
 use super::{Editable, KEY, contains, matches};
 use crate::node_kinds::{self, contract::Site};
 use crate::scenario::change::typed;
 use crate::scenario::document::get;
-use crate::scenario::{Call, Document, Kind, Scenario};
+use crate::scenario::extension::WholeCall;
+use crate::scenario::{Document, Kind, Scenario};
 
 /// Settings that never change a result, as the path of their parent and their key.
 const PRESENTATION: [(&str, &str); 8] = [
@@ -104,18 +105,18 @@ fn locked_part(
         scenario,
         rules,
     };
-    let mut full = scenario.write();
+    let (mut full, default_call) = (scenario.write(), WholeCall::default().write());
     // A call without an entry has the default policies, which must be within the limits too.
     for (name, node) in &scenario.nodes {
         for callee in node_kinds::of(node).callees(Site::new(scenario, name, node_kinds::of)) {
             let call = &mut full["calls"][format!("{name}->{callee}")];
             if call.is_null() {
-                *call = Call::full_form(&json!({}));
+                call.clone_from(&default_call);
             }
         }
     }
     mask.apply(&mut full, "", issues);
-    mask.drop_default_calls(&mut full["calls"]);
+    mask.drop_default_calls(&mut full["calls"], &default_call);
     full[KEY] = document.challenge().write();
     Ok(full)
 }
@@ -151,9 +152,8 @@ impl Mask<'_> {
     }
 
     /// An entry of `calls` with default policies equals no entry, except that it gives a load balancer its backend.
-    fn drop_default_calls(&self, calls: &mut Value) {
+    fn drop_default_calls(&self, calls: &mut Value, unmasked: &Value) {
         let Value::Object(calls) = calls else { return };
-        let unmasked = Call::full_form(&json!({}));
         calls.retain(|name, call| {
             let caller = name.split("->").next().unwrap_or_default();
             let mut default = unmasked.clone();

@@ -1,8 +1,12 @@
-//! Finds the objects that an extension adds keys to.
+//! Finds the objects that a group adds keys to.
+//!
+//! An owner's [pattern](crate::scenario::pattern) has one wildcard. `*` is an entry of a map or a list, such as a call or a fault.
+//! `**` is any object at any depth, such as a step.
 
 use serde_json::{Map, Value};
 
-use super::{EXTENSIONS, Registered};
+use super::Group;
+use crate::scenario::pattern::admits;
 
 /// The path of a key in an owner.
 pub(super) fn join(owner: &str, key: &str) -> String {
@@ -13,54 +17,73 @@ pub(super) fn join(owner: &str, key: &str) -> String {
     }
 }
 
-/// Each extension with the path of each of its owners.
-pub(super) fn all(scenario: &Value) -> Vec<(&'static dyn Registered, Vec<String>)> {
+/// The path that a pattern matches if its wildcard stands for `name`.
+pub(super) fn path(pattern: &[&str], name: &str) -> String {
+    let parts = pattern.iter().filter(|part| !part.contains('='));
+    let parts = parts.map(|part| if part.starts_with('*') { name } else { part });
+    parts.collect::<Vec<_>>().join(".")
+}
+
+/// Each group with the path of each of its owners. List items are named by their index.
+pub(super) fn all<'a>(groups: &[&'a Group], scenario: &Value) -> Vec<(&'a Group, String)> {
     let mut all = Vec::new();
-    for extension in EXTENSIONS {
-        visit(scenario, extension.owner(), &mut Vec::new(), &mut |path| {
-            all.push((
-                *extension,
-                path.iter().copied().map(str::to_owned).collect(),
-            ));
+    for group in groups {
+        visit(scenario, group.owner, &mut String::new(), &mut |path| {
+            all.push((*group, path.to_owned()));
         });
     }
     all
 }
 
-fn visit<'a>(
-    value: &'a Value,
-    pattern: &[&str],
-    path: &mut Vec<&'a str>,
-    found: &mut dyn FnMut(&[&str]),
-) {
-    let Value::Object(entries) = value else {
-        return;
-    };
-    let Some((first, rest)) = pattern.split_first() else {
-        return found(path);
+fn visit(value: &Value, pattern: &[&str], path: &mut String, found: &mut dyn FnMut(&str)) {
+    let Some((&first, rest)) = pattern.split_first() else {
+        return value.is_object().then(|| found(path)).unwrap_or_default();
     };
     if let Some((tag, word)) = first.split_once('=') {
-        if crate::scenario::pattern::admits(tag, word, &value[tag]) {
+        if admits(tag, word, &value[tag]) {
             visit(value, rest, path, found);
         }
         return;
     }
-    for (key, entry) in entries
-        .iter()
-        .filter(|(key, _)| *first == "*" || key == first)
-    {
-        path.push(key);
-        visit(entry, rest, path, found);
-        path.pop();
+    let is_deep = first == "**";
+    if is_deep {
+        visit(value, rest, path, found);
+    }
+    // A name with a dot is invalid, and its path would be ambiguous.
+    let mut descend = |key: &str, inner: &Value| {
+        if !key.contains('.') {
+            let length = path.len();
+            path.extend((length > 0).then_some('.'));
+            path.push_str(key);
+            visit(inner, if is_deep { pattern } else { rest }, path, found);
+            path.truncate(length);
+        }
+    };
+    match value {
+        Value::Object(map) if first.starts_with('*') => {
+            map.iter().for_each(|(key, inner)| descend(key, inner))
+        }
+        Value::Array(items) if first.starts_with('*') => {
+            (items.iter().enumerate())
+                .for_each(|(index, inner)| descend(&index.to_string(), inner));
+        }
+        _ => value
+            .get(first)
+            .into_iter()
+            .for_each(|inner| descend(first, inner)),
     }
 }
 
 /// The owner at a path that [`all`] returned.
 pub(super) fn get_mut<'a>(
     scenario: &'a mut Value,
-    path: &[String],
+    path: &str,
 ) -> Option<&'a mut Map<String, Value>> {
-    path.iter()
-        .try_fold(scenario, |value, key| value.get_mut(key))?
-        .as_object_mut()
+    let owner = path
+        .split_terminator('.')
+        .try_fold(scenario, |value, key| match value {
+            Value::Array(items) => items.get_mut(key.parse::<usize>().ok()?),
+            value => value.get_mut(key),
+        });
+    owner?.as_object_mut()
 }

@@ -5,7 +5,7 @@
 //! there are such entries, so the planner notices if a program clears the map. Neither appears in a document.
 
 use netsplit_base::params::{Field, Issues, Path};
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 use crate::scenario::{Provenance, Scenario};
 
@@ -16,37 +16,57 @@ const EXTENDED: u32 = u32::MAX;
 
 const ADVICE: &str = "change this scenario through its `Document`";
 
-fn prefix(path: &str) -> String {
-    format!("{PREFIX}{} ", Value::from(path))
+/// Extension values that differ from their defaults, by path.
+pub type Settings = Map<String, Value>;
+
+/// The entries for the paths that start with `path`.
+fn entries<'a>(scenario: &'a Scenario, path: &str) -> impl Iterator<Item = &'a str> {
+    let mut prefix = format!("{PREFIX}{}", Value::from(path));
+    prefix.pop();
+    let from = scenario.provenance.range(prefix.clone()..);
+    from.map_while(move |(entry, _)| entry.starts_with(&prefix).then_some(entry.as_str()))
 }
 
-/// The first entry that starts with a prefix.
-fn entry<'a>(scenario: &'a Scenario, prefix: &str) -> Option<&'a str> {
-    let (entry, _) = scenario.provenance.range(prefix.to_owned()..).next()?;
-    entry.starts_with(prefix).then_some(entry)
+fn entry(path: &str, value: &Value) -> String {
+    format!("{PREFIX}{} {value}", Value::from(path))
 }
 
-pub(super) fn insert(scenario: &mut Scenario, path: &str, value: &Value) {
-    scenario.v = EXTENDED;
-    scenario
-        .provenance
-        .insert(format!("{}{value}", prefix(path)), Provenance::Declared);
+pub(super) fn store(scenario: &mut Scenario, settings: &Settings) {
+    for (path, value) in settings {
+        scenario.v = EXTENDED;
+        scenario
+            .provenance
+            .insert(entry(path, value), Provenance::Declared);
+    }
 }
 
-/// The entry for a path, and its value.
-pub(super) fn get<'a>(scenario: &'a Scenario, path: &str) -> Option<(&'a str, Value)> {
-    let prefix = prefix(path);
-    let entry = entry(scenario, &prefix)?;
-    Some((entry, serde_json::from_str(&entry[prefix.len()..]).ok()?))
+/// The stored values whose paths start with `path`.
+pub(super) fn below(scenario: &Scenario, path: &str) -> Settings {
+    if scenario.provenance.is_empty() {
+        return Settings::new();
+    }
+    let parse = |entry: &str| {
+        let (path, value) = entry[PREFIX.len()..].split_once("\" ")?;
+        Some((path[1..].to_owned(), serde_json::from_str(value).ok()?))
+    };
+    entries(scenario, path).filter_map(parse).collect()
 }
 
-pub(super) fn is_empty(scenario: &Scenario) -> bool {
-    entry(scenario, PREFIX).is_none()
+/// Removes the entries of these values from a scenario's JSON.
+pub(super) fn erase<'a>(
+    written: &mut Value,
+    settings: impl Iterator<Item = (&'a String, &'a Value)>,
+) {
+    for (path, value) in settings {
+        if let Some(all) = written["provenance"].as_object_mut() {
+            all.remove(&entry(path, value));
+        }
+    }
 }
 
 /// Refuses an entry that was read from JSON. Writing a scenario leaves one only if its owner is missing.
 pub(super) fn refuse_entries(scenario: &Scenario, issues: &mut Issues) {
-    if let Some(entry) = entry(scenario, PREFIX) {
+    if let Some(entry) = entries(scenario, "").next() {
         let setting: String = entry[PREFIX.len()..]
             .chars()
             .filter(|c| !c.is_control())
@@ -61,7 +81,7 @@ pub(super) fn refuse_entries(scenario: &Scenario, issues: &mut Issues) {
 
 /// Refuses a scenario from which a program has removed the entries, or the owner of one.
 pub(crate) fn check(scenario: &Scenario, issues: &mut Issues) {
-    if !is_empty(scenario) {
+    if entries(scenario, "").next().is_some() {
         Scenario::read(&scenario.write(), &Path::root(), issues);
     } else if scenario.v == EXTENDED {
         let problem = format!(

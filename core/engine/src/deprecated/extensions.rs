@@ -1,13 +1,11 @@
-//! Settings that the released plan types have no field for.
-//!
-//! `NodeSettings` and `RouteSettings` are exhaustive, so the values live in private fields of a node's `Handlers` and of a route's
-//! `MessageTimes`.
+//! Released type maps on nodes and routes. The planner stores nothing in them.
 
 use std::any::Any;
 use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
-use super::Settings;
+use crate::plan::Settings;
+use crate::plan::options::RouteOptions;
 
 /// Additional settings of a node or route (caller-to-callee edge): at most one value of each type.
 #[derive(Clone, Default)]
@@ -55,4 +53,28 @@ impl Settings {
     pub fn route_extensions_mut(&mut self, route: usize) -> &mut Extensions {
         &mut self.message_times[route].extensions
     }
+}
+
+/// Markers that a program can add to a route.
+pub mod data_access {
+    /// A request keeps its pooled connection until its handler ends.
+    #[derive(Clone, Copy, Debug)]
+    pub struct HoldsConnection;
+
+    /// Reads prefer the callee's followers to its primary.
+    #[derive(Clone, Copy, Debug)]
+    pub struct ReadsFromFollowers;
+}
+
+/// Adds the markers of a route to its options.
+#[inline]
+pub(crate) fn with_markers(
+    mut options: RouteOptions,
+    settings: &Settings,
+    route: usize,
+) -> RouteOptions {
+    let markers = settings.route_extensions(route);
+    options.holds_connection |= markers.get::<data_access::HoldsConnection>().is_some();
+    options.reads_from_followers |= markers.get::<data_access::ReadsFromFollowers>().is_some();
+    options
 }

@@ -1,0 +1,4 @@
+//! Items that only other Netsplit crates need. They are no API, and any release may change them.
+
+pub use crate::plan::assumptions::Assumptions;
+pub use crate::plan::options::{PlanOptions, RouteOptions};

@@ -1,0 +1,87 @@
+//! The settings that the released plan types have no field for.
+//!
+//! `Plan` and `Settings` are exhaustive, so the options travel in a private field that the `Handlers` of all nodes share.
+
+use std::sync::Arc;
+
+use super::assumptions::Assumptions;
+use super::{LifecycleSettings, Notice, Settings};
+
+/// The settings of a plan that have no field in its released types.
+#[derive(Clone, Debug, Default)]
+pub struct PlanOptions {
+    /// The lifecycle of each node, by index.
+    pub lifecycles: Vec<LifecycleSettings>,
+    /// The options of each route, by index.
+    pub routes: Vec<RouteOptions>,
+    /// The guesses that the results depend on.
+    pub assumptions: Assumptions,
+    /// True if the scenario is a lab.
+    pub is_lab: bool,
+    /// The notice of the first enabled fault whose target has no instance.
+    pub missing_target: Option<Notice>,
+}
+
+/// The settings of a route that `RouteSettings` has no field for.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct RouteOptions {
+    /// True if a request keeps its pooled connection until its handler ends.
+    pub holds_connection: bool,
+    /// True if reads prefer the callee's followers to its primary.
+    pub reads_from_followers: bool,
+}
+
+/// The options of a plan that a program has built by hand.
+pub(super) static NONE: PlanOptions = PlanOptions {
+    lifecycles: Vec::new(),
+    routes: Vec::new(),
+    assumptions: Assumptions {
+        fit: None,
+        capacity: None,
+        slos: None,
+        prices: None,
+        assumed_slos: Vec::new(),
+    },
+    is_lab: false,
+    missing_target: None,
+};
+
+impl PlanOptions {
+    /// The options that belong to one version of a plan's settings.
+    pub fn of(settings: &Settings) -> &Self {
+        let mut nodes = settings.nodes.iter();
+        nodes
+            .find_map(|node| node.handlers.options.as_deref())
+            .unwrap_or(&NONE)
+    }
+
+    /// The options of a route.
+    #[inline]
+    pub fn route(settings: &Settings, route: usize) -> RouteOptions {
+        let own = Self::of(settings).routes.get(route).copied();
+        crate::deprecated::extensions::with_markers(own.unwrap_or_default(), settings, route)
+    }
+
+    /// Makes these the options of `settings`.
+    pub fn store(self, settings: &mut Settings) {
+        let shared = Arc::new(self);
+        for node in &mut settings.nodes {
+            node.handlers.options = Some(Arc::clone(&shared));
+        }
+    }
+
+    /// Changes the options of `settings`.
+    pub fn edit(settings: &mut Settings, edit: impl FnOnce(&mut Self)) {
+        let mut own = Self::of(settings).clone();
+        edit(&mut own);
+        own.store(settings);
+    }
+
+    /// Sets the assumptions, and the texts of the SLOs that an importer chose.
+    pub fn assume(&mut self, assumptions: Assumptions, assumed_slos: Vec<String>) {
+        self.assumptions = Assumptions {
+            assumed_slos,
+            ..assumptions
+        };
+    }
+}

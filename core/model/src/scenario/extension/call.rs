@@ -1,0 +1,173 @@
+//! The extension keys of a call, and [`WholeCall`], which has them beside the released fields.
+
+use std::ops::Deref;
+
+use netsplit_base::params::{Field, Issues, Path, declare};
+use netsplit_base::time::Span;
+use serde_json::{Value, json};
+
+use super::group::{Group, groups};
+use super::{field, owners, storage};
+use crate::scenario::{Call, Failed, Scenario};
+
+groups! {
+    /// The keys of a call that [`Call`] has no field for.
+    pub struct CallKeys in ["calls", "*"] {
+        /// The keys of `connections`.
+        connections: PoolOptions = ["connections"];
+        /// The keys of `bulkhead`.
+        bulkhead: InstanceLimits = ["bulkhead"];
+        /// The keys of a token bucket `limit`.
+        limit: UserLimit = ["limit", "by=token-bucket"];
+        /// The keys of `retry`.
+        retry: RetryKeys = ["retry"];
+        /// The keys of `eject`.
+        eject: EjectKeys = ["eject"];
+    }
+}
+
+declare! {
+    /// Further keys of a retry policy.
+    pub struct RetryKeys {
+        /// Redispatch interval, as in HAProxy: only every nth retry follows `host`, and is sent without backoff. The other retries go to
+        /// the instance that just failed, unless that instance is marked down. If omitted, every retry follows `host`.
+        redispatch: Option<u32> = None, in 2.0..=100.0, @fixed;
+        /// The failure types after which a retry waits for the backoff delay. Other failures are retried immediately. If omitted, the
+        /// backoff applies to every retry.
+        backoff_on: Option<Vec<Failed>> = None, @fixed;
+        /// Whether a retry on `refused` also covers the requests that a crashing instance had already received. HAProxy retries
+        /// these only with `retry-on empty-response`.
+        after_reset: bool = true, @fixed;
+    }
+}
+
+declare! {
+    /// Further keys of outlier detection.
+    pub struct EjectKeys {
+        /// Counts an error response towards ejection only if the retry policy allows a retry of that response, as in nginx. Timeouts
+        /// and refused connections count even without a retry.
+        retried_only: bool = false, @fixed;
+    }
+}
+
+declare! {
+    /// The per-instance limits of a bulkhead.
+    pub struct InstanceLimits {
+        /// Maximum number of concurrent requests to each instance of the callee, in instance order, like `maxconn` in HAProxy and
+        /// `max_conns` in nginx. The last entry also applies to all further instances, and 0 means unlimited. Load balancing skips an
+        /// instance that is at its limit. `permits` still limits the total.
+        instance_permits: Vec<u32> = Vec::new(), @fixed;
+        /// Queues a request at the instance that load balancing picks, even if other instances are below their `instance_permits`, as
+        /// HAProxy does with hashing. Each instance then has a queue of size `queue`.
+        sticky: bool = false, @fixed;
+    }
+}
+
+declare! {
+    /// The scope of a rate limit.
+    pub struct UserLimit {
+        /// Applies the rate limit to each user separately, like a limit per client address in nginx. In an open-loop workload without
+        /// `users`, every request comes from a new user and is never limited.
+        per_user: bool = false, @fixed;
+    }
+}
+
+declare! {
+    /// How a pool opens connections, and when they return to it.
+    pub struct PoolOptions {
+        /// Connect timeout: the time limit of each round trip that opens a connection. Defaults to the call's `timeout`, or else
+        /// to `wait` if the callee has several instances.
+        connect_timeout: Option<Span> = None, in 0.000_01..=3600.0;
+        /// Holds a connection from a request's first call until its handler ends, as an open transaction or an ORM session does.
+        /// A slow call to another service then exhausts the connection pool.
+        hold: bool = false, @fixed;
+    }
+}
+
+impl InstanceLimits {
+    /// True if the bulkhead treats the instances separately.
+    pub(crate) fn has_effect(&self) -> bool {
+        self.sticky || self.instance_permits.iter().any(|limit| *limit > 0)
+    }
+}
+
+/// A call with all its keys. It dereferences to the released fields.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct WholeCall {
+    /// The released fields.
+    pub call: Call,
+    /// The extension keys.
+    pub keys: CallKeys,
+}
+
+/// The owner of a lone call's keys.
+const LONE: &str = "calls.call.";
+
+impl WholeCall {
+    /// The call with this name. A call without an entry has the default policies.
+    pub fn of(scenario: &Scenario, name: &str) -> Self {
+        Self {
+            call: scenario.calls.get(name).cloned().unwrap_or_default(),
+            keys: CallKeys::of(scenario, name),
+        }
+    }
+
+    /// Parses call policies from JSON that is not part of a scenario.
+    pub fn read(value: &Value, issues: &mut Issues) -> Option<Self> {
+        let mut scenario = std::borrow::Cow::Owned(json!({ "calls": { "call": value } }));
+        let settings = field::take(CallKeys::GROUPS, &mut scenario, &Path::root(), issues);
+        for issue in &mut issues.0 {
+            issue.path = issue.path.trim_start_matches(LONE).to_owned();
+        }
+        let call = Call::read(&scenario["calls"]["call"], &Path::root(), issues)?;
+        let keys = CallKeys::decode(&settings?, "call");
+        Some(Self { call, keys })
+    }
+
+    /// The JSON of the call, with every default.
+    pub fn write(&self) -> Value {
+        let mut scenario = json!({ "calls": { "call": self.call.write() } });
+        field::put(
+            CallKeys::GROUPS,
+            &mut scenario,
+            &mut self.keys.encode("call"),
+        );
+        scenario["calls"]["call"].take()
+    }
+
+    /// The paths of the extension keys that differ from their defaults, such as `retry.redispatch`.
+    pub fn extension_paths(&self) -> Vec<String> {
+        let settings: storage::Settings = self.keys.encode("call");
+        let paths = settings.keys().map(|path| path[LONE.len()..].to_owned());
+        paths.collect()
+    }
+
+    /// The path and the default of every extension key that the call's policies can have.
+    pub fn extension_defaults(&self) -> Vec<(String, &'static Value)> {
+        let (scenario, mut all) = (
+            json!({ "calls": { "call": self.call.write() } }),
+            Vec::new(),
+        );
+        for (group, owner) in owners::all(CallKeys::GROUPS, &scenario) {
+            for (key, default) in Group::defaults(group) {
+                all.push((owners::join(&owner, key)[LONE.len()..].to_owned(), default));
+            }
+        }
+        all
+    }
+}
+
+impl From<Call> for WholeCall {
+    fn from(call: Call) -> Self {
+        let keys = CallKeys::default();
+        Self { call, keys }
+    }
+}
+
+impl Deref for WholeCall {
+    type Target = Call;
+
+    fn deref(&self) -> &Call {
+        &self.call
+    }
+}

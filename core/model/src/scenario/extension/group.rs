@@ -1,0 +1,150 @@
+//! A group of extension keys: a declared struct, and the objects of a scenario that have its keys.
+
+use std::sync::OnceLock;
+
+use netsplit_base::params::{self, Field, Held, Issues, Path};
+use serde_json::{Map, Value};
+
+use super::owners;
+use super::storage::Settings;
+use crate::scenario::defaults;
+
+/// A declared struct whose keys appear in other objects, its *owners*. Every key needs a default that changes nothing.
+pub struct Group {
+    /// The [pattern](crate::scenario::pattern) of the owners' paths.
+    pub(super) owner: &'static [&'static str],
+    /// True if the keys are optional counts of the owner, and the group holds only the values that are percentages.
+    pub(super) is_percentages: bool,
+    pub(super) schema: fn() -> Value,
+    /// Validates the keys of one owner.
+    pub(super) read: fn(&Value, &Path, &mut Issues) -> Option<Box<dyn Held>>,
+    /// Every read and write of a scenario needs the defaults, so they are listed once.
+    defaults: &'static OnceLock<Map<String, Value>>,
+}
+
+impl Group {
+    /// The group of the keys that `T` declares.
+    pub const fn new<T: Field + 'static>(
+        owner: &'static [&'static str],
+        is_percentages: bool,
+        defaults: &'static OnceLock<Map<String, Value>>,
+    ) -> Self {
+        Self {
+            owner,
+            is_percentages,
+            schema: T::schema,
+            read: |keys, path, issues| Some(Box::new(T::read(keys, path, issues)?)),
+            defaults,
+        }
+    }
+
+    /// The keys with their defaults.
+    pub(super) fn defaults(&self) -> &'static Map<String, Value> {
+        self.defaults.get_or_init(|| {
+            let mut all = Vec::new();
+            self.values(&Settings::new(), "").listed("", &mut all);
+            let own = all.into_iter().filter(|(path, param)| path == param.name);
+            own.map(|(key, param)| (key, param.default)).collect()
+        })
+    }
+
+    /// The values of the owner at a path.
+    pub(super) fn values(&self, settings: &Settings, owner: &str) -> Box<dyn Held> {
+        let read = |keys| (self.read)(&keys, &Path::root(), &mut Issues::default());
+        let values = read(self.stored(settings, owner)).or_else(|| read(Map::new().into()));
+        values.expect("every key has a default")
+    }
+
+    fn stored(&self, settings: &Settings, owner: &str) -> Value {
+        if settings.is_empty() {
+            return Map::new().into();
+        }
+        let value = |key: &String| {
+            Some((
+                key.clone(),
+                settings.get(&owners::join(owner, key))?.clone(),
+            ))
+        };
+        self.defaults().keys().filter_map(value).collect()
+    }
+
+    /// The values in the call, node, fault or step `name`.
+    pub fn decode<T: Field>(&self, settings: &Settings, name: &str) -> T {
+        // Only a program that edits the stored entries can make them invalid, and `check` refuses those.
+        params::read(&self.stored(settings, &owners::path(self.owner, name)))
+            .unwrap_or_else(|_| defaults())
+    }
+
+    /// Adds the values of the owner at a path that differ from their defaults.
+    pub(super) fn encode(&self, values: &dyn Held, owner: &str, settings: &mut Settings) {
+        let values = values.written();
+        for (key, default) in self.defaults() {
+            if values[key] != *default {
+                settings.insert(owners::join(owner, key), values[key].clone());
+            }
+        }
+    }
+}
+
+/// Declares a struct with one field for each group of a call, node, fault or step. The first pattern matches those objects, and
+/// each field's pattern continues from there.
+macro_rules! groups {
+    ($(#[doc = $about:literal])+ pub struct $name:ident in [$($root:literal),+] $fields:tt) => {
+        groups! { @expand $(#[doc = $about])+ $name [$($root),+] $fields }
+    };
+    (
+        @expand $(#[doc = $about:literal])+ $name:ident $root:tt {
+            $( $(#[doc = $help:literal])+ $field:ident: $type:ty = $owner:tt $(, @$mark:ident)?; )+
+        }
+    ) => {
+        $(#[doc = $about])+
+        #[derive(Clone, PartialEq, Debug)]
+        pub struct $name {
+            $( $(#[doc = $help])+ pub $field: $type, )+
+        }
+
+        impl $name {
+            pub(super) const GROUPS: &[&super::Group] = &[$({
+                static DEFAULTS: std::sync::OnceLock<serde_json::Map<String, serde_json::Value>> = std::sync::OnceLock::new();
+                static GROUP: super::Group = super::Group::new::<$type>(groups!(@join $root $owner), groups!(@marked $($mark)?), &DEFAULTS);
+                &GROUP
+            }),+];
+
+            /// The keys of the object with this name in a scenario.
+            pub fn of(scenario: &crate::scenario::Scenario, name: &str) -> Self {
+                let owner = super::owners::path(&$root, name);
+                Self::decode(&super::storage::below(scenario, &owner), name)
+            }
+
+            fn decode(settings: &super::storage::Settings, name: &str) -> Self {
+                static DEFAULT: std::sync::OnceLock<$name> = std::sync::OnceLock::new();
+                let decode = || {
+                    let mut groups = Self::GROUPS.iter();
+                    Self { $( $field: groups.next().expect("each field has a group").decode(settings, name), )+ }
+                };
+                if settings.is_empty() { DEFAULT.get_or_init(decode).clone() } else { decode() }
+            }
+
+            /// The values that differ from their defaults, by their paths in the object with this name.
+            pub fn encode(&self, name: &str) -> super::storage::Settings {
+                let mut settings = super::storage::Settings::new();
+                let fields: &[&dyn netsplit_base::params::Held] = &[$( &self.$field ),+];
+                for (group, values) in Self::GROUPS.iter().zip(fields) {
+                    group.encode(*values, &super::owners::path(group.owner, name), &mut settings);
+                }
+                settings
+            }
+        }
+
+        impl Default for $name {
+            fn default() -> Self {
+                Self::decode(&super::storage::Settings::new(), "")
+            }
+        }
+    };
+    (@join [$($root:literal),*] [$($rest:literal),*]) => { &[$($root,)* $($rest),*] };
+    (@marked) => { false };
+    (@marked percentages) => { true };
+}
+
+pub(super) use groups;

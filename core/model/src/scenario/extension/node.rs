@@ -1,0 +1,88 @@
+//! The extension keys of a node.
+
+use netsplit_base::params::{Share, declare};
+use netsplit_base::time::Span;
+use netsplit_engine::plan::LifecycleSettings;
+
+use super::group::groups;
+
+groups! {
+    /// The keys of a node that the struct of its kind has no field for. The groups of other kinds have their defaults.
+    pub struct NodeKeys in ["nodes", "*"] {
+        /// The keys of leader-follower `replication`.
+        followers: FollowerOptions = ["kind=store|database", "replication", "mode=leader-follower"];
+        /// The keys of a service.
+        endpoints: EndpointRemoval = ["kind=service"];
+        /// The keys of `autoscale`.
+        autoscale: LagTarget = ["kind=service", "autoscale"];
+        /// The keys of `startup`.
+        startup: StartupProbeSwitch = ["kind=service", "startup"];
+        /// The counts of `rollout` that are percentages.
+        percentages: RolloutPercentages = ["kind=service", "rollout"], @percentages;
+        /// The keys of `rollout`.
+        rollout: ReplacementPolicy = ["kind=service", "rollout"];
+    }
+}
+
+declare! {
+    /// The removal of replicas from their callers' endpoint lists.
+    pub struct EndpointRemoval {
+        /// Endpoint propagation delay: how long callers keep sending requests to a replica after it starts to terminate or stops
+        /// being ready. A rollout drops requests unless the preStop delay (`shutdown.delay`) is longer.
+        endpoint_delay: Span = LifecycleSettings::ENDPOINT_DELAY, in 0.0..=3600.0, @fixed;
+        /// Whether a replica whose process has exited is removed from load balancing even without a readiness probe, as a pod is
+        /// removed from its Kubernetes Service.
+        remove_exited: bool = false, @fixed;
+    }
+}
+
+declare! {
+    /// The switch of a startup probe.
+    pub struct StartupProbeSwitch {
+        /// Whether the replica has a startup probe. Without a startup probe, the liveness and readiness probes run during the boot
+        /// and fail, and a replica without a readiness probe receives requests while it boots.
+        probe: bool = true, @fixed;
+    }
+}
+
+declare! {
+    /// Autoscaling on consumer lag.
+    pub struct LagTarget {
+        /// Target consumer lag per replica, in events (`lagThreshold` in KEDA). If `lag` is set, the autoscaler scales on the
+        /// service's total consumer lag instead of its utilisation.
+        lag: Option<u32> = None, in 1.0..=1_000_000_000.0, @fixed;
+    }
+}
+
+declare! {
+    /// The counts of a rollout that are given as percentages of the desired replicas.
+    pub struct RolloutPercentages {
+        /// Extra replicas, rounded up.
+        max_surge: Option<Share> = None, in 0.0..=10.0, @fixed;
+        /// Unavailable replicas, rounded down.
+        max_unavailable: Option<Share> = None, in 0.0..=1.0, @fixed;
+        /// Canary replicas, rounded up.
+        canary: Option<Share> = None, in 0.000_1..=1.0, @fixed;
+    }
+}
+
+declare! {
+    /// When a rollout replaces a terminating replica.
+    pub struct ReplacementPolicy {
+        /// Counts terminating replicas towards `max_surge`. With a surge of 0, a new replica then starts only after the old replica
+        /// has exited, as in a Kubernetes `StatefulSet`.
+        wait_for_exit: bool = false, @fixed;
+    }
+}
+
+declare! {
+    /// The operations that depend on followers.
+    pub struct FollowerOptions {
+        /// The minimum number of replicas, including the leader, that store a write before `sync` or `semi-sync` replication
+        /// acknowledges it. With 2, commits block while no standby is reachable, as with PostgreSQL's `synchronous_standby_names`.
+        min_in_sync_replicas: u32 = 1, in 1.0..=9.0, @fixed;
+        /// Whether callers also send reads to the leader when followers may serve them. Turn it off to read from replicas only, as
+        /// through a reader endpoint.
+        leader_reads: bool = true;
+    }
+}

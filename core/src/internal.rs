@@ -1,0 +1,5 @@
+//! Items that only Netsplit's own programs need. They are no API, and any release may change them.
+
+pub use netsplit_base::internal::*;
+pub use netsplit_interop::internal::*;
+pub use netsplit_model::internal::*;
