@@ -1,26 +1,24 @@
 // Finishes the site at the end of each build; Trunk runs this.
 
 import { createHash } from "node:crypto";
-import { readFileSync, readdirSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { bundle } from "./bundle.mjs";
 import { reorderFunctions } from "./function-order.mjs";
 import { writeProvisional } from "./provisional.mjs";
 import { writeRuntime } from "./runtime.mjs";
 import { compress, generate } from "./site.mjs";
+import { TOOL_FILES, copyTools } from "./tools.mjs";
 
-const { TRUNK_STAGING_DIR: site } = process.env;
+const { TRUNK_STAGING_DIR: site, NETSPLIT_SERVING: serving } = process.env;
 const program = readdirSync(site).find((name) => /^netsplit-web-\w+_bg\.wasm$/.test(name));
 if (!program) throw new Error(`there is no program in ${site}`);
 if (process.env.TRUNK_PROFILE === "release") reorderFunctions(path.join(site, program));
 
-// Trunk does not hash the files of a worker binary. Without a hash, a new page could load cached tools of an older build.
-const suffixes = [".js", "_bg.wasm"];
-const unhashed = (suffix) => path.join(site, `netsplit-tools${suffix}`);
+// Without a hash, a new page could load cached tools of an older build. While serving, the tools are built later.
 const hash = createHash("sha256");
-for (const suffix of suffixes) hash.update(readFileSync(unhashed(suffix)));
+for (const { file } of TOOL_FILES) hash.update(serving ? String(Date.now()) : readFileSync(file));
 const tools = `netsplit-tools-${hash.digest("hex").slice(0, 16)}`;
-for (const suffix of suffixes) renameSync(unhashed(suffix), path.join(site, tools + suffix));
 
 // Files with stable names have placeholders for the values that change with each build.
 const values = { PROGRAM: program.replace("_bg.wasm", ""), TOOLS: tools, WASM_BYTES: statSync(path.join(site, program)).size };
@@ -30,7 +28,10 @@ for (const name of ["index.html", "netsplit.js", "products.js", "challenge.js", 
 }
 
 await bundle(site);
-writeRuntime(site);
-if (process.env.TRUNK_PROFILE === "release") compress(site);
-if (process.env.NETSPLIT_SERVING) writeProvisional(site);
-else await generate(site);
+if (serving) writeProvisional(site);
+else {
+  copyTools(site, tools);
+  writeRuntime(site);
+  if (process.env.TRUNK_PROFILE === "release") compress(site);
+  await generate(site);
+}

@@ -1,11 +1,13 @@
-// Runs beside `trunk serve`: copies saved style sheets into the served site, and generates its other pages in the background.
+// Runs beside `trunk serve`: copies saved style sheets into the served site, and builds its tools and other pages in the background.
 // It exits when its standard input closes, which Trunk holds open.
 
 import { copyFileSync, existsSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { TEMPLATE } from "./provisional.mjs";
+import { writeRuntime } from "./runtime.mjs";
 import { filesIn, generate } from "./site.mjs";
+import { buildTools, copyTools } from "./tools.mjs";
 
 const POLL_MS = 300;
 
@@ -49,9 +51,15 @@ function copySheets() {
 }
 
 async function generatePages() {
-  console.log("The playground is ready. Building the gallery and the manual in the background.");
+  console.log("The playground is ready. Building the tools, the gallery and the manual in the background.");
+  const [[tools]] = links(template, /data-tools="([^"]+)"/g);
+  if (!existsSync(path.join(site, "runtime"))) {
+    await buildTools();
+    copyTools(site, tools);
+    writeRuntime(site);
+  }
   await generate(site, template);
-  console.log("The gallery and the manual are ready.");
+  console.log("The tools, the gallery and the manual are ready.");
 }
 
 process.stdin.on("close", () => process.exit()).resume();

@@ -16,13 +16,13 @@ export function filesIn(folder) {
 }
 
 /**
- * Runs a native program, without the toolchain and flags of the page.
+ * Runs a program; by default a native one, without the toolchain and flags of the page.
  * @param {string} program
  * @param {string[]} args
+ * @param {NodeJS.ProcessEnv} env
  */
-async function run(program, args) {
-  const env = { ...process.env, RUSTUP_TOOLCHAIN: undefined, CARGO_ENCODED_RUSTFLAGS: undefined };
-  const [code] = await once(spawn(program, args, { env, stdio: ["ignore", "inherit", "inherit"] }), "exit");
+export async function run(program, args, env = { ...process.env, RUSTUP_TOOLCHAIN: undefined, CARGO_ENCODED_RUSTFLAGS: undefined }) {
+  const [code] = await once(spawn(program, args, { env, stdio: ["ignore", "inherit", "inherit"], shell: process.platform === "win32" && program === "wasm-opt" }), "exit");
   if (code !== 0) throw new Error(`${path.basename(program)} failed`);
 }
 

@@ -17,6 +17,8 @@ permissions:
 env:
   CARGO_INCREMENTAL: 0
   CARGO_TERM_COLOR: always
+  # Clippy denies warnings, and a new release has new lints. Raise this in a commit that fixes them.
+  RUST: "1.95.0"
   NETSPLIT_SITE_URL: ${{ vars.NETSPLIT_SITE_URL }}
 
 jobs:
@@ -31,8 +33,8 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 24
-      - run: rustup toolchain install stable --profile minimal --component clippy,rustfmt --target wasm32-unknown-unknown
-      - run: rustup default stable
+      - run: rustup toolchain install $RUST --profile minimal --component clippy,rustfmt --target wasm32-unknown-unknown
+      - run: rustup default $RUST
       - uses: actions/cache@v6
         with:
           path: |
@@ -40,8 +42,8 @@ jobs:
             ~/.cargo/registry
             ~/.cargo/git
             target
-          key: ${{ runner.os }}-${{ hashFiles('Cargo.lock', 'xtask/src/setup/*.rs') }}
-          restore-keys: ${{ runner.os }}-
+          key: ${{ runner.os }}-${{ env.RUST }}-${{ hashFiles('Cargo.lock', 'xtask/src/setup/*.rs') }}
+          restore-keys: ${{ runner.os }}-${{ env.RUST }}-
       # `--full` installs mdBook and Hugo from conda-forge.
       - if: github.event_name == 'schedule'
         uses: mamba-org/setup-micromamba@v2
@@ -69,8 +71,8 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 24
-      - run: rustup toolchain install stable --profile minimal --target wasm32-unknown-unknown
-      - run: rustup default stable
+      - run: rustup toolchain install $RUST --profile minimal --target wasm32-unknown-unknown
+      - run: rustup default $RUST
       - run: cargo xtask test ${{ matrix.stage }}
       # The deployed site is the release build that this job has tested.
       - if: matrix.stage == 'release' && github.ref == 'refs/heads/main'
@@ -78,6 +80,28 @@ jobs:
         with:
           path: dist
 
+  rust-version:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - name: Check the workspace with the oldest supported Rust
+        run: |
+          version="$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)"
+          rustup toolchain install "${version:?}" --profile minimal
+          cargo "+$version" check --workspace --all-targets --locked
+
+  # A new advisory does not block deployment.
+  audit:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - run: rustup toolchain install $RUST --profile minimal
+      - run: rustup default $RUST
+      - run: cargo xtask audit
+
+  # These jobs follow the newest stable Rust, and do not block deployment.
   platform:
     strategy:
       fail-fast: false

@@ -27,7 +27,7 @@
 //!
 //! # Crates and features
 //!
-//! This crate is a facade over seven crates. Depend on `netsplit-machines` or `netsplit-checker` directly if you need only the state
+//! This crate is a facade over several crates. Depend on `netsplit-machines` or `netsplit-checker` directly if you need only the state
 //! machines or the history checkers. Internals and the released names of renamed items compile but are hidden here;
 //! `docs/upgrading.md` lists the replacements.
 //!
@@ -69,11 +69,7 @@ pub use netsplit_model::{
 // Internals that the page and the CLI use.
 
 #[doc(hidden)]
-pub mod editor;
-#[doc(hidden)]
 pub mod internal;
-#[doc(hidden)]
-pub mod session;
 
 #[doc(hidden)]
 pub use netsplit_base::sort;
@@ -83,6 +79,8 @@ pub use netsplit_engine::{driver, gate, kernel, letters, observer, packet, paylo
 pub use netsplit_interop::block;
 #[doc(hidden)]
 pub use netsplit_model::{assumptions, planner};
+#[doc(hidden)]
+pub use netsplit_session::{editor, session};
 
 // Released names of renamed modules.
 

@@ -2,7 +2,7 @@
 //!
 //! `cargo run -p netsplit-picture --example samples -- <folder>`
 
-#[path = "../tests/samples/mod.rs"]
+#[path = "../tests/pictures/samples/mod.rs"]
 #[allow(
     dead_code,
     missing_docs,

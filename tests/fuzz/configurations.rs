@@ -6,7 +6,6 @@ use netsplit_core::config_import::{Import, ImportFormat, ImportOptions, import_w
 use netsplit_core::input::Refusal;
 use netsplit_core::internal::WholeCall;
 use netsplit_core::params::Issues;
-use netsplit_core::scenario::Call;
 
 use crate::choices::Choices;
 use crate::{check_refusal, files, fuzz, text_mutation, try_found};

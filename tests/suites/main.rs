@@ -12,6 +12,8 @@ mod advice;
 #[cfg(not(target_arch = "wasm32"))]
 mod behaviour;
 #[cfg(not(target_arch = "wasm32"))]
+mod call_keys;
+#[cfg(not(target_arch = "wasm32"))]
 mod challenges;
 #[cfg(not(target_arch = "wasm32"))]
 mod claims;

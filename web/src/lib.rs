@@ -13,7 +13,7 @@
 //!
 //! No view knows a pattern or a node kind: sliders, metrics and verdicts come from the core's declarations.
 //!
-//! This library exports nothing to JavaScript. Both binaries link it, and each contains only the code that its own exports reach.
+//! This library exports nothing to JavaScript; the binary does.
 
 mod app;
 pub mod browser;

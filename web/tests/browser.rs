@@ -2,8 +2,8 @@
 
 #![cfg(any(target_arch = "wasm32", clippy))]
 
-use netsplit_core::link::Link;
-use netsplit_core::session::Opened;
+use netsplit_model::link::Link;
+use netsplit_session::session::Opened;
 use netsplit_web::browser::{self, address};
 use netsplit_web::store::State;
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};

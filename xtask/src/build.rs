@@ -16,6 +16,20 @@ pub(crate) enum Optimised {
     Everything,
 }
 
+impl Optimised {
+    /// A command with the page's toolchain. `web/tools.mjs` reads the Cargo profile from its environment.
+    pub(crate) fn command(self, program: &str) -> Outcome<Command> {
+        let mut command = toolchain::page_command(program)?;
+        let profile = match self {
+            Self::Nothing => "draft",
+            Self::Engine => "serve",
+            Self::Everything => "page",
+        };
+        command.env("NETSPLIT_PROFILE", profile);
+        Ok(command)
+    }
+}
+
 /// Builds the release site into `dist/` and prints its size.
 pub(crate) fn build() -> Outcome {
     site(Optimised::Everything, &places::dist(), false)?;
@@ -41,7 +55,7 @@ pub(crate) fn trunk(verb: &str, optimised: Optimised, site: &Path) -> Outcome<Co
         Optimised::Everything => (setup::for_release, "--release"),
     };
     install()?;
-    let mut trunk = toolchain::page_command("trunk")?;
+    let mut trunk = optimised.command("trunk")?;
     trunk.args([verb, profile, "--dist"]).arg(site);
     Ok(trunk)
 }

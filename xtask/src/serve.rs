@@ -25,7 +25,8 @@ pub(crate) fn serve(port: u16, optimised: Optimised) -> Outcome {
     let sheets = sheets
         .lines()
         .filter(|own| places::root().join(own).is_file());
-    let mut node = command("node", ["web/serve.mjs"]);
+    let mut node = optimised.command("node")?;
+    node.arg("web/serve.mjs");
     node.arg(&site).args(sheets.clone()).stdin(Stdio::piped());
     node.envs((optimised == Optimised::Everything).then_some(("TRUNK_PROFILE", "release")));
     let watcher = node

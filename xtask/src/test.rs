@@ -296,7 +296,10 @@ fn growth() -> Outcome {
 fn wasm() -> Outcome {
     let mut cargo = in_browser("test")?;
     // Few suites run in the browser, so optimising the largest crate fully would take longer than it saves.
-    cargo.args(["--config", "profile.dev.package.netsplit-model.opt-level=1"]);
+    cargo.args([
+        "--config",
+        "profile.dev.package.netsplit-scenario.opt-level=1",
+    ]);
     cargo.args(["--no-fail-fast", "--lib", "--bins", "--tests"]);
     cargo.arg("--package=netsplit-tests");
     step(

@@ -1,3 +1,5 @@
 //! Items that only other Netsplit crates need. They are no API, and any release may change them.
 
 pub use crate::collections::{Entry, OccupiedEntry, SortedMap, SortedSet, VacantEntry};
+pub use crate::csv::csv_cell;
+pub use crate::lanes::Lanes;

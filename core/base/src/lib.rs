@@ -33,9 +33,11 @@
 mod deprecated;
 
 mod collections;
+mod csv;
 pub mod frame;
 #[doc(hidden)]
 pub mod internal;
+mod lanes;
 pub mod luck;
 pub mod machine;
 pub mod panel;

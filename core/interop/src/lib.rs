@@ -34,13 +34,13 @@
 #[path = "../../../tests/shared_data.rs"]
 mod shared_data;
 
-pub mod block;
 pub mod config_export;
 pub mod config_import;
-pub mod input;
 #[doc(hidden)]
 pub mod internal;
 pub mod latency_import;
 pub mod products;
-pub mod run_export;
 pub mod system_import;
+
+#[doc(inline)]
+pub use netsplit_formats::{block, input, run_export};

@@ -150,8 +150,8 @@ impl Policy {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_analysis::experiment;
     use netsplit_model::presets;
+    use netsplit_model::runner;
     use netsplit_model::scenario::{apply, parameters};
     use serde_json::json;
 
@@ -184,7 +184,7 @@ mod tests {
             apply_settings(&mut by_field, &[(path.clone(), text.clone())]).unwrap();
             apply(&mut document, &path, &text).unwrap_or_else(|issue| panic!("{path}: {issue}"));
             assert_eq!(by_field.scenario(), document.scenario(), "{path}");
-            experiment::run(&document, 1).unwrap_or_else(|issues| panic!("{path}: {issues}"));
+            runner::run(&document, 1).unwrap_or_else(|issues| panic!("{path}: {issues}"));
             let shown = parameters(&document, &document, &node);
             let shown = shown.into_iter().find(|state| state.name == path).unwrap();
             let Some(fields) = default.value.as_object() else {
@@ -210,7 +210,7 @@ mod tests {
             let name = format!("{} {}", policy.product, policy.part);
             apply(&mut document, &path, &policy.text())
                 .unwrap_or_else(|issue| panic!("{name}: {issue}"));
-            experiment::run(&document, 1).unwrap_or_else(|issues| panic!("{name}: {issues}"));
+            runner::run(&document, 1).unwrap_or_else(|issues| panic!("{name}: {issues}"));
             let shown = parameters(&document, &document, "calls.lb->app");
             let shown = shown.into_iter().find(|state| state.name == path);
             assert_eq!(

@@ -12,7 +12,8 @@
 //! | [`figures`] | extracts the state of one mechanism, such as a hash ring, for drawing |
 //! | [`presets`], [`link`] | the labs (`core/model/presets`) and shareable links |
 //!
-//! This crate handles one run at a time. It does not know experiments over many runs, other tools' formats, or any user interface.
+//! This crate has the labs and links, and is a facade over the internal crates `netsplit-scenario` and `netsplit-replay`.
+//! It handles one run at a time. It does not know experiments over many runs, other tools' formats, or any user interface.
 //!
 //! # Example
 //!
@@ -40,16 +41,15 @@ mod deprecated;
 
 #[doc(hidden)]
 pub mod assumptions;
-pub mod evaluation;
-pub mod figures;
 #[doc(hidden)]
 pub mod internal;
 pub mod link;
-pub mod node_kinds;
 pub mod planner;
-pub mod policies;
 pub mod presets;
-pub mod replay;
-pub mod runner;
 pub mod scenario;
-pub mod stores;
+mod story;
+
+#[doc(inline)]
+pub use netsplit_replay::{figures, replay};
+#[doc(inline)]
+pub use netsplit_scenario::{evaluation, node_kinds, policies, runner, stores};

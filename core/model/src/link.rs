@@ -16,6 +16,8 @@ use serde_json::Value;
 use crate::presets;
 use crate::scenario::{ControlState, Document, POSITIONS, apply, controls, differences};
 
+use netsplit_scenario::internal::moves_since;
+pub use netsplit_scenario::internal::{RESERVED_NAMES, is_reserved};
 pub use packed::{pack, unpack};
 pub use stem::Stem;
 pub use view::{LONGEST_NAME, VIEW_NAMES};
@@ -47,15 +49,6 @@ pub const DEFAULT_SEED: u32 = 1;
 
 /// The id of the introductory lab (built-in example scenario), which opens by default.
 pub const DEFAULT_LAB: &str = "start";
-
-/// URL parameters that links reserve. A lab's controls (sliders and switches) cannot have these names.
-pub const RESERVED_NAMES: [&str; 5] = ["lab", "seed", "t", "e", "x"];
-
-/// True if `name` is a reserved URL parameter, which a lab's controls (sliders and switches) cannot use as a name.
-#[doc(hidden)]
-pub fn is_reserved(name: &str) -> bool {
-    view::is_reserved(name) || RESERVED_NAMES.contains(&name)
-}
 
 impl Link {
     /// Parses the query and fragment of a URL. The leading `?` and `#` are optional.
@@ -272,7 +265,7 @@ impl Link {
             return None;
         }
         let states = controls(&self.document, &self.original);
-        let moves = self.document.moves_since(&self.original);
+        let moves = moves_since(&self.document, &self.original);
         let settings: Vec<_> = states
             .into_iter()
             .filter(ControlState::is_changed)

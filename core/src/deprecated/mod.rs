@@ -50,8 +50,3 @@ pub(crate) mod recording {
     pub use netsplit_model::node_kinds::saga::observer::{Saga, SagaStep, sagas};
     pub use netsplit_model::stores::leadership::{LogEntry, ReplicaLog};
 }
-
-pub(crate) mod session {
-    pub use crate::session::{Request as Ask, Response as Answer};
-    pub use netsplit_base::panel::LogLine;
-}

@@ -3,9 +3,9 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use netsplit_core::editor::Edit;
-use netsplit_core::run_export::Format;
-use netsplit_core::session::{Request, Response};
+use netsplit_formats::run_export::Format;
+use netsplit_session::editor::Edit;
+use netsplit_session::session::{Request, Response};
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 

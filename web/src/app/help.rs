@@ -97,7 +97,7 @@ fn further_reading() -> Html {
                 <a href="./validate/">{ "The validation page" }</a>{ " compares the simulator with published results. " }
                 <a href="./check/">{ "The history checker" }</a>{ " checks the consistency of a history recorded from a real system, for example by Jepsen." }
             </p>
-            <p class="source">{ format!("Netsplit {}, engine {}", env!("CARGO_PKG_VERSION"), netsplit_core::ENGINE) }</p>
+            <p class="source">{ format!("Netsplit {}, engine {}", env!("CARGO_PKG_VERSION"), netsplit_engine::ENGINE) }</p>
         </>
     }
 }

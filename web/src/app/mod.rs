@@ -13,7 +13,7 @@ mod tests;
 
 use std::rc::Rc;
 
-use netsplit_core::run_export::Format;
+use netsplit_formats::run_export::Format;
 use yew::prelude::*;
 
 use crate::controls::{panel, prefetch};

@@ -1,7 +1,7 @@
 //! The queue of changes to the settings. The worker applies one change at a time, in order.
 
-use netsplit_core::params::{Issue, Issues};
-use netsplit_core::session::{Amended, Intention, Source};
+use netsplit_base::params::{Issue, Issues};
+use netsplit_session::session::{Amended, Intention, Source};
 
 use crate::store::{FieldInput, HistoryMode, LoadError, PendingChange, State, Step};
 use crate::ui::shared::Shared;

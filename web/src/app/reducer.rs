@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
-use netsplit_core::frame::Frame;
-use netsplit_core::session::{Intention, Opened, Response};
-use netsplit_core::summary::Summary;
+use netsplit_base::frame::Frame;
+use netsplit_base::summary::Summary;
+use netsplit_session::session::{Intention, Opened, Response};
 use yew::Reducible;
 
 use crate::store::{

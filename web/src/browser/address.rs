@@ -1,6 +1,6 @@
 //! The page's URL and the browser history.
 
-use netsplit_core::link::Link;
+use netsplit_model::link::Link;
 use wasm_bindgen::JsValue;
 use web_sys::Location;
 

@@ -1,7 +1,7 @@
 //! The editable list of faults.
 
-use netsplit_core::session::Design;
-use netsplit_core::summary::Summary;
+use netsplit_base::summary::Summary;
+use netsplit_session::session::Design;
 use yew::prelude::*;
 
 use super::parameters::Parameters;

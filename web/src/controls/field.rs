@@ -1,7 +1,7 @@
 //! One editor for every parameter: a slider beside a number, a choice, a switch, or text.
 
-use netsplit_core::params::Kind;
-use netsplit_core::scenario::{ControlState, Editor};
+use netsplit_base::params::Kind;
+use netsplit_model::scenario::{ControlState, Editor};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 

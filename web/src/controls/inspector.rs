@@ -2,12 +2,12 @@
 
 use gloo_timers::callback::Timeout;
 use js_sys::futures::spawn_local;
-use netsplit_core::frame::Frame;
-use netsplit_core::panel::StateTable;
-use netsplit_core::session::Design;
-use netsplit_core::summary::Summary;
-use netsplit_core::unit::Unit;
-use netsplit_core::vocabulary::Outcome;
+use netsplit_base::frame::Frame;
+use netsplit_base::panel::StateTable;
+use netsplit_base::summary::Summary;
+use netsplit_base::unit::Unit;
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_session::session::Design;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 

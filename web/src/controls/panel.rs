@@ -1,6 +1,6 @@
 //! The side panel: the standard sliders, the inspector, the lab's controls, experiments and faults.
 
-use netsplit_core::scenario::ControlState;
+use netsplit_model::scenario::ControlState;
 use yew::prelude::*;
 
 use super::analysis::Analysis;

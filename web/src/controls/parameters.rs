@@ -1,10 +1,10 @@
 //! The form for all parameters under a path. Optional groups can be added and removed.
 
 use js_sys::futures::spawn_local;
-use netsplit_core::editor::Edit;
-use netsplit_core::luck::Distribution;
-use netsplit_core::scenario::{ControlState, Editor};
-use netsplit_core::session::Design;
+use netsplit_base::luck::Distribution;
+use netsplit_model::scenario::{ControlState, Editor};
+use netsplit_session::editor::Edit;
+use netsplit_session::session::Design;
 use wasm_bindgen::JsValue;
 use yew::prelude::*;
 

@@ -1,7 +1,7 @@
 //! Chooses the slider positions that the worker runs speculatively.
 
-use netsplit_core::scenario::{ControlState, Editor};
-use netsplit_core::session::{Hint, Intention};
+use netsplit_model::scenario::{ControlState, Editor};
+use netsplit_session::session::{Hint, Intention};
 
 use crate::store::preview::HEAVY_RUN_EVENTS;
 use crate::store::scale::Scale;

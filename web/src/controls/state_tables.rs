@@ -1,6 +1,6 @@
 //! State tables: rows of cells that show what the processes of a node hold at the cursor.
 
-use netsplit_core::panel::{Cell, StateTable, StateTableRow, Tone};
+use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use yew::prelude::*;
 
 /// Number of distinct group styles. Further groups reuse them.

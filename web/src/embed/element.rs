@@ -1,8 +1,8 @@
 //! Connects an embed to `<netsplit-lab>`: attribute changes come in, and results go out.
 
-use netsplit_core::link::{RESERVED_NAMES, VIEW_NAMES};
-use netsplit_core::summary::Summary;
-use netsplit_core::time::Span;
+use netsplit_base::summary::Summary;
+use netsplit_base::time::Span;
+use netsplit_model::link::{RESERVED_NAMES, VIEW_NAMES};
 use serde_json::Value;
 use wasm_bindgen::prelude::Closure;
 use yew::prelude::*;

@@ -1,9 +1,9 @@
 //! Embed options, and resize messages to the parent page.
 
 use js_sys::{Object, Reflect};
-use netsplit_core::scenario::{ControlState, Editor};
-use netsplit_core::session::{Design, Opened, Outline};
-use netsplit_core::summary::{Metric, Summary};
+use netsplit_base::summary::{Metric, Summary};
+use netsplit_model::scenario::{ControlState, Editor};
+use netsplit_session::session::{Design, Opened, Outline};
 use wasm_bindgen::JsValue;
 
 use crate::browser::theme::Theme;
@@ -203,7 +203,7 @@ pub(crate) fn post_height(height: f64) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use netsplit_core::link::Link;
+    use netsplit_model::link::Link;
 
     fn shown_controls(query: &str) -> Vec<String> {
         let link = Opened::of(&Link::open(&format!("lab=start&{query}"), "")).unwrap();

@@ -1,6 +1,6 @@
 //! The numbers of an embed, and the outcome of its SLOs and verdicts in one line.
 
-use netsplit_core::summary::{Holds, Metric, Summary};
+use netsplit_base::summary::{Holds, Metric, Summary};
 use yew::prelude::*;
 
 use super::options::Embed;

@@ -1,8 +1,8 @@
 //! The pictures of an embed. Each is drawn for the box that the layout leaves to it.
 
-use netsplit_core::frame::Frame;
-use netsplit_core::summary::{Chart, Summary};
-use netsplit_core::topology::Topology;
+use netsplit_base::frame::Frame;
+use netsplit_base::summary::{Chart, Summary};
+use netsplit_base::topology::Topology;
 use netsplit_picture::chart::{self, ChartOptions};
 use netsplit_picture::diagram::{self, Marks};
 use netsplit_picture::layout::{Direction, Layout};

@@ -1,8 +1,8 @@
 //! Time series charts and the latency distribution.
 
 use gloo_timers::callback::Timeout;
-use netsplit_core::summary::{Chart, Histogram, Metric, Summary};
-use netsplit_core::views::WantedRequests;
+use netsplit_analysis::views::WantedRequests;
+use netsplit_base::summary::{Chart, Histogram, Metric, Summary};
 use netsplit_picture::chart::{self, ChartOptions};
 use netsplit_picture::time_axis::TimeAxis;
 use web_sys::Element;

@@ -1,9 +1,9 @@
 //! The latency breakdown: slow and typical requests compared, request waterfalls, failure causes and event delays.
 
-use netsplit_core::experiment::RequestGoal;
-use netsplit_core::time::Span;
-use netsplit_core::unit::Unit;
-use netsplit_core::views::{self, WantedRequests, Waterfall};
+use netsplit_analysis::experiment::RequestGoal;
+use netsplit_analysis::views::{self, WantedRequests, Waterfall};
+use netsplit_base::time::Span;
+use netsplit_base::unit::Unit;
 use netsplit_picture::why;
 use web_sys::Element;
 use yew::prelude::*;

@@ -1,10 +1,10 @@
 //! The log: events around the cursor, as sentences.
 
-use netsplit_core::panel::{EventKind, LogLine, Sought};
-use netsplit_core::run_export::account;
-use netsplit_core::summary::Summary;
-use netsplit_core::topology::NodeShape;
-use netsplit_core::views::WantedRequests;
+use netsplit_analysis::views::WantedRequests;
+use netsplit_base::panel::{EventKind, LogLine, Sought};
+use netsplit_base::summary::Summary;
+use netsplit_base::topology::NodeShape;
+use netsplit_formats::run_export::account;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;

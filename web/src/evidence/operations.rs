@@ -1,6 +1,6 @@
 //! The Operations tab: one bar per operation, from invocation to completion, with evidence highlighted.
 
-use netsplit_core::views::{Bar, Operations as Seen, Source};
+use netsplit_analysis::views::{Bar, Operations as Seen, Source};
 use netsplit_picture::operations::{self, Highlight};
 use netsplit_picture::stretch::StretchOptions;
 use yew::prelude::*;

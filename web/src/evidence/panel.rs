@@ -1,8 +1,8 @@
 //! The tabbed panel below the diagram.
 
-use netsplit_core::panel::{LogLine, Sought};
-use netsplit_core::summary::Summary;
-use netsplit_core::views::{self, WantedRequests};
+use netsplit_analysis::views::{self, WantedRequests};
+use netsplit_base::panel::{LogLine, Sought};
+use netsplit_base::summary::Summary;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;

@@ -1,6 +1,6 @@
 //! Requests the data of the open tab and of the inspected node.
 
-use netsplit_core::session::Request;
+use netsplit_session::session::Request;
 use yew::prelude::*;
 
 use crate::store::{Handle, Tab};

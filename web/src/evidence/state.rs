@@ -1,7 +1,7 @@
 //! State transitions of the evidence tabs and of the open verdict.
 
-use netsplit_core::summary::Summary;
-use netsplit_core::views::{Operations, SpaceTime};
+use netsplit_analysis::views::{Operations, SpaceTime};
+use netsplit_base::summary::Summary;
 
 use crate::store::{EvidenceAction, EvidenceView, OpenVerdict, Selection, State, Tab, Window};
 use crate::ui::shared::Shared;

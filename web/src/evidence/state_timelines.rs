@@ -1,8 +1,8 @@
 //! State timelines, shown above the charts.
 
-use netsplit_core::panel::StateTimeline;
-use netsplit_core::replay::narration;
-use netsplit_core::summary::Summary;
+use netsplit_base::panel::StateTimeline;
+use netsplit_base::summary::Summary;
+use netsplit_model::replay::narration;
 use netsplit_picture::state_timelines;
 use yew::prelude::*;
 

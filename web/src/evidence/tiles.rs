@@ -1,7 +1,7 @@
 //! Metric tiles, each with a sparkline and the difference from the baseline.
 
-use netsplit_core::summary::{Metric, Summary};
-use netsplit_core::unit::Unit;
+use netsplit_base::summary::{Metric, Summary};
+use netsplit_base::unit::Unit;
 use netsplit_picture::sparkline;
 use yew::prelude::*;
 
@@ -253,7 +253,8 @@ pub(crate) fn magnitude(unit: Unit, size: f64) -> String {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_core::{experiment, presets};
+    use netsplit_analysis::experiment;
+    use netsplit_model::presets;
 
     use super::*;
 

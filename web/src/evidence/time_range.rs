@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use netsplit_core::summary::Summary;
+use netsplit_base::summary::Summary;
 use netsplit_picture::scene::Scene;
 use netsplit_picture::stretch::{self, StretchOptions};
 use wasm_bindgen::JsCast;
@@ -85,7 +85,7 @@ pub(crate) fn tools(stretch: Option<(f64, f64)>, dispatch: &Dispatch) -> Html {
         })
     };
     let message = stretch.map(|(from, to)| {
-        let length = netsplit_core::unit::Unit::Seconds.print(to - from);
+        let length = netsplit_base::unit::Unit::Seconds.print(to - from);
         format!("{from:.3} s to {to:.3} s, {length}")
     });
     html! {

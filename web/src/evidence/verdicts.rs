@@ -1,7 +1,7 @@
 //! SLOs and verdicts as badges that open their evidence.
 
-use netsplit_core::scenario::Editor;
-use netsplit_core::summary::{Evidence, Holds, Summary};
+use netsplit_base::summary::{Evidence, Holds, Summary};
+use netsplit_model::scenario::Editor;
 use yew::prelude::*;
 
 use crate::controls::field::Control;

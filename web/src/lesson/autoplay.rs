@@ -1,6 +1,6 @@
 //! Plays the first lab on a first visit.
 
-use netsplit_core::link::DEFAULT_LAB;
+use netsplit_model::link::DEFAULT_LAB;
 use yew::prelude::*;
 
 use super::progress;

@@ -1,9 +1,9 @@
 //! The challenge panel, which takes the place of a lab's story. `static/challenge.js` draws its goals, grade and hints.
 
-use netsplit_core::presets::{LEARNING_PATHS, LearningPath};
-use netsplit_core::scenario::read_json;
-use netsplit_core::session::{Design, Source};
-use netsplit_core::summary::Summary;
+use netsplit_base::summary::Summary;
+use netsplit_model::presets::{LEARNING_PATHS, LearningPath};
+use netsplit_model::scenario::read_json;
+use netsplit_session::session::{Design, Source};
 use serde_json::Value;
 use yew::prelude::*;
 

@@ -1,7 +1,7 @@
 //! The gallery: every lab, by family.
 
 use js_sys::futures::spawn_local;
-use netsplit_core::presets::{
+use netsplit_model::presets::{
     LEARNING_PATHS, LearningPath, Listed, QUESTIONS, family_title, search_with_keywords,
 };
 use yew::prelude::*;

@@ -1,7 +1,7 @@
 //! Glossary tooltips, shown on hover, focus or tap.
 
 use js_sys::futures::spawn_local;
-use netsplit_core::sort;
+use netsplit_base::sort;
 use serde::Deserialize;
 use yew::prelude::*;
 

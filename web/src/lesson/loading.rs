@@ -4,10 +4,10 @@ use std::cell::Cell;
 
 use js_sys::futures::spawn_local;
 use js_sys::{Function, Promise, Reflect};
-use netsplit_core::link::{DEFAULT_LAB, Link};
-use netsplit_core::params::shorten;
-use netsplit_core::presets::{self, Listed};
-use netsplit_core::session::{self, Amended, Intention, Opened, Reading, Request, Source};
+use netsplit_base::params::shorten;
+use netsplit_model::link::{DEFAULT_LAB, Link};
+use netsplit_model::presets::{self, Listed};
+use netsplit_session::session::{self, Amended, Intention, Opened, Reading, Request, Source};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Response, Worker};
 use yew::Callback;

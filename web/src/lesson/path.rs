@@ -1,7 +1,7 @@
 //! Links along the learning paths.
 
-use netsplit_core::link::DEFAULT_LAB;
-use netsplit_core::presets::{LEARNING_PATHS, LearningPath};
+use netsplit_model::link::DEFAULT_LAB;
+use netsplit_model::presets::{LEARNING_PATHS, LearningPath};
 use yew::prelude::*;
 
 use super::{loading, progress};

@@ -1,9 +1,9 @@
 //! State transitions for steps, which change settings, move the cursor and open views.
 
-use netsplit_core::params::shorten;
-use netsplit_core::scenario::Shown;
-use netsplit_core::session::{Design, Intention, Opened};
-use netsplit_core::summary::Holds;
+use netsplit_base::params::shorten;
+use netsplit_base::summary::Holds;
+use netsplit_model::scenario::Shown;
+use netsplit_session::session::{Design, Intention, Opened};
 
 use crate::store::{
     EvidenceAction, HistoryMode, OpenVerdict, PendingChange, Reveal, Selection, State, Step, Tab,

@@ -1,7 +1,7 @@
 //! The controls that a step shows beside its text.
 
-use netsplit_core::scenario::{ControlState, Editor};
-use netsplit_core::session::{Design, TrySetting};
+use netsplit_model::scenario::{ControlState, Editor};
+use netsplit_session::session::{Design, TrySetting};
 use yew::prelude::*;
 
 use crate::controls::field::Control;

@@ -1,8 +1,8 @@
 //! The step card: one short text at a time, with its controls, its answer, and Back and Next.
 
-use netsplit_core::link::DEFAULT_SEED;
-use netsplit_core::scenario::Shown;
-use netsplit_core::session::introduction_pages;
+use netsplit_model::link::DEFAULT_SEED;
+use netsplit_model::scenario::Shown;
+use netsplit_session::session::introduction_pages;
 use yew::prelude::*;
 
 use super::glossary::{Explained, Term};

@@ -1,8 +1,8 @@
 //! The lesson column: the lab's title, its current step and its notes.
 
-use netsplit_core::link::DEFAULT_LAB;
-use netsplit_core::session::{Offer, Outline, WELCOME};
-use netsplit_core::time::Span;
+use netsplit_base::time::Span;
+use netsplit_model::link::DEFAULT_LAB;
+use netsplit_session::session::{Offer, Outline, WELCOME};
 use yew::prelude::*;
 
 use super::glossary::{self, Explained, Term};

@@ -1,7 +1,7 @@
 //! Compares the baseline (A) with the current run (B): both diagrams, and the settings that differ.
 
-use netsplit_core::link::LONGEST_NAME;
-use netsplit_core::session::Design;
+use netsplit_model::link::LONGEST_NAME;
+use netsplit_session::session::Design;
 use yew::prelude::*;
 
 use super::diagram::Diagram;

@@ -1,9 +1,9 @@
 //! Chooses the cues and the narration of the displayed run.
 
-use netsplit_core::link::DEFAULT_SEED;
-use netsplit_core::replay::narration;
-use netsplit_core::session::Outline;
-use netsplit_core::summary::Summary;
+use netsplit_base::summary::Summary;
+use netsplit_model::link::DEFAULT_SEED;
+use netsplit_model::replay::narration;
+use netsplit_session::session::Outline;
 
 use crate::store::State;
 use crate::ui::shared::Shared;
@@ -66,9 +66,9 @@ pub(super) fn narrated(outline: &Outline, summary: &Summary, cursor: f64) -> Opt
 
 #[cfg(test)]
 mod tests {
-    use netsplit_core::experiment;
-    use netsplit_core::link::Link;
-    use netsplit_core::session::Opened;
+    use netsplit_analysis::experiment;
+    use netsplit_model::link::Link;
+    use netsplit_session::session::Opened;
 
     use super::*;
 

@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
-use netsplit_core::frame::Frame;
-use netsplit_core::summary::Summary;
-use netsplit_core::topology::Topology;
+use netsplit_base::frame::Frame;
+use netsplit_base::summary::Summary;
+use netsplit_base::topology::Topology;
 use netsplit_picture::diagram::{self, Marks, Selected};
 use netsplit_picture::layout::{Direction, Layout};
 use wasm_bindgen::JsCast;

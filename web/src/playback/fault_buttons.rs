@@ -1,6 +1,6 @@
 //! The buttons that inject a fault into a node, process or connection at the cursor.
 
-use netsplit_core::session::Design;
+use netsplit_session::session::Design;
 use yew::prelude::*;
 
 use crate::store::Action;

@@ -1,9 +1,9 @@
 //! The menu of a process or connection in a figure. It starts or ends a fault at the cursor.
 
-use netsplit_core::frame::Frame;
-use netsplit_core::session::Design;
-use netsplit_core::summary::Summary;
-use netsplit_core::time::Span;
+use netsplit_base::frame::Frame;
+use netsplit_base::summary::Summary;
+use netsplit_base::time::Span;
+use netsplit_session::session::Design;
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 

@@ -1,6 +1,6 @@
 //! A mechanism figure, drawn for the size of its box.
 
-use netsplit_core::figures::Figure;
+use netsplit_model::figures::Figure;
 use netsplit_picture::figure;
 use web_sys::Element;
 use yew::prelude::*;

@@ -4,8 +4,8 @@ use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use netsplit_core::frame::Frame;
-use netsplit_core::session::{Request, SpeedProfile};
+use netsplit_base::frame::Frame;
+use netsplit_session::session::{Request, SpeedProfile};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
 use yew::UseReducerDispatcher;

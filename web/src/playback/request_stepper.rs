@@ -1,6 +1,6 @@
 //! Steps through the examples of the request figure. The figure follows the cursor, so a step is a seek.
 
-use netsplit_core::figures::{Body, Figure};
+use netsplit_model::figures::{Body, Figure};
 use yew::prelude::*;
 
 use crate::store::{Action, Dispatch};

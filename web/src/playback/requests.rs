@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use netsplit_core::figures::DIAGRAM;
-use netsplit_core::session::Request;
+use netsplit_model::figures::DIAGRAM;
+use netsplit_session::session::Request;
 use yew::prelude::*;
 
 use super::player::{Playback, Player};
@@ -65,7 +65,7 @@ pub(crate) fn use_playing(
             from: state.cursor,
             duration: state.duration(),
             speed: *speed,
-            profile: netsplit_core::session::SpeedProfile::of(&state.outline),
+            profile: netsplit_session::session::SpeedProfile::of(&state.outline),
         };
         let next = playing.then(|| Player::start(playback, client, state.dispatcher()));
         // Dropping the previous player stops it.

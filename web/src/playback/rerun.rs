@@ -1,7 +1,7 @@
 //! Repeats a run in a dedicated worker, so that its frame requests do not block the main worker.
 
-use netsplit_core::frame::Frame;
-use netsplit_core::session::{Design, Request, Response};
+use netsplit_base::frame::Frame;
+use netsplit_session::session::{Design, Request, Response};
 use yew::prelude::*;
 
 use crate::ui::shared::Shared;

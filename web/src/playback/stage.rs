@@ -1,6 +1,6 @@
 //! The main card: a mechanism figure or the architecture diagram, and the switcher between them.
 
-use netsplit_core::figures::{Body, DIAGRAM, Figure, FigureName};
+use netsplit_model::figures::{Body, DIAGRAM, Figure, FigureName};
 use yew::prelude::*;
 
 use super::comparison::SideBySide;

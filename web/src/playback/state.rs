@@ -1,6 +1,6 @@
 //! State transitions of the cursor.
 
-use netsplit_core::frame::Frame;
+use netsplit_base::frame::Frame;
 
 use crate::store::State;
 use crate::ui::shared::Shared;

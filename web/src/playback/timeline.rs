@@ -1,11 +1,11 @@
 //! The timeline: playback controls and a track with faults and cues.
 
-use netsplit_core::session::{Outline, SpeedProfile};
-use netsplit_core::summary::Summary;
-use netsplit_core::time::Span;
+use netsplit_base::summary::Summary;
+use netsplit_base::time::Span;
 use netsplit_picture::number::trimmed;
 use netsplit_picture::time_axis::TimeAxis;
 use netsplit_picture::timeline::{self, TimelineOptions};
+use netsplit_session::session::{Outline, SpeedProfile};
 use yew::prelude::*;
 
 use super::cues::narrated;

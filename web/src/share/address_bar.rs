@@ -1,7 +1,7 @@
 //! Keeps the address bar in step with the state.
 
 use gloo_timers::callback::Timeout;
-use netsplit_core::session::Request;
+use netsplit_session::session::Request;
 use yew::prelude::*;
 
 use crate::browser::address;

@@ -5,13 +5,13 @@ use std::rc::Rc;
 
 use js_sys::futures::spawn_local;
 use js_sys::{Array, Uint8Array};
-use netsplit_core::session::{Design, Request, Response, SpeedProfile};
-use netsplit_core::summary::Summary;
+use netsplit_base::summary::Summary;
 use netsplit_picture::diagram::{self, Marks};
 use netsplit_picture::export::{FOOTER_HEIGHT, with_timestamp};
 use netsplit_picture::layout::{Direction, Layout};
 use netsplit_picture::scene::Scene;
 use netsplit_picture::{figure, svg};
+use netsplit_session::session::{Design, Request, Response, SpeedProfile};
 use web_sys::Blob;
 use yew::prelude::*;
 

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use js_sys::futures::spawn_local;
-use netsplit_core::run_export::{self, Format};
-use netsplit_core::scenario::read_json;
+use netsplit_formats::run_export::{self, Format};
+use netsplit_model::scenario::read_json;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

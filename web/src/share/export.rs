@@ -7,7 +7,7 @@ use super::animation::{Animation, AnimationProps};
 use super::images::{self, DIAGRAM, Format, Picture};
 use crate::store::State;
 use crate::ui::{choice, typed};
-use netsplit_core::session::SpeedProfile;
+use netsplit_session::session::SpeedProfile;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct ExportProps {

@@ -1,9 +1,9 @@
 //! Scenario files: opened from the disk, or dropped or pasted on the page.
 
 use js_sys::futures::spawn_local;
-use netsplit_core::run_export::Format;
-use netsplit_core::scenario::{LONGEST, is_yaml};
-use netsplit_core::session::Source;
+use netsplit_formats::run_export::Format;
+use netsplit_model::scenario::{LONGEST, is_yaml};
+use netsplit_session::session::Source;
 use wasm_bindgen::JsValue;
 use web_sys::{Blob, File};
 use yew::UseReducerDispatcher;

@@ -2,7 +2,7 @@
 
 use gif::{DisposalMethod, Encoder, EncodingError, Frame, Repeat};
 use netsplit_base::internal::SortedMap;
-use netsplit_core::sort;
+use netsplit_base::sort;
 
 /// Pixels are RGBA.
 const BYTES_PER_PIXEL: usize = 4;

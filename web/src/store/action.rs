@@ -1,11 +1,11 @@
 //! The actions that the reducer handles.
 
-use netsplit_core::editor::Edit;
-use netsplit_core::frame::Frame;
-use netsplit_core::panel::Sought;
-use netsplit_core::scenario::Shown;
-use netsplit_core::session::{Response, Source};
-use netsplit_core::views::WantedRequests;
+use netsplit_analysis::views::WantedRequests;
+use netsplit_base::frame::Frame;
+use netsplit_base::panel::Sought;
+use netsplit_model::scenario::Shown;
+use netsplit_session::editor::Edit;
+use netsplit_session::session::{Response, Source};
 
 use super::{
     ActiveSlider, Dialog, EvidenceAction, HistoryMode, LoadError, Ownership, Selection, Step, Tab,

@@ -1,7 +1,7 @@
 //! Pins, swaps and names the runs of a comparison.
 
-use netsplit_core::link::LONGEST_NAME;
-use netsplit_core::session::Design;
+use netsplit_model::link::LONGEST_NAME;
+use netsplit_session::session::Design;
 
 use super::{Baseline, State};
 use crate::ui::shared::Shared;

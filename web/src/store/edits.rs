@@ -1,6 +1,6 @@
 //! Records edits in the history, and starts their runs.
 
-use netsplit_core::session::Design;
+use netsplit_session::session::Design;
 
 use super::history::Snapshot;
 use super::lesson::Position;

@@ -1,7 +1,7 @@
 //! State of the evidence tabs: time range, filters, selection and open verdict.
 
-use netsplit_core::summary::{Evidence, Summary};
-use netsplit_core::views::{Operations, SpaceTime, Stretch, WantedOperations, WantedSpaceTime};
+use netsplit_analysis::views::{Operations, SpaceTime, Stretch, WantedOperations, WantedSpaceTime};
+use netsplit_base::summary::{Evidence, Summary};
 
 use super::{State, Tab};
 use crate::ui::shared::Shared;

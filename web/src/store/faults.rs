@@ -2,9 +2,9 @@
 //!
 //! Such a slider stands for a named fault that lasts for the whole run. The fault exists only while the slider is above zero.
 
-use netsplit_core::params::Kind;
-use netsplit_core::scenario::{ControlState, Editor, read_json};
-use netsplit_core::session::{Design, Intention};
+use netsplit_base::params::Kind;
+use netsplit_model::scenario::{ControlState, Editor, read_json};
+use netsplit_session::session::{Design, Intention};
 use serde_json::{Value, json};
 
 /// The faults of a design, as written.
@@ -209,6 +209,6 @@ mod tests {
             PART_SLIDERS[0].fault_name(&format!("order-service->payment-gateway-{region}"))
         });
         assert_ne!(one, other);
-        assert!(netsplit_core::params::is_item_name(&one), "{one}");
+        assert!(netsplit_base::params::is_item_name(&one), "{one}");
     }
 }

@@ -1,7 +1,7 @@
 //! Selects the figure to show, and keeps the worker's responses to figure requests.
 
-use netsplit_core::figures::{DIAGRAM, Figure, FigureName};
-use netsplit_core::params::{listed, shorten};
+use netsplit_base::params::{listed, shorten};
+use netsplit_model::figures::{DIAGRAM, Figure, FigureName};
 
 use super::State;
 use crate::ui::shared::Shared;

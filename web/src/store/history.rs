@@ -2,7 +2,7 @@
 
 use std::cell::{Cell, RefCell};
 
-use netsplit_core::session::Design;
+use netsplit_session::session::Design;
 
 use super::lesson::Position;
 use super::{SourceText, TYPING_GESTURE};

@@ -1,8 +1,8 @@
 //! The reader's position in a story.
 
-use netsplit_core::scenario::Shown;
-use netsplit_core::session::{Design, Offer};
-use netsplit_core::summary::Summary;
+use netsplit_base::summary::Summary;
+use netsplit_model::scenario::Shown;
+use netsplit_session::session::{Design, Offer};
 
 use super::State;
 use crate::ui::shared::Shared;

@@ -1,8 +1,8 @@
 //! Converts between view state and link parameters.
 
-use netsplit_core::figures::DIAGRAM;
-use netsplit_core::session::{Design, Reading, WantedLink};
-use netsplit_core::time::Span;
+use netsplit_base::time::Span;
+use netsplit_model::figures::DIAGRAM;
+use netsplit_session::session::{Design, Reading, WantedLink};
 
 use super::evidence::Window;
 use super::{Reveal, Selection, State, Tab};

@@ -1,9 +1,9 @@
 //! The page while a run is in progress: the early frame replaces the picture, and all other results are pending.
 
-use netsplit_core::figures::Figure;
-use netsplit_core::frame::Frame;
-use netsplit_core::session::{EarlyFrame, Response};
-use netsplit_core::topology::Topology;
+use netsplit_base::frame::Frame;
+use netsplit_base::topology::Topology;
+use netsplit_model::figures::Figure;
+use netsplit_session::session::{EarlyFrame, Response};
 
 use super::{State, Tab};
 use crate::ui::shared::Shared;

@@ -1,6 +1,6 @@
 //! Previews: while a slider is dragged, a scenario that is too heavy to follow it runs shortened.
 
-use netsplit_core::time::Span;
+use netsplit_base::time::Span;
 use serde_json::Value;
 
 use super::State;

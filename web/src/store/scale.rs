@@ -1,6 +1,6 @@
 //! Maps slider positions to round values on a linear or logarithmic scale.
 
-use netsplit_core::params::Kind;
+use netsplit_base::params::Kind;
 
 /// A linear slider has between about 1 and 2.5 times this many steps.
 const EQUAL_STEPS: f64 = 100.0;

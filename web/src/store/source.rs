@@ -3,7 +3,7 @@
 //! Sliders and the canvas change only the design. The text on screen is the last typed text, patched to match the design
 //! (`input::update_source`), so the two cannot diverge and undo needs no text edits.
 
-use netsplit_core::params::Issues;
+use netsplit_base::params::Issues;
 use serde_json::{Value, json};
 
 use super::{PendingChange, State};

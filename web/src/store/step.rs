@@ -1,6 +1,6 @@
 //! Changes that wait for the worker.
 
-use netsplit_core::session::{Intention, Reading};
+use netsplit_session::session::{Intention, Reading};
 
 use super::faults::{FaultList, PartSlider};
 use super::{Ownership, State, Step, Topic};

@@ -1,6 +1,6 @@
 //! Studies: analyses that need many runs.
 
-use netsplit_core::session::{Design, WantedLink};
+use netsplit_session::session::{Design, WantedLink};
 
 use super::State;
 use crate::ui::shared::Shared;

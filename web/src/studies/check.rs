@@ -1,8 +1,8 @@
 //! Runs the design and the baseline on the same seeds, and tests their differences for significance.
 
-use netsplit_core::experiment::seeds::{self, Answers, Compared, Domain, Estimate};
-use netsplit_core::summary::Holds;
-use netsplit_core::unit::Unit;
+use netsplit_analysis::experiment::seeds::{self, Answers, Compared, Domain, Estimate};
+use netsplit_base::summary::Holds;
+use netsplit_base::unit::Unit;
 use yew::prelude::*;
 
 use super::samples::Samples;

@@ -1,7 +1,7 @@
 //! Finds when a failure became inevitable, by continuing the run from branch points with new seeds.
 
-use netsplit_core::experiment::seeds::Estimate;
-use netsplit_core::unit::Unit;
+use netsplit_analysis::experiment::seeds::Estimate;
+use netsplit_base::unit::Unit;
 use netsplit_picture::chart;
 use yew::prelude::*;
 

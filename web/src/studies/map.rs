@@ -1,8 +1,8 @@
 //! A two-parameter sweep, drawn as a heatmap. Clicking a cell sets both controls.
 
-use netsplit_core::experiment::seeds::Estimate;
-use netsplit_core::experiment::sweep::Limit;
-use netsplit_core::summary::Metric;
+use netsplit_analysis::experiment::seeds::Estimate;
+use netsplit_analysis::experiment::sweep::Limit;
+use netsplit_base::summary::Metric;
 use netsplit_picture::chart;
 use yew::prelude::*;
 

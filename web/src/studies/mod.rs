@@ -13,8 +13,8 @@ mod trials;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use netsplit_core::session::Design;
-use netsplit_core::unit::Unit;
+use netsplit_base::unit::Unit;
+use netsplit_session::session::Design;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, EventTarget, HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;

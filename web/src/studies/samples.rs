@@ -1,8 +1,8 @@
 //! Collects the results of running designs on many seeds.
 
-use netsplit_core::experiment::seeds::Answers;
-use netsplit_core::experiment::sweep::Limit;
-use netsplit_core::summary::Metric;
+use netsplit_analysis::experiment::seeds::Answers;
+use netsplit_analysis::experiment::sweep::Limit;
+use netsplit_base::summary::Metric;
 
 use crate::workers::pool::Task;
 use crate::workers::sampler::{DesignVariant, RunId, SamplerRequest, SamplerResponse};
@@ -213,7 +213,7 @@ mod tests {
     fn response(design: u32, seed: u32, refusal: Option<&str>) -> SamplerResponse {
         let answers = Answers {
             metrics: Vec::new(),
-            holds: vec![(seed.to_string(), netsplit_core::summary::Holds::Yes)],
+            holds: vec![(seed.to_string(), netsplit_base::summary::Holds::Yes)],
         };
         SamplerResponse::Sample(Box::new(Sample {
             run_id: RunId { design, seed },
@@ -255,7 +255,7 @@ mod tests {
     #[test]
     fn a_sweep_computes_one_metric_and_repeats_runs_for_another() {
         let designs = vec![DesignVariant {
-            scenario: netsplit_core::presets::first().document().text(),
+            scenario: netsplit_model::presets::first().document().text(),
             set: vec![("rate".to_owned(), "20/s".to_owned())],
         }];
         let values = |samples: &Samples, id: &str| -> Vec<_> {

@@ -1,8 +1,8 @@
 //! Starts a study, and lists the designs that it runs.
 
-use netsplit_core::experiment::RequestGoal;
-use netsplit_core::scenario::{ControlState, Editor};
-use netsplit_core::session::{Design, WantedLink};
+use netsplit_analysis::experiment::RequestGoal;
+use netsplit_model::scenario::{ControlState, Editor};
+use netsplit_session::session::{Design, WantedLink};
 
 use crate::store::scale::Scale;
 use crate::store::{Range, State, Study, Topic};

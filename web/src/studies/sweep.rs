@@ -1,8 +1,8 @@
 //! A parameter sweep: one metric over a control's range. Clicking a point sets the control.
 
-use netsplit_core::experiment::seeds::{Answers, Estimate};
-use netsplit_core::experiment::sweep::Limit;
-use netsplit_core::summary::Metric;
+use netsplit_analysis::experiment::seeds::{Answers, Estimate};
+use netsplit_analysis::experiment::sweep::Limit;
+use netsplit_base::summary::Metric;
 use netsplit_picture::chart;
 use yew::prelude::*;
 

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::mem::take;
 
-use netsplit_core::experiment::TrialNumber;
+use netsplit_analysis::experiment::TrialNumber;
 
 use crate::workers::experiment::{ExperimentSpec, Report, TRIAL_BACKLOG};
 use crate::workers::pool::Task;
@@ -127,7 +127,7 @@ impl Task for Trials {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_core::session::WantedLink;
+    use netsplit_session::session::WantedLink;
 
     use super::*;
     use crate::workers::experiment::ExperimentKind;

@@ -1,6 +1,6 @@
 //! Disables the fields that a challenge locks.
 
-use netsplit_core::session::Design;
+use netsplit_session::session::Design;
 use yew::prelude::*;
 
 pub(crate) const REASON: &str = "Locked, so that only a better design solves the challenge. Its Rules list the settings that you may change.";

@@ -3,11 +3,30 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use wasm_bindgen::JsValue;
 use yew::Callback;
 
-use super::client::{Client, Event};
+use super::client::{Client, Event, Service};
 use super::sampler::{Sampler, SamplerRequest, SamplerResponse};
+use super::{program, protocol};
 use crate::browser;
+
+impl Service for Sampler {
+    type Request = SamplerRequest;
+    type Response = SamplerResponse;
+
+    fn program() -> JsValue {
+        program::tools("startSampler")
+    }
+
+    fn encode(request: &SamplerRequest) -> JsValue {
+        protocol::request(request)
+    }
+
+    fn decode(response: &JsValue) -> Option<SamplerResponse> {
+        protocol::unpack(response)
+    }
+}
 
 const MAX_WORKERS: f64 = 4.0;
 

@@ -1,9 +1,9 @@
 //! Autosave and "My designs". The elements and the storage are in `web/workspace/designs.js`, which loads on first use.
 
 use js_sys::futures::spawn_local;
-use netsplit_core::link::pack;
-use netsplit_core::scenario::read_json;
-use netsplit_core::session::Source;
+use netsplit_model::link::pack;
+use netsplit_model::scenario::read_json;
+use netsplit_session::session::Source;
 use serde_json::json;
 use yew::prelude::*;
 

@@ -1,7 +1,7 @@
 //! The "Design advice" and "New design" dialogs. Their custom elements load on first use.
 
-use netsplit_core::editor::palette;
-use netsplit_core::session::Design;
+use netsplit_session::editor::palette;
+use netsplit_session::session::Design;
 use yew::prelude::*;
 
 use crate::browser::scripts;

@@ -1,7 +1,7 @@
 //! The dialogs that import a system and stress test a design. Their elements are in `static/system.js`, which loads on first use.
 
-use netsplit_core::link::DEFAULT_SEED;
-use netsplit_core::session::{Design, Source};
+use netsplit_model::link::DEFAULT_SEED;
+use netsplit_session::session::{Design, Source};
 use yew::prelude::*;
 
 use crate::browser::scripts;

@@ -11,7 +11,7 @@ pub(crate) mod state;
 mod text;
 mod zones;
 
-use netsplit_core::editor::Edit;
+use netsplit_session::editor::Edit;
 use yew::prelude::*;
 
 use crate::browser;

@@ -1,9 +1,9 @@
 //! The buttons that add a node.
 
-use netsplit_core::editor::{Edit, Part, palette};
-use netsplit_core::session::Design;
 use netsplit_picture::diagram::outline;
 use netsplit_picture::geometry::Point;
+use netsplit_session::editor::{Edit, Part, palette};
+use netsplit_session::session::Design;
 use yew::prelude::*;
 
 use crate::store::{Dispatch, Selection};

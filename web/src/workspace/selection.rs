@@ -1,6 +1,6 @@
 //! The actions on the selected node or call.
 
-use netsplit_core::editor::Edit;
+use netsplit_session::editor::Edit;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 

@@ -1,9 +1,9 @@
 //! State transitions for diagram and text edits.
 
-use netsplit_core::editor::Edit;
-use netsplit_core::figures::DIAGRAM;
-use netsplit_core::params::Issues;
-use netsplit_core::session::{Amended, Intention};
+use netsplit_base::params::Issues;
+use netsplit_model::figures::DIAGRAM;
+use netsplit_session::editor::Edit;
+use netsplit_session::session::{Amended, Intention};
 
 use crate::store::{Action, Ownership, Selection, SourceText, State, TYPING_GESTURE, history};
 use crate::ui::shared::Shared;

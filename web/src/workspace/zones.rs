@@ -1,7 +1,7 @@
 //! Assigns a node to existing or new zones.
 
-use netsplit_core::editor::Edit;
-use netsplit_core::session::Design;
+use netsplit_session::editor::Edit;
+use netsplit_session::session::Design;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

@@ -8,7 +8,7 @@ use netsplit_core::config_import::{self, ImportOptions};
 use netsplit_core::input::{self, Decoder, Refusal};
 use netsplit_core::internal::{WholeCall, merge};
 use netsplit_core::latency_import::{self, LatencyOptions};
-use netsplit_core::params::{Field, Issues};
+use netsplit_core::params::Issues;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
 

@@ -78,7 +78,10 @@ impl Api {
         for index in 0..api.crates.len() {
             let root = api.resolve(index, &api.crates[index]["root"]);
             let root = root.ok_or("expected a root module in the rustdoc JSON, found none")?;
-            api.visit(root, &identifier(&api.item(root)["name"]))?;
+            let name = identifier(&api.item(root)["name"]);
+            if !super::INTERNAL.contains(&name.as_str()) {
+                api.visit(root, &name)?;
+            }
         }
         for ((index, id), paths) in &mut api.paths {
             let item = &api.crates[*index]["index"][id.to_string()];

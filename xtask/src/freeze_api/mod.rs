@@ -13,17 +13,29 @@ use std::fs;
 use std::path::Path;
 
 /// The library crates, each after its dependencies.
-const CRATES: [&str; 10] = [
+const CRATES: [&str; 14] = [
     "netsplit_base",
     "netsplit_machines",
     "netsplit_checker",
     "netsplit_engine",
+    "netsplit_scenario",
+    "netsplit_replay",
     "netsplit_model",
     "netsplit_analysis",
+    "netsplit_formats",
     "netsplit_interop",
+    "netsplit_session",
     "netsplit_core",
     "netsplit_picture",
     "netsplit",
+];
+
+/// The crates that have no API of their own. Their items are frozen under the paths of the crates that export them.
+const INTERNAL: [&str; 4] = [
+    "netsplit_scenario",
+    "netsplit_replay",
+    "netsplit_formats",
+    "netsplit_session",
 ];
 
 /// Hidden items are included: they hold the deprecated paths.

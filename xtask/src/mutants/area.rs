@@ -24,7 +24,7 @@ static AREAS: [Area; 10] = [
     Area::new("machines", "consensus"),
     Area::new("checker", "verdicts/linearizability"),
     Area::new("checker", "verdicts"),
-    Area::new("model", "evaluation"),
+    Area::new("scenario", "evaluation"),
 ];
 
 impl Area {
@@ -44,7 +44,19 @@ impl Area {
 
     /// Prefix of the paths of its unit tests.
     pub(super) fn tests(&self) -> String {
-        self.folder.replace('/', "::") + "::"
+        let separator = if self.member == "scenario" { "" } else { "::" };
+        self.folder.replace('/', "::") + separator
+    }
+
+    /// The options that add its tests, if they are no unit tests.
+    pub(super) fn test_binary(&self) -> &'static [&'static str] {
+        match self.member {
+            "scenario" => &[
+                "--cargo-arg=--package=netsplit-model",
+                "--cargo-arg=--test=model",
+            ],
+            _ => &[],
+        }
     }
 
     /// Its name as part of a path.

@@ -8,8 +8,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 /// The crates under `core/`, by the suffix of their package names.
-const CRATES: [&str; 8] = [
-    "core", "base", "machines", "checker", "engine", "model", "analysis", "interop",
+const CRATES: [&str; 12] = [
+    "core", "base", "machines", "checker", "engine", "scenario", "replay", "model", "analysis",
+    "formats", "interop", "session",
 ];
 
 /// Copies the core crates, and `tests/`, from which their unit tests may include files.

@@ -63,7 +63,7 @@ fn test(part: &Part, program: &Path, shard: Option<&str>) -> Outcome<Counts> {
     let quick = Pass {
         name: "quick",
         // Optimising a crate that large at each change takes longer than the area's own tests.
-        level: u8::from(part.area.package() != "netsplit-model"),
+        level: u8::from(part.area.package() != "netsplit-scenario"),
         ground: &ground,
         which: sample.into_iter().flatten().map(String::from).collect(),
         tests: &[&own, "--", "--skip", SLOW],
@@ -129,6 +129,7 @@ impl Pass<'_> {
             .current_dir(self.ground)
             .env_remove("CARGO_TARGET_DIR");
         cargo.args(["--package", &part.area.package()]).args(QUICK);
+        cargo.args(part.area.test_binary());
         cargo.args(ground::opt_level(self.level).map(|option| format!("--cargo-arg={option}")));
         cargo.args(["--minimum-test-timeout", TIMEOUT]);
         cargo.arg("--output").arg(output);

@@ -5,7 +5,7 @@ use super::imports::{MODEL, imports, module};
 use super::{Finding, Source};
 use crate::Outcome;
 
-const FOLDER: &str = "core/model/src/";
+const FOLDER: &str = "core/scenario/src/";
 
 /// Subfolders of `FOLDER` that hold a folder for each pattern.
 const FAMILIES: [&str; 3] = ["stores", "node_kinds", "policies"];
@@ -78,7 +78,7 @@ mod tests {
 
     #[test]
     fn a_family_without_patterns_is_an_error() {
-        let sources = [Source::new("core/model/src/stores/raft/params.rs", "")];
+        let sources = [Source::new("core/scenario/src/stores/raft/params.rs", "")];
         let error = named_elsewhere(&sources).unwrap_err();
         assert!(error.contains("node_kinds/*/params.rs"), "{error}");
     }
@@ -91,24 +91,24 @@ mod tests {
                 "core/src/plan.rs",
                 "pub use netsplit_model::stores::quorum::Quorum;",
             ),
-            ("core/model/src/node_kinds/cache/params.rs", ""),
-            ("core/model/src/policies/breaker/params.rs", ""),
-            naming("core/model/src/stores/quorum/params.rs"),
-            naming("core/model/src/stores/mod.rs"),
-            naming("core/model/src/scenario/store.rs"),
-            naming("core/model/src/planner/mod.rs"),
-            naming("core/model/src/planner/tests/stores.rs"),
+            ("core/scenario/src/node_kinds/cache/params.rs", ""),
+            ("core/scenario/src/policies/breaker/params.rs", ""),
+            naming("core/scenario/src/stores/quorum/params.rs"),
+            naming("core/scenario/src/stores/mod.rs"),
+            naming("core/scenario/src/scenario/store.rs"),
+            naming("core/scenario/src/planner/mod.rs"),
+            naming("core/scenario/src/planner/tests/stores.rs"),
             (
-                "core/model/src/a.rs",
+                "core/scenario/src/a.rs",
                 "// crate::stores::quorum\nuse crate::consensus::quorum;",
             ),
         ];
         assert_eq!(found(&two), 0);
         let facade = (
-            "core/src/editor/mod.rs",
+            "core/session/src/editor/mod.rs",
             "use netsplit_model::stores::quorum;",
         );
-        for third in [naming("core/model/src/runner/mod.rs"), facade] {
+        for third in [naming("core/scenario/src/runner/mod.rs"), facade] {
             assert_eq!(found(&[&two[..], &[third]].concat()), 1);
         }
     }

@@ -5,8 +5,11 @@ use super::tokens::{Token, before_tests, strip};
 /// The crate that holds the patterns, as other crates import it.
 pub(super) const MODEL: &str = "netsplit_model";
 
+/// The internal crate behind the model, which has the same module names.
+const SCENARIO: &str = "netsplit_scenario";
+
 /// First segments of the paths that are resolved.
-const ROOTS: [&str; 4] = ["crate", "super", "self", MODEL];
+const ROOTS: [&str; 5] = ["crate", "super", "self", MODEL, SCENARIO];
 
 const SEPARATOR: &[&str] = &[":", ":"];
 
@@ -18,10 +21,11 @@ pub(super) fn module(path: &str) -> Option<Vec<String>> {
         .or((folder == "core").then_some(folder))?;
     let file = file.strip_suffix(".rs")?;
     let segments = file.strip_suffix("/mod").unwrap_or(file).split('/');
-    let mut own = vec![format!("netsplit_{name}")];
+    let mut own = vec![format!("netsplit_{name}").replace(SCENARIO, MODEL)];
     own.extend(segments.map(str::to_owned));
     let is_test = own.iter().any(|word| word == "tests");
-    (!is_test && file != "lib" && own[1] != "deprecated").then_some(own)
+    (!is_test && file != "lib" && !["deprecated", "internal"].contains(&own[1].as_str()))
+        .then_some(own)
 }
 
 /// Every path that starts with one of `ROOTS` in the code before its tests, in absolute form.
@@ -69,7 +73,10 @@ pub(super) fn expand(tokens: &[Token]) -> Vec<Vec<&str>> {
 
 /// The absolute form of a path that begins with one of `ROOTS`.
 fn resolve(own: &[String], path: &[&str]) -> Option<Vec<String>> {
-    let path: Vec<_> = path.iter().map(ToString::to_string).collect();
+    let path: Vec<_> = path
+        .iter()
+        .map(|word| word.replace(SCENARIO, MODEL))
+        .collect();
     let ups = path.iter().take_while(|word| *word == "super").count();
     let rest = path.get(ups.max(1)..)?;
     let base = match path.first()?.as_str() {

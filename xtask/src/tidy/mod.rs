@@ -3,6 +3,7 @@
 mod dependencies;
 mod homes;
 mod imports;
+mod layers;
 mod length;
 mod matches;
 mod names;
@@ -97,11 +98,12 @@ impl Source {
 type Rule = fn(&Source) -> Vec<Finding>;
 
 /// The rules for the Rust files under each folder. Every folder must contain at least one such file.
-const RULES: [(&str, &[Rule]); 3] = [
+const RULES: [(&str, &[Rule]); 4] = [
     (
         "",
         &[length::of_file, length::of_functions, names::of_modules],
     ),
+    ("core/scenario/src/", &[layers::imports_point_down]),
     ("core/machines/src/", &[matches::no_catch_all]),
     (
         "web/src/",

@@ -1,10 +1,6 @@
-//! Assigns overlapping time intervals to separate lanes.
+//! The rows of overlapping operations.
 
-use std::cmp::Reverse;
-use std::collections::BinaryHeap;
-
-use netsplit_base::internal::{SortedMap, SortedSet};
-use netsplit_base::time::Instant;
+pub use netsplit_base::internal::Lanes;
 
 /// Operations with their rows, in order of start time.
 #[derive(Clone, Debug, Default)]
@@ -15,40 +11,3 @@ pub(super) struct Assigned {
 
 /// A row: a group, and a lane in it.
 pub(super) type Row = (u16, u32);
-
-/// Packs time intervals into lanes (chart rows) without overlap. Each interval gets the lowest free lane, and each group of intervals has its
-/// own lanes.
-///
-/// Lanes are assigned over the whole run, so an interval keeps its lane when the visible time range changes.
-#[derive(Debug, Default)]
-#[doc(hidden)]
-pub struct Lanes {
-    groups: SortedMap<u16, Group>,
-}
-
-#[derive(Debug, Default)]
-struct Group {
-    lanes: u32,
-    free: SortedSet<u32>,
-    /// Taken lanes, each with the moment when it becomes free.
-    taken: BinaryHeap<Reverse<(Instant, u32)>>,
-}
-
-impl Lanes {
-    /// Assigns the interval `from..to` to a lane (chart row) of `group`, and returns the lane's index. Intervals must be added in order of
-    /// start time.
-    #[doc(hidden)]
-    pub fn give(&mut self, group: u16, from: Instant, to: Instant) -> u32 {
-        let group = self.groups.entry(group).or_default();
-        while let Some(Reverse((_, lane))) = group.taken.peek().filter(|next| next.0.0 <= from) {
-            group.free.insert(*lane);
-            group.taken.pop();
-        }
-        let lane = group.free.pop_first().unwrap_or_else(|| {
-            group.lanes += 1;
-            group.lanes - 1
-        });
-        group.taken.push(Reverse((to, lane)));
-        lane
-    }
-}

@@ -5,7 +5,6 @@
 
 mod causal_trace;
 mod causality;
-mod csv;
 mod excerpt;
 mod lanes;
 mod operations;
@@ -18,8 +17,8 @@ mod why;
 
 use std::sync::Arc;
 
-pub use csv::csv_cell;
 pub use excerpt::{Because, Excerpt, excerpt};
+pub use netsplit_base::internal::csv_cell;
 pub use operations::{Bar, Lane, Operations, Source, WantedOperations};
 pub use space_time::{Arrow, Chosen, Fate, Happening, SpaceTime, StatusSpan, Tie, WantedSpaceTime};
 pub use stretch::Stretch;

@@ -10,7 +10,7 @@ use crate::luck::{DrawKey, Entity, Luck, Purpose, Seed};
 /// Large, so that a chunk holds few entries.
 type Value = [u32; 32];
 
-fn random_numbers(seed: u32) -> impl FnMut(u32) -> u32 {
+fn random_numbers(seed: u64) -> impl FnMut(u32) -> u32 {
     let (luck, mut ordinal) = (Luck::new(Seed(seed)), 0);
     move |limit| {
         ordinal += 1;

@@ -19,9 +19,9 @@ mod yaml;
 
 use std::str::FromStr;
 
-use netsplit_analysis::experiment;
 use netsplit_base::params::{Issues, choose};
 use netsplit_model::policies::breaker::params::Counted;
+use netsplit_model::runner;
 use netsplit_model::scenario::{Call, Document, RetryHost};
 
 use policies::Policies;
@@ -150,7 +150,7 @@ const NOTHING: &str = "This scenario has no policies on its calls (timeouts, ret
 /// # Errors
 /// Returns all validation errors if the scenario is invalid.
 pub fn export(document: &Document, format: Format) -> Result<Export, Issues> {
-    experiment::plan(document)?;
+    runner::plan(document)?;
     export_selected(document, format, &|_| true)
 }
 

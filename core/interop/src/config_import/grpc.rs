@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 
 use netsplit_base::params::{Share, shorten};
 use netsplit_base::time::Span;
+use netsplit_formats::internal::ambiguous;
 use serde_json::Value;
 
 use super::ImportOptions;
@@ -95,7 +96,7 @@ pub(super) fn read(
         Some(wanted) if found.is_empty() && !offered.is_empty() => {
             let wanted = shorten(wanted);
             let problem = format!("the gRPC service config has no method \"{wanted}\"");
-            Err(Refusal::ambiguous(problem, "method", offered))
+            Err(ambiguous(problem, "method", offered))
         }
         _ => Ok(found),
     }

@@ -7,7 +7,8 @@ use netsplit_base::time::Span;
 use serde_json::Value;
 
 use super::fields::{Fields, Notes, is_same, number};
-use crate::input::{Refusal, yaml};
+use crate::input::Refusal;
+use netsplit_formats::internal::yaml;
 
 /// The note on a valid setting that the simulation does not have.
 pub(super) const NOT_MODELLED: &str = "not modelled";

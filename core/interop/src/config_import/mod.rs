@@ -26,6 +26,7 @@ mod tests;
 use std::collections::BTreeMap;
 
 use netsplit_base::params::{Issues, listed, shorten};
+use netsplit_formats::internal::ambiguous;
 use netsplit_model::internal::WholeCall;
 use serde_json::Value;
 
@@ -164,7 +165,7 @@ pub fn detect(text: &str) -> Result<ImportFormat, Refusal> {
     };
     let problem = format!("cannot tell which product this configuration is for: found {found}");
     let values = matches.iter().map(|(name, _)| (*name).to_owned());
-    Err(Refusal::ambiguous(problem, "as", values.collect()))
+    Err(ambiguous(problem, "as", values.collect()))
 }
 
 fn check_size(text: &str) -> Result<(), Refusal> {

@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::params::shorten;
+use netsplit_formats::internal::ambiguous;
 use serde_json::Value;
 
 use super::fields::{Found, Notes};
@@ -111,7 +112,7 @@ pub(super) fn select(
             return Err(format!("{problem}; its only policy has no name, so omit --route").into());
         }
         let names = found.keys().cloned().collect();
-        return Err(Refusal::ambiguous(problem, "route", names));
+        return Err(ambiguous(problem, "route", names));
     }
     found.retain(|name, _| is_selected(name));
     let is_alias = !is_exact && !found.keys().any(|name| name.starts_with(&prefix));
@@ -151,7 +152,7 @@ pub(super) fn for_call<'a>(
     // Only gRPC methods have names that start with a slash.
     let is_grpc = names.iter().all(|name| name.starts_with('/'));
     let option = if is_grpc { "method" } else { "route" };
-    Err(Refusal::ambiguous(problem, option, names))
+    Err(ambiguous(problem, option, names))
 }
 
 /// The service in a name such as `desk:/reports`, `desk.prod` or `outbound|80||desk.prod.svc.cluster.local`.

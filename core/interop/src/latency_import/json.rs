@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
+use netsplit_formats::internal::ambiguous;
 use serde::de::IgnoredAny;
 use serde_json::{Deserializer, Map, Value as Json};
 
@@ -247,11 +248,7 @@ fn other_summary(all: &[Series], request: &Request<'_>) -> Result<Extracted, Ref
         && ![UNNAMED, "percentiles"].contains(&series.name.as_str())
     {
         let problem = "cannot tell which percentiles in the JSON are latencies".to_owned();
-        return Err(Refusal::ambiguous(
-            problem,
-            "series",
-            vec![series.name.clone()],
-        ));
+        return Err(ambiguous(problem, "series", vec![series.name.clone()]));
     }
     select("a JSON summary", all, is_usual, request)
 }

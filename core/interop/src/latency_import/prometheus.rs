@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
+use netsplit_formats::internal::ambiguous;
 
 use super::fit::{Extracted, counted, quoted};
 use super::names::Name;
@@ -285,7 +286,7 @@ impl<'a> Scrape<'a> {
                 &latencies
             };
             let names = offered.iter().map(|(name, _)| (*name).to_owned());
-            Refusal::ambiguous(problem, "series", names.collect())
+            ambiguous(problem, "series", names.collect())
         })
     }
 }
@@ -299,7 +300,7 @@ fn choose_labels<'a>(
     labels: impl Iterator<Item = &'a String>,
 ) -> Refusal {
     let values = labels.map(|labels| format!("{name}{labels}"));
-    Refusal::ambiguous(problem, "series", values.collect())
+    ambiguous(problem, "series", values.collect())
 }
 
 /// The quantiles of the only series with observations. Quantiles of several series cannot be combined.

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
+use netsplit_formats::internal::ambiguous;
 
 use super::LatencyOptions;
 use super::values::MILLISECOND;
@@ -84,7 +85,7 @@ impl<'a> Request<'a> {
                 return missing("series", wanted, distinct);
             }
             let problem = format!("expected one series of latencies, found {}", names.len());
-            Refusal::ambiguous(problem, "series", distinct)
+            ambiguous(problem, "series", distinct)
         })
     }
 }
@@ -138,11 +139,11 @@ pub(super) fn missing(option: &'static str, wanted: &str, values: Vec<String>) -
     if values.is_empty() {
         return problem.into();
     }
-    Refusal::ambiguous(problem, option, values)
+    ambiguous(problem, option, values)
 }
 
 /// The refusal of numbers whose unit is in doubt.
 pub(super) fn ambiguous_unit(problem: String) -> Refusal {
     let units = ["1s", "1ms", "1us", "1ns"].map(str::to_owned);
-    Refusal::ambiguous(problem, "unit", units.to_vec())
+    ambiguous(problem, "unit", units.to_vec())
 }

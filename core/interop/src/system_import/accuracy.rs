@@ -2,8 +2,8 @@
 
 use std::fs::File;
 
-use netsplit_analysis::experiment;
 use netsplit_base::time::Instant;
+use netsplit_model::runner;
 use netsplit_model::scenario::Document;
 use serde_json::json;
 
@@ -23,7 +23,7 @@ fn median(mut document: Document, seconds: u64, min: f64) -> f64 {
     document
         .set("duration", json!(format!("{seconds}s")))
         .unwrap();
-    let run = experiment::run(&document, 1).unwrap();
+    let run = runner::run(&document, 1).unwrap();
     let mut latencies: Vec<_> = (run.recording.operations.iter())
         .map(|request| {
             request

@@ -12,6 +12,7 @@ use std::cmp::Reverse;
 use netsplit_base::params::{Issue, Issues, shorten};
 use netsplit_base::sort;
 use netsplit_engine::ENGINE;
+use netsplit_scenario::internal::Origin;
 
 use super::{Link, parameter};
 use crate::presets::{self, Revision};
@@ -25,12 +26,12 @@ const CURRENT_ENGINE: u32 = match u32::from_str_radix(ENGINE, 10) {
 impl Link {
     /// The engine version that created the link, if it is older than the current version.
     pub fn older_engine(&self) -> Option<u32> {
-        self.original.origin.older_engine
+        Origin::of(&self.original).older_engine
     }
 
     /// The engine version of the archived lab (example scenario) that this link opened; `None` if no archived version was used.
     pub fn revision(&self) -> Option<u32> {
-        self.original.origin.revision
+        Origin::of(&self.original).revision
     }
 
     /// Warnings to display for a link created by an older engine version. Unlike `problems`, they do not prevent a run.
@@ -73,7 +74,7 @@ impl Link {
         let candidates = candidates(query, revisions.iter(), |(engine, _)| *engine);
         let mut earlier = candidates.into_iter().map(|(engine, document)| {
             let mut link = Self::open_with(query, fragment, |_| Ok(document.clone()));
-            link.original.origin.revision = Some(*engine);
+            Origin::of_mut(&mut link.original).revision = Some(*engine);
             link
         });
         let chosen = if current.older_engine().is_some() {
@@ -114,7 +115,8 @@ impl Link {
     pub(super) fn read_engine(&mut self, value: &str) {
         let problem = match value.parse::<u32>() {
             Ok(engine) if engine <= CURRENT_ENGINE => {
-                self.original.origin.older_engine = (engine < CURRENT_ENGINE).then_some(engine);
+                Origin::of_mut(&mut self.original).older_engine =
+                    (engine < CURRENT_ENGINE).then_some(engine);
                 return;
             }
             Ok(engine) => format!(

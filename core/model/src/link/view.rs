@@ -3,10 +3,10 @@
 use netsplit_base::params::{Issue, shorten};
 use netsplit_base::time::Span;
 
-use super::Link;
-use crate::planner::deployments::hosting;
-use crate::planner::story::unknown_figure;
-use crate::scenario::{Tab, apply, control_names};
+use super::{Link, is_reserved};
+use crate::scenario::{Tab, apply};
+use crate::story::unknown_figure;
+use netsplit_scenario::internal::{control_names, hosting};
 
 /// The maximum length, in characters, of the names (`name-a`, `name-b`) that a link gives to the two runs of a comparison.
 pub const LONGEST_NAME: usize = 40;
@@ -22,14 +22,6 @@ pub const VIEW_NAMES: [&str; 17] = [
 /// True for the name of a view setting. [`VIEW_NAMES`] keeps its released length, so it lacks `figure`.
 pub(super) fn is_view_name(name: &str) -> bool {
     name == "figure" || VIEW_NAMES.contains(&name)
-}
-
-/// The first release reserved only this many of [`VIEW_NAMES`]. Stored scenarios may have controls with the other names.
-const RESERVED_VIEW_NAMES: usize = 9;
-
-/// True for a view setting whose name no control may have.
-pub(super) fn is_reserved(name: &str) -> bool {
-    VIEW_NAMES[..RESERVED_VIEW_NAMES].contains(&name)
 }
 
 impl Link {

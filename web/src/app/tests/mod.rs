@@ -4,14 +4,14 @@ mod steps;
 
 use std::rc::Rc;
 
-use netsplit_core::editor::Edit;
-use netsplit_core::frame::Frame;
-use netsplit_core::link::{Link, pack};
-use netsplit_core::params::Issue;
-use netsplit_core::scenario::{Document, Editor};
-use netsplit_core::session::{Design, Documents, Opened, Response, Source};
-use netsplit_core::summary::{Evidence, Holds, Summary, Verdict};
-use netsplit_core::views::Operations;
+use netsplit_analysis::views::Operations;
+use netsplit_base::frame::Frame;
+use netsplit_base::params::Issue;
+use netsplit_base::summary::{Evidence, Holds, Summary, Verdict};
+use netsplit_model::link::{Link, pack};
+use netsplit_model::scenario::{Document, Editor};
+use netsplit_session::editor::Edit;
+use netsplit_session::session::{Design, Documents, Opened, Response, Source};
 use serde_json::json;
 use yew::Reducible;
 

@@ -1,5 +1,5 @@
-use netsplit_core::figures::{DIAGRAM, FigureName};
-use netsplit_core::summary::ObjectiveResult;
+use netsplit_base::summary::ObjectiveResult;
+use netsplit_model::figures::{DIAGRAM, FigureName};
 
 use super::*;
 use crate::store::{FaultList, PART_SLIDERS, Reveal};
@@ -121,7 +121,7 @@ fn the_slider_of_a_part_adds_edits_and_removes_one_fault() {
             assert_eq!(state.design().faults, own + added, "{name}={value}");
             assert_eq!(control.is_changed(), added == 1);
             assert!(added == 0 || control.text == value, "{}", control.text);
-            netsplit_core::experiment::plan(&read(state.design())).unwrap();
+            netsplit_analysis::experiment::plan(&read(state.design())).unwrap();
         }
         assert!(!state.is_changed());
         let refused = state.after(set(&name, "much", false));
@@ -171,7 +171,7 @@ fn an_slo_stays_open_when_edited_and_an_invalid_one_changes_nothing() {
 }
 
 fn early_frame(run: u32, at: f64) -> Action {
-    let mut early = netsplit_core::session::EarlyFrame::default();
+    let mut early = netsplit_session::session::EarlyFrame::default();
     early.run = run;
     early.frame.at = at;
     Action::Received(Box::new(Response::EarlyFrame(Box::new(early))))

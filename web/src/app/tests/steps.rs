@@ -90,7 +90,7 @@ fn a_file_opens_or_says_why_not() {
         let (name, text) = ("mine.json".to_owned(), text.to_owned());
         opened().after(Action::Open(Source::File { name, text }, HistoryMode::Push))
     };
-    let text = netsplit_core::presets::first().text;
+    let text = netsplit_model::presets::first().text;
     assert!(file(text).lab.is_none() && file(text).visited.is_some());
     let nowhere = text.replace("\"db\": {", "\"other\": {");
     for wrong in ["{}", r#"{"v":1,"nodes":5}"#, &nowhere] {
@@ -101,7 +101,7 @@ fn a_file_opens_or_says_why_not() {
 
 #[test]
 fn every_lab_reaches_the_page_as_the_worker_has_read_it() {
-    for preset in netsplit_core::presets::all() {
+    for preset in netsplit_model::presets::all() {
         let sent = Opened::of(&Link::open(&format!("lab={}", preset.id), "")).unwrap();
         let came: Opened = postcard::from_bytes(&postcard::to_allocvec(&sent).unwrap()).unwrap();
         assert_eq!(came.original.controls, sent.original.controls);

@@ -1,12 +1,12 @@
 //! The JavaScript API. `netsplit.js` exports it, and `netsplit.d.ts` declares its types.
 
 use js_sys::{Array, Error, JSON, Map, Object, Reflect};
-use netsplit_core::experiment;
-use netsplit_core::link::Link;
-use netsplit_core::params::{Issue, Issues};
-use netsplit_core::presets;
-use netsplit_core::scenario::{self, Document};
-use netsplit_core::summary::{Line, Summary};
+use netsplit_analysis::experiment;
+use netsplit_base::params::{Issue, Issues};
+use netsplit_base::summary::{Line, Summary};
+use netsplit_model::link::Link;
+use netsplit_model::presets;
+use netsplit_model::scenario::{self, Document};
 use netsplit_web::workers::protocol::{plain, set};
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};

@@ -2,8 +2,8 @@
 //! `netsplit.d.ts` declares its types.
 
 use js_sys::Float64Array;
-use netsplit_core::params::{Issue, Issues};
-use netsplit_core::validation::{Figure, Reference, Row, Shown, Topic};
+use netsplit_analysis::validation::{Figure, Reference, Row, Shown, Topic};
+use netsplit_base::params::{Issue, Issues};
 use netsplit_web::workers::protocol::plain;
 use serde::Serialize;
 use wasm_bindgen::JsValue;

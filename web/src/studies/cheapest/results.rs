@@ -1,8 +1,8 @@
 //! A search for the cheapest design: its progress, the winner, and the frontier as a chart and a table.
 
-use netsplit_core::experiment::optimize::{DesignResult, Outcome, Status};
-use netsplit_core::summary::Holds;
-use netsplit_core::unit::Unit;
+use netsplit_analysis::experiment::optimize::{DesignResult, Outcome, Status};
+use netsplit_base::summary::Holds;
+use netsplit_base::unit::Unit;
 use netsplit_picture::chart;
 use yew::prelude::*;
 

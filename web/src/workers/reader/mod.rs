@@ -13,7 +13,7 @@ pub mod variables;
 use std::cell::RefCell;
 use std::collections::VecDeque;
 
-use netsplit_core::session::Documents;
+use netsplit_session::session::Documents;
 use wasm_bindgen::JsValue;
 
 use super::client::{Client, Event, Service};

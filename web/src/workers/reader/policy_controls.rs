@@ -1,8 +1,8 @@
 //! The controls of a design that choose a policy, with the values that "Find the cheapest" tries by default.
 
-use netsplit_core::experiment::seeds::Design;
-use netsplit_core::params::Kind;
-use netsplit_core::scenario::{Control, ControlState, Document, Editor};
+use netsplit_analysis::experiment::seeds::Design;
+use netsplit_base::params::Kind;
+use netsplit_model::scenario::{Control, ControlState, Document, Editor};
 
 use crate::workers::optimization::Over;
 

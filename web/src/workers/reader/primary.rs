@@ -1,6 +1,6 @@
 //! Selects the parameters that the inspector shows first.
 
-use netsplit_core::scenario::{ControlState, Document, Editor, parameters};
+use netsplit_model::scenario::{ControlState, Document, Editor, parameters};
 
 /// The keys of a node or call that come first, in order.
 const KEYS: [&str; 5] = ["replicas", "work", "read", "write", "timeout"];

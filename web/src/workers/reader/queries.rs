@@ -1,10 +1,10 @@
 //! The reader's queries. Each includes its scenarios as text.
 
-use netsplit_core::editor::{Zones, provenance};
-use netsplit_core::experiment::mishaps;
-use netsplit_core::params::{Field, Issues, capital};
-use netsplit_core::scenario::{ControlState, Document, apply, differences, parameters};
-use netsplit_core::session::{Documents, WantedLink};
+use netsplit_analysis::experiment::mishaps;
+use netsplit_base::params::{Field, Issues, capital};
+use netsplit_model::scenario::{ControlState, Document, apply, differences, parameters};
+use netsplit_session::editor::{Zones, provenance};
+use netsplit_session::session::{Documents, WantedLink};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

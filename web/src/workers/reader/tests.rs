@@ -1,5 +1,5 @@
-use netsplit_core::presets;
-use netsplit_core::scenario::apply;
+use netsplit_model::presets;
+use netsplit_model::scenario::apply;
 
 use super::queries::{Differences, FaultOptions, Parameters};
 use super::*;

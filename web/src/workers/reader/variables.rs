@@ -1,11 +1,11 @@
 //! The parameters that "Find the cheapest" offers to vary, with suggested values.
 
-use netsplit_core::experiment::seeds::Design;
-use netsplit_core::experiment::space::Space;
-use netsplit_core::params::{Issues, Kind};
-use netsplit_core::scenario::{ControlState, Document, Editor, controls, parameters};
-use netsplit_core::session::Documents;
-use netsplit_core::sort;
+use netsplit_analysis::experiment::seeds::Design;
+use netsplit_analysis::experiment::space::Space;
+use netsplit_base::params::{Issues, Kind};
+use netsplit_base::sort;
+use netsplit_model::scenario::{ControlState, Document, Editor, controls, parameters};
+use netsplit_session::session::Documents;
 use serde::{Deserialize, Serialize};
 
 use super::policy_controls;
@@ -183,7 +183,7 @@ mod tests {
 
     #[test]
     fn policy_controls_are_varied_but_the_load_is_not() {
-        let scenario = netsplit_core::presets::first().document().text();
+        let scenario = netsplit_model::presets::first().document().text();
         let found = Variables { scenario }
             .answer(&Documents::default())
             .unwrap();

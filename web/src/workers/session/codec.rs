@@ -1,7 +1,7 @@
 //! Encodes the messages of the simulation worker. Chart values travel beside their response, without packing.
 
 use js_sys::{Array, Float64Array};
-use netsplit_core::session::{Hint, Reply, Request, Response};
+use netsplit_session::session::{Hint, Reply, Request, Response};
 use wasm_bindgen::{JsCast, JsValue};
 
 use crate::workers::client::Service;

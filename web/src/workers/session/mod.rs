@@ -10,7 +10,7 @@ use std::cell::RefCell;
 use std::rc::{Rc, Weak};
 
 use gloo_timers::callback::Interval;
-use netsplit_core::session::{Documents, Hint, Reading, Request, Response};
+use netsplit_session::session::{Documents, Hint, Reading, Request, Response};
 use web_sys::Worker;
 use yew::Callback;
 

@@ -1,7 +1,7 @@
 //! Pointer, wheel and keyboard input on the canvas.
 
-use netsplit_core::editor::Edit;
 use netsplit_picture::geometry::Point;
+use netsplit_session::editor::Edit;
 use web_sys::Element;
 use yew::prelude::*;
 

@@ -7,12 +7,12 @@ mod view;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use netsplit_core::editor::Edit;
-use netsplit_core::frame::Frame;
-use netsplit_core::scenario::{POSITIONS, read_json};
-use netsplit_core::topology::Topology;
+use netsplit_base::frame::Frame;
+use netsplit_base::topology::Topology;
+use netsplit_model::scenario::{POSITIONS, read_json};
 use netsplit_picture::diagram::{self, Marks};
 use netsplit_picture::layout::{Direction, Layout};
+use netsplit_session::editor::Edit;
 use yew::prelude::*;
 
 use super::inline_field::InlineField;

@@ -20,7 +20,7 @@ pub(super) static MUTANTS: &[Mutant] = &[
     },
     Mutant {
         name: "a broker takes what is published again for another event",
-        file: "model/src/node_kinds/broker/driver/mod.rs",
+        file: "scenario/src/node_kinds/broker/driver/mod.rs",
         from: "!self.known.insert(request.call)",
         to: "false",
         seen_by: Deliveries,
@@ -62,7 +62,7 @@ pub(super) static MUTANTS: &[Mutant] = &[
     },
     Mutant {
         name: "a participant forgets its vote in a crash",
-        file: "model/src/node_kinds/two_phase/participant.rs",
+        file: "scenario/src/node_kinds/two_phase/participant.rs",
         from: "self.disk.durable()",
         to: "&[]",
         seen_by: Commits,

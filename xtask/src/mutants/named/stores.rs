@@ -122,7 +122,7 @@ pub(super) static MUTANTS: &[Mutant] = &[
     },
     Mutant {
         name: "a lock without a lease: only its owner can end it",
-        file: "model/src/node_kinds/locks/driver.rs",
+        file: "scenario/src/node_kinds/locks/driver.rs",
         from: "self.end(key.setting, LeaseChange::Expired, run)",
         to: "()",
         seen_by: Claims("double-spend"),

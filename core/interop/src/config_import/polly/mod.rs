@@ -23,8 +23,9 @@ use netsplit_base::params::shorten;
 
 use super::ImportOptions;
 use super::fields::{Found, Notes};
-use crate::input::{Refusal, yaml};
+use crate::input::Refusal;
 use interpreter::Interpreter;
+use netsplit_formats::internal::yaml;
 use options::Problems;
 
 /// The most pipelines in a file.

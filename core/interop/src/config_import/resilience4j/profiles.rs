@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use netsplit_base::params::shorten;
+use netsplit_formats::internal::ambiguous;
 
 use super::spring::{Document, Environment, relaxed};
 use crate::config_import::fields::Notes;
@@ -36,7 +37,7 @@ pub(super) fn active<'a>(
         return Err(if offered.is_empty() {
             format!("{problem}; the file has no profiles").into()
         } else {
-            Refusal::ambiguous(problem, "profile", choices())
+            ambiguous(problem, "profile", choices())
         });
     }
     let lists = profile_lists(&base, chosen);
@@ -62,7 +63,7 @@ pub(super) fn active<'a>(
             return Ok(selected);
         }
         let problem = "all resilience4j settings are in inactive profiles";
-        return Err(Refusal::ambiguous(problem.to_owned(), "profile", choices()));
+        return Err(ambiguous(problem.to_owned(), "profile", choices()));
     }
     for (expression, _) in skipped.iter().filter(|_| chosen.is_none()) {
         let problem = format!(

@@ -6,7 +6,7 @@ use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
 use serde_json::Value;
 
-use crate::input::yaml;
+use netsplit_formats::internal::yaml;
 
 /// The longest property name, in bytes.
 const MAX_NAME: usize = 300;

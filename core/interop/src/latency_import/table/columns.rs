@@ -1,6 +1,7 @@
 //! Chooses the column that holds the latencies.
 
 use netsplit_base::params::shorten;
+use netsplit_formats::internal::ambiguous;
 
 use crate::input::Refusal;
 use crate::latency_import::names::{Name, unknown_unit};
@@ -102,7 +103,7 @@ pub(super) fn choose_among(
             [index] => return Ok(index),
             ref several => {
                 let problem = format!("expected one latency column, found {}", several.len());
-                return Err(Refusal::ambiguous(problem, "column", offer(several)));
+                return Err(ambiguous(problem, "column", offer(several)));
             }
         }
     }
@@ -113,9 +114,5 @@ pub(super) fn choose_among(
     }
     let problem =
         "no column header identifies raw latency samples; use a header such as latency_ms";
-    Err(Refusal::ambiguous(
-        problem.to_owned(),
-        "column",
-        offer(&numeric),
-    ))
+    Err(ambiguous(problem.to_owned(), "column", offer(&numeric)))
 }

@@ -7,6 +7,7 @@ mod rows;
 mod tools;
 
 use netsplit_base::params::shorten;
+use netsplit_formats::internal::ambiguous;
 
 use super::fit::{Extracted, quoted};
 use super::request::{Request, missing, position};
@@ -178,7 +179,7 @@ fn generic_column(layout: &Layout, request: &Request<'_>) -> Result<usize, Refus
         let problem = format!(
             "the column \"{title}\" suggests that the table is a histogram, but each row is read as one request"
         );
-        return Err(Refusal::ambiguous(
+        return Err(ambiguous(
             problem,
             "column",
             vec![layout.columns[column].title.clone()],

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
+use netsplit_formats::internal::ambiguous;
 
 use super::columns::{choose_among, titles};
 use super::layout::Layout;
@@ -60,11 +61,7 @@ pub(super) fn columns(
         return Ok(usual.cloned());
     }
     let problem = "cannot tell which group of percentile columns holds the latencies".to_owned();
-    Err(Refusal::ambiguous(
-        problem,
-        "column",
-        groups.into_keys().collect(),
-    ))
+    Err(ambiguous(problem, "column", groups.into_keys().collect()))
 }
 
 /// Reads the total or the requested row of a table with a column for each percentile.

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use netsplit_analysis::experiment;
 use netsplit_base::params::{Issue, Issues, Rate};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::Facts;
+use netsplit_model::runner;
 use netsplit_model::scenario::Document;
 use serde_json::json;
 
@@ -136,7 +136,7 @@ fn simulate(document: &Document, seconds: f64) -> Result<BTreeMap<String, Vec<u6
     let (scenario, mut document) = (document.scenario()?, document.clone());
     let duration = (seconds.min(70_000.0) + scenario.cool_down.as_secs()).ceil();
     document.set("duration", json!(format!("{duration}s")))?;
-    let run = experiment::run(&document, 1)?;
+    let run = runner::run(&document, 1)?;
     if let Some(cause) = &run.summary.truncated {
         return Err(Issue::whole(format!(
             "the fitted model is too large to simulate for the fit report. {cause}"

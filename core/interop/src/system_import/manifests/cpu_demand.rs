@@ -3,10 +3,10 @@
 //! Self time up to a cap is `work` and the rest is `wait`; the cap makes the mean work equal the demand. Demand beyond the self time, such
 //! as garbage collection, is background work.
 
-use netsplit_analysis::experiment;
 use netsplit_base::luck::Distribution;
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
+use netsplit_model::runner;
 use netsplit_model::scenario::Document;
 use netsplit_model::scenario::Provenance::{Assumed, Measured};
 use serde_json::{Value, json};
@@ -208,6 +208,6 @@ fn cpu_delay(node: &Value, rate: f64, demand: f64) -> Option<f64> {
         "nodes": { "users": { "kind": "client" }, "app": service },
         "workload": { "users": { "loop": "open", "to": "app", "rate": format!("{rate:.3}/s") } },
     });
-    let summary = experiment::summarise(&Document::from_value(scenario).ok()?, 1).ok()?;
+    let summary = runner::summarise(&Document::from_value(scenario).ok()?, 1).ok()?;
     Some(summary.metric("mean_success")?.value? - demand)
 }

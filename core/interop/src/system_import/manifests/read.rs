@@ -6,9 +6,9 @@ use netsplit_base::params::{counted, listed};
 use serde_json::{Value, json};
 
 use super::{System, compose, kubernetes};
-use crate::input::yaml;
 use crate::system_import::Refusal;
 use crate::system_import::traces::damaged;
+use netsplit_formats::internal::yaml;
 
 /// The number of bytes that decide between traces and manifests.
 const PEEK: u64 = 65_536;

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use netsplit_analysis::experiment;
 use netsplit_base::params::{Issues, shorten};
+use netsplit_model::runner;
 use netsplit_model::scenario::Provenance::{Assumed, Declared};
 use serde_json::{Value, json};
 
@@ -30,7 +30,7 @@ impl System {
     /// The model of a system without traces.
     pub(crate) fn into_model(mut self, files: Vec<FileRead>) -> Result<Model, Issues> {
         let document = self.sketch().document()?;
-        experiment::plan(&document)?;
+        runner::plan(&document)?;
         let mut report = FitReport {
             files,
             ..FitReport::default()

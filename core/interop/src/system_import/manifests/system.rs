@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use netsplit_analysis::experiment;
 use netsplit_base::params::{listed, shorten};
+use netsplit_model::runner;
 use netsplit_model::scenario::Provenance::Declared;
 use serde_json::{Value, json};
 
@@ -187,7 +187,7 @@ impl System {
 
     /// Removes and reports the declared settings that a scenario cannot have.
     pub(super) fn remove_invalid(&mut self, draft: &mut Draft) {
-        while let Err(issues) = draft.document().and_then(|own| experiment::plan(&own)) {
+        while let Err(issues) = draft.document().and_then(|own| runner::plan(&own)) {
             let mut has_removed = false;
             for issue in &issues.0 {
                 let ends = issue.path.match_indices('.').map(|(end, _)| end);

@@ -1,6 +1,6 @@
 //! Timeouts, retries, optional dependencies and caches, judged by the behaviour of the model.
 
-use netsplit_analysis::experiment;
+use netsplit_model::runner;
 use serde_json::{Value, json};
 
 use super::{Model, Row, import_files, model, tagged};
@@ -12,7 +12,7 @@ fn metric(model: &Model, name: &str, crashed: Option<&str>) -> f64 {
     if let Some(target) = crashed {
         document.intervene(json!({ "fault": "crash", "at": "0s", "target": target }));
     }
-    let run = experiment::run(&document, 1).unwrap();
+    let run = runner::run(&document, 1).unwrap();
     run.summary.metric(name).unwrap().value.unwrap()
 }
 

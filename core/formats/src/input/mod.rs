@@ -1,0 +1,14 @@
+//! Steps that all readers share: decoding, YAML, and refusals. [`scenario()`] reads a scenario in any format.
+//! [`update_source`] writes a change back into its text.
+
+mod decode;
+pub(crate) mod refusal;
+mod scenario;
+mod source;
+mod tree;
+pub(crate) mod yaml;
+
+pub use decode::{Decoder, decode};
+pub use refusal::{Choice, Refusal};
+pub use scenario::{scenario, scenario_json};
+pub use source::{locate_paths, print_source, update_source};

@@ -1,0 +1,198 @@
+//! YAML, and JSON with comments and trailing commas, as plain values.
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use netsplit_base::params::shorten;
+use netsplit_model::scenario::strict_json;
+use serde::de::{DeserializeSeed, Deserializer, Error, MapAccess, SeqAccess, Visitor};
+use serde_json::Value;
+
+use super::tree::{self, MAX_DEPTH, Node};
+
+/// Maximum size of a text, in bytes.
+const MAX_BYTES: usize = 2_000_000;
+
+/// The documents of a text.
+///
+/// # Errors
+/// A sentence with the line and column, if the text is neither YAML nor JSON, or exceeds a limit.
+pub fn read(text: &str) -> Result<Vec<Value>, String> {
+    check_size(text)?;
+    let documents = read_with_tags(text)?;
+    Ok(documents.into_iter().map(|(value, _)| value).collect())
+}
+
+/// Like [`read`], but pairs each document with a mask: nested maps that lead to `true` at each `!override` or `!reset` tag.
+/// The caller limits the size of the text.
+pub fn read_with_tags(text: &str) -> Result<Vec<(Value, Value)>, String> {
+    let text = text.trim_start_matches('\u{feff}');
+    let document = |node: &Node| (node.to_value(), node.replaced());
+    let yaml = || tree::parse(text).map(|documents| documents.iter().map(document).collect());
+    let json = strict_json(text);
+    let Some(inside) = json.trim_start().strip_prefix(['{', '[']) else {
+        return yaml();
+    };
+    // YAML's flow style also starts with a bracket. It would read a JSON comment as part of a key.
+    match read_json(&json) {
+        Ok(value) => Ok(vec![(value, Value::Null)]),
+        Err(_) if !inside.trim_start().starts_with(['"', '{']) => yaml(),
+        Err(problem) if json.matches('/').count() < text.matches('/').count() => Err(problem),
+        Err(problem) => yaml().map_err(|_| problem),
+    }
+}
+
+pub(super) fn check_size(text: &str) -> Result<(), String> {
+    if text.len() > MAX_BYTES {
+        return Err(format!(
+            "expected at most {MAX_BYTES} bytes, found {}",
+            text.len()
+        ));
+    }
+    Ok(())
+}
+
+fn read_json(json: &str) -> Result<Value, String> {
+    Check { depth: 0 }
+        .deserialize(&mut serde_json::Deserializer::from_str(json))
+        .and_then(|()| serde_json::from_str(json))
+        .map_err(|error| {
+            let (line, column) = (error.line(), error.column());
+            let message = error.to_string();
+            let cause = message
+                .rsplit_once(" at line ")
+                .map_or(&*message, |(cause, _)| cause);
+            format!("invalid JSON: {cause} at line {line}, column {column}")
+        })
+}
+
+/// Refuses duplicate keys, of which [`Value`] keeps the last, and deep nesting.
+#[derive(Clone, Copy)]
+struct Check {
+    depth: usize,
+}
+
+impl Check {
+    fn nested<E: Error>(self) -> Result<Self, E> {
+        if self.depth == MAX_DEPTH {
+            return Err(E::custom(tree::too_deep()));
+        }
+        Ok(Self {
+            depth: self.depth + 1,
+        })
+    }
+}
+
+impl<'de> DeserializeSeed<'de> for Check {
+    type Value = ();
+
+    fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<(), D::Error> {
+        deserializer.deserialize_any(self)
+    }
+}
+
+impl<'de> Visitor<'de> for Check {
+    type Value = ();
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a JSON value")
+    }
+
+    fn visit_unit<E>(self) -> Result<(), E> {
+        Ok(())
+    }
+
+    fn visit_bool<E>(self, _: bool) -> Result<(), E> {
+        Ok(())
+    }
+
+    fn visit_i64<E>(self, _: i64) -> Result<(), E> {
+        Ok(())
+    }
+
+    fn visit_u64<E>(self, _: u64) -> Result<(), E> {
+        Ok(())
+    }
+
+    fn visit_f64<E>(self, _: f64) -> Result<(), E> {
+        Ok(())
+    }
+
+    fn visit_str<E>(self, _: &str) -> Result<(), E> {
+        Ok(())
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<(), A::Error> {
+        let nested = self.nested::<A::Error>()?;
+        while items.next_element_seed(nested)?.is_some() {}
+        Ok(())
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<(), A::Error> {
+        let nested = self.nested::<A::Error>()?;
+        let mut keys = BTreeSet::new();
+        while let Some(key) = entries.next_key::<String>()? {
+            if let Some(key) = keys.replace(key) {
+                let key = shorten(&key);
+                return Err(A::Error::custom(format!("duplicate key `{key}`")));
+            }
+            entries.next_value_seed(nested)?;
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn own_keys_override_merged_keys_and_earlier_maps_override_later() {
+        let text = "a: &a {x: 1, y: 1}\nb: &b {y: 2, z: 2}\nc:\n  x: 3\n  <<: [*a, *b]\nd: *b\n";
+        let document = &read(text).unwrap()[0];
+        assert_eq!(document["c"], json!({"x": 3, "y": 1, "z": 2}));
+        assert_eq!(document["d"], json!({"y": 2, "z": 2}));
+    }
+
+    #[test]
+    fn json_with_comments_and_flow_style_yaml_give_the_same_value() {
+        let expected = [json!({"url": "http://a/*b*/", "list": [0.5, true]})];
+        for text in [
+            "\u{feff}// note\n{\n\t\"url\":\t\"http://a/*b*/\", /* \" */\n\t\"list\": [0.5, true,], // end\n}",
+            "{url: 'http://a/*b*/', list: [.5, True]}",
+            "\u{feff}url: http://a/*b*/\r\nlist:\r\n- 0.5\r\n- true\r\n",
+        ] {
+            assert_eq!(read(text).unwrap(), expected, "{text}");
+        }
+    }
+
+    #[test]
+    fn refusals_give_the_cause_and_the_position() {
+        let level = |n: usize| format!("a{n}: &a{n} [{}]\n", format!("*a{},", n - 1).repeat(9));
+        let expanding = format!("a0: &a0 x\n{}", (1..12).map(level).collect::<String>());
+        let (open, close) = ("[".repeat(40), "]".repeat(40));
+        let deep_alias = format!("a: &a {open}{close}\nb: {open}*a{close}");
+        for (text, expected) in [
+            ("a: 1\nb: 2\na: 3", "duplicate key `a` at line 3, column 1"),
+            ("{\"a\": 1,\n\"a\": 2}", "duplicate key `a` at line 2"),
+            (
+                "{\"a\": 1 // c\n \"b\": 2}",
+                "invalid JSON: expected `,` or `}` at line 2, column 2",
+            ),
+            ("a: &a [*a]", "alias at line 1, column 8 is recursive"),
+            ("a:\n  <<: 1", "merge key (<<) needs a map"),
+            ("```yaml\na: 1\n```", "code fence at line 1, column 1"),
+            ("a:\u{a0}1\nb: 2", "no-break space at line 1, column 3"),
+            ("a: b: c", "at line 1, column 5"),
+            (&expanding, "at most 100000 values"),
+            (&deep_alias, "at most 60 levels"),
+            (&"[".repeat(100), "at most 60 levels"),
+            (&" ".repeat(MAX_BYTES + 1), "at most 2000000 bytes"),
+        ] {
+            let problem = read(text).unwrap_err();
+            assert!(problem.contains(expected), "{problem}");
+        }
+    }
+}

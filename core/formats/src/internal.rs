@@ -1,0 +1,7 @@
+//! Items that only other Netsplit crates need. They are no API, and any release may change them.
+
+/// The YAML reader.
+pub mod yaml {
+    pub use crate::input::yaml::*;
+}
+pub use crate::input::refusal::ambiguous;

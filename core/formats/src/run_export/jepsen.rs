@@ -1,0 +1,210 @@
+//! Exports store calls as a Jepsen history of invocations and completions.
+//!
+//! ```text
+//! {:type :invoke, :f :write, :value [7 3], :process 0, :time 1000000}
+//! {:type :ok,     :f :write, :value [7 3], :process 0, :time 2500000}
+//! ```
+//!
+//! Values are pairs of a key and a value, as in `jepsen.independent`. A process is a user, and has one operation at a time. After an unknown
+//! outcome, or for overlapping operations, the user gets another process, whose `session` names the first.
+//!
+//! If the run checks session guarantees and its requests differ from the store's calls, the requests are added as `end-to-end` events of the
+//! nemesis, which is not a client to other checkers. Source: the documentation of `jepsen.history`.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::internal::Lanes;
+use netsplit_base::params::Issue;
+use netsplit_base::sort;
+use netsplit_base::time::{Instant, Span};
+use netsplit_checker::history::Completion;
+use netsplit_engine::observer::Facts;
+use netsplit_engine::recording::StoreCall;
+use netsplit_engine::vocabulary::{Outcome, Verb};
+use netsplit_model::evaluation::{completion, deciding_history, session_history, users_of};
+use netsplit_model::runner::Run;
+use serde_json::{Value, json};
+
+/// An event of the history.
+pub(super) struct Event {
+    at: Instant,
+    kind: &'static str,
+    function: &'static str,
+    /// A pair of the key and its operand: null, a value, or the expected and new values of a compare-and-set.
+    value: Value,
+    process: u32,
+    /// The session id, which is the number of the user's first process. Omitted for that process.
+    session: Option<u32>,
+    is_end_to_end: bool,
+    /// True if the event carries the `write-order` field, which declares that writes are ordered in real time.
+    declares_order: bool,
+    /// The cause of a failure, unless it is a compare-and-set mismatch.
+    error: Option<&'static str>,
+}
+
+/// Exports the history that the run's consistency verdicts checked, one event per line. Checking the export gives the same verdicts.
+pub(super) fn history(run: &Run, line: fn(&Event) -> String) -> Result<String, Issue> {
+    let facts = Facts::new(&run.plan, &run.recording);
+    let mut requests = session_history(&facts).filter(|requests| !requests.is_empty());
+    let Some(calls) = deciding_history(&facts).or_else(|| requests.take()) else {
+        return Err(Issue::whole(
+            "this run has no calls to a store, so there is no history to export",
+        ));
+    };
+    let is_violated = run.summary.violated().any(|name| name == "linearizable");
+    if let Some(why) = run.summary.truncated.as_ref().filter(|_| !is_violated) {
+        return Err(Issue::whole(format!(
+            "cannot export the history of a truncated run, because it could pass a check that the complete run would fail. {why}"
+        )));
+    }
+    let mut all = events(run, &calls, false);
+    if let Some(first) = all.first_mut() {
+        first.declares_order = true;
+    }
+    let seen = |call: &StoreCall| StoreCall {
+        store: 0,
+        attempts: 0,
+        ..*call
+    };
+    if let Some(requests) = requests.filter(|own| own.iter().map(seen).ne(calls.iter().map(seen))) {
+        all.extend(events(run, &requests, true));
+    }
+    sort::by_key(&mut all, |event| (event.at, event.kind != "invoke"));
+    Ok(all.iter().map(line).collect::<Vec<_>>().join("\n") + "\n")
+}
+
+fn events(run: &Run, calls: &[StoreCall], is_end_to_end: bool) -> Vec<Event> {
+    let users = users_of(&run.recording, calls);
+    let user_count = users.iter().max().map_or(0, |last| last + 1);
+    let (mut events, mut extra_processes) = (Vec::new(), BTreeMap::new());
+    let mut lanes: BTreeMap<u32, Lanes> = BTreeMap::new();
+    for (call, user) in calls.iter().zip(users) {
+        let end = end(call);
+        // Operations that touch at one instant are concurrent, so they need different processes.
+        let until = if end == "info" || call.completed == Instant::NEVER {
+            Instant::NEVER
+        } else {
+            call.completed + Span(1)
+        };
+        let next = user_count + extra_processes.len() as u32;
+        let process = match lanes.entry(user).or_default().give(0, call.invoked, until) {
+            0 => user,
+            lane => *extra_processes.entry((user, lane)).or_insert(next),
+        };
+        let event = |at, kind, value| Event {
+            at,
+            kind,
+            function: function(call.kind),
+            value: json!([call.key, value]),
+            process,
+            session: (process != user).then_some(user),
+            is_end_to_end,
+            declares_order: false,
+            error: None,
+        };
+        let asked = match call.kind {
+            Verb::Read => Value::Null,
+            Verb::Write | Verb::Event => known(call.value),
+            Verb::CompareAndSet => json!([known(call.expected), known(call.value)]),
+        };
+        events.push(event(call.invoked, "invoke", asked.clone()));
+        if call.completed < Instant::NEVER {
+            let found = (end, call.kind) == ("ok", Verb::Read);
+            let value = if found { known(call.value) } else { asked };
+            let outcome = call
+                .outcome
+                .filter(|_| end == "fail" && !call.is_conflict());
+            events.push(Event {
+                error: outcome.map(Outcome::word),
+                ..event(call.completed, end, value)
+            });
+        }
+    }
+    events
+}
+
+fn function(kind: Verb) -> &'static str {
+    match kind {
+        Verb::Read => "read",
+        Verb::Write | Verb::Event => "write",
+        Verb::CompareAndSet => "cas",
+    }
+}
+
+/// The completion type that the caller observed: `ok`, `fail` or `info`.
+fn end(call: &StoreCall) -> &'static str {
+    match completion(call) {
+        Completion::Done | Completion::Returned(_) => "ok",
+        Completion::Failed | Completion::Mismatch => "fail",
+        Completion::Unknown if call.kind == Verb::Read => "fail",
+        Completion::Unknown => "info",
+    }
+}
+
+/// A stored value as JSON; 0 means absent and becomes null.
+fn known(value: u32) -> Value {
+    if value == 0 {
+        Value::Null
+    } else {
+        value.into()
+    }
+}
+
+/// An event in EDN.
+pub(super) fn edn(event: &Event) -> String {
+    let Event {
+        at,
+        kind,
+        function,
+        process,
+        ..
+    } = event;
+    let value = form(&event.value);
+    let error = event.error.map(|why| format!(", :error \"{why}\""));
+    let error = error.unwrap_or_default();
+    let session = event.session.map(|first| format!(", :session {first}"));
+    let order = if event.declares_order {
+        ", :write-order :real-time"
+    } else {
+        ""
+    };
+    let (session, time) = (session.unwrap_or_default(), at.0);
+    let line = format!(
+        "{{:type :{kind}, :f :{function}, :value {value}, :process {process}{session}, :time {time}{error}{order}}}"
+    );
+    if event.is_end_to_end {
+        return format!(
+            "{{:type :info, :f :request, :process :nemesis, :time {time}, :end-to-end {line}}}"
+        );
+    }
+    line
+}
+
+/// A value as EDN writes it.
+fn form(value: &Value) -> String {
+    match value {
+        Value::Null => "nil".to_owned(),
+        Value::Array(items) => {
+            format!("[{}]", items.iter().map(form).collect::<Vec<_>>().join(" "))
+        }
+        other => other.to_string(),
+    }
+}
+
+/// An event in JSON.
+pub(super) fn json(event: &Event) -> String {
+    let mut line = json!({ "type": event.kind, "f": event.function, "value": event.value, "process": event.process, "time": event.at.0 });
+    if let Some(why) = event.error {
+        line["error"] = why.into();
+    }
+    if event.declares_order {
+        line["write-order"] = "real-time".into();
+    }
+    if let Some(first) = event.session {
+        line["session"] = first.into();
+    }
+    if event.is_end_to_end {
+        line = json!({ "type": "info", "f": "request", "process": "nemesis", "time": event.at.0, "end-to-end": line });
+    }
+    line.to_string()
+}

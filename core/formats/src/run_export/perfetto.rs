@@ -1,0 +1,108 @@
+//! Exports a run as trace events. Client requests, store calls and faults become spans, and load becomes counters.
+//!
+//! Source: Google, "Trace Event Format".
+
+use netsplit_base::time::Instant;
+use netsplit_engine::recording::What;
+use netsplit_model::runner::Run;
+use serde_json::{Value, json};
+
+/// The trace as JSON.
+pub(super) fn trace(run: &Run) -> String {
+    let mut events: Vec<Value> = names(run).collect();
+    events.extend(requests(run).flatten());
+    events.extend(calls(run).flatten());
+    events.extend(load(run));
+    events.extend(faults(run));
+    json!({ "displayTimeUnit": "ms", "traceEvents": events }).to_string()
+}
+
+/// A timestamp in microseconds, the format's time unit.
+fn micros(at: Instant) -> f64 {
+    at.0 as f64 / 1e3
+}
+
+/// The track number of a node. The first track shows faults.
+fn row(node: usize) -> usize {
+    node + 1
+}
+
+fn names(run: &Run) -> impl Iterator<Item = Value> {
+    let nodes = run.summary.topology.nodes.iter().enumerate();
+    let rows = nodes.map(|(index, node)| (row(index), node.label.as_str()));
+    std::iter::once((0, "Faults")).chain(rows).map(|(row, name)| json!({ "ph": "M", "name": "process_name", "pid": row, "args": { "name": name } }))
+}
+
+/// The begin and end events of a span that may overlap others.
+fn span(
+    node: usize,
+    group: &str,
+    id: usize,
+    name: &str,
+    (from, to): (Instant, Instant),
+    end: Instant,
+) -> [Value; 2] {
+    let event = |phase: &str, at: Instant| json!({ "ph": phase, "cat": group, "id": id, "pid": row(node), "tid": 0, "name": name, "ts": micros(at) });
+    [event("b", from), event("e", to.min(end))]
+}
+
+fn requests(run: &Run) -> impl Iterator<Item = [Value; 2]> {
+    let all = run.recording.operations.iter().enumerate();
+    all.map(|(number, request)| {
+        let outcome = request
+            .outcome
+            .map_or("in flight", |outcome| outcome.word());
+        let name = format!("{} {} {outcome}", request.kind.word(), request.key);
+        span(
+            request.client.into(),
+            "request",
+            number,
+            &name,
+            (request.arrived, request.completed),
+            run.recording.end,
+        )
+    })
+}
+
+fn calls(run: &Run) -> impl Iterator<Item = [Value; 2]> {
+    let all = run.recording.store_calls.iter().enumerate();
+    all.map(|(number, call)| {
+        let name = format!(
+            "{} {} for request {}",
+            call.kind.word(),
+            call.key,
+            call.request
+        );
+        span(
+            call.store.into(),
+            "call",
+            number,
+            &name,
+            (call.invoked, call.completed),
+            run.recording.end,
+        )
+    })
+}
+
+/// Busy and waiting requests of each process, as counters.
+fn load(run: &Run) -> impl Iterator<Item = Value> {
+    let topology = &run.summary.topology;
+    run.recording.entries.iter().filter_map(|entry| {
+        let What::Load { process, busy, queued } = entry.what else {
+            return None;
+        };
+        let process = &topology.processes[process as usize];
+        Some(json!({
+            "ph": "C", "pid": row(process.node as usize), "name": process.label, "ts": micros(entry.at), "args": { "busy": busy, "queued": queued }
+        }))
+    })
+}
+
+fn faults(run: &Run) -> impl Iterator<Item = Value> {
+    let all = run
+        .summary
+        .faults
+        .iter()
+        .filter(|fault| fault.is_ever_active());
+    all.map(|fault| json!({ "ph": "X", "pid": 0, "tid": fault.origin, "name": fault.label, "ts": fault.from * 1e6, "dur": (fault.to - fault.from) * 1e6 }))
+}

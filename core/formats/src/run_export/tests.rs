@@ -1,0 +1,92 @@
+//! Each format can be read again by whom it is for.
+
+use netsplit_base::summary::Holds;
+use netsplit_checker::history;
+use netsplit_checker::verdicts::linearizability::{self, Options};
+use netsplit_model::presets;
+use netsplit_model::runner;
+
+use super::*;
+
+fn run(id: &str, seed: u32) -> Run {
+    runner::run(&presets::find(id).unwrap().document(), seed).unwrap()
+}
+
+#[test]
+fn a_history_is_judged_as_the_run_is() {
+    let mut seen = Vec::new();
+    for (id, seed) in [
+        ("start", 1),
+        ("quorum", 1),
+        ("quorum", 2),
+        ("raft-partition", 1),
+        ("leader-follower", 1),
+        ("backoff-contention", 1),
+    ] {
+        let run = run(id, seed);
+        let verdict = run.summary.verdict("linearizable").unwrap().holds;
+        let read = [Format::Edn, Format::Jsonl]
+            .map(|format| history::read(format.write(&run).unwrap().as_bytes()).unwrap());
+        assert_eq!(read[0], read[1], "{id}");
+        let judged = linearizability::check(&read[0], &Options::default()).unwrap();
+        assert_eq!(judged.holds, verdict, "{id} on seed {seed}");
+        seen.push(verdict);
+    }
+    assert!(
+        seen.contains(&Holds::Yes) && seen.contains(&Holds::No),
+        "{seen:?}"
+    );
+}
+
+#[test]
+fn charts_become_rows() {
+    let csv = Format::Csv.write(&run("start", 1)).unwrap();
+    let mut rows = csv.lines();
+    assert_eq!(rows.next(), Some("seconds,chart,line,value"));
+    assert!(rows.clone().count() > 100);
+    assert!(rows.all(|row| row.rsplit(',').next().unwrap().parse::<f64>().is_ok()));
+}
+
+#[test]
+fn a_trace_has_spans_that_end() {
+    let run = run("start", 1);
+    let trace: serde_json::Value =
+        serde_json::from_str(&Format::Perfetto.write(&run).unwrap()).unwrap();
+    let events = trace["traceEvents"].as_array().unwrap();
+    let count = |phase: &str| events.iter().filter(|event| event["ph"] == phase).count();
+    assert_eq!(
+        count("b"),
+        run.recording.operations.len() + run.recording.store_calls.len()
+    );
+    assert_eq!(count("b"), count("e"));
+    assert!(count("C") > 0 && count("X") > 0);
+}
+
+#[test]
+fn an_architecture_is_a_flowchart() {
+    let text = Format::Mermaid.write(&run("start", 1)).unwrap();
+    assert!(text.starts_with("flowchart LR\n"));
+    assert_eq!(text.matches(" --> ").count(), 3);
+    assert!(text.contains("[(\""), "{text}");
+}
+
+#[test]
+fn cells_are_not_formulas() {
+    for (text, expected) in [
+        ("=SUM(A1)", "'=SUM(A1)"),
+        (" @x", "' @x"),
+        ("-1+A1", "'-1+A1"),
+        ("+a,b", "\"'+a,b\""),
+        ("a;=b", "\"a;=b\""),
+        ("-1.5", "-1.5"),
+        ("shop->db", "shop->db"),
+    ] {
+        assert_eq!(cell(text), expected);
+    }
+}
+
+#[test]
+fn markdown_text_is_not_markup() {
+    let escaped = markdown_text("~~a~~ &copy; $x$\n[b](c)");
+    assert_eq!(escaped, r"\~\~a\~\~ \&copy; \$x\$ \[b\](c)");
+}

@@ -1,9 +1,0 @@
-//! Rate limit services: one global limit that every process of a service checks before it handles a request.
-
-mod driver;
-pub mod params;
-mod plan;
-#[cfg(test)]
-mod tests;
-
-pub(crate) use plan::limit_of;

@@ -1,0 +1,14 @@
+//! A scenario: a system, its workload, its faults and its objectives (SLOs).
+//!
+//! A scenario is a JSON [`Document`]. Parsing it gives a [`Scenario`], in which every value has the right type and range but names are
+//! unresolved. The [planner](crate::planner) checks the rest.
+//!
+//! Run limits travel with the `Document`, outside its text, so an experiment that edits a clone honours the caller's limits.
+
+#[doc(hidden)]
+pub use netsplit_scenario::internal::Locks;
+pub use netsplit_scenario::internal::{apply, change, changed};
+pub use netsplit_scenario::scenario::*;
+
+#[doc(hidden)]
+pub use crate::deprecated::scenario::*;

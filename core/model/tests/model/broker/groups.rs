@@ -1,0 +1,202 @@
+//! Consumer groups: one owner per partition, and the cost of a rebalance.
+
+use netsplit_engine::vocabulary::Observed;
+use serde_json::{Value, json};
+
+use super::{run, system};
+use crate::measured::{holds, value};
+use netsplit_model::runner::{self, Run};
+use netsplit_model::scenario::Document;
+
+/// The system of the other tests, with three workers that share out eight partitions.
+fn grouped(group: &Value, faults: &Value) -> Document {
+    let mut document = system(&json!({ "group": group }), "disk", faults);
+    for (path, value) in [
+        ("nodes.worker.replicas", json!(3)),
+        (
+            "nodes.worker.registers",
+            json!({ "at": "events", "every": "500ms" }),
+        ),
+    ] {
+        document.set(path, value).unwrap();
+    }
+    document
+}
+
+#[test]
+fn members_without_a_partition_are_told_of() {
+    let mut document = grouped(&json!({}), &json!([]));
+    assert_eq!(runner::plan(&document).unwrap().notices, []);
+    document
+        .set("nodes.events.topics.jobs.parallel", json!(2))
+        .unwrap();
+    let notices = runner::plan(&document).unwrap().notices;
+    let [notice] = &notices[..] else {
+        panic!("{notices:?}");
+    };
+    assert_eq!(notice.path, "nodes.events.topics.jobs.parallel");
+    assert_eq!(
+        notice.problem,
+        "worker has 3 consumers for 2 partitions, which leaves 1 consumer idle"
+    );
+}
+
+fn second_worker(fault: &str, lasts: &str) -> Value {
+    json!([{ "fault": fault, "at": "6s", "lasts": lasts, "target": "worker/2" }])
+}
+
+/// Processes that handled events of each partition.
+fn owners(run: &Run) -> [Vec<u32>; 8] {
+    let mut owners: [Vec<u32>; 8] = Default::default();
+    for seen in &run.recording.observations {
+        if let Observed::Event {
+            event,
+            change: netsplit_machines::events::EventChange::Handled,
+        } = seen.what
+        {
+            let published = run
+                .recording
+                .observations
+                .iter()
+                .find_map(|other| match other.what {
+                    Observed::Event {
+                        event: same,
+                        change: netsplit_machines::events::EventChange::Published { request },
+                    } if same == event => Some(request),
+                    _ => None,
+                });
+            let request = published.expect("it was published") as usize;
+            let partition = run.recording.operations[request].key as usize % 8;
+            if !owners[partition].contains(&seen.process) {
+                owners[partition].push(seen.process);
+            }
+        }
+    }
+    owners
+}
+
+#[test]
+fn each_partition_has_one_owner_and_keeps_its_order() {
+    let run = run(&grouped(&json!({}), &json!([])));
+    for verdict in ["no-event-lost", "no-event-twice", "events-in-order"] {
+        assert!(holds(&run, verdict), "{verdict}");
+    }
+    assert_eq!(value(&run, "rebalances"), 0.0);
+    assert_eq!(value(&run, "ownerless"), 0.0);
+    let owners = owners(&run);
+    assert!(owners.iter().all(|own| own.len() == 1), "{owners:?}");
+}
+
+#[test]
+fn a_crashed_owner_is_missed_for_its_session() {
+    let crashed = |rebalance: &str| {
+        let group = json!({ "session": "3s", "rebalance": rebalance });
+        run(&grouped(&group, &second_worker("crash", "8s")))
+    };
+    let (all, moved) = (crashed("all"), crashed("moved"));
+    for run in [&all, &moved] {
+        assert!(holds(run, "no-event-lost"));
+        assert!(holds(run, "events-in-order"));
+        assert_eq!(
+            value(run, "rebalances"),
+            2.0,
+            "when it fails, and when it is back"
+        );
+        // The session less up to a heartbeat, and up to a heartbeat until the others have joined.
+        let ownerless = value(run, "ownerless");
+        assert!((2.5..3.6).contains(&ownerless), "{ownerless}");
+        // 25 events a second to each partition.
+        let lag = value(run, "partition_lag");
+        assert!((50.0..110.0).contains(&lag), "{lag}");
+    }
+    let given_up = |run: &Run| {
+        let seen = run.recording.observations.iter();
+        let seen = seen.filter(|seen| {
+            matches!(
+                seen.what,
+                Observed::Group {
+                    change: netsplit_machines::events::GroupChange::GivenUp { .. },
+                    ..
+                }
+            )
+        });
+        seen.count()
+    };
+    assert!(
+        given_up(&all) > given_up(&moved),
+        "all stop, or only those that move"
+    );
+}
+
+#[test]
+fn a_static_member_that_restarts_within_its_session_keeps_its_partitions() {
+    let group = json!({ "session": "3s", "static_membership": true });
+    let run = run(&grouped(&group, &second_worker("crash", "1s")));
+    assert_eq!(value(&run, "rebalances"), 0.0);
+    assert!(holds(&run, "no-event-lost"));
+    assert_eq!(value(&run, "dead_letters"), 0.0);
+}
+
+#[test]
+fn who_stands_still_for_too_long_ends_what_others_have_done() {
+    let group = json!({ "session": "2s", "rebalance": "moved" });
+    let run = run(&grouped(&group, &second_worker("pause", "5s")));
+    assert_eq!(value(&run, "rebalances"), 2.0);
+    assert!(holds(&run, "no-event-lost"));
+    assert!(value(&run, "redelivered") >= 1.0);
+    assert!(
+        value(&run, "events_twice") >= 1.0,
+        "what it had in its hands"
+    );
+}
+
+#[test]
+fn who_asks_now_and_then_waits_half_the_time_between() {
+    let run = run(&grouped(&json!({ "sends": "when asked" }), &json!([])));
+    assert!(holds(&run, "no-event-lost"));
+    let mean = value(&run, "event_mean");
+    // Half of 500 ms, and the work of 10 ms for those of the same partition before it.
+    assert!((0.25..0.36).contains(&mean), "{mean}");
+}
+
+#[test]
+fn a_broker_that_is_back_remembers_its_groups() {
+    let faults = json!([
+        { "fault": "crash", "at": "5s", "lasts": "12s", "target": "worker/2" },
+        { "fault": "crash", "at": "10s", "lasts": "1s", "target": "events" }
+    ]);
+    let run = run(&grouped(&json!({ "session": "2s" }), &faults));
+    assert!(holds(&run, "no-event-lost"));
+    assert_eq!(value(&run, "rebalances"), 2.0);
+}
+
+#[test]
+fn groups_that_cannot_be_are_refused() {
+    for (path, value, says) in [
+        (
+            "nodes.events.topics.jobs.delivery",
+            json!("queue"),
+            "set `delivery` to log",
+        ),
+        (
+            "nodes.worker.registers",
+            Value::Null,
+            "found none from worker",
+        ),
+        (
+            "calls.events->worker.retry",
+            json!({ "attempts": 3 }),
+            "not supported on a call to a consumer group",
+        ),
+        (
+            "calls.users->shop.discovery",
+            json!({ "registry": "events" }),
+            "expected the service registry that shop registers with",
+        ),
+    ] {
+        let mut document = grouped(&json!({}), &json!([]));
+        document.set(path, value).unwrap();
+        let found = runner::run(&document, 1).unwrap_err().to_string();
+        assert!(found.contains(says), "{path}: {found}");
+    }
+}

@@ -1,0 +1,228 @@
+//! Transactions in whole runs: from a scenario to a verdict.
+
+use crate::measured::Counts;
+use netsplit_base::summary::Holds;
+use netsplit_engine::vocabulary::Outcome;
+use serde_json::{Value, json};
+
+use crate::measured::{self, value};
+use netsplit_model::node_kinds::database::params;
+use netsplit_model::runner::{Run, plan, run};
+use netsplit_model::scenario::Document;
+
+/// Couples with two accounts and a wallet each. Ann uses one account and Bob the other; the bank lets an account be overdrawn as
+/// long as both together are not.
+fn couples(changes: &[(&str, Value)]) -> Document {
+    let withdraw = |account: &str, wallet: &str| {
+        json!([
+            { "require": "checking + savings >= 100" },
+            { "work": "5ms" },
+            { "write": { account: format!("{account} - 100"), wallet: format!("{wallet} + 100") } }
+        ])
+    };
+    let deposit = |account: &str, wallet: &str| {
+        json!([
+            { "require": format!("{wallet} >= 100") },
+            { "work": "5ms" },
+            { "write": { account: format!("{account} + 100"), wallet: format!("{wallet} - 100") } }
+        ])
+    };
+    let kinds = [
+        "ann-deposits",
+        "ann-withdraws",
+        "bob-deposits",
+        "bob-withdraws",
+    ];
+    let handlers: Value = kinds
+        .map(|kind| {
+            (
+                kind.to_owned(),
+                json!([{ "transaction": kind, "at": "bank" }]),
+            )
+        })
+        .into_iter()
+        .collect();
+    let requests: Value = kinds
+        .map(|kind| (kind.to_owned(), json!({ "does": "write", "keys": 20 })))
+        .into_iter()
+        .collect();
+    let mut document = Document::from_value(json!({
+        "v": 1, "duration": "10s", "cool_down": "1s",
+        "requests": requests,
+        "nodes": {
+            "users": { "kind": "client" },
+            "app": { "kind": "service", "concurrency": 100, "handlers": handlers },
+            "bank": {
+                "kind": "database", "isolation": "snapshot", "rows": 20,
+                "values": { "checking": 100, "savings": 100, "ann": 0, "bob": 0 },
+                "rules": ["checking + savings >= 0", "checking + savings + ann + bob == 200"],
+                "transactions": {
+                    "ann-deposits": deposit("checking", "ann"), "ann-withdraws": withdraw("checking", "ann"),
+                    "bob-deposits": deposit("savings", "bob"), "bob-withdraws": withdraw("savings", "bob")
+                }
+            }
+        },
+        "network": { "latency": "1ms" },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "200/s", "mix": { "requests": kinds } } }
+    }))
+    .unwrap();
+    for (path, value) in changes {
+        document.set(path, value.clone()).unwrap();
+    }
+    document
+}
+
+fn verdict(run: &Run, id: &str) -> (Holds, String) {
+    let verdict = measured::verdict(run, id);
+    let evidence = verdict.evidence.as_ref();
+    let evidence = evidence.map_or("", |evidence| &evidence.says);
+    (verdict.holds, format!("{} {evidence}", verdict.says))
+}
+
+#[test]
+fn each_level_of_isolation_keeps_what_it_promises() {
+    for (isolation, serializable, anomaly, broken) in [
+        ("read-committed", Holds::No, "a lost update", ""),
+        (
+            "snapshot",
+            Holds::No,
+            "write skew",
+            "checking + savings >= 0",
+        ),
+        (
+            "serializable",
+            Holds::Yes,
+            "equivalent to a serial execution",
+            "",
+        ),
+        (
+            "serializable-snapshot",
+            Holds::Yes,
+            "equivalent to a serial execution",
+            "",
+        ),
+    ] {
+        let changes = [("nodes.bank.isolation", json!(isolation))];
+        let run = run(&couples(&changes), 1).unwrap();
+        let (holds, says) = verdict(&run, "serializable");
+        assert_eq!(holds, serializable, "{isolation}: {says}");
+        assert!(says.contains(anomaly), "{isolation}: {says}");
+        let (holds, says) = verdict(&run, "rules-hold");
+        assert_eq!(holds, serializable, "{isolation}: {says}");
+        assert!(says.contains(broken), "{isolation}: {says}");
+        assert_eq!(value(&run, "anomalies") > 0.0, serializable == Holds::No);
+        assert_eq!(verdict(&run, "conservation").0, Holds::Yes);
+        assert!(run.ended(Outcome::Declined) > 100, "{isolation}");
+    }
+}
+
+#[test]
+fn a_conflict_aborts_and_callers_may_ask_again() {
+    let retry = json!({ "retry": { "attempts": 5, "on": ["conflict"] } });
+    let changes = [("calls", json!({ "app->bank": retry }))];
+    let [once, again] = [&[][..], &changes].map(|changes| run(&couples(changes), 1).unwrap());
+    assert!(value(&once, "aborts") > 0.0);
+    let conflicts = [&once, &again].map(|run| run.ended(Outcome::Conflict));
+    assert!(conflicts[0] > 10 && conflicts[1] == 0, "{conflicts:?}");
+}
+
+#[test]
+fn a_crash_undoes_nothing_that_anybody_has_heard_of() {
+    for isolation in params::Isolation::WORDS {
+        let crash = json!([{ "fault": "crash", "at": "3s", "lasts": "1s", "target": "bank" }]);
+        let changes = [
+            ("nodes.bank.isolation", json!(isolation)),
+            ("nodes.bank.fsync", json!("20ms")),
+            // One after the other: whatever is lost would be missed.
+            ("nodes.bank.concurrency", json!(1)),
+            ("faults", crash),
+        ];
+        let run = run(&couples(&changes), 1).unwrap();
+        for id in ["serializable", "rules-hold", "conservation"] {
+            let (holds, says) = verdict(&run, id);
+            assert_eq!(holds, Holds::Yes, "{isolation}: {says}");
+        }
+        assert!(run.ended(Outcome::Error) > 10, "{isolation}");
+    }
+}
+
+#[test]
+fn statements_that_make_no_sense_are_refused_at_their_place() {
+    let at = "nodes.bank.transactions.ann-deposits";
+    refuses(&[
+        (
+            format!("{at}.0"),
+            json!({ "require": "ann + >= 100" }),
+            "0.require",
+            "expected a number, a name, - or (, found \">\" at character 7",
+        ),
+        (
+            format!("{at}.0"),
+            json!({ "require": "carl >= 100" }),
+            "0.require",
+            "found the unknown column \"carl\"; expected one of ann, bob, checking, savings",
+        ),
+        (
+            format!("{at}.2"),
+            json!({ "write": { "ann": "9223372036854775807 + checking" } }),
+            "2.write.ann",
+            "overflows with the initial values",
+        ),
+        (
+            format!("{at}.2"),
+            json!({ "write": { "carl": "ann" } }),
+            "2.write.carl",
+            "found the unknown column \"carl\"",
+        ),
+    ]);
+}
+
+#[test]
+fn what_a_database_does_not_have_is_refused_where_it_is_wanted() {
+    refuses(&[
+        (
+            "nodes.bank.rules".to_owned(),
+            json!(["ann == 1"]),
+            "rules.0",
+            "an invariant that the initial values satisfy",
+        ),
+        (
+            "nodes.bank.values".to_owned(),
+            json!({ "my-wallet": 3 }),
+            "values.my-wallet",
+            "expected a column name",
+        ),
+        (
+            "nodes.app.handlers.any".to_owned(),
+            json!([{ "transaction": "steal", "at": "bank" }]),
+            "any.0.transaction",
+            "transaction \"steal\"; expected one of ann-deposits, ann-withdraws, bob-deposits, bob-withdraws",
+        ),
+        (
+            "nodes.app.handlers.any".to_owned(),
+            json!([{ "transaction": "steal", "at": "users" }]),
+            "any.0.transaction",
+            "expected a database with transactions, found users",
+        ),
+        (
+            "nodes.app.handlers.any".to_owned(),
+            json!([{ "transaction": "steal", "at": "vault" }]),
+            "any.0.at",
+            "found the unknown node \"vault\"",
+        ),
+    ]);
+}
+
+/// Asserts that each value at its path is rejected with this path suffix and message.
+fn refuses(cases: &[(String, Value, &str, &str)]) {
+    for (path, value, place, says) in cases {
+        let issues = plan(&couples(&[(path, value.clone())]))
+            .map(drop)
+            .unwrap_err();
+        let found = issues
+            .0
+            .iter()
+            .any(|issue| issue.path.ends_with(place) && issue.problem.contains(says));
+        assert!(found, "{path}: {issues:?}");
+    }
+}

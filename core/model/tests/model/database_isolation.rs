@@ -1,0 +1,127 @@
+//! Tests of `node_kinds::database::observer::isolation`.
+
+use netsplit_base::time::Instant;
+use netsplit_checker::verdicts::isolation::Anomaly;
+use netsplit_machines::transactions::database::{
+    Abort, Commit, Database, Execution, Expression, Formula, Isolation, Statement, Stop,
+};
+use netsplit_scenario::internal::tested::database_fold::Ended;
+use netsplit_scenario::internal::tested::isolation::history;
+
+use netsplit_checker::verdicts::isolation::{self};
+
+const COLUMNS: [&str; 3] = ["a", "b", "c"];
+
+/// A generator of small pseudorandom numbers.
+struct Dice(u64);
+
+impl Dice {
+    fn roll(&mut self, below: usize) -> usize {
+        let step = self.0.wrapping_mul(6_364_136_223_846_793_005);
+        self.0 = step.wrapping_add(1);
+        (self.0 >> 33) as usize % below
+    }
+}
+
+/// Reads a column, or writes one from another.
+fn statement(dice: &mut Dice) -> Statement {
+    let column = dice.roll(3) as u32;
+    if dice.roll(2) == 0 {
+        return Statement::Read(vec![column]);
+    }
+    let sum = Expression::sum(&format!("{} + 1", COLUMNS[dice.roll(3)])).unwrap();
+    Statement::Write(vec![(column, Formula::new(sum, &COLUMNS).unwrap())])
+}
+
+/// A running transaction and its position.
+struct Own {
+    number: u32,
+    execution: Execution,
+    statements: Vec<Statement>,
+    waits: bool,
+}
+
+/// Executes a transaction's next statement or its commit. Returns the result if the transaction has ended.
+fn go_on(database: &mut Database, own: &mut Own) -> Option<Result<Commit, Abort>> {
+    let Some(statement) = own.statements.last() else {
+        return Some(database.commit(own.number));
+    };
+    match own.execution.carry_out(statement, database) {
+        Ok(()) => drop(own.statements.pop()),
+        Err(Stop::Waits) => own.waits = true,
+        Err(Stop::Aborted(why)) => {
+            database.abort(own.number);
+            return Some(Err(why));
+        }
+    }
+    None
+}
+
+/// Six randomly interleaved transactions on one row, at most four at a time.
+fn ended(isolation: Isolation, dice: &mut Dice) -> Vec<Ended> {
+    let log: [Vec<(u32, i64)>; 0] = [];
+    let mut database = Database::recover(isolation, vec![0; 3], &log);
+    let (mut open, mut ended, mut begun) = (Vec::<Own>::new(), Vec::new(), 0);
+    while ended.len() < 6 {
+        while open.len() < 4 && begun < 6 {
+            begun += 1;
+            database.begin(begun);
+            open.push(Own {
+                number: begun,
+                execution: Execution::new(begun, 0, 3),
+                statements: (0..4).map(|_| statement(dice)).collect(),
+                waits: false,
+            });
+        }
+        let place = dice.roll(open.len());
+        if open[place].waits {
+            continue;
+        }
+        let end = go_on(&mut database, &mut open[place]);
+        while let Some(woken) = database.next_woken() {
+            let mut open = open.iter_mut();
+            open.find(|own| own.number == woken).unwrap().waits = false;
+        }
+        if let Some(end) = end {
+            let commit = end.clone().unwrap_or_default();
+            ended.push(Ended {
+                at: Instant::ZERO,
+                process: 0,
+                request: open.remove(place).number,
+                reads: commit.reads,
+                writes: commit.writes,
+                end: end.map(|commit| commit.number),
+                follows: None,
+                is_lost: false,
+            });
+        }
+    }
+    ended
+}
+
+#[test]
+fn in_any_order_each_level_has_the_anomalies_that_it_allows() {
+    use Anomaly::{AntiDependencyCycle, LostUpdate, ReadSkew, WriteSkew};
+    let (none, skews): (&[_], &[_]) = (&[], &[WriteSkew, AntiDependencyCycle]);
+    for (isolation, allowed) in [
+        (
+            Isolation::ReadCommitted,
+            &[LostUpdate, ReadSkew, WriteSkew, AntiDependencyCycle][..],
+        ),
+        (Isolation::Snapshot, skews),
+        (Isolation::Serializable, none),
+        (Isolation::SerializableSnapshot, none),
+    ] {
+        let (mut dice, mut found) = (Dice(1), Vec::new());
+        for _ in 0..2_000 {
+            let ended = ended(isolation, &mut dice);
+            if let Some(finding) = isolation::check(&history(&ended)).finding {
+                let anomaly = finding.anomaly;
+                assert!(allowed.contains(&anomaly), "{isolation:?}: {ended:?}");
+                found.push(anomaly);
+            }
+        }
+        let missing = allowed.iter().filter(|anomaly| !found.contains(anomaly));
+        assert_eq!(missing.count(), 0, "{isolation:?}: {found:?}");
+    }
+}

@@ -1,0 +1,107 @@
+//! Definitions have unique ids and valid chart lines, and verdicts apply only where there is something to check.
+
+use std::collections::BTreeSet;
+
+use netsplit_engine::recording::{NodeTotals, NodeWindow, ProcessSeries, Recording, RouteSeries};
+use serde_json::{Value, json};
+
+use netsplit_engine::observer::{Facts, Shown};
+use netsplit_model::evaluation::*;
+use netsplit_model::presets;
+use netsplit_model::runner;
+use netsplit_model::scenario::Document;
+
+#[test]
+fn no_two_metrics_share_a_name() {
+    let names: BTreeSet<_> = metrics().map(|metric| metric.name).collect();
+    let ids: BTreeSet<_> = metrics().map(|metric| metric.id).collect();
+    let count = metrics().count();
+    assert_eq!((names.len(), ids.len()), (count, count));
+}
+
+#[test]
+fn what_matters_everywhere_is_shown_first() {
+    let ids: Vec<_> = metrics().map(|metric| metric.id).collect();
+    let first = ["availability", "goodput", "p50", "p99", "amplification"];
+    assert_eq!(ids[..first.len()], first);
+    let later = metrics().skip_while(|metric| metric.shown == Shown::First);
+    assert!(later.into_iter().all(|metric| metric.shown == Shown::Later));
+}
+
+#[test]
+fn a_metric_that_names_a_line_has_it() {
+    for preset in presets::all() {
+        let run = runner::run(&preset.document(), 1).expect("it is fine");
+        for metric in &run.summary.metrics {
+            let Some((chart, line)) = &metric.line else {
+                continue;
+            };
+            let chart = run.summary.charts.iter().find(|one| one.id == *chart);
+            let lines = chart.map(|chart| chart.lines.iter().map(|one| &one.name));
+            let found = lines.is_some_and(|mut lines| lines.any(|name| name == line));
+            assert!(found, "{}: {} of {}", preset.id, line, metric.id);
+        }
+    }
+}
+
+/// The verdicts of a run in which nothing happened, by name.
+fn judged(nodes: &Value, calls: &Value, to: &str) -> Vec<String> {
+    let workload = json!({ "users": { "loop": "open", "to": to, "rate": "1/s" } });
+    let value = json!({ "v": 1, "nodes": nodes, "calls": calls, "workload": workload });
+    let plan = runner::plan(&Document::from_value(value).unwrap()).unwrap();
+    let topology = &plan.shape.topology;
+    let recording = Recording {
+        nodes: vec![NodeTotals::default(); topology.nodes.len()],
+        processes: vec![ProcessSeries::default(); topology.processes.len()],
+        windows: vec![NodeWindow::default(); topology.nodes.len()],
+        routes: vec![RouteSeries::default(); topology.routes.len()],
+        ..Recording::default()
+    };
+    let verdicts = check(&Facts::new(&plan, &recording));
+    verdicts.into_iter().map(|verdict| verdict.id).collect()
+}
+
+#[test]
+fn what_there_is_to_judge_is_judged_and_nothing_else() {
+    let ids: BTreeSet<_> = verdicts().map(|verdict| verdict.id).collect();
+    assert_eq!(ids.len(), verdicts().count(), "each has a name of its own");
+    let service = json!({
+        "users": { "kind": "client" },
+        "web": { "kind": "service", "handlers": { "any": [{ "work": "1ms" }] } }
+    });
+    let always = ["conservation", "littles-law"];
+    assert_eq!(judged(&service, &json!({}), "web"), always);
+    let guarded = json!({ "users->web": { "breaker": { "failures": 2 } } });
+    let found = judged(&service, &guarded, "web");
+    assert_eq!(found, [&["breaker-legal"][..], &always].concat());
+    let store = json!({
+        "users": { "kind": "client" },
+        "db": { "kind": "store", "replication": { "mode": "raft", "replicas": 3 } }
+    });
+    let found = judged(&store, &json!({}), "db");
+    let raft = [
+        "linearizable",
+        "nothing-lost",
+        "election-safety",
+        "leader-completeness",
+        "state-machine-safety",
+        "log-matching",
+    ];
+    assert_eq!(found, [&raft[..], &always].concat());
+    let leaders = json!({
+        "users": { "kind": "client" },
+        "db": { "kind": "store", "replication": { "mode": "multi-leader" } }
+    });
+    let found = judged(&leaders, &json!({}), "db");
+    let own = ["linearizable", "nothing-lost", "converges"];
+    assert_eq!(found, [&own[..], &always].concat());
+    let participant = json!({ "kind": "participant", "accounts": 3, "balance": 100 });
+    let sagas = json!({
+        "users": { "kind": "client" },
+        "transfer": { "kind": "orchestrator", "steps": [{ "debit": "a" }, { "credit": "b" }] },
+        "a": participant, "b": participant
+    });
+    let found = judged(&sagas, &json!({}), "transfer");
+    let sagas = ["all-or-compensated", "money-conserved", "nothing-stuck"];
+    assert_eq!(found, [&sagas[..], &always].concat());
+}

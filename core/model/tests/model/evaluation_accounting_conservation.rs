@@ -1,0 +1,70 @@
+//! Tests of `evaluation::accounting::conservation`.
+
+use netsplit_base::time::Instant;
+use netsplit_engine::vocabulary::{Outcome, Verb};
+use netsplit_scenario::internal::tested::conservation::judge;
+
+use netsplit_base::summary::Holds;
+use netsplit_engine::recording::{ClientRequest, Recording};
+
+fn recording(endings: &[u8], in_flight: u64) -> Recording {
+    let operation = |endings: &u8| ClientRequest {
+        arrived: Instant(1),
+        completed: if *endings > 0 {
+            Instant(2)
+        } else {
+            Instant::NEVER
+        },
+        client: 0,
+        user: 0,
+        kind: Verb::Read,
+        key: 0,
+        value: 0,
+        outcome: (*endings > 0).then_some(Outcome::Success),
+        endings: *endings,
+    };
+    Recording {
+        operations: endings.iter().map(operation).collect(),
+        in_flight,
+        ..Recording::default()
+    }
+}
+
+#[test]
+fn once_or_in_flight_is_fine() {
+    let verdict = judge(&recording(&[1, 1, 0], 1));
+    assert_eq!(verdict.holds, Holds::Yes);
+    assert_eq!(
+        verdict.says,
+        "Every request completed exactly once or was still in flight at the end (3 sent, 1 in flight)."
+    );
+    assert!(verdict.evidence.is_none());
+}
+
+#[test]
+fn twice_is_a_violation() {
+    let verdict = judge(&recording(&[1, 1, 2], 0));
+    assert_eq!(verdict.holds, Holds::No);
+    let evidence = verdict.evidence.unwrap();
+    assert_eq!(evidence.requests, [2]);
+    assert!(evidence.says.ends_with("completed more than once."));
+}
+
+#[test]
+fn to_vanish_is_a_violation() {
+    let verdict = judge(&recording(&[1, 1, 0, 0, 1], 1));
+    assert_eq!(verdict.holds, Holds::No);
+    assert_eq!(
+        verdict.says,
+        "The request counts are inconsistent: 5 sent, 3 completed, 1 in flight at the end."
+    );
+    let evidence = verdict.evidence.unwrap();
+    assert_eq!(evidence.requests, [2]);
+    assert!(evidence.says.contains("never completed"));
+}
+
+#[test]
+fn more_in_flight_than_were_sent_is_a_violation_that_no_request_shows() {
+    let verdict = judge(&recording(&[1, 1], 1));
+    assert_eq!((verdict.holds, verdict.evidence), (Holds::No, None));
+}

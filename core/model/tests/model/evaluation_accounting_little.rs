@@ -1,0 +1,59 @@
+//! Tests of `evaluation::accounting::little`.
+
+use netsplit_base::summary::Holds;
+use netsplit_base::time::Instant;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_scenario::internal::tested::little::check;
+
+use netsplit_engine::observer::Facts;
+use netsplit_engine::recording::NodeTotals;
+use netsplit_model::scenario::Document;
+
+/// A client, process 0, and a service of three processes.
+fn plan() -> Plan {
+    let value = serde_json::json!({
+        "v": 1,
+        "nodes": {
+            "users": { "kind": "client" },
+            "web": { "kind": "service", "replicas": 3, "handlers": { "any": [{ "work": "1ms" }] } }
+        },
+        "workload": { "users": { "loop": "open", "to": "web", "rate": "1/s" } }
+    });
+    netsplit_model::runner::plan(&Document::from_value(value).unwrap()).unwrap()
+}
+
+/// In ten seconds the service took 20 requests in, and each was inside for half a second.
+fn recording() -> Recording {
+    let served = NodeTotals {
+        arrived: 20,
+        left: 20,
+        time_inside: 10_000_000_000,
+        area: 10_000_000_000,
+        ..NodeTotals::default()
+    };
+    Recording {
+        nodes: vec![NodeTotals::default(), served],
+        end: Instant(10_000_000_000),
+        ..Recording::default()
+    }
+}
+
+#[test]
+fn both_sides_are_said_of_the_node_with_most_inside() {
+    let verdict = check(&Facts::new(&plan(), &recording()));
+    assert_eq!(verdict.holds, Holds::Yes);
+    let sides = "1.000 = 2.0/s x 500.000 ms.";
+    assert!(verdict.says.ends_with(sides), "{}", verdict.says);
+    assert!(verdict.evidence.is_none());
+}
+
+#[test]
+fn a_nanosecond_of_difference_is_shown_with_all_processes_of_the_node() {
+    let mut recording = recording();
+    recording.nodes[1].area += 1;
+    let verdict = check(&Facts::new(&plan(), &recording));
+    assert_eq!(verdict.holds, Holds::No);
+    assert!(verdict.says.contains("is violated"), "{}", verdict.says);
+    assert_eq!(verdict.evidence.unwrap().processes, [1, 2, 3]);
+}

@@ -1,0 +1,63 @@
+//! Tests of `evaluation::stores::freshness`.
+
+use netsplit_base::time::Instant;
+use netsplit_scenario::internal::tested::freshness::{Ages, POINTS, by_versions};
+use netsplit_scenario::internal::tested::staleness::Read;
+
+use netsplit_base::time::Span;
+
+fn read(age: u64, behind: u32) -> Read {
+    Read {
+        invoked: Instant(1000),
+        completed: Instant(1005),
+        behind,
+        age: Some(Span(age)),
+        outdated: Span::ZERO,
+    }
+}
+
+#[test]
+fn a_write_is_visible_from_the_age_on_after_which_hardly_a_read_misses_it() {
+    let mut reads: Vec<_> = (0..5000)
+        .map(|age| read(age, u32::from(age < 100)))
+        .collect();
+    // Four that miss it among 4,900 are less than one in a thousand, and one more is not.
+    reads.extend([read(200, 1), read(300, 1), read(400, 1), read(500, 1)]);
+    let visible_after = |reads: &[Read]| Ages::new(reads).visible_after();
+    assert_eq!(visible_after(&reads), Some(Span(100)));
+    reads.push(read(600, 1));
+    assert_eq!(visible_after(&reads), Some(Span(201)));
+    assert_eq!(visible_after(&[read(5, 1)]), None);
+    assert_eq!(visible_after(&[]), None);
+}
+
+#[test]
+fn points_over_ages_stand_for_as_many_reads_each() {
+    let reads: Vec<_> = (0..400).map(|age| read(age, u32::from(age < 20))).collect();
+    let points = Ages::new(&reads).points();
+    assert_eq!(points.len(), POINTS);
+    assert_eq!(points[0], (4.5e-9, 0.0));
+    assert_eq!([points[1].1, points[2].1], [0.0, 1.0]);
+    let one_age: Vec<_> = (0..400).map(|turn| read(7, turn % 4 / 3)).collect();
+    assert_eq!(Ages::new(&one_age).points(), [(Span(7).as_secs(), 0.75)]);
+    assert_eq!(Ages::new(&[]).points(), []);
+}
+
+#[test]
+fn points_over_versions_count_back_from_the_newest() {
+    let nothing_to_see = Read {
+        age: None,
+        ..read(0, 0)
+    };
+    let reads = [
+        read(1, 0),
+        read(1, 1),
+        read(1, 2),
+        read(1, 50),
+        nothing_to_see,
+    ];
+    let points = by_versions(&reads);
+    assert_eq!(points[..3], [(1.0, 0.25), (2.0, 0.5), (3.0, 0.75)]);
+    assert_eq!(points[9], (10.0, 0.75));
+    assert_eq!(by_versions(&[nothing_to_see]), []);
+}

@@ -1,0 +1,141 @@
+//! Session verdicts of simulated stores.
+
+use netsplit_base::summary::{Holds, Summary};
+use serde_json::{Value, json};
+
+use netsplit_model::runner;
+use netsplit_model::scenario::Document;
+
+/// The two verdicts on users who read and write the same few keys at replicas that are 50 ms apart.
+fn judged(replication: &Value, balance: &str, workload: &Value) -> [Holds; 2] {
+    judge(&scenario(replication, balance, workload))
+}
+
+fn scenario(replication: &Value, balance: &str, workload: &Value) -> Value {
+    let mut workload = workload.clone();
+    workload["to"] = json!("db");
+    workload["mix"] = json!({ "reads": "70%", "keys": 5 });
+    json!({
+        "v": 1, "duration": "10s",
+        "nodes": {
+            "users": { "kind": "client", "zone": "eu/a" },
+            "db": { "kind": "store", "replication": replication, "zones": ["eu/a", "us/a", "asia/a"] }
+        },
+        "calls": { "users->db": { "balance": balance } },
+        "network": { "wide": "50ms" },
+        "workload": { "users": workload },
+        "objectives": [{ "want": "read-your-writes" }, { "want": "monotonic-reads" }]
+    })
+}
+
+fn judge(value: &Value) -> [Holds; 2] {
+    let run = runner::run(&Document::from_value(value.clone()).unwrap(), 1).unwrap();
+    ["read-your-writes", "monotonic-reads"].map(|id| {
+        let mut verdicts = run.summary.verdicts.iter();
+        let verdict = verdicts.find(|verdict| verdict.id == id).unwrap();
+        assert_eq!(verdict.evidence.is_some(), verdict.holds == Holds::No);
+        verdict.holds
+    })
+}
+
+fn users() -> Value {
+    json!({ "loop": "closed", "users": 10, "think": "10ms" })
+}
+
+#[test]
+fn who_changes_replicas_may_go_back_in_time() {
+    let leaders = json!({ "mode": "multi-leader", "lag": "500ms" });
+    assert_eq!(judged(&leaders, "random", &users()), [Holds::No; 2]);
+    assert_eq!(judged(&leaders, "nearest", &users()), [Holds::Yes; 2]);
+    let followers = json!({ "mode": "leader-follower", "reads": "any", "lag": "500ms" });
+    assert_eq!(judged(&followers, "random", &users()), [Holds::No; 2]);
+    let leader = json!({ "mode": "leader-follower", "reads": "leader", "lag": "500ms" });
+    assert_eq!(judged(&leader, "random", &users()), [Holds::Yes; 2]);
+}
+
+#[test]
+fn every_replicated_store_can_keep_what_its_users_have_seen() {
+    let modes = [
+        json!({ "mode": "leader-follower", "reads": "any" }),
+        json!({ "mode": "raft", "reads": "any", "election_timeout": "3s" }),
+        json!({ "mode": "quorum", "write": 1, "read": 1 }),
+        json!({ "mode": "multi-leader" }),
+    ];
+    for mode in modes {
+        let mut value = scenario(&mode, "random", &users());
+        value["network"]["links"] = json!({ "db->db": { "latency": "exp(200ms)" } });
+        assert_eq!(judge(&value), [Holds::No; 2], "{mode}");
+        let replication = &mut value["nodes"]["db"]["replication"];
+        if mode["reads"].is_null() {
+            replication["sessions"] = json!(true);
+        } else {
+            replication["reads"] = json!("causal");
+        }
+        assert_eq!(
+            judge(&value),
+            [Holds::Yes; 2],
+            "{replication}",
+            replication = value["nodes"]["db"]["replication"]
+        );
+    }
+}
+
+#[test]
+fn a_ribbon_shows_until_when_each_promise_held() {
+    let summary = |mode: &Value, wanted: &Value| {
+        let mut value = scenario(mode, "random", &users());
+        value["objectives"] = wanted.clone();
+        let document = Document::from_value(value).unwrap();
+        runner::run(&document, 1).unwrap().summary
+    };
+    let rows = |summary: &Summary| {
+        let mut ribbons = summary.state_timelines.iter();
+        let ribbon = ribbons.find(|one| one.id == "guarantees");
+        ribbon.map_or_else(Vec::new, |ribbon| ribbon.rows.clone())
+    };
+    let all = json!([{ "want": "read-your-writes" }, { "want": "monotonic-reads" }]);
+    let late = summary(&json!({ "mode": "multi-leader", "lag": "500ms" }), &all);
+    assert_eq!(rows(&late).len(), 3);
+    for row in rows(&late) {
+        let mut verdicts = late.verdicts.iter();
+        let verdict = verdicts.find(|one| one.name == row.label).unwrap();
+        let broken = verdict.evidence.as_ref().unwrap().at;
+        let ends: Vec<_> = row.spans.iter().map(|span| (span.from, span.to)).collect();
+        assert_eq!(ends, [(0.0, broken), (broken, 10.0)], "{}", row.label);
+    }
+    let alone = json!({ "mode": "single" });
+    for (wanted, count) in [
+        (all, 3),
+        (json!([{ "want": "linearizable" }]), 1),
+        (json!([]), 0),
+    ] {
+        let rows = rows(&summary(&alone, &wanted));
+        let held = rows.iter().filter(|row| row.spans.len() == 1).count();
+        assert_eq!((rows.len(), held), (count, count), "{wanted}");
+    }
+}
+
+#[test]
+fn without_sessions_nothing_can_be_said() {
+    let open = json!({ "loop": "open", "rate": "50/s" });
+    let leaders = json!({ "mode": "multi-leader", "lag": "500ms" });
+    assert_eq!(judged(&leaders, "random", &open), [Holds::Undecided; 2]);
+}
+
+#[test]
+fn the_linear_budget_decides_long_runs_of_many_users() {
+    for (users, keys) in [(5, 2), (50, 10), (200, 500)] {
+        let value = json!({
+            "v": 1, "duration": "16s",
+            "nodes": { "users": { "kind": "client" }, "db": { "kind": "store", "replication": { "mode": "leader-follower", "reads": "causal", "lag": "50ms" } } },
+            "network": { "latency": "exp(5ms)" },
+            "workload": { "users": { "loop": "open", "to": "db", "rate": "400/s", "users": users, "mix": { "reads": "60%", "keys": keys } } }
+        });
+        let run = runner::run(&Document::from_value(value).unwrap(), 1).unwrap();
+        assert_eq!(
+            run.summary.verdict("sequential").unwrap().holds,
+            Holds::Yes,
+            "{users} users"
+        );
+    }
+}

@@ -1,0 +1,40 @@
+//! Tests of `evaluation::stores::settled`.
+
+use serde_json::{Value, json};
+
+use netsplit_model::runner;
+use netsplit_model::scenario::Document;
+
+/// Writes to one store, and later to another.
+fn settled(later: &Value) -> f64 {
+    let value = json!({
+        "v": 1, "duration": "10s", "cool_down": "2s", "network": { "latency": "0s" },
+        "nodes": {
+            "users": { "kind": "client" },
+            "app": { "kind": "service", "handlers": { "any": [{ "call": "posts" }, { "async": ["worker"] }] } },
+            "worker": { "kind": "service", "handlers": { "any": later } },
+            "posts": { "kind": "store" },
+            "feeds": { "kind": "store", "concurrency": 1, "write": "10ms", "fsync": "0s" }
+        },
+        "workload": { "users": {
+            "loop": "open", "to": "app", "rate": "2/s", "arrivals": "constant", "mix": { "reads": "0%" }
+        } },
+        "objectives": [{ "want": "settled <= 1s" }]
+    });
+    let run = runner::run(&Document::from_value(value).unwrap(), 1).unwrap();
+    run.summary.metric("settled").unwrap().value.unwrap()
+}
+
+#[test]
+fn a_write_is_done_when_the_last_store_has_it() {
+    let once = settled(&json!([{ "work": "30ms" }, { "call": "feeds" }]));
+    assert!((once - 0.04).abs() < 1e-9, "{once}");
+    let often = settled(&json!([{ "fan_out": "feeds", "calls": 20 }]));
+    assert!((often - 0.2).abs() < 1e-9, "{often}");
+}
+
+#[test]
+fn what_is_never_done_counts_until_the_end() {
+    let some = settled(&json!([{ "fail": { "503": "50%" } }, { "call": "feeds" }]));
+    assert!((some - 9.5).abs() < 0.6, "{some}");
+}

@@ -1,0 +1,103 @@
+//! Tests of `evaluation::stores::staleness`.
+
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::recording::StoreCall;
+use netsplit_engine::vocabulary::{Outcome, Verb};
+use netsplit_scenario::internal::tested::staleness::{Read, between, reads, share};
+
+fn call(kind: Verb, value: u32, times: (u64, u64)) -> StoreCall {
+    StoreCall {
+        store: 0,
+        attempts: 1,
+        request: 0,
+        kind,
+        key: 7,
+        value,
+        expected: 0,
+        invoked: Instant(times.0),
+        completed: Instant(times.1),
+        outcome: Some(Outcome::Success),
+    }
+}
+
+fn write(value: u32, from: u64, to: u64) -> StoreCall {
+    call(Verb::Write, value, (from, to))
+}
+
+fn read(mut calls: Vec<StoreCall>, value: u32, from: u64) -> Read {
+    calls.push(call(Verb::Read, value, (from, from + 5)));
+    calls.sort_by_key(|call| call.invoked);
+    reads(&calls)[0]
+}
+
+fn stale(calls: Vec<StoreCall>, value: u32, from: u64) -> bool {
+    read(calls, value, from).is_stale()
+}
+
+#[test]
+fn a_read_is_stale_if_a_write_after_the_one_that_it_returned_was_confirmed_before_it_began() {
+    let two = || vec![write(1, 10, 20), write(2, 30, 40)];
+    assert!(stale(two(), 1, 41));
+    assert!(!stale(two(), 2, 41));
+    assert!(!stale(two(), 1, 40), "not yet confirmed when it began");
+    assert!(stale(two(), 0, 41), "nothing is older than any write");
+    assert!(!stale(Vec::new(), 0, 41));
+}
+
+#[test]
+fn a_read_is_as_far_behind_as_there_are_newer_writes_that_it_had_to_see() {
+    let three = || vec![write(1, 10, 20), write(2, 30, 40), write(3, 50, 60)];
+    let behind = |value, from| read(three(), value, from).behind;
+    assert_eq!([0, 1, 2, 3].map(|value| behind(value, 65)), [3, 2, 1, 0]);
+    assert_eq!([0, 1, 2].map(|value| behind(value, 55)), [2, 1, 0]);
+    assert_eq!(read(three(), 2, 65).age, Some(Span(5)));
+    assert_eq!(
+        read(three(), 2, 60).age,
+        Some(Span(20)),
+        "not yet confirmed"
+    );
+    assert_eq!(read(Vec::new(), 0, 60).age, None);
+    // The one that began last counts, whichever was confirmed last.
+    let overlapping = vec![write(1, 10, 50), write(2, 20, 40)];
+    assert_eq!(read(overlapping, 2, 60).age, Some(Span(20)));
+}
+
+#[test]
+fn a_value_is_out_of_date_from_the_first_newer_write_on() {
+    let outdated = |calls, value, from| read(calls, value, from).outdated;
+    let three = || vec![write(1, 10, 20), write(2, 30, 40), write(3, 50, 60)];
+    let of = |value| outdated(three(), value, 65);
+    assert_eq!([0, 1, 2, 3].map(of), [45, 25, 5, 0].map(Span));
+    // The one that began later was confirmed first.
+    let overlapping = vec![write(1, 10, 20), write(2, 30, 60), write(3, 40, 50)];
+    assert_eq!(outdated(overlapping, 1, 65), Span(15));
+}
+
+#[test]
+fn what_cannot_be_ordered_is_not_stale() {
+    assert!(!stale(vec![write(1, 10, 30), write(2, 20, 40)], 1, 50));
+    let unconfirmed = StoreCall {
+        outcome: Some(Outcome::Timeout),
+        ..write(1, 10, 20)
+    };
+    assert!(!stale(vec![unconfirmed, write(2, 30, 40)], 1, 50));
+    let failed = StoreCall {
+        outcome: Some(Outcome::Unavailable),
+        ..write(2, 30, 40)
+    };
+    assert!(!stale(vec![write(1, 10, 20), failed], 1, 50));
+}
+
+#[test]
+fn shares_are_of_what_began_in_the_window() {
+    let read = |invoked, behind| Read {
+        invoked: Instant(invoked),
+        completed: Instant(invoked + 5),
+        behind,
+        age: None,
+        outdated: Span::ZERO,
+    };
+    let reads = [read(1, 1), read(2, 0), read(3, 0)];
+    assert_eq!(share(between(&reads, Instant(1), Instant(3))), Some(0.5));
+    assert_eq!(share(between(&reads, Instant(4), Instant(9))), None);
+}

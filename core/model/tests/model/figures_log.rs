@@ -1,0 +1,173 @@
+//! Each cause of consumer lag, in a scenario whose numbers can be derived by hand.
+
+use netsplit_base::time::Instant;
+use serde_json::{Value, json};
+
+use netsplit_model::figures::Body;
+use netsplit_model::figures::log::Subscription;
+use netsplit_model::replay::Replay;
+use netsplit_model::runner;
+use netsplit_model::scenario::Document;
+
+fn replay(scenario: Value, changes: &[(&str, Value)]) -> Replay {
+    let mut document = Document::from_value(scenario).unwrap();
+    for (path, value) in changes {
+        document.set(path, value.clone()).unwrap();
+    }
+    let run = runner::run(&document, 1).unwrap();
+    Replay::new(run.plan, run.recording)
+}
+
+/// 100 events per second go through four partitions to a group of two consumers.
+fn broker(changes: &[(&str, Value)]) -> Replay {
+    let topic =
+        json!({ "to": ["worker"], "parallel": 4, "pause": "100ms", "group": { "session": "2s" } });
+    let scenario = json!({
+        "v": 1, "duration": "10s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "shop": { "kind": "service", "handlers": { "any": [{ "publish": "jobs", "to": "events" }] } },
+            "events": { "kind": "broker", "label": "Broker", "topics": { "jobs": topic } },
+            "worker": {
+                "kind": "service", "replicas": 2, "registers": { "at": "events", "every": "500ms" },
+                "handlers": { "jobs": [{ "work": "2ms" }] }
+            }
+        },
+        "network": { "latency": "1ms" },
+        "workload": { "users": { "loop": "open", "to": "shop", "rate": "100/s", "arrivals": "constant", "mix": { "reads": "0%", "keys": 400 } } }
+    });
+    replay(scenario, changes)
+}
+
+fn work(time: &str) -> (&'static str, Value) {
+    ("nodes.worker.handlers.jobs", json!([{ "work": time }]))
+}
+
+fn crash(target: &str) -> (&'static str, Value) {
+    (
+        "faults",
+        json!([{ "fault": "crash", "at": "3s", "lasts": "5s", "target": target }]),
+    )
+}
+
+fn at(replay: &Replay, seconds: f64) -> Subscription {
+    let figure = replay.figure("log", Instant::from_secs(seconds)).unwrap();
+    let Body::Log(mut log) = figure.body else {
+        panic!("{figure:?}");
+    };
+    let mut partitions = log.subscriptions.iter().flat_map(|one| &one.partitions);
+    assert!(partitions.all(|one| one.lag <= log.scale && one.in_flight <= one.lag));
+    log.subscriptions.remove(0)
+}
+
+fn lag(subscription: &Subscription) -> u32 {
+    subscription.partitions.iter().map(|one| one.lag).sum()
+}
+
+#[test]
+fn a_fast_consumer_keeps_up() {
+    let replay = broker(&[]);
+    assert_eq!(at(&replay, 0.0).status, "no events yet");
+    let state = at(&replay, 5.0);
+    assert_eq!(state.status, "keeping up");
+    let owners: Vec<_> = state.partitions.iter().map(|one| one.owner).collect();
+    assert_eq!(owners, [0, 1, 0, 1].map(Some));
+    let end: u32 = state.partitions.iter().map(|one| one.end).sum();
+    assert!((499..=500).contains(&end), "{end}");
+    assert!(
+        state
+            .partitions
+            .iter()
+            .all(|one| one.offset + one.lag == one.end)
+    );
+}
+
+#[test]
+fn a_slow_consumer_lags_by_the_difference_of_the_rates() {
+    // Four partitions consume 10 events per second each, so the lag grows by 60 per second.
+    let state = at(&broker(&[work("100ms")]), 5.0);
+    assert_eq!(state.status, "consumer slower than producer");
+    assert!((300..315).contains(&lag(&state)), "{state:?}");
+    assert!(state.partitions.iter().all(|one| one.in_flight == 1));
+}
+
+#[test]
+fn a_crashed_consumer_keeps_its_partitions_until_the_session_times_out() {
+    let replay = broker(&[crash("worker/2")]);
+    let before = at(&replay, 4.0);
+    assert_eq!(before.status, "partition owner down");
+    assert_eq!(before.consumers[1].state, "down");
+    let after = at(&replay, 7.5);
+    assert!(after.partitions.iter().all(|one| one.owner == Some(0)));
+    assert!(after.counters.iter().any(|one| one.0 == "1 rebalance"));
+}
+
+#[test]
+fn outages_are_named() {
+    assert_eq!(at(&broker(&[crash("worker")]), 4.0).status, "consumer down");
+    assert_eq!(
+        at(&broker(&[crash("events")]), 4.0).status,
+        "Broker is down"
+    );
+    let cut = json!([{ "fault": "cut", "at": "3s", "from": ["events"], "to": ["worker"] }]);
+    assert_eq!(
+        at(&broker(&[("faults", cut)]), 4.0).status,
+        "consumer unreachable"
+    );
+}
+
+#[test]
+fn a_poison_message_blocks_its_partition_unless_it_is_dead_lettered() {
+    let fails = (
+        "nodes.worker.handlers.jobs",
+        json!([{ "fail": { "400": "2%" } }]),
+    );
+    let stuck = at(&broker(std::slice::from_ref(&fails)), 9.0);
+    assert!(stuck.status.contains("poison message"), "{stuck:?}");
+    let shown = stuck.most_lagging(1)[0];
+    assert!(shown.attempts >= 3 && shown.redelivered == 1, "{shown:?}");
+    let limit = ("nodes.events.topics.jobs.deliveries", json!(2));
+    let limited = at(&broker(&[fails, limit]), 9.0);
+    assert!(
+        limited.counters[0].0.ends_with("dead letters"),
+        "{limited:?}"
+    );
+    assert!(lag(&limited) * 5 < lag(&stuck));
+}
+
+#[test]
+fn one_key_makes_a_hot_partition() {
+    let state = at(
+        &broker(&[work("20ms"), ("workload.users.mix.keys", json!(1))]),
+        5.0,
+    );
+    assert_eq!(state.status, "hot partition P1");
+    assert!((249..=252).contains(&state.partitions[0].lag), "{state:?}");
+}
+
+#[test]
+fn consumers_beyond_the_number_of_partitions_are_idle() {
+    let state = at(
+        &broker(&[work("98ms"), ("nodes.worker.replicas", json!(6))]),
+        5.0,
+    );
+    assert_eq!(state.status, "more consumers than partitions");
+    let idle = state.consumers.iter().filter(|one| one.state == "idle");
+    assert_eq!(idle.count(), 2);
+}
+
+#[test]
+fn an_event_store_replays_its_log_after_a_restart() {
+    let scenario = json!({
+        "v": 1, "duration": "10s",
+        "nodes": { "users": { "kind": "client" }, "store": { "kind": "event-store", "replay": "5ms" } },
+        "workload": { "users": { "loop": "open", "to": "store", "rate": "100/s", "arrivals": "constant", "mix": { "reads": "0%" } } },
+        "faults": [{ "fault": "crash", "at": "4s", "lasts": "1s", "target": "store" }]
+    });
+    // The replay of 400 events lasts from 5 s to 7 s.
+    let replay = replay(scenario, &[]);
+    let halfway = at(&replay, 6.0);
+    assert_eq!(halfway.status, "replaying the log");
+    assert!((195..210).contains(&lag(&halfway)), "{halfway:?}");
+    assert_eq!(lag(&at(&replay, 8.0)), 0);
+}

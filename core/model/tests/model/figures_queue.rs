@@ -1,0 +1,137 @@
+use netsplit_base::time::Instant;
+use serde_json::{Value, json};
+
+use netsplit_model::figures::Body;
+use netsplit_model::figures::queue::{GateState, Message, Queue};
+use netsplit_model::presets;
+use netsplit_model::replay::Replay;
+use netsplit_model::runner;
+use netsplit_model::scenario::Document;
+
+fn replay(document: &Document) -> Replay {
+    let run = runner::run(document, 1).unwrap();
+    Replay::new(run.plan, run.recording)
+}
+
+fn lab(id: &str) -> Replay {
+    replay(&presets::find(id).unwrap().document())
+}
+
+/// Ten evenly spaced requests per second, to one thread that takes 1 s for each.
+fn overloaded(order: &str, call: &Value) -> Replay {
+    let value = json!({
+        "v": 1,
+        "duration": "5s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "app": { "kind": "service", "concurrency": 1, "queueing": { "order": order }, "handlers": { "any": [{ "work": "1.01s" }] } }
+        },
+        "calls": { "users->app": call },
+        "network": { "latency": "0s" },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "10/s", "arrivals": "constant" } }
+    });
+    replay(&Document::from_value(value).unwrap())
+}
+
+fn at(replay: &Replay, id: &str, seconds: f64) -> Queue {
+    match replay.figure(id, Instant::from_secs(seconds)).unwrap().body {
+        Body::Queue(queue) => queue,
+        other => panic!("{other:?}"),
+    }
+}
+
+fn gate(replay: &Replay, id: &str, seconds: f64) -> GateState {
+    at(replay, id, seconds).gate.unwrap().state
+}
+
+#[test]
+fn ages_follow_the_queue_discipline() {
+    let call = json!({ "timeout": "1s" });
+    let app = |order| {
+        at(&overloaded(order, &call), "queue:app", 2.58)
+            .node
+            .replicas
+            .remove(0)
+    };
+    let (fifo, lifo) = (app("fifo"), app("lifo"));
+    assert_eq!(
+        (fifo.queued, fifo.ages.len()),
+        (lifo.queued, lifo.queued as usize)
+    );
+    // Three requests have started. FIFO took the first three; LIFO left the second one waiting.
+    assert!((lifo.ages[0].0 - fifo.ages[0].0 - 0.2).abs() < 1e-6);
+    // Only the ten requests of the last second still have a caller.
+    assert_eq!((fifo.queued - fifo.expired, fifo.wasted), (10, 1));
+    assert_eq!(lifo.wasted, 0);
+}
+
+#[test]
+fn gates_show_their_levels() {
+    let bulkhead = overloaded("fifo", &json!({ "bulkhead": { "permits": 3 } }));
+    assert_eq!(
+        gate(&bulkhead, "queue:users->app", 0.9),
+        GateState::Permits(3, 0, 3)
+    );
+    let limit = json!({ "limit": { "by": "token-bucket", "rate": "1/s", "burst": 20 } });
+    let limited = overloaded("fifo", &limit);
+    let taken = at(&limited, "queue", 0.58)
+        .node
+        .total(|own| own.busy + own.queued);
+    assert_eq!(
+        gate(&limited, "queue", 0.58),
+        GateState::Tokens(20 - taken, 20)
+    );
+    assert_eq!(gate(&limited, "queue", 4.0), GateState::Tokens(0, 20));
+    let pods = lab("connection-stampede");
+    let GateState::Permits(used, idle, all) = gate(&pods, "queue:db", 60.0) else {
+        panic!("expected a pool");
+    };
+    assert_eq!((used + idle, all), (500, 500));
+}
+
+#[test]
+fn a_breaker_goes_through_its_states() {
+    let replay = lab("circuit-breaker");
+    let status = |seconds| at(&replay, "queue:a->b", seconds).gate.unwrap().status;
+    assert_eq!(status(5.0), "closed, 0 of 5 failures in a row");
+    assert!(status(20.0).starts_with("open, next probe in 25."));
+    assert_eq!(status(48.0), "half-open, probing");
+    assert_eq!(at(&replay, "queue:a", 14.0).node.replicas[0].blocked[0], 20);
+}
+
+#[test]
+fn an_expired_entry_sends_its_readers_to_the_database() {
+    let replay = lab("cache-stampede");
+    let state = |seconds| {
+        let queue = at(&replay, "queue:cache", seconds);
+        let GateState::Entries(entries) = queue.gate.unwrap().state else {
+            panic!("expected a cache");
+        };
+        (entries[0].2.clone(), queue.node.replicas[0].busy)
+    };
+    let (fresh, expired) = (state(3.0), state(6.4));
+    assert!(fresh.0.starts_with("TTL") && fresh.1 == 0, "{fresh:?}");
+    assert!(expired.0 == "expired" && expired.1 > 20, "{expired:?}");
+}
+
+#[test]
+fn a_crashed_replica_fails_its_requests() {
+    let queue = at(&lab("start"), "queue:app", 15.0);
+    let has = |replica: usize, kind| {
+        queue.node.replicas[replica]
+            .messages
+            .iter()
+            .any(|own| own.0 == kind)
+    };
+    assert_eq!(queue.node.replicas[1].fault, "crashed");
+    assert!(has(1, Message::Failure) && !has(1, Message::Success));
+    assert!(has(0, Message::Success) && !has(0, Message::Failure));
+}
+
+#[test]
+fn calls_come_before_nodes_in_flow_order() {
+    let mut names = lab("circuit-breaker").figures();
+    names.retain(|name| name.matches("queue"));
+    let ids: Vec<_> = names.iter().map(|own| own.id.as_str()).collect();
+    assert_eq!(ids, ["queue:a->b", "queue:a", "queue:b"]);
+}

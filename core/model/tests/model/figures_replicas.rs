@@ -1,0 +1,100 @@
+//! The replicas figure against what the labs' settings imply.
+
+use netsplit_base::panel::Tone;
+use netsplit_base::time::Instant;
+
+use netsplit_model::figures::Body;
+use netsplit_model::figures::replicas::Replicas;
+use netsplit_model::presets;
+use netsplit_model::replay::Replay;
+use netsplit_model::{runner, scenario};
+
+/// The figure of a lab at every quarter second.
+fn figures(lab: &str, settings: &[(&str, &str)]) -> Vec<Replicas> {
+    let mut document = presets::find(lab).unwrap().document();
+    for (name, value) in settings {
+        scenario::apply(&mut document, name, value).unwrap();
+    }
+    let run = runner::run(&document, 1).unwrap();
+    let quarters = (run.plan.duration.as_secs() * 4.0) as u32;
+    let replay = Replay::new(run.plan, run.recording);
+    let figure = |quarter| {
+        let at = Instant::from_secs(f64::from(quarter) / 4.0);
+        match replay.figure("replicas", at).unwrap().body {
+            Body::Replicas(figure) => figure,
+            other => panic!("{other:?}"),
+        }
+    };
+    (0..=quarters).map(figure).collect()
+}
+
+#[test]
+fn a_stale_read_has_disjoint_quorums() {
+    let all = figures("quorum", &[]);
+    let stale: Vec<_> = all
+        .iter()
+        .filter(|own| own.caption.starts_with("Stale"))
+        .collect();
+    assert!(!stale.is_empty());
+    for figure in stale {
+        let [write, read] = [0, 1].map(|lane| &figure.lanes[lane].cells);
+        assert_eq!((write.len(), read.len()), (3, 2));
+        assert!(figure.overlap.is_empty());
+        assert!(read.iter().all(|cell| cell.1 != write[0].1));
+    }
+}
+
+#[test]
+fn majority_quorums_always_overlap() {
+    let all = figures("quorum", &[("r", "3")]);
+    assert!(all[0].lanes.is_empty());
+    for figure in all[4..].iter().filter(|own| own.lanes[1].cells.len() == 3) {
+        assert!(!figure.overlap.is_empty());
+        assert_eq!(figure.tone, Tone::Good);
+    }
+    assert!(!all[40].replicas[4].is_up);
+}
+
+#[test]
+fn the_minority_side_of_a_partition_gets_no_quorum() {
+    let during = &figures("cap", &[])[24];
+    assert_eq!(during.partitions, [(0, 1), (1, 2)]);
+    assert_eq!(during.tone, Tone::Bad);
+    let readers: Vec<_> = during.lanes[1].cells.iter().map(|cell| cell.0).collect();
+    assert_eq!(readers, [1]);
+}
+
+#[test]
+fn a_failover_drops_the_unreplicated_end_of_the_log() {
+    let all = figures("leader-follower", &[]);
+    let dropped = |figure: &Replicas| figure.logs[0].length - figure.logs[0].matched;
+    // The lab loses 8 acknowledged writes; the old leader discards them when it returns at 16 s.
+    assert_eq!(
+        [28, 44, 72].map(|quarter| dropped(&all[quarter])),
+        [0, 8, 0]
+    );
+}
+
+#[test]
+fn partitioned_leaders_diverge_and_then_converge() {
+    let all = figures("multi-leader", &[]);
+    let during = &all[32];
+    assert_ne!(during.replicas[0].values, during.replicas[1].values);
+    assert!(
+        during
+            .replicas
+            .iter()
+            .all(|replica| replica.state.ends_with("writes behind"))
+    );
+    assert!(
+        all[0]
+            .replicas
+            .iter()
+            .all(|replica| replica.tone == Tone::Good)
+    );
+    assert!(
+        all[44].lanes[1..]
+            .iter()
+            .all(|lane| lane.detail == "converged")
+    );
+}

@@ -1,0 +1,62 @@
+//! The ring figure against the arithmetic of each placement.
+
+use netsplit_base::time::Instant;
+use netsplit_machines::traffic::Placement;
+use netsplit_replay::internal::tested::index::ring_position;
+
+use netsplit_model::figures::Body;
+use netsplit_model::figures::ring::Ring;
+use netsplit_model::presets;
+use netsplit_model::replay::Replay;
+use netsplit_model::{runner, scenario};
+
+/// The figure before a fourth shard joins, during the migration, and after it.
+fn figures(placement: &str) -> [Ring; 3] {
+    let mut document = presets::find("partitioning").unwrap().document();
+    scenario::apply(&mut document, "by", placement).unwrap();
+    let run = runner::run(&document, 1).unwrap();
+    let replay = Replay::new(run.plan, run.recording);
+    [0.0, 7.0, 25.0].map(
+        |at| match replay.figure("ring", Instant::from_secs(at)).unwrap().body {
+            Body::Ring(figure) => figure,
+            other => panic!("{other:?}"),
+        },
+    )
+}
+
+#[test]
+fn modulo_hashing_moves_every_key_whose_remainder_changes() {
+    let [before, during, after] = figures("by remainder");
+    let moving = (0..1000).filter(|key| key % 3 != key % 4).count() as u32;
+    assert_eq!(
+        (before.moving, during.moving, after.moved),
+        (0, moving, moving)
+    );
+    assert!((1..moving).contains(&during.moved));
+    assert_eq!(during.flows.len(), 9);
+    assert!(after.shards.iter().all(|shard| shard.keys == 250));
+}
+
+#[test]
+fn consistent_hashing_moves_one_arc_to_the_new_shard() {
+    let [before, _, after] = figures("on a ring, 1 point each");
+    assert!(after.flows.iter().all(|flow| flow.to == 3));
+    assert_eq!((after.flows.len(), after.moved), (1, after.shards[3].keys));
+    // The arc that crosses the top of the ring is split in two.
+    assert_eq!((before.ranges.len(), after.ranges.len()), (4, 5));
+}
+
+#[test]
+fn ring_positions_match_the_placement() {
+    let (points, bound, salt) = (1, None, 7);
+    let places = Placement::Ring {
+        points,
+        bound,
+        salt,
+    }
+    .places(1000, &[0, 1, 2]);
+    let mut keys: Vec<u32> = (0..1000).collect();
+    keys.sort_by_key(|key| ring_position(*key));
+    let arcs = keys.chunk_by(|one, next| places[*one as usize] == places[*next as usize]);
+    assert_eq!(arcs.count(), 4);
+}

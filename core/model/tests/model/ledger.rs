@@ -1,0 +1,226 @@
+//! Ledgers in whole systems: services that react to each other's events, and events that cross.
+
+use std::collections::BTreeSet;
+
+use netsplit_engine::vocabulary::Observed;
+use netsplit_machines::events::Change;
+use serde_json::{Value, json};
+
+use crate::measured::{holds, value, verdict};
+use netsplit_model::runner::{self, Run};
+use netsplit_model::scenario::Document;
+
+/// Payment and inventory both listen for orders, and each gives back what it took if the other refuses.
+fn document(rule: &str, faults: &Value) -> Document {
+    let topic = |to: &[&str]| json!({ "to": to, "delivery": "queue", "pause": "1s" });
+    let ledger = |returns: &str, told: [&str; 3]| {
+        json!({
+            "kind": "ledger", "takes": "created", "returns": [returns], "rule": rule, "refuse": "20%",
+            "tells": { "to": "events", "taken": told[0], "refused": told[1], "returned": told[2] }
+        })
+    };
+    let value = json!({
+        "v": 1, "duration": "30s", "warm_up": "1s", "cool_down": "8s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "shop": { "kind": "service", "handlers": { "any": [{ "work": "1ms" }, { "publish": "created", "to": "events" }] } },
+            "events": { "kind": "broker", "topics": {
+                "created": topic(&["payment", "stock"]),
+                "unpaid": topic(&["stock"]), "paid": topic(&["mail"]), "refunded": topic(&["mail"]),
+                "missing": topic(&["payment"]), "reserved": topic(&["mail"]), "released": topic(&["mail"])
+            } },
+            "payment": ledger("missing", ["paid", "unpaid", "refunded"]),
+            "stock": ledger("unpaid", ["reserved", "missing", "released"]),
+            "mail": { "kind": "service", "handlers": { "any": [{ "work": "1ms" }] } }
+        },
+        "calls": { "events->stock": { "timeout": "500ms" }, "events->payment": { "timeout": "500ms" } },
+        "network": { "latency": "1ms", "links": { "events->stock": { "transport": "datagram" } } },
+        "workload": { "users": { "loop": "open", "to": "shop", "rate": "50/s", "mix": { "reads": "0%" } } },
+        "faults": faults
+    });
+    Document::from_value(value).unwrap()
+}
+
+fn system(rule: &str, faults: &Value) -> Run {
+    let run = runner::run(&document(rule, faults), 1).unwrap();
+    assert!(holds(&run, "littles-law"));
+    assert!(holds(&run, "no-event-lost"));
+    run
+}
+
+#[test]
+fn services_that_react_to_events_agree_on_each_order() {
+    for rule in ["trust", "sequence", "state", "replay"] {
+        let run = system(rule, &json!([]));
+        assert!(holds(&run, "orders-whole"), "{rule}");
+        // One in three of a thousand orders is refused by one of the two or by both.
+        assert!(value(&run, "phantoms_passing") > 100.0, "{rule}");
+    }
+}
+
+#[test]
+fn events_that_cross_leave_phantoms_unless_a_rule_knows_of_it() {
+    let glitch = json!([{ "fault": "loss", "at": "5s", "lasts": "5s", "from": ["events"], "to": ["stock"], "share": "30%" }]);
+    let phantoms = |rule| value(&system(rule, &glitch), "phantoms");
+    assert!(phantoms("trust") > 3.0);
+    assert!(phantoms("deduplicate") > 3.0);
+    for rule in ["sequence", "state", "replay"] {
+        let run = system(rule, &glitch);
+        assert!(holds(&run, "orders-whole"), "{rule}");
+    }
+}
+
+#[test]
+fn a_crash_loses_neither_what_was_taken_nor_what_is_to_be_told() {
+    for target in ["payment", "stock", "events"] {
+        let crash = json!([{ "fault": "crash", "at": "8s", "lasts": "1s", "target": target }]);
+        let run = system("state", &crash);
+        assert!(holds(&run, "orders-whole"), "{target}");
+    }
+}
+
+/// The same system under loss, in which the stock declares its states; `changes` are below the stock.
+fn declared(rule: &str, changes: &[(&str, Value)]) -> Document {
+    let glitch = json!([{ "fault": "loss", "at": "5s", "lasts": "5s", "from": ["events"], "to": ["stock"], "share": "30%" }]);
+    let transitions = json!([
+        { "on": "created", "from": ["new"], "into": "held", "does": "take" },
+        { "on": "unpaid", "from": ["held"], "into": "void", "does": "return" }
+    ]);
+    let own = [
+        ("takes", Value::Null),
+        ("returns", Value::Null),
+        ("states", json!(["new", "held", "void"])),
+        ("transitions", transitions),
+    ];
+    let mut document = document(rule, &glitch);
+    for (path, value) in own.iter().chain(changes) {
+        let path = format!("nodes.stock.{path}");
+        document.set(&path, value.clone()).unwrap();
+    }
+    document
+}
+
+#[test]
+fn a_guard_that_drops_an_early_event_leaves_a_phantom() {
+    let is_whole = |document| holds(&runner::run(&document, 1).unwrap(), "orders-whole");
+    assert!(!is_whole(declared("state", &[])));
+    assert!(is_whole(declared("sequence", &[])));
+    let early = ("transitions.1.from", json!(["new", "held"]));
+    assert!(is_whole(declared("state", &[early])));
+}
+
+#[test]
+fn the_evidence_shows_where_events_crossed() {
+    let run = runner::run(&declared("deduplicate", &[]), 1).unwrap();
+    let evidence = verdict(&run, "orders-whole").evidence.as_ref().unwrap();
+    assert!(evidence.says.contains("(new, void, held)"), "{evidence:?}");
+}
+
+#[test]
+fn the_short_form_takes_only_what_is_confirmed_by_the_rule_state() {
+    let passing = |rule| {
+        let mut document = document(rule, &json!([]));
+        for (path, value) in [
+            ("nodes.stock.confirms", json!("paid")),
+            ("nodes.stock.refuse", json!("0%")),
+            ("nodes.events.topics.paid.to", json!(["stock"])),
+            ("network.latency", json!("exp(4ms)")),
+        ] {
+            document.set(path, value).unwrap();
+        }
+        let run = runner::run(&document, 1).unwrap();
+        assert!(holds(&run, "orders-whole"), "{rule}");
+        value(&run, "phantoms_passing")
+    };
+    assert_eq!(passing("state"), 0.0);
+    assert!(passing("sequence") > 100.0);
+}
+
+#[test]
+fn a_state_machine_that_cannot_work_is_refused_at_its_place() {
+    let again = json!({ "on": "created", "from": ["new"], "into": "void" });
+    let many: Vec<_> = (0..33).map(|number| number.to_string()).collect();
+    for (path, value, says) in [
+        (
+            "transitions.0.into",
+            json!("void"),
+            "transitions.1.from: expected a reachable state (new, void), found held; no sequence of events leads from new to held",
+        ),
+        ("transitions.1.from", json!(["void"]), "from new to void"),
+        (
+            "transitions.1.from",
+            json!([]),
+            "expected at least one state",
+        ),
+        (
+            "transitions.1.from",
+            json!(["x"]),
+            "from: found the unknown state",
+        ),
+        (
+            "transitions.1.into",
+            json!("x"),
+            "into: found the unknown state",
+        ),
+        (
+            "transitions.1.on",
+            json!("x"),
+            "on: found the unknown topic",
+        ),
+        (
+            "transitions.1",
+            again,
+            "transition 0 already handles this event in that state",
+        ),
+        (
+            "transitions",
+            json!([]),
+            "transitions: expected 1 to 100 items, found 0",
+        ),
+        (
+            "states",
+            json!(many),
+            "states: expected 1 to 32 items, found 33",
+        ),
+        (
+            "states.1",
+            json!("new"),
+            "states: expected each state only once, found new twice",
+        ),
+        ("takes", json!("created"), "one of the two forms"),
+    ] {
+        let refused = runner::plan(&declared("state", &[(path, value)])).unwrap_err();
+        assert!(refused.to_string().contains(says), "{refused}");
+    }
+}
+
+#[test]
+fn a_restart_under_another_rule_keeps_what_was_done() {
+    // By the rule `state` the stock takes nothing before the payment, which is down. By `trust` it would have, and would give that back.
+    let faults = json!([
+        { "fault": "crash", "at": "5s", "lasts": "4s", "target": "payment" },
+        { "fault": "set", "at": "7s", "path": "nodes.stock.rule", "value": "trust" },
+        { "fault": "crash", "at": "7s", "lasts": "100ms", "target": "stock" }
+    ]);
+    let mut document = document("state", &faults);
+    document.set("nodes.stock.confirms", json!("paid")).unwrap();
+    let run = runner::run(&document, 1).unwrap();
+    let mut taken = BTreeSet::new();
+    for seen in &run.recording.observations {
+        if let Observed::Order { order, change } = seen.what {
+            taken.extend((change == Change::Taken).then_some((seen.process, order)));
+            assert!(change != Change::Returned || taken.contains(&(seen.process, order)));
+        }
+    }
+}
+
+#[test]
+fn sequence_numbers_outlast_crashes() {
+    for target in ["payment", "stock", "events"] {
+        let crash = json!([{ "fault": "crash", "at": "8s", "lasts": "1s", "target": target }]);
+        assert!(
+            holds(&system("sequence", &crash), "orders-whole"),
+            "{target}"
+        );
+    }
+}

@@ -1,0 +1,153 @@
+//! Locks in whole runs: owners that take turns, crash, and come back late.
+
+use crate::measured::Counts;
+use netsplit_engine::vocabulary::Outcome;
+use serde_json::{Value, json};
+
+use crate::measured::{holds, value};
+use netsplit_model::runner::{plan, run};
+use netsplit_model::scenario::Document;
+
+/// Two payments for each request, of an account with 100 dollars: check, deduct, record.
+fn payments(changes: &[(&str, Value)]) -> Document {
+    let step = |name: &str| json!({ "transaction": name, "at": "bank" });
+    let steps = json!([step("check"), { "work": "10ms" }, step("deduct"), { "work": "10ms" }, step("record")]);
+    let mut document = Document::from_value(json!({
+        "v": 1, "duration": "10s", "cool_down": "1s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "shop": { "kind": "service", "concurrency": 100, "handlers": {
+                "any": [{ "fan_out": "payments", "calls": 2, "need": 1 }]
+            } },
+            "payments": { "kind": "service", "replicas": 2, "concurrency": 100, "handlers": {
+                "any": [{ "locked": "locks", "do": steps }]
+            } },
+            "locks": { "kind": "locks", "lease": "500ms" },
+            "bank": {
+                "kind": "database", "rows": 100_000, "values": { "balance": 100, "paid": 0 },
+                "rules": ["balance >= 0"], "at_rest": ["balance + paid == 100"],
+                "transactions": {
+                    "check": [{ "require": "balance >= 100" }],
+                    "deduct": [{ "write": { "balance": "balance - 100" } }],
+                    "record": [{ "write": { "paid": "paid + 100" } }]
+                }
+            }
+        },
+        "network": { "latency": "1ms" },
+        "workload": { "users": { "loop": "open", "to": "shop", "rate": "50/s", "mix": { "reads": "0%", "keys": 100_000 } } }
+    }))
+    .unwrap();
+    for (path, value) in changes {
+        document.set(path, value.clone()).unwrap();
+    }
+    document
+}
+
+const VERDICTS: [&str; 4] = ["mutual-exclusion", "rules-hold", "adds-up", "conservation"];
+
+#[test]
+fn one_pays_while_the_other_waits() {
+    let run = run(&payments(&[]), 1).unwrap();
+    assert_eq!(
+        VERDICTS.map(|id| holds(&run, id)),
+        [true; 4],
+        "{:?}",
+        run.summary.verdicts
+    );
+    assert_eq!(value(&run, "expired_leases"), 0.0);
+    // As long as the other holds the lock: 20 ms of work, three transactions, and messages.
+    let wait = value(&run, "lock_wait");
+    assert!((0.025..0.040).contains(&wait), "{wait}");
+}
+
+/// The accounts are empty, so each of the 50 payments per second is correctly declined.
+#[test]
+fn a_declined_payment_counts_towards_goodput() {
+    let document = payments(&[
+        ("nodes.shop.handlers.any", json!([{ "call": "payments" }])),
+        ("nodes.bank.values", json!({ "balance": 0, "paid": 100 })),
+        ("workload.users.arrivals", json!("constant")),
+    ]);
+    let run = run(&document, 1).unwrap();
+    assert_eq!(run.ended(Outcome::Success), 0);
+    assert!((value(&run, "goodput") - 50.0).abs() < 0.2);
+}
+
+#[test]
+fn without_a_lock_both_pay() {
+    let mut document = payments(&[]);
+    let steps = document.get("nodes.payments.handlers.any.0.do").cloned();
+    let steps = steps.unwrap();
+    document.set("nodes.payments.handlers.any", steps).unwrap();
+    let run = run(&document, 1).unwrap();
+    assert_eq!(
+        VERDICTS.map(|id| holds(&run, id)),
+        [false, false, true, true]
+    );
+    let says = &run.summary.verdict("mutual-exclusion").unwrap().says;
+    assert!(says.starts_with("Nothing to check"), "{says}");
+}
+
+#[test]
+fn a_lease_frees_what_a_crashed_owner_holds_and_money_is_on_its_way() {
+    let crash = json!([{ "fault": "crash", "at": "3s", "lasts": "1s", "target": "payments/1" }]);
+    let run = run(&payments(&[("faults", crash)]), 1).unwrap();
+    let [exclusion, rules, adds_up, conserved] = VERDICTS.map(|id| holds(&run, id));
+    assert!(exclusion && rules && conserved);
+    assert!(!adds_up, "somebody had deducted and not recorded");
+    assert!(value(&run, "expired_leases") > 0.0);
+}
+
+#[test]
+fn an_owner_that_was_paused_is_late_and_its_token_tells() {
+    let pause = json!([{ "fault": "pause", "at": "3s", "lasts": "1s", "target": "payments/1" }]);
+    for fencing in [false, true] {
+        let changes = [
+            ("faults", pause.clone()),
+            ("workload.users.rate", json!("200/s")),
+            ("nodes.bank.fencing", json!(fencing)),
+        ];
+        let run = run(&payments(&changes), 1).unwrap();
+        let [exclusion, rules, ..] = VERDICTS.map(|id| holds(&run, id));
+        assert_eq!(exclusion, fencing, "{:?}", run.summary.verdicts);
+        assert!(rules || !fencing, "{:?}", run.summary.verdicts);
+    }
+}
+
+#[test]
+fn a_failure_gives_the_lock_back_and_goes_on() {
+    let steps = json!([{ "locked": "locks", "do": [{ "transaction": "check", "at": "bank" }, { "fail": { "409": "100%" } }] }]);
+    let changes = [("nodes.payments.handlers.any", steps)];
+    let run = run(&payments(&changes), 1).unwrap();
+    assert_eq!(value(&run, "expired_leases"), 0.0);
+    let ended = |outcome| run.attempts("shop->payments", outcome);
+    assert!(ended(Outcome::Conflict) > 900);
+    assert_eq!(ended(Outcome::Success), 0);
+}
+
+#[test]
+fn only_lock_services_grant_locks_and_one_at_a_time() {
+    let locked = |by: &str, inner: Value| json!([{ "locked": by, "do": inner }]);
+    for (steps, says) in [
+        (
+            locked("bank", json!([])),
+            "a node of kind `locks`), found bank",
+        ),
+        (
+            locked("nowhere", json!([])),
+            "found the unknown node \"nowhere\"",
+        ),
+        (
+            locked("locks", locked("locks", json!([]))),
+            "nested locks are not supported",
+        ),
+        (
+            json!([{ "call": "locks" }]),
+            "a lock service only grants locks",
+        ),
+    ] {
+        let changes = [("nodes.payments.handlers.any", steps)];
+        let issues = plan(&payments(&changes)).unwrap_err().to_string();
+        assert!(issues.contains(says), "{issues}");
+    }
+}

@@ -1,0 +1,64 @@
+//! Test accessors for the results of a run. They panic with the name of a missing result.
+
+use netsplit_base::summary::{Holds, Verdict};
+use netsplit_engine::vocabulary::Outcome;
+
+use netsplit_model::runner::Run;
+
+/// Value of a metric.
+pub(crate) fn value(run: &Run, id: &str) -> f64 {
+    let metric = run.summary.metric(id).and_then(|metric| metric.value);
+    metric.unwrap_or_else(|| panic!("{id} was measured"))
+}
+
+/// A verdict with its evidence.
+pub(crate) fn verdict<'a>(run: &'a Run, id: &str) -> &'a Verdict {
+    let verdict = run.summary.verdict(id);
+    verdict.unwrap_or_else(|| panic!("{id} was judged"))
+}
+
+/// True if a verdict holds.
+pub(crate) fn holds(run: &Run, id: &str) -> bool {
+    verdict(run, id).holds == Holds::Yes
+}
+
+/// True if a verdict passed, or the run has none of the cases that it examines.
+pub(crate) fn passed_or_had_no_case(verdict: &Verdict) -> bool {
+    let had_no_case = verdict.says.starts_with("Nothing to check");
+    verdict.holds
+        == if had_no_case {
+            Holds::Undecided
+        } else {
+            Holds::Yes
+        }
+}
+
+/// Fails unless every verdict with something to check passes; `case` says which run it is.
+pub(crate) fn check(run: &Run, case: &str) {
+    for verdict in &run.summary.verdicts {
+        assert!(passed_or_had_no_case(verdict), "{case}: {}", verdict.says);
+    }
+}
+
+/// Counts of a run's requests and attempts.
+pub(crate) trait Counts {
+    /// Number of client requests with this outcome.
+    fn ended(&self, outcome: Outcome) -> usize;
+    /// Number of attempts on a route with this outcome.
+    fn attempts(&self, route: &str, outcome: Outcome) -> u64;
+}
+
+impl Counts for Run {
+    fn ended(&self, outcome: Outcome) -> usize {
+        let requests = self.recording.operations.iter();
+        requests
+            .filter(|request| request.outcome == Some(outcome))
+            .count()
+    }
+
+    fn attempts(&self, route: &str, outcome: Outcome) -> u64 {
+        let mut routes = self.summary.routes.iter();
+        let route = routes.find(|one| one.route == route).expect(route);
+        route.outcomes[outcome as usize]
+    }
+}

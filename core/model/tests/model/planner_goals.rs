@@ -1,0 +1,70 @@
+//! Tests of `planner::goals`.
+
+use netsplit_base::time::Span;
+use netsplit_engine::plan::Comparison;
+
+use netsplit_base::params::Path;
+use netsplit_engine::plan::{Goal, Notice};
+
+#[test]
+fn objectives_read_what_people_write() {
+    let catalogue = netsplit_model::runner::catalogue();
+    let parse = |text| Goal::parse(text, &catalogue);
+    let goal = parse("p99 <= 250ms").unwrap();
+    assert_eq!(
+        goal,
+        Goal::Metric {
+            id: "p99".to_owned(),
+            comparison: Comparison::AtMost,
+            bound: 0.25
+        }
+    );
+    assert!(parse("availability >= 99.9%").is_ok());
+    assert!(parse("conservation").is_ok());
+    for text in [
+        "p99",
+        "p99 < 5",
+        "happiness >= 3",
+        "p99 <= soon",
+        "p99 <= 5/s",
+        "availability >= 99ms",
+        "amplification <= nanx",
+        "",
+    ] {
+        assert!(parse(text).unwrap_err().contains("expected"), "{text}");
+    }
+}
+
+#[test]
+fn objectives_that_are_settled_before_the_run_are_told() {
+    let catalogue = netsplit_model::runner::catalogue();
+    let notice = |want: &str| {
+        let goal = Goal::parse(want, &catalogue).unwrap();
+        let path = Path::root().child("objectives");
+        Notice::settled(&path, want, &goal, &catalogue, Span::from_millis(30_000))
+    };
+    for (want, words) in [
+        ("availability >= 101%", "always fails"),
+        ("availability <= -1%", "always fails"),
+        ("availability >= 0%", "always passes"),
+        ("availability <= 100%", "always passes"),
+        ("p99 <= -1ms", "never below 0 ms"),
+        ("p99 >= 31s", "always fails"),
+        ("p99 <= 30s", "never above 30.0 s"),
+        ("goodput >= 0/s", "always passes"),
+        ("terms <= -1", "always fails"),
+    ] {
+        let said = notice(want).unwrap_or_else(|| panic!("{want}")).to_string();
+        assert!(said.contains(words), "{want}: {said}");
+    }
+    for want in [
+        "availability >= 100%",
+        "stale_reads <= 0%",
+        "p99 <= 29s",
+        "terms <= 0",
+        "amplification >= 1x",
+        "conservation",
+    ] {
+        assert_eq!(notice(want), None, "{want}");
+    }
+}

@@ -1,0 +1,54 @@
+//! The cost of new connections, with and without TLS.
+
+use serde_json::{Value, json};
+
+use crate::measured::{check, value};
+use netsplit_model::runner::{self, Run};
+use netsplit_model::scenario::Document;
+
+/// One user sends three requests, 1 s apart. A round trip takes 20 ms, a request 5 ms of work and a new connection 3 ms.
+fn run(tls: &str, reuse: bool, faults: &Value) -> Run {
+    let scenario = json!({
+        "v": 1, "duration": "6s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "app": { "kind": "service", "connections": { "work": "3ms" }, "handlers": { "any": [{ "work": "5ms" }] } }
+        },
+        "calls": { "users->app": { "connections": { "tls": tls, "reuse": reuse, "pause": "100ms" } } },
+        "network": { "latency": "10ms" },
+        "workload": { "users": { "loop": "closed", "to": "app", "users": 1, "requests": 3, "think": "1s" } },
+        "faults": faults
+    });
+    let run = runner::run(&Document::from_value(scenario).unwrap(), 1).unwrap();
+    check(&run, tls);
+    run
+}
+
+/// Latency of each request in milliseconds.
+fn latencies(run: &Run) -> Vec<u64> {
+    let all = run.recording.operations.iter();
+    all.map(|own| ((own.completed - own.arrived).0 + 500_000) / 1_000_000)
+        .collect()
+}
+
+#[test]
+fn only_a_new_connection_pays_for_the_handshake() {
+    // A request takes 20 + 5 ms. A new connection adds 3 ms and one, two or three round trips.
+    for (tls, first) in [("off", 48), ("tls-1.3", 68), ("tls-1.2", 88)] {
+        let reused = run(tls, true, &json!([]));
+        assert_eq!(latencies(&reused), [first, 25, 25], "{tls}");
+        assert_eq!(value(&reused, "connections_tried"), 1.0);
+        let closed = run(tls, false, &json!([]));
+        assert_eq!(latencies(&closed), [first; 3], "{tls}");
+        assert_eq!(value(&closed, "connections_tried"), 3.0);
+    }
+}
+
+#[test]
+fn a_restart_during_the_handshake_refuses_the_connection() {
+    // The second round trip is refused at 40 ms. After the 100 ms pause, a new connection and the request take 68 ms.
+    let start = run("tls-1.3", true, &json!([])).recording.operations[0].arrived;
+    let at = format!("{}us", start.0 / 1000 + 15_000);
+    let crash = json!([{ "fault": "crash", "at": at, "lasts": "5ms", "target": "app" }]);
+    assert_eq!(latencies(&run("tls-1.3", true, &crash)), [208, 25, 25]);
+}

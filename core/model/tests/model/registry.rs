@@ -1,0 +1,132 @@
+//! Registries in whole runs: a dead instance gets calls until it has left every list.
+
+use serde_json::{Value, json};
+
+use crate::measured::value;
+use netsplit_model::runner::{plan, run};
+use netsplit_model::scenario::Document;
+
+/// Three copies of an app that send a heartbeat a second, are listed for 5 s, and have callers that ask every 2 s.
+fn app(changes: &[(&str, Value)]) -> Document {
+    let mut document = Document::from_value(json!({
+        "v": 1, "duration": "40s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "app": { "kind": "service", "replicas": 3, "registers": { "at": "registry", "every": "1s" } },
+            "registry": { "kind": "registry", "ttl": "5s" }
+        },
+        "calls": { "users->app": { "timeout": "100ms", "discovery": { "registry": "registry", "refresh": "2s" } } },
+        "network": { "latency": "1ms" },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "100/s", "arrivals": "constant" } }
+    }))
+    .unwrap();
+    for (path, value) in changes {
+        document.set(path, value.clone()).unwrap();
+    }
+    document
+}
+
+fn crash(target: &str, lasts: &str) -> Value {
+    json!({ "fault": "crash", "at": "10s", "lasts": lasts, "target": target, "scope": "host" })
+}
+
+#[test]
+fn who_is_down_is_called_until_it_is_off_all_lists() {
+    let run = run(&app(&[("faults", json!([crash("app/2", "30s")]))]), 1).unwrap();
+    let (delisted, forgotten) = (value(&run, "delisted"), value(&run, "forgotten"));
+    assert!((4.0..5.01).contains(&delisted), "{delisted}");
+    assert!(
+        (delisted - 0.05..delisted + 2.1).contains(&forgotten),
+        "{forgotten}"
+    );
+    // One request in three goes there, and each of them fails, like the few that it had begun when it crashed.
+    let misdirected = value(&run, "misdirected");
+    assert!(
+        (misdirected - forgotten * 100.0 / 3.0).abs() < 2.0,
+        "{misdirected}"
+    );
+    let failed = (1.0 - value(&run, "availability")) * 4000.0;
+    assert!(
+        (0.0..10.0).contains(&(failed - misdirected)),
+        "{failed} {misdirected}"
+    );
+    assert_eq!(value(&run, "wrongly_delisted"), 0.0);
+}
+
+#[test]
+fn who_is_back_is_called_again() {
+    let run = run(&app(&[("faults", json!([crash("app/2", "15s")]))]), 1).unwrap();
+    let mut processes = run.plan.shape.topology.processes.iter();
+    let process = processes
+        .position(|process| process.name == "app/2")
+        .unwrap();
+    let works = |from: f64, to: f64| {
+        let bin = |at: f64| (at / run.recording.bin.as_secs()) as usize;
+        let bins = &run.recording.processes[process].bins[bin(from)..bin(to)];
+        bins.iter().any(|bin| bin.busy_area > 0)
+    };
+    assert!(works(0.0, 10.0) && !works(11.0, 25.0) && works(27.1, 40.0));
+    assert!(value(&run, "forgotten") < 7.1);
+}
+
+#[test]
+fn without_a_registry_old_lists_hold() {
+    let registry = crash("registry", "30s");
+    let alone = run(&app(&[("faults", json!([registry]))]), 1).unwrap();
+    assert_eq!(value(&alone, "availability"), 1.0);
+    assert_eq!(value(&alone, "wrongly_delisted"), 0.0);
+    let both = json!([registry, crash("app/2", "30s")]);
+    let both = run(&app(&[("faults", both)]), 1).unwrap();
+    assert!((value(&both, "forgotten") - 30.0).abs() < 0.1);
+}
+
+/// The registry restarts before any TTL expires, so no instance is dropped.
+#[test]
+fn a_list_survives_a_crash_of_its_registry() {
+    let mut second = crash("registry", "2s");
+    second["at"] = json!("20s");
+    let faults = json!([crash("app/2", "30s"), second]);
+    let run = run(&app(&[("faults", faults)]), 1).unwrap();
+    assert!(value(&run, "forgotten") < 7.1);
+    assert_eq!(value(&run, "wrongly_delisted"), 0.0);
+}
+
+#[test]
+fn a_time_to_live_that_is_too_short_drops_who_is_up() {
+    let run = run(&app(&[("nodes.registry.ttl", json!("500ms"))]), 1).unwrap();
+    assert!(value(&run, "wrongly_delisted") > 90.0);
+}
+
+#[test]
+fn other_settings_hold_from_the_middle_of_a_run_on() {
+    let set = json!({ "fault": "set", "at": "5s", "path": "nodes.registry.ttl", "value": "15s" });
+    let faults = json!([set, crash("app/2", "30s")]);
+    let run = run(&app(&[("faults", faults)]), 1).unwrap();
+    let delisted = value(&run, "delisted");
+    assert!((14.0..15.01).contains(&delisted), "{delisted}");
+}
+
+#[test]
+fn what_is_no_registry_is_refused() {
+    let cases = [
+        (
+            "nodes.app.registers.at",
+            json!("users"),
+            "nodes.app.registers.at: expected a registry or a broker with a consumer group, found \"users\"",
+        ),
+        (
+            "calls.users->app.discovery.registry",
+            json!("app"),
+            "expected the service registry that app registers with",
+        ),
+        (
+            "workload.users.to",
+            json!("registry"),
+            "a registry only serves discovery lookups",
+        ),
+    ];
+    for (path, value, expected) in cases {
+        let issues = plan(&app(&[(path, value)])).unwrap_err().to_string();
+        assert!(issues.contains(expected), "{path}: {issues}");
+    }
+}

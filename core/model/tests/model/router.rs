@@ -1,0 +1,247 @@
+//! Partitioned stores in whole systems: what moves when a shard joins or leaves, and that nothing is lost on the way.
+
+use netsplit_base::summary::Holds;
+use netsplit_base::time::Instant;
+use serde_json::{Value, json};
+
+use crate::measured::{self, check, value};
+use netsplit_model::runner::{self, Run};
+use netsplit_model::scenario::Document;
+
+/// Four stores behind a router, of which three are in use until 4 s; `changes` by path.
+fn shards(changes: &[(&str, Value)]) -> Result<Run, String> {
+    runner::run(&document(changes), 1).map_err(|issues| issues.to_string())
+}
+
+fn document(changes: &[(&str, Value)]) -> Document {
+    let store = json!({ "kind": "store", "read": "exp(2ms)", "write": "exp(2ms)" });
+    let mut document = Document::from_value(json!({
+        "v": 1, "duration": "12s", "warm_up": "0s", "cool_down": "1s",
+        "requests": { "look": { "keys": 600 }, "buy": { "does": "write", "keys": 600 }, "search": { "keys": 600 } },
+        "nodes": {
+            "users": { "kind": "client" },
+            "router": {
+                "kind": "router", "keys": 600, "pace": "200/s", "active": 3,
+                "shards": ["one", "two", "three", "four"], "everywhere": ["search"]
+            },
+            "one": store, "two": store, "three": store, "four": store
+        },
+        "calls": { "users->router": { "timeout": "2s" } },
+        "network": { "latency": "exp(1ms)" },
+        "workload": { "users": { "loop": "open", "to": "router", "rate": "300/s", "mix": { "requests": ["look", "buy"] } } },
+        "faults": [{ "name": "join", "fault": "set", "at": "4s", "path": "nodes.router.active", "value": 4 }]
+    }))
+    .unwrap();
+    for (path, value) in changes {
+        document.set(path, value.clone()).unwrap();
+    }
+    document
+}
+
+fn verdict(run: &Run, id: &str) -> (Holds, String) {
+    let found = measured::verdict(run, id);
+    let evidence = found.evidence.as_ref().map(|evidence| &evidence.says);
+    (found.holds, evidence.unwrap_or(&found.says).clone())
+}
+
+#[test]
+fn a_shard_joins_and_takes_its_share() {
+    for (by, least, most) in [
+        ("modulo", 0.749, 0.751),
+        ("ring", 0.15, 0.35),
+        ("range", 0.49, 0.51),
+    ] {
+        let run = shards(&[("nodes.router.by", json!(by))]).unwrap();
+        check(&run, by);
+        let moved = value(&run, "keys_moved");
+        assert!((least..most).contains(&moved), "{by}: {moved}");
+        let took = value(&run, "rebalancing");
+        assert!((took - moved * 600.0 / 200.0).abs() < 0.1, "{by}: {took} s");
+        assert_eq!(value(&run, "availability"), 1.0, "{by}");
+    }
+}
+
+#[test]
+fn a_shard_leaves_with_nothing_left_behind() {
+    let leave = json!([
+        { "fault": "set", "at": "3s", "path": "nodes.router.active", "value": 2 },
+        { "fault": "set", "at": "4s", "path": "nodes.router.active", "value": 4 }
+    ]);
+    let run = shards(&[("faults", leave)]).unwrap();
+    check(&run, "changes its mind");
+    assert!(value(&run, "rebalancing") > 1.0);
+}
+
+#[test]
+fn nothing_is_lost_when_somebody_crashes_in_the_middle() {
+    for target in ["router", "one", "four"] {
+        let faults = json!([
+            { "fault": "set", "at": "4s", "path": "nodes.router.active", "value": 4 },
+            { "fault": "crash", "at": "4.3s", "lasts": "500ms", "target": target }
+        ]);
+        let run = shards(&[("faults", faults)]).unwrap();
+        check(&run, target);
+        assert!(value(&run, "keys_moved") > 0.15, "{target}");
+        assert!(value(&run, "rebalancing") < 7.0, "{target}: it ends");
+    }
+}
+
+#[test]
+fn a_search_is_as_slow_as_the_slowest_shard() {
+    let p50 = |requests: Value| {
+        let run = shards(&[("workload.users.mix.requests", requests)]).unwrap();
+        check(&run, "search");
+        value(&run, "p50")
+    };
+    let (one, all) = (p50(json!(["look"])), p50(json!(["search"])));
+    assert!(all > 1.3 * one, "{one} {all}");
+}
+
+#[test]
+fn data_leaves_its_region_unless_it_is_kept_there() {
+    let abroad = ("nodes.two.zones", json!(["us/a"]));
+    let run = shards(std::slice::from_ref(&abroad)).unwrap();
+    assert!(run.summary.verdict("data-at-home").is_none());
+    let required = ("objectives", json!([{ "want": "data-at-home" }]));
+    let run = shards(&[abroad.clone(), required]).unwrap();
+    let (holds, says) = verdict(&run, "data-at-home");
+    assert_eq!(holds, Holds::No);
+    assert!(says.contains("to two, in region us"), "{says}");
+    let kept = [abroad, ("nodes.router.by", json!("region"))];
+    check(&shards(&kept).unwrap(), "region");
+    let nowhere = [
+        ("nodes.router.zone", json!("asia/a")),
+        ("nodes.router.by", json!("region")),
+    ];
+    let refused = shards(&nowhere).expect_err("there is no shard in asia");
+    assert!(refused.contains("region, asia, found none"), "{refused}");
+}
+
+/// Two routers of the same shards, of which one has not heard of the new one.
+#[test]
+fn routers_that_disagree_are_found_out() {
+    let other =
+        json!({ "kind": "router", "keys": 600, "shards": ["one", "two", "three"], "by": "modulo" });
+    let changes = [
+        ("nodes.other", other),
+        ("nodes.others", json!({ "kind": "client" })),
+        ("nodes.router.by", json!("modulo")),
+        (
+            "workload.others",
+            json!({ "loop": "open", "to": "other", "rate": "50/s", "mix": { "keys": 600, "reads": "50%" } }),
+        ),
+    ];
+    let run = shards(&changes).unwrap();
+    let (holds, says) = verdict(&run, "one-shard-a-key");
+    assert_eq!(holds, Holds::No);
+    assert!(says.contains("had not been migrated"), "{says}");
+}
+
+#[test]
+fn what_makes_no_sense_is_refused_where_it_stands() {
+    for (path, value, says) in [
+        (
+            "nodes.router.shards",
+            json!([]),
+            "expected 1 to 50 stores, found 0",
+        ),
+        (
+            "nodes.router.shards",
+            json!(["one", "one", "two", "three"]),
+            "found one twice",
+        ),
+        (
+            "nodes.router.shards",
+            json!(["users", "one", "two", "three"]),
+            "clients cannot receive calls",
+        ),
+        (
+            "nodes.router.active",
+            json!(5),
+            "expected 1 to 4 active shards (the length of `shards`), found 5",
+        ),
+        (
+            "nodes.router.borders",
+            json!([5]),
+            "active shards (3), found 1",
+        ),
+        (
+            "nodes.router.borders",
+            json!([9, 5]),
+            "expected ascending split points",
+        ),
+        (
+            "nodes.router.borders",
+            json!([5, 600]),
+            "expected ascending split points",
+        ),
+        (
+            "nodes.router.everywhere",
+            json!(["buy"]),
+            "only reads, found buy",
+        ),
+        (
+            "nodes.router.everywhere",
+            json!(["find"]),
+            "found the unknown request type \"find\"",
+        ),
+    ] {
+        // Only ranges have borders.
+        let changes = [(path, value.clone()), ("nodes.router.by", json!("range"))];
+        let refused = shards(&changes).expect_err("it makes no sense");
+        assert!(refused.contains(says), "{path} = {value}: {refused}");
+    }
+}
+
+/// 450 keys of 1 MB move.
+fn with_bandwidth(bandwidth: &str, fault: Option<Value>) -> Run {
+    let join = json!({ "fault": "set", "at": "1s", "path": "nodes.router.active", "value": 4 });
+    let run = shards(&[
+        ("nodes.router.by", json!("modulo")),
+        ("nodes.router.bandwidth", json!(bandwidth)),
+        ("faults", [join].into_iter().chain(fault).collect()),
+    ])
+    .unwrap();
+    check(&run, bandwidth);
+    run
+}
+
+#[test]
+fn data_moves_as_fast_as_both_bandwidth_and_pace_allow() {
+    for (bandwidth, expected) in [("50MB", 9.0), ("100MB", 4.5), ("10GB", 2.25)] {
+        let took = value(&with_bandwidth(bandwidth, None), "rebalancing");
+        assert!(
+            (expected..expected + 0.1).contains(&took),
+            "{bandwidth}: {took} s"
+        );
+    }
+}
+
+#[test]
+fn a_key_is_not_available_while_its_data_is_on_its_way() {
+    // 10 s for one key, and users wait for 2 s.
+    let availability = value(&with_bandwidth("100KB", None), "availability");
+    assert!((0.99..1.0).contains(&availability), "{availability}");
+}
+
+#[test]
+fn transfers_go_on_after_a_crash_or_a_pause() {
+    for fault in ["crash", "pause"] {
+        let fault = json!({ "fault": fault, "at": "2s", "lasts": "1s", "target": "router" });
+        let took = value(&with_bandwidth("100MB", Some(fault)), "rebalancing");
+        assert!((5.4..6.0).contains(&took), "{took} s");
+    }
+}
+
+/// The hash ring does not depend on when the router restarts.
+#[test]
+fn other_luck_moves_no_key() {
+    let restart = json!([{ "fault": "restart", "at": "3s", "target": "router", "boot": "100ms" }]);
+    let document = document(&[("nodes.router.by", json!("ring")), ("faults", restart)]);
+    let plan = std::sync::Arc::new(runner::plan(&document).unwrap());
+    let other = netsplit_base::luck::Seed(1 << 32 | 1);
+    let simulation =
+        runner::simulation(&plan, 1, None).with_luck_from(Instant::from_secs(2.0), other);
+    let summary = runner::judge(&plan, &simulation.run());
+    assert_eq!(summary.metric("keys_moved").unwrap().value, Some(0.0));
+}

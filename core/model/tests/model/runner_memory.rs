@@ -1,0 +1,71 @@
+//! The memory limit, on whole scenarios.
+
+use std::sync::Arc;
+
+use netsplit_base::luck::Seed;
+use netsplit_engine::recording::Budget;
+use netsplit_engine::simulation::{Progress, Simulation};
+
+use serde_json::json;
+
+use netsplit_model::scenario::{Document, RunLimits};
+
+fn simulation(scenario: serde_json::Value) -> Simulation {
+    let document = Document::from_value(scenario).unwrap();
+    let plan = netsplit_model::runner::plan(&document).unwrap();
+    Simulation::new(Arc::new(plan), Seed(1))
+}
+
+#[test]
+fn what_piles_up_ends_the_run() {
+    let flood = |handler: serde_json::Value| {
+        json!({
+            "v": 1,
+            "nodes": {
+                "users": { "kind": "client" },
+                "app": { "kind": "service", "concurrency": 1, "handlers": { "any": [handler] } },
+                "db": { "kind": "store", "concurrency": 1 },
+            },
+            "workload": { "users": { "loop": "open", "to": "app", "rate": "1000000/s" } },
+        })
+    };
+    let crowd = vec!["db"; 1000];
+    for step in [json!({ "work": "1h" }), json!({ "parallel": crowd })] {
+        let mut run = simulation(flood(step));
+        while run.advance(1000) == Progress::Running {
+            assert!(
+                run.memory() < RunLimits::default().memory.0 * 2,
+                "{} bytes",
+                run.memory()
+            );
+        }
+        assert_eq!(run.finish().truncated, Some(Budget::Memory));
+    }
+}
+
+/// A store whose processes lose every packet to each other and then crash, one after the other.
+#[test]
+fn nothing_is_kept_for_the_dead() {
+    let crash = |process: u32| json!({ "fault": "crash", "at": format!("{}s", 2 + process), "target": format!("db/{process}") });
+    let mut run = simulation(json!({
+        "v": 1,
+        "duration": "8s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "db": { "kind": "store", "replication": { "mode": "raft", "replicas": 3 } },
+        },
+        "network": { "links": { "db->db": { "loss": "100%" } } },
+        "workload": { "users": { "loop": "open", "to": "db", "rate": "10/s" } },
+        "faults": [crash(1), crash(2), crash(3)],
+    }));
+    while run.progress() < 2.0 / 8.0 {
+        assert_eq!(run.advance(1), Progress::Running);
+    }
+    assert!(
+        run.payloads_in_flight() > 10,
+        "streams keep {}",
+        run.payloads_in_flight()
+    );
+    while run.advance(1000) == Progress::Running {}
+    assert_eq!(run.payloads_in_flight(), 0);
+}

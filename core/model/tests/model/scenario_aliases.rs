@@ -1,0 +1,210 @@
+use netsplit_model::scenario::*;
+use netsplit_scenario::internal::tested::pattern::{each_schema, each_value};
+use netsplit_scenario::internal::tested::table::KEYS;
+use serde_json::json;
+
+use netsplit_base::params::Field;
+use netsplit_model::presets;
+use serde_json::{Map, Value};
+
+fn document(mut value: Value) -> Document {
+    value["v"] = 1.into();
+    value["workload"] = json!({});
+    Document::from_value(value).unwrap()
+}
+
+#[test]
+fn every_alias_names_a_declared_key_and_hides_none() {
+    let mut schema = Scenario::schema();
+    for (owner, keys) in KEYS {
+        let mut count = 0;
+        each_schema(&mut schema, owner, &mut |object| {
+            count += 1;
+            let has = |key: &str| object["properties"].get(key).is_some();
+            for key in *keys {
+                // The schema would demand the canonical spelling of a required key.
+                assert!(
+                    !object["required"]
+                        .as_array()
+                        .unwrap()
+                        .contains(&key.canonical.into())
+                );
+                assert!(has(key.canonical), "{owner:?} {}", key.canonical);
+                assert!(
+                    !key.aliases.iter().any(|alias| has(alias)),
+                    "{owner:?} {}",
+                    key.canonical
+                );
+            }
+        });
+        assert!(count > 0, "{owner:?}");
+    }
+}
+
+#[test]
+fn every_option_with_a_space_has_an_alias() {
+    fn check(schema: &Value) {
+        if schema["const"]
+            .as_str()
+            .is_some_and(|word| word.contains(' '))
+        {
+            assert!(schema["spellings"].is_array(), "{schema}");
+        }
+        schema
+            .as_object()
+            .into_iter()
+            .flat_map(Map::values)
+            .chain(schema.as_array().into_iter().flatten())
+            .for_each(check);
+    }
+    check(&netsplit_model::scenario::annotated_schema());
+}
+
+#[test]
+fn every_lab_is_canonical_and_reads_the_same_with_aliases() {
+    let mut renamed = 0;
+    for lab in presets::all() {
+        let original: Value = serde_json::from_str(lab.text).unwrap();
+        let mut aliased = original.clone();
+        for (owner, keys) in KEYS.iter().rev() {
+            each_value(&mut aliased, owner, &mut |object| {
+                for key in *keys {
+                    if let Some(value) = object
+                        .as_object_mut()
+                        .and_then(|own| own.remove(key.canonical))
+                    {
+                        object[key.aliases[0]] = value;
+                        renamed += 1;
+                    }
+                }
+            });
+        }
+        assert!(normalized(aliased).unwrap() == original, "{}", lab.id);
+    }
+    assert!(renamed > 500, "{renamed}");
+}
+
+#[test]
+fn names_are_never_rewritten() {
+    let value = json!({
+        "v": 1,
+        "nodes": {
+            "max": { "kind": "service", "handlers": { "threads": [] }, "autoscale": { "max": 3 } },
+            "connections": { "kind": "balancer", "to": { "max": 1, "zone": 1 } },
+            "slos": { "kind": "broker", "topics": { "partitions": { "to": ["max"] } } },
+        },
+        "requests": { "weight": {} },
+        "controls": [{ "name": "slos", "path": "nodes.connections.to.max" }],
+        "claims": [{ "set": { "slos": 1 } }],
+    });
+    assert_eq!(normalized(value.clone()), Ok(value));
+}
+
+#[test]
+fn embedded_paths_and_their_values_are_normalised() {
+    let with = |eject: &str, max: &str, failure: &str| {
+        let (group, path) = (
+            format!("calls.a->b.{eject}"),
+            format!("calls.a->b.{eject}.{max}"),
+        );
+        document(json!({
+            "faults": [{ "fault": "set", "path": group, "value": { max: "5%", "on": [failure] } }],
+            "controls": [{ "path": path, "also": [path], "when": { &path: "5%" }, "options": [{ "set": { &group: { max: "5%" } } }] }],
+            "claims": [{ "than": { format!("{group}.on"): [failure] } }],
+            "provenance": { &path: "assumed" },
+        }))
+    };
+    let canonical = with("eject", "most", "bad gateway");
+    assert_eq!(with("outlier_detection", "max", "bad-gateway"), canonical);
+}
+
+#[test]
+fn an_option_that_changes_the_mode_keeps_the_keys_of_that_mode() {
+    let path = "nodes.db.replication.anti_entropy";
+    let set = json!({ "nodes.db.replication.mode": "quorum", path: "1s" });
+    let document = document(json!({
+        "nodes": { "db": { "kind": "store", "replication": { "mode": "multi-leader" } } },
+        "controls": [{ "options": [{ "set": set }] }],
+    }));
+    assert_eq!(document.get("controls.0.options.0.set"), Some(&set));
+    assert_eq!(
+        canonical_path(document.value(), path),
+        "nodes.db.replication.exchange"
+    );
+}
+
+#[test]
+fn settings_take_aliases() {
+    for (alias, text, path, value) in [
+        (
+            "slos.0.want",
+            "p99 <= 1s",
+            "objectives.0.want",
+            json!("p99 <= 1s"),
+        ),
+        ("nodes.app.zone", "eu/a", "nodes.app.zones", json!(["eu/a"])),
+        (
+            "nodes.users.zones",
+            "eu/a",
+            "nodes.users.zone",
+            json!("eu/a"),
+        ),
+        (
+            "nodes.db.connections",
+            r#"{"max": 7}"#,
+            "nodes.db.connections.most",
+            json!(7),
+        ),
+        (
+            "calls.lb->app.outlier_detection.on",
+            "not-found",
+            "calls.lb->app.eject.on",
+            json!(["not found"]),
+        ),
+        (
+            "nodes.app.rollout.max_surge",
+            "30%",
+            "nodes.app.rollout.max_surge",
+            json!("30%"),
+        ),
+    ] {
+        let mut document = presets::first().document();
+        apply(&mut document, alias, text).unwrap();
+        let written = document.scenario().unwrap().write();
+        assert_eq!(
+            written.pointer(&format!("/{}", path.replace('.', "/"))),
+            Some(&value),
+            "{alias}"
+        );
+    }
+}
+
+#[test]
+fn two_spellings_of_a_key_are_refused() {
+    for other in ["concurrency", "threads"] {
+        let both =
+            document(json!({ "nodes": { "a": { "kind": "service", other: 1, "workers": 2 } } }));
+        assert_eq!(
+            both.scenario().unwrap_err().to_string(),
+            "nodes.a.workers: found both `workers` and another spelling of `concurrency`; keep one of them"
+        );
+    }
+    assert!(
+        normalized(json!({ "claims": [{ "set": { "slos.0": {}, "objectives.0": {} } }] })).is_err()
+    );
+}
+
+#[test]
+fn an_error_has_the_spelling_and_position_of_the_source() {
+    let text = "{ \"v\": 1, \"nodes\": {}, \"workload\": {}, \"slos\": [\n{ \"want\": 5 }] }";
+    let issues = Document::parse(text).unwrap().scenario().unwrap_err();
+    assert_eq!(
+        netsplit_model::scenario::position_of(text, &issues.0[0].path),
+        (2, 3)
+    );
+    assert_eq!(located(text, issues).0[0].path, "slos.0.want");
+}
+
+fn normalized(scenario: Value) -> Result<Value, netsplit_base::params::Issues> {
+    Ok(Document::from_value(scenario)?.value().clone())
+}

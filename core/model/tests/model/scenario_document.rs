@@ -1,0 +1,65 @@
+//! Tests of `scenario::document`.
+
+use netsplit_model::scenario::*;
+use serde_json::Value;
+use std::sync::Arc;
+
+#[test]
+fn paths_reach_into_objects_and_lists() {
+    let mut document = Document::parse(r#"{"v":1,"a":{"b":[1,{"c":2}]}}"#).unwrap();
+    document.set("a.b.1.c", Value::from(3)).unwrap();
+    document.set("network.latency", Value::from("5ms")).unwrap();
+    assert_eq!(document.get("a.b.1.c"), Some(&Value::from(3)));
+    assert_eq!(document.get("network.latency"), Some(&Value::from("5ms")));
+    assert!(document.set("a.b.7.c", Value::from(1)).is_err());
+    assert!(document.set("v.x", Value::from(1)).is_err());
+}
+
+#[test]
+fn items_of_lists_are_found_by_number_and_by_name() {
+    let text =
+        r#"{"v":1,"faults":[{"at":"1s"},{"name":"outage","at":"2s"},{"name":"7","at":"3s"}]}"#;
+    let mut document = Document::parse(text).unwrap();
+    document.set("faults.outage.at", Value::from("5s")).unwrap();
+    assert_eq!(document.get("faults.1.at"), Some(&Value::from("5s")));
+    assert_eq!(document.get("faults.outage"), document.get("faults.1"));
+    assert_eq!(document.get("faults.7.at"), None, "a number is a place");
+    assert!(document.set("faults.cut.at", Value::from("5s")).is_err());
+    for (path, named) in [
+        ("faults.1.at", "faults.outage.at"),
+        ("faults.0.at", "faults.0.at"),
+        ("faults.2.at", "faults.2.at"),
+        ("faults.9.at", "faults.9.at"),
+        ("v", "v"),
+    ] {
+        assert_eq!(
+            netsplit_scenario::internal::tested::by_names(&document, path),
+            named
+        );
+    }
+}
+
+#[test]
+fn a_change_is_seen_by_whoever_reads_next() {
+    let mut document = netsplit_model::presets::first().document();
+    let before = document.scenario().unwrap();
+    assert!(Arc::ptr_eq(&before, &document.scenario().unwrap()));
+    document.set("duration", Value::from("7s")).unwrap();
+    assert_eq!(document.scenario().unwrap().duration.as_secs(), 7.0);
+    document.intervene(Value::from("no fault"));
+    assert!(document.scenario().is_err());
+}
+
+#[test]
+fn what_is_no_scenario_is_refused_with_a_sentence() {
+    for (text, part) in [
+        ("", "invalid JSON"),
+        ("[]", "not an object"),
+        ("{}", "no version"),
+        (r#"{"v":99}"#, "newer"),
+        (r#"{"v":"one"}"#, "not a version"),
+    ] {
+        let issues = Document::parse(text).unwrap_err().to_string();
+        assert!(issues.contains(part), "{text}: {issues}");
+    }
+}

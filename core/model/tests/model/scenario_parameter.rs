@@ -1,0 +1,178 @@
+//! Parameters: what is listed, and what a text that is typed for one does.
+
+use netsplit_base::params::Field;
+use netsplit_model::scenario::*;
+use serde_json::Value;
+
+fn document() -> Document {
+    let text = r#"{
+        "v": 1,
+        "nodes": {
+            "u": { "kind": "client" }, "s": { "kind": "store", "read": "exp(5ms)" },
+            "a": { "kind": "service", "handlers": { "any": [{ "call": "s" }] } }
+        },
+        "workload": { "u": { "loop": "open", "to": "a" } },
+        "faults": [{ "name": "cut", "fault": "cut", "at": "3s", "from": ["a"] }]
+    }"#;
+    Document::parse(text).unwrap()
+}
+
+fn set(name: &str, text: &str) -> Result<Document, String> {
+    let mut changed = document();
+    let applied = apply(&mut changed, name, text);
+    if applied.is_err() {
+        assert_eq!(changed, document(), "{name}={text}");
+    }
+    applied.map(|()| changed).map_err(|issue| issue.to_string())
+}
+
+#[test]
+fn another_variant_drops_what_it_does_not_have() {
+    let mut document = document();
+    apply(&mut document, "nodes.s.replication.durability", "memory").unwrap();
+    apply(&mut document, "nodes.s.replication.mode", "raft").unwrap();
+    apply(&mut document, "nodes.s.replication.replicas", "5").unwrap();
+    assert_eq!(document.get("nodes.s.replication.durability"), None);
+    let replicas = document.get("nodes.s.replication.replicas");
+    assert_eq!(replicas, Some(&Value::from(5)));
+    assert!(document.scenario().is_ok());
+}
+
+#[test]
+fn parameters_of_a_node_come_from_its_declaration() {
+    let listed = parameters(&document(), &document(), "nodes.s");
+    let names: Vec<_> = listed.iter().map(|state| state.name.as_str()).collect();
+    assert!(
+        names.contains(&"nodes.s.concurrency") && names.contains(&"nodes.s.replication.durability")
+    );
+    assert!(
+        listed
+            .iter()
+            .all(|state| !state.help.is_empty() && !state.is_changed())
+    );
+    assert!(
+        names.contains(&"nodes.s.queueing.codel"),
+        "what may be added is listed"
+    );
+}
+
+#[test]
+fn what_is_left_out_on_the_way_to_a_path_is_added() {
+    for (path, text, group) in [
+        (
+            "calls.a->s.retry.budget.ratio",
+            "20%",
+            "calls.a->s.retry.budget",
+        ),
+        ("calls.a->s.limit.rate", "5/s", "calls.a->s.limit"),
+        ("calls.a->s.breaker.rate.minimum", "7", "calls.a->s.breaker"),
+        (
+            "nodes.a.queueing.codel.target",
+            "9ms",
+            "nodes.a.queueing.codel",
+        ),
+        ("workload.u.spike.rate", "9/s", "workload.u.spike"),
+        ("network.links.a->s.latency", "9ms", "network.links.a->s"),
+    ] {
+        let mut changed = set(path, text).unwrap();
+        let full = changed.scenario().unwrap().write();
+        let value = get(&full, path).unwrap();
+        assert_eq!(value.as_str().unwrap_or("7"), text, "{path}");
+        let state = parameters(&changed, &document(), group.rsplit_once('.').unwrap().0);
+        assert!(
+            state
+                .iter()
+                .any(|one| one.name == group && one.is_changed())
+                || group.contains("links")
+        );
+        if !group.contains("links") {
+            apply(&mut changed, group, "none").unwrap();
+            assert_eq!(get(&changed.scenario().unwrap().write(), group), None);
+        }
+    }
+}
+
+#[test]
+fn groups_are_added_with_their_defaults_or_as_json() {
+    let added = set("calls.a->s.breaker", "default").unwrap();
+    let breaker = added.scenario().unwrap().calls["a->s"].breaker.clone();
+    assert_eq!(
+        breaker,
+        Some(netsplit_base::params::read(&serde_json::json!({})).unwrap())
+    );
+    let added = set("calls.a->s.breaker", r#"{ "failures": 3 }"#).unwrap();
+    let breaker = added.scenario().unwrap().calls["a->s"].breaker.clone();
+    assert_eq!(breaker.unwrap().failures, 3);
+    let listed = set("calls.a->s.retry.on", "error, timeout").unwrap();
+    assert_eq!(
+        listed.get("calls.a->s.retry.on"),
+        Some(&serde_json::json!(["error", "timeout"]))
+    );
+}
+
+#[test]
+fn what_is_refused_says_what_is_allowed_and_changes_nothing() {
+    for (name, text, part) in [
+        ("nodes.s.concurrency", "0", "expected 1 to 100000"),
+        ("nodes.s.kind", "robot", "\"robot\"; expected client"),
+        ("nodes.s.replication", "single", "expected default or JSON"),
+        ("calls.a->s.breaker", "on", "expected default, none or JSON"),
+        ("calls.a->s.breaker", "{", "invalid JSON"),
+        (
+            "calls.a->s.breaker",
+            r#"{ "failures": "x" }"#,
+            "breaker.failures: expected",
+        ),
+        (
+            "calls.a->s.retry.on",
+            "sadness",
+            "\"sadness\"; expected error",
+        ),
+        (
+            "calls.a->s.retry.bugdet.ratio",
+            "2%",
+            "did you mean `budget`?",
+        ),
+        ("calls.a->x.timeout", "2s", "found the unknown control"),
+        ("nodes.x.queue", "2", "expected one of a, s"),
+        ("nodes.s.place.x", "2", "expected the path of a parameter"),
+    ] {
+        let problem = set(name, text).unwrap_err();
+        assert!(problem.contains(part), "{name}={text}: {problem}");
+    }
+}
+
+#[test]
+fn differences_are_settings_that_make_the_other() {
+    let mut to = document();
+    for (path, text) in [
+        ("calls.a->s.limit", "default"),
+        ("calls.a->s.limit.by", "fixed-window"),
+        ("calls.a->s.limit.limit", "7"),
+        ("calls.a->s.retry.on", "error"),
+        ("faults.cut.lasts", "2s"),
+        ("nodes.s.label", "Store"),
+    ] {
+        apply(&mut to, path, text).unwrap();
+    }
+    let settings = differences(&document(), &to).unwrap();
+    let paths: Vec<_> = settings.iter().map(|(path, _)| path.as_str()).collect();
+    assert!(
+        paths.contains(&"faults.cut.lasts") && paths.len() < 9,
+        "{paths:?}"
+    );
+    let mut made = document();
+    for (path, text) in &settings {
+        apply(&mut made, path, text).unwrap();
+    }
+    assert_eq!(made.scenario(), to.scenario());
+    apply(&mut made, "calls.a->s.limit", "none").unwrap();
+    let removal = ("calls.a->s.limit".to_owned(), "none".to_owned());
+    assert_eq!(differences(&to, &made), Some(vec![removal]));
+    to.set("faults", Value::Null).unwrap();
+    assert_eq!(differences(&document(), &to), None);
+}
+
+fn get<'a>(scenario: &'a serde_json::Value, path: &str) -> Option<&'a serde_json::Value> {
+    scenario.pointer(&format!("/{}", path.replace('.', "/")))
+}

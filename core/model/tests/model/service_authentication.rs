@@ -1,0 +1,27 @@
+//! Tests of `node_kinds::service::authentication`.
+
+use serde_json::json;
+
+use netsplit_model::runner;
+use netsplit_model::scenario::Document;
+
+#[test]
+fn a_consumer_gets_a_notice_unless_the_publisher_authenticates() {
+    for (authenticate, expected) in [(json!(null), 1), (json!({}), 0)] {
+        let document = Document::from_value(json!({
+            "v": 1, "duration": "5s",
+            "requests": { "theft": { "does": "write", "forged": true } },
+            "nodes": {
+                "users": { "kind": "client" },
+                "edge": { "kind": "service", "authenticate": authenticate, "handlers": { "any": [{ "publish": "paid", "to": "broker" }] } },
+                "broker": { "kind": "broker", "topics": { "paid": { "to": ["bank"] } } },
+                "bank": { "kind": "service", "authenticate": {} }
+            },
+            "workload": { "users": { "loop": "open", "to": "edge", "rate": "5/s", "mix": { "requests": ["theft"] } } }
+        }));
+        let plan = runner::plan(&document.unwrap()).unwrap();
+        let notices = plan.notices.iter();
+        let found = notices.filter(|own| own.path == "nodes.bank.authenticate");
+        assert_eq!(found.count(), expected);
+    }
+}

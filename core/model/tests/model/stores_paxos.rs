@@ -1,0 +1,102 @@
+//! Paxos in whole systems: the observations suffice to confirm safety and to detect violations.
+
+use std::sync::Arc;
+
+use netsplit_base::luck::Seed;
+use netsplit_base::panel::Tone;
+use netsplit_base::summary::{Holds, Summary, Verdict};
+use netsplit_base::time::Instant;
+use netsplit_engine::simulation::Simulation;
+use serde_json::{Value, json};
+
+use netsplit_model::replay::Replay;
+use netsplit_model::runner;
+use netsplit_model::scenario::Document;
+
+/// Two groups of users, whose requests meet at different proposers.
+fn store(replication: &Value, faults: &Value) -> Document {
+    let users =
+        json!({ "loop": "open", "to": "db", "rate": "20/s", "mix": { "reads": "20%", "keys": 5 } });
+    let value = json!({
+        "v": 1, "duration": "6s", "warm_up": "1s",
+        "nodes": {
+            "db": { "kind": "store", "replication": replication },
+            "east": { "kind": "client" },
+            "west": { "kind": "client" }
+        },
+        "network": { "latency": "exp(2ms)", "links": { "db->db": { "transport": "datagram" } } },
+        "workload": { "east": users, "west": users },
+        "faults": faults
+    });
+    Document::from_value(value).unwrap()
+}
+
+fn one_value(summary: &Summary) -> &Verdict {
+    let mut verdicts = summary.verdicts.iter();
+    verdicts.find(|verdict| verdict.id == "one-value").unwrap()
+}
+
+/// One of three acceptors hears of nothing; one of the others crashes, and perhaps comes back with an empty disk.
+fn one_crashes(seed: u64, lost: bool) -> Summary {
+    let replication = json!({ "mode": "paxos", "proposers": 2 });
+    let faults = json!([
+        { "fault": "cut", "at": "2s", "lasts": "1.2s", "from": ["db/1"] },
+        { "fault": "crash", "at": "3s", "lasts": "500ms", "target": "db/2" },
+        { "fault": "crash", "at": "3s", "lasts": "500ms", "target": "db/3" },
+        { "fault": "crash", "at": "3s", "lasts": "500ms", "target": "db/p1" },
+        { "fault": "crash", "at": "3s", "lasts": "500ms", "target": "db/p2" }
+    ]);
+    let plan = Arc::new(runner::plan(&store(&replication, &faults)).unwrap());
+    let mut simulation = Simulation::new(Arc::clone(&plan), Seed(seed));
+    while simulation.progress() < 3.2 / 6.0 {
+        simulation.advance(1);
+    }
+    if lost {
+        (1..5).for_each(|process| simulation.lose_disk(process));
+    }
+    runner::judge(&plan, &simulation.run())
+}
+
+#[test]
+fn acceptors_that_forget_choose_another_value() {
+    for seed in 1..=5 {
+        let kept = one_crashes(seed, false);
+        assert_eq!(one_value(&kept).holds, Holds::Yes, "{:?}", one_value(&kept));
+        let lost = one_crashes(seed, true);
+        let verdict = one_value(&lost);
+        assert_eq!(verdict.holds, Holds::No, "{}", verdict.says);
+        let evidence = verdict.evidence.as_ref().unwrap();
+        assert!(
+            evidence.at > 3.5 && evidence.processes.len() > 1,
+            "{}",
+            evidence.says
+        );
+    }
+}
+
+#[test]
+fn a_table_and_the_log_say_what_was_promised_and_accepted() {
+    let document = store(&json!({ "mode": "paxos", "proposers": 2 }), &json!([]));
+    let run = runner::run(&document, 1).unwrap();
+    let replay = Replay::new(run.plan.clone(), run.recording.clone());
+    let tables = replay.state_tables(Instant::from_secs(3.0), 0);
+    let table = tables.iter().find(|table| table.title == "Log slots");
+    let table = table.unwrap();
+    assert_eq!(table.rows.len(), 1 + 3 + 2, "decrees, acceptors, proposers");
+    let cells = table.rows.iter().flat_map(|row| &row.cells);
+    assert!(cells.clone().any(|cell| cell.tone == Tone::Good));
+    assert!(
+        cells
+            .clone()
+            .any(|cell| cell.says.contains("accepted the write of"))
+    );
+    let log = replay.log(Instant::from_secs(3.0), 200);
+    for words in [
+        "starts ballot",
+        "promises ballot",
+        "accepts the write of",
+        "learns that",
+    ] {
+        assert!(log.iter().any(|line| line.says.contains(words)), "{words}");
+    }
+}

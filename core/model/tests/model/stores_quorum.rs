@@ -1,0 +1,56 @@
+//! Local quorums in whole systems: quick and fresh in each region, and behind between them.
+
+use netsplit_base::params::Issues;
+use serde_json::{Value, json};
+
+use netsplit_model::runner::{self, Run};
+use netsplit_model::scenario::Document;
+
+/// Three replicas in each of two regions that are 50 ms apart, and users who turn to the nearest.
+fn run(quorums: &Value, clients: &[&str]) -> Result<Run, Issues> {
+    let mut replication = json!({ "mode": "quorum", "replicas": 6 });
+    let fields = replication.as_object_mut().unwrap();
+    fields.extend(quorums.as_object().unwrap().clone());
+    let mut value = json!({
+        "v": 1, "duration": "5s", "warm_up": "1s",
+        "nodes": { "db": { "kind": "store", "zones": ["eu/a", "us/a"], "replication": replication } },
+        "network": { "latency": "exp(1ms)", "wide": "50ms" }
+    });
+    for client in clients {
+        value["nodes"][client] = json!({ "kind": "client", "zone": format!("{client}/a") });
+        value["calls"][format!("{client}->db")] = json!({ "balance": "nearest" });
+        value["workload"][client] =
+            json!({ "loop": "open", "to": "db", "rate": "100/s", "mix": { "keys": 3 } });
+    }
+    runner::run(&Document::from_value(value).unwrap(), 1)
+}
+
+fn metric(run: &Run, id: &str) -> f64 {
+    run.summary.metric(id).unwrap().value.unwrap()
+}
+
+#[test]
+fn local_quorums_are_fresh_and_wait_for_no_other_region() {
+    let local = run(&json!({ "local": true }), &["eu"]).unwrap();
+    assert!(metric(&local, "p99") < 0.02);
+    assert_eq!(metric(&local, "stale_reads"), 0.0);
+    let global = run(&json!({ "write": 4, "read": 3 }), &["eu"]).unwrap();
+    assert!(metric(&global, "p99") > 0.1);
+}
+
+#[test]
+fn regions_miss_what_others_have_just_confirmed() {
+    let local = run(&json!({ "local": true }), &["eu", "us"]).unwrap();
+    assert!(metric(&local, "stale_reads") > 0.05);
+}
+
+#[test]
+fn a_region_with_too_few_replicas_is_refused() {
+    let issues = run(
+        &json!({ "replicas": 5, "write": 3, "local": true }),
+        &["eu"],
+    )
+    .unwrap_err();
+    let said = "nodes.db.replication.write: expected a local quorum of 1 to 2 (the number of replicas in us), found 3";
+    assert_eq!(issues.to_string(), said);
+}

@@ -1,0 +1,114 @@
+//! Membership changes in whole systems: all members end with the same configuration, despite faults.
+
+use netsplit_base::summary::{Holds, Summary};
+use serde_json::json;
+
+use netsplit_model::presets;
+use netsplit_model::runner;
+use netsplit_model::scenario::{Document, changed};
+
+/// The lab with these controls.
+fn lab(controls: &[(&str, &str)]) -> Document {
+    let document = presets::named("raft-membership").unwrap().document();
+    let controls = controls.iter();
+    let set = controls.map(|(name, value)| ((*name).to_owned(), json!(value)));
+    changed(&document, &set.collect()).unwrap()
+}
+
+/// A server's view of the membership at the end.
+fn known_at_the_end(summary: &Summary, server: usize) -> &str {
+    let mut timelines = summary.state_timelines.iter();
+    let members = timelines.find(|timeline| timeline.id == "members-db");
+    &members.unwrap().rows[server - 1].spans.last().unwrap().says
+}
+
+fn holds(summary: &Summary, id: &str) -> bool {
+    let mut verdicts = summary.verdicts.iter();
+    verdicts.any(|verdict| verdict.id == id && verdict.holds == Holds::Yes)
+}
+
+/// Runs the lab with these controls, and checks that the members that are up agree on who they are, and never were two groups.
+fn changes(controls: &[(&str, &str)], seed: u32, members: &str) {
+    let document = lab(controls);
+    let summary = runner::run(&document, seed).unwrap().summary;
+    let dead = controls.contains(&("trouble", "server 3 is dead"));
+    for server in members.split(' ').map(|number| number.parse().unwrap()) {
+        let known = known_at_the_end(&summary, server);
+        let is_up = !(dead && server == 3);
+        assert!(
+            !is_up || known == members,
+            "{controls:?}, seed {seed}: {server} goes by {known}"
+        );
+    }
+    for promise in ["one-majority", "nothing-lost", "linearizable"] {
+        assert!(
+            holds(&summary, promise),
+            "{controls:?}, seed {seed}: {promise}"
+        );
+    }
+}
+
+#[test]
+fn every_change_comes_to_its_end_in_any_trouble() {
+    let changed = [
+        ("add two", "1 2 3 4 5"),
+        ("add one", "1 2 3 4"),
+        ("replace 3 by 4", "1 2 4"),
+        ("remove two", "1 2 3"),
+    ];
+    let troubles = [
+        "the network splits",
+        "the leader crashes",
+        "server 3 is dead",
+        "nothing",
+    ];
+    for transition in ["joint", "one-by-one"] {
+        for (change, members) in changed {
+            for trouble in troubles {
+                let controls = [
+                    ("transition", transition),
+                    ("members", change),
+                    ("trouble", trouble),
+                    ("pre-vote", "true"),
+                ];
+                (1..=5).for_each(|seed| changes(&controls, seed, members));
+            }
+        }
+    }
+}
+
+/// The learners have the log about 0.4 s after the change was wanted, and two decisions later it is over.
+#[test]
+fn a_leader_may_crash_at_any_moment_of_a_change() {
+    for millisecond in 0..60 {
+        let at = format!("{}ms", 3_970 + millisecond);
+        let controls = [
+            ("transition", "joint"),
+            ("trouble", "the leader crashes"),
+            ("at", &*at),
+        ];
+        changes(&controls, 1, "1 2 3 4 5");
+    }
+}
+
+#[test]
+fn members_are_named_once_and_are_there() {
+    let mut document = lab(&[]);
+    for (members, problem) in [
+        (
+            json!(["1", "2", "2"]),
+            "expected each replica number only once, found 2",
+        ),
+        (
+            json!(["1", "6"]),
+            "expected a replica number from 1 to 5, found 6",
+        ),
+    ] {
+        document
+            .set("faults.change.value", members.clone())
+            .unwrap();
+        let refused = runner::run(&document, 1).unwrap_err().to_string();
+        assert!(refused.contains(problem), "{refused}");
+        assert!(refused.contains("faults.change"), "{refused}");
+    }
+}

@@ -1,0 +1,287 @@
+//! Commit protocols in whole runs: every moment of a crash, and what is locked when the coordinator is gone.
+
+mod behind;
+
+use netsplit_engine::vocabulary::Outcome;
+use serde_json::{Value, json};
+
+use crate::measured::{check, holds, value};
+use netsplit_model::runner::{Run, run};
+use netsplit_model::scenario::Document;
+
+/// Transfers from A to B at this rate, with constant delays.
+fn transfers(rate: &str, changes: &[(&str, Value)]) -> Result<Run, String> {
+    let participant = json!({ "kind": "participant", "accounts": 3, "balance": 10_000, "work": "3ms", "fsync": "2ms" });
+    let mut document = Document::from_value(json!({
+        "v": 1, "duration": "6s", "cool_down": "1s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "transfer": {
+                "kind": "orchestrator", "protocol": "two-phase", "steps": [{ "debit": "a" }, { "credit": "b" }],
+                "attempts": 1, "timeout": "50ms", "longest": "200ms", "fsync": "2ms"
+            },
+            "a": participant, "b": participant
+        },
+        "calls": { "users->transfer": { "timeout": "3s" } },
+        "network": { "latency": "1ms" },
+        "workload": { "users": {
+            "loop": "open", "to": "transfer", "rate": rate, "arrivals": "constant", "mix": { "reads": "0%", "keys": 3 }
+        } }
+    }))
+    .unwrap();
+    for (path, value) in changes {
+        document.set(path, value.clone()).unwrap();
+    }
+    run(&document, 1).map_err(|issues| issues.to_string())
+}
+
+#[test]
+fn a_transfer_takes_two_round_trips_and_four_messages_for_each() {
+    let run = transfers("2/s", &[]).unwrap();
+    check(&run, "quiet");
+    assert_eq!(value(&run, "transaction_messages"), 8.0);
+    assert_eq!(value(&run, "transaction_round_trips"), 2.0);
+    assert_eq!(value(&run, "availability"), 1.0);
+    // To the coordinator and back; prepare, work, disk and promise; the coordinator's disk.
+    let expected = 0.001 * f64::from(2 + 1 + (1 + 3 + 2 + 1) + 2);
+    assert!((value(&run, "p50") - expected).abs() < 1e-6);
+    // From the promise on disk: promise, disk, commit, disk.
+    assert!((value(&run, "in_doubt") - 0.006).abs() < 1e-6);
+    assert_eq!(value(&run, "left_in_doubt"), 0.0);
+}
+
+#[test]
+fn it_is_whole_whenever_anybody_crashes() {
+    let ways = ["two-phase", "cooperative"].map(|protocol| [(protocol, "0%"), (protocol, "100%")]);
+    for (protocol, refuse) in ways.concat() {
+        for target in ["transfer", "a", "b"] {
+            // The only transaction in reach begins at 1 s and takes less than 20 ms.
+            for at in 998..1022 {
+                let crash = json!([{ "fault": "crash", "at": format!("{at}.3ms"), "lasts": "120ms", "target": target }]);
+                let changes = [
+                    ("nodes.transfer.protocol", json!(protocol)),
+                    ("nodes.b.refuse", json!(refuse)),
+                    ("faults", crash),
+                ];
+                let run = transfers("1/s", &changes).unwrap();
+                check(
+                    &run,
+                    &format!("{protocol}: {target} crashes at {at} ms, B refuses {refuse}"),
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn who_asks_again_gets_the_same_transaction() {
+    let retry = json!({ "timeout": "40ms", "retry": { "attempts": 20, "backoff": "exponential", "base": "20ms", "cap": "200ms" } });
+    let crash = json!([{ "fault": "crash", "at": "1.003s", "lasts": "1s", "target": "transfer" }]);
+    let changes = [
+        ("calls.users->transfer", retry),
+        ("faults", crash),
+        ("nodes.a.accounts", json!(100)),
+        ("nodes.b.accounts", json!(100)),
+        ("workload.users.mix.keys", json!(100)),
+    ];
+    let run = transfers("20/s", &changes).unwrap();
+    check(&run, "repeated");
+    assert!(value(&run, "availability") > 0.95);
+}
+
+#[test]
+fn locks_stay_while_the_coordinator_is_gone() {
+    let gone = json!([{ "fault": "crash", "at": "2s", "lasts": "3s", "target": "transfer" }]);
+    let many = ("nodes.a.accounts", json!(1));
+    // Undecided for longer than it takes until the next one comes.
+    let far = ("network.latency", json!("5ms"));
+    let changes = [("faults", gone), many.clone(), far.clone()];
+    let run = transfers("100/s", &changes).unwrap();
+    check(&run, "back again");
+    assert!(value(&run, "in_doubt") > 2.9);
+    assert!(value(&run, "left_in_doubt") >= 1.0);
+    let never = json!([{ "fault": "crash", "at": "2s", "target": "transfer" }]);
+    let run = transfers("100/s", &[("faults", never), many, far]).unwrap();
+    assert!(holds(&run, "atomic"));
+    assert!(!holds(&run, "nobody-in-doubt"));
+}
+
+#[test]
+fn a_refusal_undoes_nothing_because_nothing_was_done() {
+    let run = transfers("10/s", &[("nodes.a.balance", json!(200))]).unwrap();
+    check(&run, "no cover");
+    let outcomes = |wanted| {
+        let all = run.recording.operations.iter();
+        all.filter(|one| one.outcome == Some(wanted)).count()
+    };
+    assert_eq!(
+        outcomes(Outcome::Success),
+        6,
+        "two from each of three accounts"
+    );
+    assert!(outcomes(Outcome::Aborted) > 40);
+}
+
+#[test]
+fn a_participant_speaks_one_protocol() {
+    let saga = json!({ "kind": "orchestrator", "steps": [{ "debit": "a" }, { "credit": "b" }] });
+    let refused = transfers("1/s", &[("nodes.other", saga)]).unwrap_err();
+    let says = "the orchestrator other, because both use the participant a; found two-phase";
+    assert!(refused.contains(says), "{refused}");
+}
+
+fn three_phases() -> (&'static str, Value) {
+    ("nodes.transfer.protocol", json!("three-phase"))
+}
+
+#[test]
+fn a_third_phase_costs_a_round_trip_and_two_disks() {
+    let run = transfers("2/s", &[three_phases()]).unwrap();
+    check(&run, "quiet");
+    assert_eq!(value(&run, "transaction_messages"), 12.0);
+    // To the coordinator and back; its disk; prepare, work, disk and promise; ready on disk; its disk again.
+    let expected = 0.001 * f64::from(2 + 1 + 2 + (1 + 3 + 2 + 1) + (1 + 2 + 1) + 2);
+    assert!((value(&run, "p50") - expected).abs() < 1e-6);
+}
+
+#[test]
+fn participants_settle_what_their_coordinator_has_left() {
+    // Both have promised from 1.011 s on.
+    for at in 1011..1032 {
+        let crash = json!([{ "fault": "crash", "at": format!("{at}.3ms"), "target": "transfer" }]);
+        let run = transfers("1/s", &[three_phases(), ("faults", crash)]).unwrap();
+        check(&run, &format!("gone at {at} ms"));
+        assert!(holds(&run, "nobody-in-doubt"), "gone at {at} ms");
+        // As long as a coordinator may wait for votes, half a timeout for the way, and up to one more; then the others are asked.
+        assert!(value(&run, "in_doubt") < 0.17, "gone at {at} ms");
+    }
+}
+
+#[test]
+fn who_crashes_with_the_coordinator_hears_the_outcome_from_it_or_from_others() {
+    for at in 1003..1030 {
+        for other in ["a", "b"] {
+            let crashes = json!([
+                { "fault": "crash", "at": format!("{at}.3ms"), "lasts": "400ms", "target": "transfer" },
+                { "fault": "crash", "at": format!("{}.8ms", at + 3), "lasts": "300ms", "target": other }
+            ]);
+            let run = transfers("1/s", &[three_phases(), ("faults", crashes)]).unwrap();
+            check(&run, &format!("{other} crashes after {at} ms"));
+            assert!(holds(&run, "nobody-in-doubt"), "{other} after {at} ms");
+        }
+    }
+}
+
+#[test]
+fn three_phases_take_a_cut_for_a_crash_and_both_sides_decide() {
+    let cut = json!([{ "fault": "cut", "at": "2s", "lasts": "1s", "from": ["b"] }]);
+    let many = ("nodes.a.accounts", json!(100));
+    let changes = [
+        ("faults", cut),
+        many,
+        ("workload.users.mix.keys", json!(100)),
+    ];
+    let two = transfers("200/s", &changes).unwrap();
+    assert!(holds(&two, "atomic"));
+    let changes: Vec<_> = changes.into_iter().chain([three_phases()]).collect();
+    let three = transfers("200/s", &changes).unwrap();
+    assert!(!holds(&three, "atomic"));
+    assert!(holds(&two, "money-conserved"));
+    assert!(!holds(&three, "money-conserved"));
+}
+
+#[test]
+fn participants_have_no_policies_between_them() {
+    let policies = ("calls.a->b", json!({ "timeout": "1s" }));
+    let refused = transfers("1/s", &[three_phases(), policies]).unwrap_err();
+    assert!(
+        refused.contains("participants run the termination protocol"),
+        "{refused}"
+    );
+}
+
+/// A coordinator with three replicas, whose leader crashes permanently at time `at`.
+fn replaced(at: &str, rate: &str) -> Run {
+    let crash = json!([{ "fault": "crash", "at": at, "target": "leader:transfer" }]);
+    let retry = json!({ "timeout": "1s", "retry": { "attempts": 20, "backoff": "exponential", "base": "50ms", "cap": "200ms" } });
+    let changes = [
+        ("nodes.transfer.copies", json!(3)),
+        ("calls.users->transfer", retry),
+        ("faults", crash),
+        ("nodes.a.accounts", json!(100)),
+        ("nodes.b.accounts", json!(100)),
+        ("workload.users.mix.keys", json!(100)),
+    ];
+    transfers(rate, &changes).unwrap()
+}
+
+#[test]
+fn a_coordinator_of_several_processes_is_replaced_and_everybody_hears_what_was_decided() {
+    let run = replaced("2s", "100/s");
+    check(&run, "replaced");
+    assert!(holds(&run, "nobody-in-doubt"));
+    let doubt = value(&run, "in_doubt");
+    // An election, and as long as a participant may wait before it asks again.
+    assert!(doubt < 1.5, "{doubt}");
+    assert!(value(&run, "availability") > 0.99);
+}
+
+#[test]
+fn it_is_whole_whenever_the_leader_of_its_coordinator_crashes() {
+    // A transfer begins at 3 s and takes about 25 ms.
+    for at in 2998..3028 {
+        let run = replaced(&format!("{at}.3ms"), "1/s");
+        check(&run, &format!("the leader crashes at {at} ms"));
+    }
+}
+
+#[test]
+fn three_phase_commit_has_no_replicas() {
+    let three = ("nodes.transfer.protocol", json!("three-phase"));
+    let refused = transfers("1/s", &[three, ("nodes.transfer.copies", json!(3))]).unwrap_err();
+    assert!(
+        refused.contains("a replicated coordinator needs protocol two-phase"),
+        "{refused}"
+    );
+}
+
+#[test]
+fn transfers_between_shards_are_whole_through_deadlocks_and_crashes() {
+    for target in ["transfer", "a", "b"] {
+        let crash =
+            json!([{ "fault": "crash", "at": "1003ms", "lasts": "120ms", "target": target }]);
+        let changes = [
+            ("nodes.transfer.shards", json!(["a", "b"])),
+            ("nodes.transfer.amount", json!(1)),
+            ("network.latency", json!("exp(3ms)")),
+            ("faults", crash),
+        ];
+        let run = transfers("50/s", &changes).unwrap();
+        check(&run, target);
+        assert!((0.4..0.6).contains(&value(&run, "cross_shard")));
+        assert!(value(&run, "transactions_aborted") > 0.0);
+    }
+}
+
+#[test]
+fn asking_each_other_helps_only_if_somebody_has_heard_the_decision() {
+    for (protocol, cut_off, is_settled) in [
+        ("two-phase", json!(["b"]), false),
+        ("cooperative", json!(["b"]), true),
+        ("cooperative", json!(["a", "b"]), false),
+    ] {
+        // Both promises have arrived, and the decision is on its way to the disk.
+        let cut = json!([{ "fault": "cut", "at": "1010ms", "from": ["transfer"], "to": cut_off }]);
+        let changes = [
+            ("nodes.transfer.protocol", json!(protocol)),
+            ("faults", cut),
+        ];
+        let run = transfers("1/s", &changes).unwrap();
+        assert_eq!(
+            holds(&run, "nobody-in-doubt"),
+            is_settled,
+            "{protocol}, {cut_off}"
+        );
+        assert!(holds(&run, "atomic"));
+    }
+}

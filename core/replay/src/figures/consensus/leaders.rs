@@ -1,0 +1,426 @@
+//! The figure of a store that elects a leader: Raft or Multi-Paxos.
+
+use std::ops::Range;
+
+use netsplit_base::panel::Tone;
+use netsplit_base::params::counted;
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::observer::Moment;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::{GroupMembers, Observed, ReplicaRole};
+use netsplit_machines::consensus::{multi_paxos, raft};
+
+use super::elections::{Election, Elections};
+use super::{Caption, Consensus, Event, Member, Timeline, elapsed, ends, fraction, joined, outage};
+use crate::figures::{Body, Source};
+use netsplit_scenario::internal::ReplicaGroup;
+
+/// An election or an installed snapshot stays the main subject for this long.
+const RECENT: Span = Span::from_millis(300);
+
+/// A follower that lacks more entries than this is catching up.
+const MAX_LAG: u32 = 30;
+
+#[derive(Debug)]
+pub(super) struct Leaders {
+    processes: Range<u32>,
+    /// The election and commit quorums of Multi-Paxos; `None` for Raft.
+    quorums: Option<(u32, u32)>,
+    max_timeout: Span,
+    /// False if the trace is sampled, so that votes and timers are unknown.
+    is_traced: bool,
+    elections: Elections,
+    logs: ReplicaGroup,
+    /// Installed snapshots, in order of time.
+    snapshots: Vec<InstalledSnapshot>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct InstalledSnapshot {
+    at: Instant,
+    replica: u32,
+    /// The last index that it covers.
+    index: u32,
+}
+
+/// The store at an instant. Sets of replicas are bit masks.
+struct View<'a> {
+    store: &'a Leaders,
+    plan: &'a Plan,
+    at: Instant,
+    /// By replica: the running replicas that it can exchange messages with, itself included.
+    reach: Vec<u16>,
+}
+
+impl Leaders {
+    pub(super) fn new(plan: &Plan, recording: &Recording, node: usize) -> Self {
+        let processes = plan.shape.topology.nodes[node].processes();
+        let settings = &plan.settings[0].nodes[node];
+        let paxos = settings.machine_as::<multi_paxos::Parameters>();
+        let raft = settings.machine_as::<raft::Parameters>();
+        let max_timeout = raft.map(|own| own.election_max);
+        let per_round = paxos.map_or(1, |own| own.replicas);
+        let snapshots = recording
+            .observations
+            .iter()
+            .filter_map(|seen| match seen.what {
+                Observed::Installed { index, .. } if processes.contains(&seen.process) => {
+                    Some(InstalledSnapshot {
+                        at: seen.at,
+                        replica: seen.process - processes.start,
+                        index,
+                    })
+                }
+                _ => None,
+            });
+        Self {
+            snapshots: snapshots.collect(),
+            quorums: paxos.map(|own| (own.election_quorum, own.commit_quorum)),
+            max_timeout: paxos.map_or(max_timeout.unwrap_or(Span::ZERO), |own| own.election_max),
+            is_traced: plan.tracing.share >= 1.0,
+            elections: Elections::new(plan, recording, &processes, per_round),
+            logs: ReplicaGroup::new(recording, processes.start, processes.len() as u32, "term"),
+            processes,
+        }
+    }
+}
+
+impl Source for Leaders {
+    fn at(&self, moment: &Moment<'_>) -> (Body, String) {
+        let view = View::new(self, moment);
+        let mut figure = Consensus::default();
+        figure
+            .members
+            .extend(view.all().map(|one| view.member(one)));
+        let logs = self.logs.visible(moment);
+        (figure.first_index, figure.focus_index) = (logs.first, logs.focus);
+        for (member, log) in figure.members.iter_mut().zip(logs.replicas) {
+            (member.log, member.last_index, member.commit_index) =
+                (log.entries, log.last, log.applied);
+        }
+        let election = self.elections.last(moment.at);
+        if let Some(election) = election {
+            figure.timeline = view.timeline(election);
+            for (member, replica) in figure.members.iter_mut().zip(0..) {
+                member.vote = view.vote(election, replica);
+            }
+        }
+        let leaders = view.with_role(ReplicaRole::Leader);
+        let is_recent = election.is_some_and(|one| moment.at.since(one.started) < RECENT);
+        figure.is_voting = election.is_some() && (is_recent || leaders == 0);
+        figure.caption = match (leaders.count_ones(), election) {
+            (0, Some(election)) if view.with_role(ReplicaRole::Candidate) != 0 => {
+                view.contest(election)
+            }
+            (0, _) => view.leaderless(),
+            (1, _) => (view.recent_snapshot())
+                .unwrap_or_else(|| view.led(leaders.trailing_zeros(), &figure.members)),
+            _ => view.rivals(leaders),
+        };
+        figure.finish(moment, &self.processes)
+    }
+}
+
+impl<'a> View<'a> {
+    fn new(store: &'a Leaders, moment: &Moment<'a>) -> Self {
+        let mut view = Self {
+            store,
+            plan: moment.plan,
+            at: moment.at,
+            reach: Vec::new(),
+        };
+        let up = view.set(|one| outage(moment.status(store.processes.start + one)).is_none());
+        view.reach = view.all().map(|one| up * (up >> one & 1)).collect();
+        for (link, condition) in (0..).zip(&moment.conditions.links) {
+            let cut = ends(moment.plan, &store.processes, link).filter(|_| condition.cut);
+            if let Some((from, to)) = cut {
+                view.reach[from as usize] &= !(1 << to);
+                view.reach[to as usize] &= !(1 << from);
+            }
+        }
+        view
+    }
+
+    fn name(&self, replica: u32) -> String {
+        let process = self.store.processes.start + replica;
+        self.plan.process_label(process).to_owned()
+    }
+
+    /// The names of one or two replicas, or the number of more.
+    fn names(&self, set: u16) -> String {
+        let included = self.all().filter(|one| set >> one & 1 == 1);
+        match set.count_ones() {
+            ..=2 => joined(&included.map(|one| self.name(one)).collect::<Vec<_>>()),
+            count => format!("{count} replicas"),
+        }
+    }
+
+    fn all(&self) -> Range<u32> {
+        0..self.store.processes.len() as u32
+    }
+
+    fn set(&self, includes: impl Fn(u32) -> bool) -> u16 {
+        let included = self.all().filter(|one| includes(*one));
+        included.fold(0, |set, one| set | 1 << one)
+    }
+
+    fn with_role(&self, role: ReplicaRole) -> u16 {
+        let has = |one| self.store.elections.state(one, self.at).role == Some(role);
+        self.set(|one| has(one) && self.reach[one as usize] != 0)
+    }
+
+    fn members(&self, replica: u32) -> GroupMembers {
+        self.store.elections.state(replica, self.at).members
+    }
+
+    /// The sizes of the election quorum and the commit quorum, as a replica knows them.
+    fn quorums(&self, replica: u32) -> (u32, u32) {
+        let majority = self.members(replica).members.count_ones() / 2 + 1;
+        self.store.quorums.unwrap_or((majority, majority))
+    }
+
+    fn commits(&self, leader: u32, with: u16) -> bool {
+        match self.store.quorums {
+            Some((_, commit)) => with.count_ones() >= commit,
+            None => self.members(leader).is_decided_by(with),
+        }
+    }
+
+    fn term(&self, replica: u32) -> String {
+        let term = self.store.elections.state(replica, self.at).term;
+        let word = self.store.quorums.map_or("term", |_| "ballot");
+        format!("{word} {term}")
+    }
+
+    fn member(&self, replica: u32) -> Member {
+        let elections = &self.store.elections;
+        let state = elections.state(replica, self.at);
+        let has_vote = (state.members.members | state.members.outgoing) >> replica & 1 == 1;
+        let (role, tone) = match state.role {
+            Some(ReplicaRole::Leader) => ("leader", Tone::Good),
+            Some(ReplicaRole::Follower) if has_vote => ("follower", Tone::Plain),
+            Some(ReplicaRole::Follower) => ("non-voter", Tone::Plain),
+            Some(role) => (role.word(), Tone::Busy),
+            None => ("down", Tone::Bad),
+        };
+        let has_timer = self.store.is_traced && has_vote && tone != Tone::Good;
+        let timer = elections.timer(replica, self.at, self.store.max_timeout);
+        Member {
+            role: role.to_owned(),
+            term: self.term(replica),
+            tone,
+            timer: timer.filter(|_| has_timer),
+            snapshot_index: (self.snapshots().iter())
+                .rfind(|snapshot| snapshot.replica == replica)
+                .map(|snapshot| snapshot.index),
+            ..Member::default()
+        }
+    }
+
+    /// The snapshots installed so far.
+    fn snapshots(&self) -> &[InstalledSnapshot] {
+        let all = &self.store.snapshots;
+        &all[..all.partition_point(|snapshot| snapshot.at <= self.at)]
+    }
+
+    fn recent_snapshot(&self) -> Option<Caption> {
+        let latest = self.snapshots().last();
+        let snapshot = latest.filter(|snapshot| self.at.since(snapshot.at) < RECENT)?;
+        let (follower, index) = (self.name(snapshot.replica), snapshot.index);
+        let reason = format!(
+            "Log compaction on the leader had already discarded the entries that {follower} was missing. One InstallSnapshot message replaces the follower's log up to index {index} with a snapshot."
+        );
+        let headline = format!("{follower} has installed a snapshot");
+        Some(Caption::new(Tone::Good, headline, reason))
+    }
+
+    fn supporters(&self, election: &Election, candidate: u32) -> u16 {
+        self.set(|voter| election.choice(voter, self.at) == Some(candidate))
+    }
+
+    fn vote(&self, election: &Election, replica: u32) -> String {
+        let winner = election.winner.filter(|(_, at)| *at <= self.at);
+        let (verb, noun) = match self.store.quorums {
+            Some(_) => ("promised", "promise"),
+            None => ("voted for", "vote"),
+        };
+        match election.choice(replica, self.at) {
+            _ if winner.is_some_and(|(winner, _)| winner == replica) => "elected".to_owned(),
+            _ if !self.store.is_traced => "not traced".to_owned(),
+            Some(choice) if choice == replica => {
+                let votes = self.supporters(election, replica).count_ones();
+                counted(votes, noun)
+            }
+            Some(choice) => format!("{verb} {}", self.name(choice)),
+            None => "did not vote".to_owned(),
+        }
+    }
+
+    /// Each timeout, each granted request, and the first request that reached a candidate.
+    fn timeline(&self, election: &Election) -> Timeline {
+        let is_shown = |index: &usize| {
+            let one = election.ballots[*index];
+            let mut earlier = election.ballots[..*index].iter();
+            one.granted
+                || !earlier.any(|other| other.voter == one.voter && other.candidate != other.voter)
+        };
+        // A request that a partition has held back would squeeze all others into one point.
+        let limit = election.started + self.store.max_timeout;
+        let shown = (0..election.ballots.len()).filter(is_shown);
+        let shown = shown.map(|index| election.ballots[index]);
+        let shown: Vec<_> = shown.filter(|one| one.at <= limit).collect();
+        let end = shown
+            .iter()
+            .fold(election.started, |end, one| end.max(one.at));
+        let x = |at| fraction(election.started, end, at);
+        let events = shown.iter().filter(|one| one.at <= self.at).map(|one| {
+            let is_timeout = one.voter == one.candidate;
+            let (label, tone) = match (is_timeout, one.granted) {
+                (true, _) => ("timeout", Tone::Busy),
+                (false, true) => ("granted", Tone::Good),
+                (false, false) => ("denied", Tone::Bad),
+            };
+            Event {
+                row: one.voter,
+                x: x(one.at),
+                cause: (!is_timeout).then(|| (one.candidate, x(one.started))),
+                label: label.to_owned(),
+                tone,
+            }
+        });
+        let (duration, start) = (elapsed(election.started, end), election.started.as_secs());
+        let title = match self.store.quorums {
+            Some(_) => "Phase 1".to_owned(),
+            None => format!("Term {} election", election.round),
+        };
+        Timeline {
+            title: format!("{title}: {duration} from {start:.3} s"),
+            events: events.collect(),
+        }
+    }
+
+    fn contest(&self, election: &Election) -> Caption {
+        let candidates = self.set(|one| election.choice(one, self.at) == Some(one));
+        let undecided = self.set(|one| election.choice(one, self.at).is_none());
+        let needed = self.quorums(election.ballots[0].candidate).0;
+        let can_win = self.set(|one| {
+            let open = undecided & self.reach[one as usize] & self.members(one).members;
+            let votes = self.supporters(election, one) | open;
+            candidates >> one & 1 == 1 && votes.count_ones() >= needed
+        });
+        let reach = self.reach.iter().map(|set| set.count_ones()).max();
+        let (names, term) = (self.names(candidates), election.round);
+        let (tone, headline, reason) = if reach < Some(needed) {
+            let reach = reach.unwrap_or(0);
+            let reason = format!(
+                "An election needs a quorum of {needed} votes, but a candidate can get at most {reach}."
+            );
+            (
+                Tone::Bad,
+                "No leader: no election quorum".to_owned(),
+                reason,
+            )
+        } else if self.store.quorums.is_some() {
+            let reason = format!(
+                "{names} timed out and sent Paxos prepare requests. To become leader, a candidate needs promises from {needed} of {} replicas.",
+                self.reach.len()
+            );
+            (Tone::Busy, "Phase 1: electing a leader".to_owned(), reason)
+        } else if can_win == 0 && candidates.count_ones() > 1 {
+            let timeouts = election
+                .ballots
+                .iter()
+                .filter(|one| one.voter == one.candidate);
+            let last = timeouts.map(|one| one.at).rfind(|at| *at <= self.at);
+            let reason = format!(
+                "{names} timed out within {}, before any vote request reached them. Each candidate voted for itself, so none can get {needed} votes.",
+                elapsed(election.started, last.unwrap_or(self.at))
+            );
+            (Tone::Bad, format!("Split vote in term {term}"), reason)
+        } else {
+            let reason = format!(
+                "{names} timed out and requested votes. Each replica votes once per term; a leader needs {needed} of {} votes.",
+                self.members(election.ballots[0].candidate)
+                    .members
+                    .count_ones()
+            );
+            (Tone::Busy, format!("Election in term {term}"), reason)
+        };
+        Caption::new(tone, headline, reason)
+    }
+
+    fn leaderless(&self) -> Caption {
+        let reason = if self.with_role(ReplicaRole::PreCandidate) == 0 {
+            "Without a leader, no heartbeats reset the replicas' election timers. The first replica to time out starts an election."
+        } else {
+            "A replica's election timer has expired. With pre-vote, a replica starts an election only if a majority would vote for it."
+        };
+        Caption::new(Tone::Busy, "No leader".to_owned(), reason.to_owned())
+    }
+
+    fn led(&self, leader: u32, members: &[Member]) -> Caption {
+        let headline = format!(
+            "{} is the leader of {}",
+            self.name(leader),
+            self.term(leader)
+        );
+        let (reach, needed) = (self.reach[leader as usize], self.quorums(leader).1);
+        let committed = members[leader as usize].commit_index;
+        let lag = |one: u32| committed.saturating_sub(members[one as usize].last_index);
+        let behind = reach & self.set(|one| lag(one) > MAX_LAG);
+        let (tone, reason) = if !self.commits(leader, reach) {
+            (Tone::Bad, self.quorum_of(leader))
+        } else if self.commits(leader, reach & !behind) {
+            let reason = format!(
+                "A log entry commits when {needed} of {} replicas have stored it. The leader's messages reset the followers' election timers.",
+                self.members(leader).members.count_ones()
+            );
+            (Tone::Good, reason)
+        } else {
+            let follower = behind.trailing_zeros();
+            let reason = format!(
+                "No new log entry can commit until {} catches up: this follower is needed for a quorum but is missing {} committed entries.",
+                self.name(follower),
+                lag(follower)
+            );
+            (Tone::Bad, reason)
+        };
+        Caption::new(tone, headline, reason)
+    }
+
+    fn rivals(&self, leaders: u16) -> Caption {
+        let active = leaders & self.set(|one| self.commits(one, self.reach[one as usize]));
+        let first = self.reach[active.trailing_zeros() as usize % self.reach.len()];
+        let count = leaders.count_ones();
+        let (tone, headline) = if active & !first == 0 {
+            (Tone::Busy, format!("{count} replicas act as leader"))
+        } else {
+            (
+                Tone::Bad,
+                format!("Split brain: {} leaders commit", active.count_ones()),
+            )
+        };
+        let all = self.all().filter(|one| leaders >> one & 1 == 1);
+        let reasons: Vec<_> = all.map(|one| self.quorum_of(one)).collect();
+        Caption::new(tone, headline, reasons.join(" "))
+    }
+
+    fn quorum_of(&self, leader: u32) -> String {
+        let (reach, members) = (self.reach[leader as usize], self.members(leader));
+        let count = |set: u16| format!("{} of {}", (reach & set).count_ones(), set.count_ones());
+        let reached = match members.outgoing {
+            0 => count(members.members),
+            old => format!("{} old and {} new", count(old), count(members.members)),
+        };
+        let can = if self.commits(leader, reach) {
+            "can"
+        } else {
+            "cannot"
+        };
+        format!(
+            "{} reaches {reached} members and {can} commit.",
+            self.name(leader)
+        )
+    }
+}

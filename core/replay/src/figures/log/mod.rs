@@ -1,0 +1,254 @@
+//! The log figure: the partitions of a broker or an event store, their consumers, and the cause of any consumer lag.
+
+mod status;
+
+use netsplit_base::panel::Tone;
+use netsplit_base::sort;
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::observer::{Facts, Moment};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use serde::{Deserialize, Serialize};
+
+use super::{Body, Family, Source, Subject};
+use netsplit_base::params::counted;
+use netsplit_scenario::internal::log_history::{
+    Assignment, LogHistory, PartitionHistory, SubscriptionHistory,
+};
+use netsplit_scenario::internal::{index_broker, index_event_store};
+use status::Health;
+
+pub(super) const FAMILY: Family = Family {
+    word: "log",
+    subjects,
+    prepare,
+};
+
+/// The maximum number of subscriptions, of partitions of a subscription, and of its consumers.
+const MAX_ROWS: usize = 16;
+
+/// Rates are averaged over this time range before the instant.
+const RATE_WINDOW: Span = Span::from_millis(1_000);
+
+/// A shorter backlog is ordinary queueing.
+const SIGNIFICANT_LAG: u32 = 5;
+
+/// The data of the event log figure: partitions, offsets and consumer lag at one instant.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Log {
+    /// The subscriptions to draw. If there are too many, those with the most severe status are kept.
+    pub subscriptions: Vec<Subscription>,
+    /// The total number of subscriptions, including any omitted from `subscriptions`.
+    pub total: u32,
+    /// The drawing scale: the number of events that a full-length partition bar represents. No partition's lag exceeds it.
+    pub scale: u32,
+}
+
+/// A subscriber's progress through a topic, or a reader's progress through an event store.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Subscription {
+    /// The name of the topic or event store.
+    pub topic: String,
+    /// A short status text that gives the cause of the consumer lag, or says that there is no lag.
+    pub status: String,
+    /// The severity of the status.
+    pub tone: Tone,
+    /// The partitions to draw; a plain queue has a single partition. If there are too many to draw, those with the most lag are kept.
+    pub partitions: Vec<Partition>,
+    /// The total number of partitions, including any omitted from `partitions`.
+    pub total_partitions: u32,
+    /// The members of the consumer group, or one entry for a subscriber without a group.
+    pub consumers: Vec<Consumer>,
+    /// The total number of consumers, including any omitted from `consumers`.
+    pub total_consumers: u32,
+    /// The non-zero running totals as display text, such as `3 dead letters`, each with its severity. The most severe comes first.
+    pub counters: Vec<(String, Tone)>,
+}
+
+/// A partition, as one subscriber sees it.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Partition {
+    /// The partition number, starting at 1.
+    pub number: u32,
+    /// The committed offset: every earlier event is finished.
+    pub offset: u32,
+    /// The log end offset: the number of events so far.
+    pub end: u32,
+    /// The consumer lag: the number of events that the subscriber has not finished processing.
+    pub lag: u32,
+    /// The number of events that have been delivered but not acknowledged. They are included in `lag`.
+    pub in_flight: u32,
+    /// The part of `in_flight` that has been delivered more than once.
+    pub redelivered: u32,
+    /// The number of delivery attempts of the oldest unfinished event.
+    pub attempts: u32,
+    /// Events produced per second.
+    pub produce_rate: f64,
+    /// Events consumed per second.
+    pub consume_rate: f64,
+    /// The index of the consumer that the partition is assigned to; `None` if it is unassigned.
+    pub owner: Option<u32>,
+}
+
+/// A member of a consumer group, or a subscribing node that has no consumer group.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Consumer {
+    /// The name of the consumer's process or node, as used in fault targets.
+    #[serde(default)]
+    pub id: String,
+    /// The consumer's display label.
+    pub name: String,
+    /// The consumer's state, such as `down` or `idle`; empty if it is consuming normally.
+    pub state: String,
+    /// The severity of the state.
+    pub tone: Tone,
+    /// Events consumed per second from this consumer's assigned partitions.
+    pub consume_rate: f64,
+}
+
+impl Log {
+    /// The `count` subscriptions with the most severe status, in their original order.
+    pub fn most_serious(&self, count: usize) -> Vec<&Subscription> {
+        let ranks = self.subscriptions.iter().map(Subscription::severity);
+        let kept = highest(ranks.collect(), count).into_iter();
+        kept.map(|index| &self.subscriptions[index]).collect()
+    }
+}
+
+impl Subscription {
+    /// The `count` partitions with the most lag and redeliveries, in their original order. Small lags are ignored in the ranking.
+    pub fn most_lagging(&self, count: usize) -> Vec<&Partition> {
+        let rank = |one: &Partition| one.lag / SIGNIFICANT_LAG + one.attempts.saturating_sub(1);
+        let ranks = self.partitions.iter().map(rank);
+        let kept = highest(ranks.collect(), count).into_iter();
+        kept.map(|index| &self.partitions[index]).collect()
+    }
+
+    fn severity(&self) -> u32 {
+        match self.tone {
+            Tone::Bad => 2,
+            Tone::Busy => 1,
+            Tone::Good | Tone::Plain => 0,
+        }
+    }
+}
+
+/// The indices of the `count` highest ranks, ascending. Among equal ranks the first is preferred.
+fn highest(ranks: Vec<u32>, count: usize) -> Vec<usize> {
+    let mut ranked: Vec<_> = ranks.into_iter().map(|rank| !rank).zip(0..).collect();
+    sort::ascending(&mut ranked);
+    let mut kept: Vec<usize> = ranked.iter().take(count).map(|(_, index)| *index).collect();
+    sort::ascending(&mut kept);
+    kept
+}
+
+fn subjects(plan: &Plan) -> Vec<Subject> {
+    let nodes = (0..).zip(&plan.shape.topology.nodes);
+    let subjects = nodes.filter_map(|(index, node)| {
+        let kind = match node.kind.as_str() {
+            "broker" => "Consumer lag",
+            "event-store" => "Event log",
+            _ => return None,
+        };
+        Some(Subject {
+            name: node.name.clone(),
+            title: format!("{kind}: {}", node.label),
+            index,
+        })
+    });
+    subjects.collect()
+}
+
+fn prepare(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Source> {
+    let (facts, node) = (Facts::new(plan, recording), subject.index as usize);
+    let mut log = LogHistory::new(&plan.shape.topology.nodes[node]);
+    index_broker(&facts, node, &mut log);
+    index_event_store(&facts, node, &mut log);
+    Box::new(log)
+}
+
+impl Source for LogHistory {
+    fn at(&self, moment: &Moment<'_>) -> (Body, String) {
+        let all = self.subscriptions.iter();
+        let (subscriptions, sentences): (Vec<_>, Vec<_>) =
+            all.map(|one| subscription(self, one, moment)).unzip();
+        let ranks = subscriptions.iter().map(Subscription::severity);
+        let told = highest(ranks.collect(), 2).into_iter();
+        let told: Vec<_> = told.map(|index| sentences[index].as_str()).collect();
+        let mut log = Log {
+            total: subscriptions.len() as u32 + self.omitted,
+            subscriptions,
+            scale: self.scale(moment.at),
+        };
+        log.subscriptions = log.most_serious(MAX_ROWS).into_iter().cloned().collect();
+        (Body::Log(log), told.join(" "))
+    }
+}
+
+/// The state of a subscription, and a sentence about it.
+fn subscription(
+    log: &LogHistory,
+    history: &SubscriptionHistory,
+    moment: &Moment<'_>,
+) -> (Subscription, String) {
+    let at = moment.at.min(moment.recording.end);
+    let partitions = (1..).zip(&history.partitions);
+    let partitions = partitions.map(|(number, one)| partition(number, one, history, at));
+    let partitions: Vec<_> = partitions.collect();
+    let health = history.processes.clone();
+    let health: Vec<_> = health
+        .map(|process| Health::of(moment, log.leader(at), history.route, process))
+        .collect();
+    let cause = status::cause(log, history, &partitions, &health, moment);
+    let mut consumers = status::consumers(history, &partitions, &health, moment);
+    let total_consumers = consumers.len() as u32;
+    consumers.truncate(MAX_ROWS);
+    let counters = history.counters.iter().filter_map(|counter| {
+        let count = counter.series.at(at);
+        (count > 0).then(|| (counted(count, counter.noun), counter.tone))
+    });
+    let counters: Vec<_> = counters.collect();
+    let sentence = status::sentence(history, &partitions, &cause, &counters);
+    let mut state = Subscription {
+        topic: history.topic.clone(),
+        status: cause.label,
+        tone: cause.tone,
+        total_partitions: partitions.len() as u32,
+        partitions,
+        consumers,
+        total_consumers,
+        counters,
+    };
+    state.partitions = state.most_lagging(MAX_ROWS).into_iter().cloned().collect();
+    (state, sentence)
+}
+
+fn partition(
+    number: u32,
+    history: &PartitionHistory,
+    subscription: &SubscriptionHistory,
+    at: Instant,
+) -> Partition {
+    let before = Instant(at.0.saturating_sub(RATE_WINDOW.0));
+    let rate = |count: u32| f64::from(count) / (at - before).as_secs().max(0.1);
+    let (offset, end) = (history.offset.at(at), history.end(at));
+    Partition {
+        number,
+        offset,
+        end,
+        lag: history.lag.at(at),
+        in_flight: history.in_flight.at(at),
+        redelivered: history.redelivered.at(at),
+        attempts: history.attempts(offset, at),
+        produce_rate: rate(end - history.end(before)),
+        consume_rate: rate(history.consumed.at(at) - history.consumed.at(before)),
+        owner: match subscription.assignment {
+            Assignment::Group => history.owner.at(at).checked_sub(1),
+            Assignment::Any | Assignment::Snapshot => Some(0),
+        },
+    }
+}

@@ -1,0 +1,262 @@
+//! Finds the cause of a subscription's lag and puts it into words.
+
+use netsplit_base::panel::Tone;
+use netsplit_base::params::counted;
+use netsplit_base::time::Span;
+use netsplit_engine::observer::Moment;
+
+use super::{Consumer, Partition, SIGNIFICANT_LAG};
+use netsplit_scenario::internal::log_history::{Assignment, LogHistory, SubscriptionHistory};
+
+/// An event that has been delivered this often is called a poison message.
+const POISON_ATTEMPTS: u32 = 3;
+
+/// Whether a process can receive events.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Health {
+    Up,
+    Down,
+    Paused,
+    Unreachable,
+}
+
+impl Health {
+    /// The health of `process`, which reads from the process `log` over `route`.
+    pub(super) fn of(moment: &Moment<'_>, log: u32, route: Option<u16>, process: u32) -> Self {
+        let shape = &moment.plan.shape;
+        let is_cut = |route: u16| {
+            let route = &shape.routes[route as usize];
+            let [log, reader] = [log, process].map(|one| &shape.processes[one as usize]);
+            let link = if route.from == log.node {
+                route.link(log.replica, reader.replica)
+            } else {
+                route.link(reader.replica, log.replica)
+            };
+            let mut both_ways = moment.conditions.links.iter().skip(link as usize).take(2);
+            both_ways.any(|link| link.cut)
+        };
+        match moment.condition(process) {
+            condition if !condition.is_running() => Self::Down,
+            condition if condition.paused => Self::Paused,
+            _ if route.is_some_and(is_cut) => Self::Unreachable,
+            _ => Self::Up,
+        }
+    }
+
+    fn word(self) -> &'static str {
+        match self {
+            Self::Up => "up",
+            Self::Down => "down",
+            Self::Paused => "paused",
+            Self::Unreachable => "unreachable",
+        }
+    }
+}
+
+/// The cause of a lag.
+pub(super) struct Cause {
+    pub(super) label: String,
+    pub(super) tone: Tone,
+    /// Its consequence, as a clause.
+    detail: &'static str,
+}
+
+fn because(tone: Tone, label: impl Into<String>, detail: &'static str) -> Cause {
+    let label = label.into();
+    Cause {
+        label,
+        tone,
+        detail,
+    }
+}
+
+/// The total lag, produce rate and consume rate.
+fn totals(partitions: &[Partition]) -> (u32, f64, f64) {
+    partitions.iter().fold((0, 0.0, 0.0), |sum, one| {
+        let (produced, consumed) = (sum.1 + one.produce_rate, sum.2 + one.consume_rate);
+        (sum.0 + one.lag, produced, consumed)
+    })
+}
+
+/// Outages come first, then blocked partitions, then a lack of capacity.
+pub(super) fn cause(
+    log: &LogHistory,
+    history: &SubscriptionHistory,
+    partitions: &[Partition],
+    health: &[Health],
+    moment: &Moment<'_>,
+) -> Cause {
+    if history.assignment == Assignment::Snapshot {
+        let events = counted(totals(partitions).0, "event");
+        return because(Tone::Plain, format!("{events} since the snapshot"), "");
+    }
+    let leader = log.leader(moment.at);
+    let source = Health::of(moment, leader, None, leader);
+    if source != Health::Up {
+        let label = format!("{} is {}", moment.name(leader), source.word());
+        return because(Tone::Bad, label, ", so no event is accepted or delivered");
+    }
+    if let Some(first) = health.first().filter(|_| !health.contains(&Health::Up)) {
+        return because(Tone::Bad, format!("consumer {}", first.word()), "");
+    }
+    if history.replaying.at(moment.at) > 0 {
+        let detail = ", and no request is served until the replay ends";
+        return because(Tone::Busy, "replaying the log", detail);
+    }
+    blocked(history, partitions, health).unwrap_or_else(|| capacity(history, partitions, moment))
+}
+
+fn blocked(
+    history: &SubscriptionHistory,
+    partitions: &[Partition],
+    health: &[Health],
+) -> Option<Cause> {
+    if history.assignment == Assignment::Group {
+        if partitions.iter().any(|one| one.owner.is_none()) {
+            let detail = ", and unassigned partitions wait until every consumer has rejoined";
+            return Some(because(Tone::Busy, "rebalancing", detail));
+        }
+        let mut owners = partitions.iter().filter_map(|one| one.owner);
+        let failed = owners.find_map(|one| health.get(one as usize).filter(|h| **h != Health::Up));
+        if let Some(health) = failed {
+            let label = format!("partition owner {}", health.word());
+            let detail = ", and its partitions are reassigned only after the session timeout";
+            return Some(because(Tone::Bad, label, detail));
+        }
+    }
+    let worst = partitions.iter().max_by_key(|one| one.attempts)?;
+    (history.is_ordered && worst.attempts >= POISON_ATTEMPTS).then(|| {
+        let (number, attempts) = (worst.number, worst.attempts);
+        let label = format!("P{number} stuck on a likely poison message ({attempts} deliveries)");
+        let detail = ", and the events behind it wait until it is acknowledged or dead-lettered";
+        because(Tone::Bad, label, detail)
+    })
+}
+
+fn capacity(history: &SubscriptionHistory, partitions: &[Partition], moment: &Moment<'_>) -> Cause {
+    let (lag, produced, consumed) = totals(partitions);
+    let waiting = |one: &Partition| one.lag.saturating_sub(one.in_flight);
+    let Some(worst) = partitions.iter().max_by_key(|one| waiting(one)) else {
+        return because(Tone::Plain, "no partitions", "");
+    };
+    let published = &history.partitions[worst.number as usize - 1].published;
+    let oldest = published.get(worst.offset as usize);
+    let age = oldest.map_or(Span::ZERO, |at| moment.at.max(*at) - *at);
+    // The margin covers the round trip and the time to apply a batch.
+    let is_recent = history.poll.is_some_and(|poll| age <= poll.scaled(1.25));
+    let in_flight: u32 = partitions.iter().map(|one| one.in_flight).sum();
+    let redelivered: u32 = partitions.iter().map(|one| one.redelivered).sum();
+    let is_behind = waiting(worst) >= SIGNIFICANT_LAG;
+    let is_idle = history.assignment == Assignment::Group && in_flight == 0;
+    if lag > 0 && (is_recent || is_idle) {
+        return because(Tone::Busy, "waiting for the next poll", "");
+    }
+    if redelivered > 0 && (!is_behind || 2 * redelivered >= in_flight) {
+        let label = format!("redelivering {}", counted(redelivered, "event"));
+        return because(Tone::Busy, label, " after a failure or a timeout");
+    }
+    if partitions.iter().all(|one| one.end == 0) {
+        return because(Tone::Plain, "no events yet", "");
+    }
+    if !is_behind {
+        return because(Tone::Good, "keeping up", "");
+    }
+    let others = (produced - worst.produce_rate) / (partitions.len() - 1).max(1) as f64;
+    let is_hot = partitions.len() > 1 && worst.produce_rate > 2.0 * others && 2 * worst.lag > lag;
+    let has_idle =
+        history.assignment == Assignment::Group && history.processes.len() > partitions.len();
+    if consumed > produced {
+        because(Tone::Busy, "catching up", "")
+    } else if is_hot {
+        let detail = ", which receives the most events and is consumed one event at a time";
+        because(
+            Tone::Bad,
+            format!("hot partition P{}", worst.number),
+            detail,
+        )
+    } else if has_idle {
+        let detail = ", so the extra consumers are idle and add no throughput";
+        because(Tone::Bad, "more consumers than partitions", detail)
+    } else {
+        because(Tone::Bad, "consumer slower than producer", "")
+    }
+}
+
+pub(super) fn consumers(
+    history: &SubscriptionHistory,
+    partitions: &[Partition],
+    health: &[Health],
+    moment: &Moment<'_>,
+) -> Vec<Consumer> {
+    let topology = &moment.plan.shape.topology;
+    let node = topology.processes[history.processes.start as usize].node;
+    let consumer = |name: &str, (state, tone): (String, Tone), consume_rate| Consumer {
+        id: topology.nodes[node as usize].name.clone(),
+        name: name.to_owned(),
+        state,
+        tone,
+        consume_rate,
+    };
+    if history.assignment == Assignment::Snapshot {
+        let offset = partitions.first().map_or(0, |one| one.offset);
+        return vec![consumer(
+            &history.subscriber,
+            (format!("at offset {offset}"), Tone::Good),
+            0.0,
+        )];
+    }
+    if history.assignment == Assignment::Any {
+        let mut failed = health.iter().filter(|one| **one != Health::Up);
+        let (count, all) = (failed.clone().count(), health.len());
+        let state = match failed.next() {
+            None => (String::new(), Tone::Good),
+            Some(one) if count == all => (one.word().to_owned(), Tone::Bad),
+            Some(one) => (format!("{count} of {all} {}", one.word()), Tone::Busy),
+        };
+        return vec![consumer(&history.subscriber, state, totals(partitions).2)];
+    }
+    // A member without a partition has no rate.
+    let mut rates = vec![None; health.len()];
+    for partition in partitions {
+        if let Some(rate) = partition.owner.and_then(|one| rates.get_mut(one as usize)) {
+            *rate.get_or_insert(0.0) += partition.consume_rate;
+        }
+    }
+    let members = history.processes.clone().zip(health).zip(rates);
+    let members = members.map(|((process, health), rate)| {
+        let (state, tone) = match health {
+            Health::Up if rate.is_some() => ("", Tone::Good),
+            Health::Up => ("idle", Tone::Plain),
+            failed => (failed.word(), Tone::Bad),
+        };
+        let state = (state.to_owned(), tone);
+        Consumer {
+            id: crate::figures::process_id(moment, process),
+            ..consumer(moment.name(process), state, rate.unwrap_or(0.0))
+        }
+    });
+    members.collect()
+}
+
+/// The text alternative of a subscription.
+pub(super) fn sentence(
+    history: &SubscriptionHistory,
+    partitions: &[Partition],
+    cause: &Cause,
+    counters: &[(String, Tone)],
+) -> String {
+    let (lag, produced, consumed) = totals(partitions);
+    let (events, topic) = (counted(lag, "event"), &history.topic);
+    if history.assignment == Assignment::Snapshot {
+        return format!("The snapshot of {topic} is {events} behind the end of the log.");
+    }
+    let counters: Vec<_> = counters.iter().map(|(text, _)| text.as_str()).collect();
+    let so_far = if counters.is_empty() { "" } else { "; " };
+    format!(
+        "{} has a lag of {events} on {topic} ({produced:.0}/s produced, {consumed:.0}/s consumed{so_far}{}): {}{}.",
+        history.subscriber,
+        counters.join(", "),
+        cause.label,
+        cause.detail
+    )
+}

@@ -1,0 +1,172 @@
+//! Figures: the state of one mechanism at one instant, as plain data that `netsplit-picture` draws.
+//!
+//! A figure is derived from the plan and the recording, so any scenario that has the mechanism gets it. Its id is
+//! `family:subject`, where the subject is a node or a call: `consensus:db`, `queue:users->app`.
+
+pub mod consensus;
+pub mod log;
+pub mod queue;
+pub mod replicas;
+pub mod request;
+pub mod ring;
+pub mod transaction;
+
+use std::fmt;
+use std::sync::OnceLock;
+
+use netsplit_engine::observer::Moment;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+pub use netsplit_scenario::internal::DIAGRAM;
+use serde::{Deserialize, Serialize};
+
+/// The data for drawing one mechanism, such as a Raft cluster or a request queue, at one instant of a run.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Figure {
+    /// The figure's id and title.
+    pub name: FigureName,
+    /// The simulated time shown, in seconds.
+    pub at: f64,
+    /// The text alternative: what the figure shows at this instant, in one to three sentences.
+    pub description: String,
+    /// The state to draw.
+    pub body: Body,
+}
+
+/// The id and title of a figure (a visualisation of one mechanism) that is available for a scenario.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct FigureName {
+    /// The id, made of the figure's family (type) and the node or call that it shows: `consensus:db`, `queue:users->app`.
+    pub id: String,
+    /// A short title: `Raft: Database`.
+    pub title: String,
+}
+
+/// The state that a figure shows, with one variant per type of figure.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+#[allow(
+    clippy::large_enum_variant,
+    reason = "boxing a released variant would break its users"
+)]
+pub enum Body {
+    /// A consensus cluster: roles, terms, votes and logs.
+    Consensus(consensus::Consensus),
+    /// A replicated store: versions, quorums and replication lag.
+    Replicas(replicas::Replicas),
+    /// Shards and their keys.
+    Ring(ring::Ring),
+    /// An event log: partitions, offsets and consumers.
+    Log(log::Log),
+    /// Two-phase commits and sagas.
+    Transaction(transaction::Transaction),
+    /// Queues, threads, limiters, circuit breakers and caches.
+    Queue(queue::Queue),
+    /// The trace waterfall of one request, or of two racing requests.
+    Request(request::RequestTrace),
+}
+
+/// A node or call of which a family can draw a figure.
+#[derive(Clone, Debug)]
+struct Subject {
+    /// Name of the node or call.
+    name: String,
+    title: String,
+    /// Index of the node or route.
+    index: u32,
+}
+
+/// An index of one recording that yields a figure at any instant.
+trait Source: fmt::Debug + Send + Sync {
+    /// The state and its text alternative.
+    fn at(&self, moment: &Moment<'_>) -> (Body, String);
+}
+
+#[derive(Debug)]
+struct Family {
+    word: &'static str,
+    subjects: fn(&Plan) -> Vec<Subject>,
+    prepare: fn(&Plan, &Recording, &Subject) -> Box<dyn Source>,
+}
+
+/// The most specific family comes first.
+static FAMILIES: [Family; 7] = [
+    consensus::FAMILY,
+    transaction::FAMILY,
+    log::FAMILY,
+    ring::FAMILY,
+    replicas::FAMILY,
+    queue::FAMILY,
+    request::FAMILY,
+];
+
+/// The figures of one run. Each is indexed on first use.
+#[derive(Debug)]
+pub(crate) struct Figures(Vec<Offered>);
+
+#[derive(Debug)]
+struct Offered {
+    name: FigureName,
+    family: &'static Family,
+    subject: Subject,
+    source: OnceLock<Box<dyn Source>>,
+}
+
+impl Figures {
+    pub(crate) fn of(plan: &Plan) -> Self {
+        let mut all = Vec::new();
+        for family in &FAMILIES {
+            all.extend((family.subjects)(plan).into_iter().map(|subject| Offered {
+                name: FigureName {
+                    id: format!("{}:{}", family.word, subject.name),
+                    title: subject.title.clone(),
+                },
+                family,
+                subject,
+                source: OnceLock::new(),
+            }));
+        }
+        Self(all)
+    }
+
+    pub(crate) fn names(&self) -> Vec<FigureName> {
+        self.0.iter().map(|one| one.name.clone()).collect()
+    }
+
+    /// The figure with this id, or the first of this family.
+    pub(crate) fn at(&self, id: &str, moment: &Moment<'_>) -> Option<Figure> {
+        let one = self.0.iter().find(|one| one.name.matches(id))?;
+        // Tracing needs a finished run that can be simulated again.
+        if one.family.word == request::FAMILY.word {
+            moment.recording.seed()?;
+        }
+        let prepare = || (one.family.prepare)(moment.plan, moment.recording, &one.subject);
+        let (body, description) = one.source.get_or_init(prepare).at(moment);
+        Some(Figure {
+            name: one.name.clone(),
+            at: moment.at.as_secs(),
+            description,
+            body,
+        })
+    }
+}
+
+impl FigureName {
+    /// True if `id` is this figure's full id, such as `consensus:db`, or its family prefix, such as `consensus`.
+    pub fn matches(&self, id: &str) -> bool {
+        self.id == id || self.id.split(':').next() == Some(id)
+    }
+}
+
+/// The name of a process as the target of a fault, such as `db/2`.
+fn process_id(moment: &Moment<'_>, process: u32) -> String {
+    let processes = &moment.plan.shape.topology.processes;
+    processes[process as usize].name.clone()
+}
+
+/// The figures (visualisations of mechanisms) that are available for `plan`, the most specific first.
+pub fn names(plan: &Plan) -> Vec<FigureName> {
+    Figures::of(plan).names()
+}

@@ -1,0 +1,224 @@
+//! The hottest entries of a cache, reconstructed from its reads, fills and invalidations.
+
+use netsplit_base::panel::Tone;
+use netsplit_base::sort;
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::unit::Unit;
+use netsplit_engine::driver::Deed;
+use netsplit_engine::observer::{Course, Moment};
+use netsplit_engine::plan::{Op, Plan, Program, Settings};
+use netsplit_engine::recording::{Recording, What};
+use netsplit_engine::vocabulary::{MessageKind, Observed, ReportName};
+
+use super::attempts::Attempts;
+use super::latest::Latest;
+use super::{Gate, GateState};
+use netsplit_scenario::internal::cache_of;
+
+/// The number of keys that are shown.
+const KEYS: usize = 6;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Change {
+    Read,
+    Filled,
+    Invalidated,
+    Evicted,
+    /// The whole cache is empty.
+    Cleared,
+}
+
+#[derive(Debug)]
+pub(super) struct CacheIndex {
+    node: usize,
+    /// The hottest keys, each with its changes in order.
+    keys: Vec<(u32, Vec<(Instant, Change)>)>,
+    /// Every lookup, with the number of hits up to it.
+    lookups: Vec<(Instant, u32)>,
+}
+
+/// All operations on a cache in order, each with its key.
+fn operations(
+    plan: &Plan,
+    recording: &Recording,
+    attempts: &Attempts,
+    node: usize,
+) -> Vec<(Instant, u32, Change)> {
+    let process = plan.shape.topology.nodes[node].first;
+    let mut ops = plan.settings[0].nodes[node]
+        .handlers
+        .all()
+        .flat_map(Program::ops);
+    let writes_around = ops.any(|op| matches!(op, Op::Consult(Deed::Drop)));
+    let served = attempts
+        .received_by(process, Instant::NEVER)
+        .map(|(_, own)| {
+            let change = match own.kind {
+                MessageKind::Read => return (own, own.arrived, Change::Read),
+                MessageKind::Drop => Change::Invalidated,
+                _ if writes_around => Change::Invalidated,
+                _ => Change::Filled,
+            };
+            (own, own.left, change)
+        });
+    let loaded = attempts.sent_by(process, Instant::NEVER);
+    let loaded = loaded.filter(|own| own.kind == MessageKind::Read && own.left <= own.ended);
+    let mut all = Vec::new();
+    for (own, at, change) in served.chain(loaded.map(|own| (own, own.ended, Change::Filled))) {
+        if let Some(request) = recording.operations.get(own.request as usize)
+            && own.succeeded == Some(true)
+        {
+            all.push((at, request.key, change));
+        }
+    }
+    let empty = What::Report {
+        process,
+        name: ReportName::Keys,
+        value: 0,
+    };
+    let cleared = recording.entries.iter().filter(|entry| entry.what == empty);
+    all.extend(cleared.map(|entry| (entry.at, 0, Change::Cleared)));
+    // The reads are most of the list and already in reverse order, so the sort only has to merge them in.
+    let (mut order, others): (Vec<_>, Vec<_>) =
+        (0..all.len()).partition(|index| all[*index].2 == Change::Read);
+    order.extend(others);
+    sort::by_key(&mut order, |index| (all[*index].0, *index));
+    order.into_iter().map(|index| all[index]).collect()
+}
+
+/// The changes of each key, with the evictions that LRU order implies.
+fn histories(all: &[(Instant, u32, Change)], capacity: u32) -> Vec<(u32, Vec<(Instant, Change)>)> {
+    let (mut histories, mut known) = (Vec::new(), Latest::with_capacity(all.len()));
+    let slot = |&(_, key, _): &(Instant, u32, Change)| {
+        known.get((0, key, 0)).unwrap_or_else(|| {
+            known.insert((0, key, 0), histories.len());
+            histories.push((key, Vec::new()));
+            histories.len() - 1
+        })
+    };
+    let slots: Vec<_> = all.iter().map(slot).collect();
+    // For each cached key, the position of its last use.
+    let mut used = vec![None; histories.len()];
+    let (mut size, mut oldest) = (0, 0);
+    for (position, &(at, _, change)) in all.iter().enumerate() {
+        let own = slots[position];
+        histories[own].1.push((at, change));
+        size -= u32::from(used[own].is_some());
+        used[own] = match change {
+            Change::Read => used[own].and(Some(position)),
+            Change::Filled => Some(position),
+            _ => None,
+        };
+        size += u32::from(used[own].is_some());
+        let room = if change == Change::Cleared {
+            0
+        } else {
+            capacity
+        };
+        while size > room {
+            let victim = slots[oldest];
+            if used[victim].take_if(|last| *last == oldest).is_some() {
+                size -= 1;
+                let why = if room == 0 { change } else { Change::Evicted };
+                histories[victim].1.push((at, why));
+            }
+            oldest += 1;
+        }
+    }
+    sort::by_key(&mut histories, |own| (u32::MAX - own.1.len() as u32, own.0));
+    histories.truncate(KEYS);
+    for (_, changes) in &mut histories {
+        changes.retain(|own| own.1 != Change::Read);
+    }
+    histories.retain(|own| own.1.iter().any(|own| own.1 == Change::Filled));
+    histories
+}
+
+impl CacheIndex {
+    pub(super) fn new(
+        plan: &Plan,
+        recording: &Recording,
+        attempts: &Attempts,
+        node: usize,
+    ) -> Option<Self> {
+        let settings = cache_of(&plan.settings[0].nodes[node])?;
+        let process = plan.shape.topology.nodes[node].first;
+        let (mut lookups, mut hits) = (Vec::new(), 0);
+        for seen in recording
+            .observations
+            .iter()
+            .filter(|own| own.process == process)
+        {
+            if let Observed::Lookup { hit } = seen.what {
+                hits += u32::from(hit);
+                lookups.push((seen.at, hits));
+            }
+        }
+        let keys = if plan.tracing.share < 1.0 {
+            Vec::new()
+        } else {
+            histories(
+                &operations(plan, recording, attempts, node),
+                settings.capacity,
+            )
+        };
+        Some(Self {
+            node,
+            keys,
+            lookups,
+        })
+    }
+
+    /// The hit ratio in a time range that ends at an instant.
+    fn hit_ratio(&self, at: Instant, range: Span) -> Option<f64> {
+        let first = self.lookups.partition_point(|own| own.0 + range <= at);
+        let end = self.lookups.partition_point(|own| own.0 <= at);
+        let hits = |count: usize| count.checked_sub(1).map_or(0, |last| self.lookups[last].1);
+        (end > first).then(|| f64::from(hits(end) - hits(first)) / (end - first) as f64)
+    }
+
+    pub(super) fn at(&self, moment: &Moment<'_>, settings: &Settings) -> Option<Gate> {
+        let (at, cache) = (moment.at, cache_of(&settings.nodes[self.node])?);
+        let node = &moment.plan.shape.topology.nodes[self.node];
+        let entry = |(key, changes): &(u32, Vec<(Instant, Change)>)| {
+            let last = changes[..changes.partition_point(|own| own.0 <= at)].last();
+            let (left, state) = match (last, cache.ttl) {
+                (Some((filled, Change::Filled)), Some(ttl)) if at - *filled < ttl => {
+                    let left = (ttl - (at - *filled)).as_secs();
+                    // The jitter of an entry is not recorded, so its TTL is an upper bound.
+                    let bound = if cache.jitter > 0.0 { "\u{2264} " } else { "" };
+                    let state = format!("TTL {bound}{}", Unit::Seconds.print(left));
+                    return (*key, left / ttl.as_secs(), state);
+                }
+                (Some((_, Change::Filled)), Some(_)) => (0.0, "expired"),
+                (Some((_, Change::Filled)), None) => (1.0, "no expiry"),
+                (Some((_, Change::Invalidated)), _) => (0.0, "invalidated"),
+                (Some((_, Change::Evicted)), _) => (0.0, "evicted"),
+                _ => (0.0, "not cached"),
+            };
+            (*key, left, state.to_owned())
+        };
+        let entries = moment.report(node.first, ReportName::Keys).unwrap_or(0);
+        let ratio = self.hit_ratio(at, Course::of(moment.recording).window().scaled(0.25));
+        let is_running = moment.condition(node.first).is_running();
+        let is_missing = !is_running || ratio.is_some_and(|ratio| ratio < 0.5);
+        Some(Gate {
+            title: if node.members() > 1 {
+                format!("{}, instance 1", node.label)
+            } else {
+                node.label.clone()
+            },
+            status: if is_running {
+                format!("{entries} of {} entries used", cache.capacity)
+            } else {
+                moment.status(node.first).word().to_owned()
+            },
+            effect: match ratio {
+                Some(ratio) if is_running => format!("hit ratio now {:.0} %", ratio * 100.0),
+                _ => "no lookups served".to_owned(),
+            },
+            tone: if is_missing { Tone::Bad } else { Tone::Plain },
+            state: GateState::Entries(self.keys.iter().map(entry).collect()),
+        })
+    }
+}

@@ -1,0 +1,313 @@
+//! The state of circuit breakers, rate limiters, bulkheads and connection pools.
+
+use netsplit_base::panel::Tone;
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::Moment;
+use netsplit_engine::plan::{RouteSettings, Settings};
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::{BreakerState, Feedback, Observed, ReportName, Status};
+use netsplit_machines::resilience::{BreakerSettings, Counting, RateSettings, Trip};
+
+use super::attempts::Attempts;
+use super::source::rate;
+use super::{Gate, GateState, text};
+use netsplit_scenario::internal::limit_of;
+use netsplit_scenario::internal::{ResolvedBulkhead, ResolvedLimit, ResolvedPool};
+
+/// The changes of all circuit breakers: instant, process, route and new state.
+#[derive(Debug)]
+pub(super) struct Gates(Vec<(Instant, u32, u16, BreakerState)>);
+
+/// The name of the gate that a call's figure shows. Of several gates, it is the first in the order below.
+pub(super) fn name(route: &RouteSettings) -> Option<&'static str> {
+    if route.gate_as::<BreakerSettings>().is_some() {
+        return Some("Circuit breaker");
+    } else if route.has_pool {
+        return Some("Connection pool");
+    } else if route.gate_as::<ResolvedBulkhead>().is_some() {
+        return Some("Bulkhead");
+    }
+    Some(match route.gate_as()? {
+        ResolvedLimit::Rate(limit) => limit_name(limit),
+        ResolvedLimit::Adaptive(_) => "Adaptive concurrency limit",
+        ResolvedLimit::Throttle(_) => "Adaptive throttling",
+    })
+}
+
+fn limit_name(limit: &RateSettings) -> &'static str {
+    match limit {
+        RateSettings::Bucket(own) if own.burst == 1 && own.wait > Span::ZERO => "Leaky bucket",
+        RateSettings::Bucket(_) => "Token bucket",
+        RateSettings::Window(own) if own.counting == Counting::Fixed => "Fixed window",
+        RateSettings::Window(_) => "Sliding window",
+    }
+}
+
+fn gate(title: String, (state, status): (GateState, String), rejected: f64) -> Gate {
+    let (tone, effect) = if rejected > 0.0 {
+        (
+            Tone::Bad,
+            format!("rejecting {}", text::rate(rejected, "attempts")),
+        )
+    } else {
+        (Tone::Plain, String::new())
+    };
+    Gate {
+        title,
+        status,
+        effect,
+        tone,
+        state,
+    }
+}
+
+fn unknown() -> (GateState, String) {
+    let status = "level not recorded in a run this large";
+    (GateState::Unknown, status.to_owned())
+}
+
+impl Gates {
+    pub(super) fn new(recording: &Recording) -> Self {
+        let all = recording.observations.iter();
+        let changes = all.filter_map(|seen| match seen.what {
+            Observed::Breaker { route, to, .. } => Some((seen.at, seen.process, route, to)),
+            _ => None,
+        });
+        Self(changes.collect())
+    }
+
+    /// The gate of a route. Each calling process has its own: the figure shows the first one, or one whose breaker has tripped.
+    pub(super) fn at(
+        &self,
+        moment: &Moment<'_>,
+        settings: &Settings,
+        attempts: &Attempts,
+        route: u16,
+    ) -> Option<Gate> {
+        let (index, at) = (usize::from(route), moment.at);
+        let (own, shape) = (&settings.routes[index], &moment.plan.shape);
+        let mut title = name(own)?.to_owned();
+        let caller = &shape.topology.nodes[usize::from(shape.routes[index].from)];
+        let is_tripped = |process: &u32| moment.breaker(*process, route) != BreakerState::Closed;
+        let process = caller.processes().find(is_tripped).unwrap_or(caller.first);
+        let in_flight = |process| {
+            let all = attempts.in_flight(process, at);
+            all.filter(|own| own.route == route).count() as u32
+        };
+        let state = if let Some(breaker) = own.gate_as() {
+            self.breaker(moment, breaker, process, route)
+        } else if moment.plan.tracing.share < 1.0 {
+            unknown()
+        } else if let Some(pool) = own.gate_as::<ResolvedPool>() {
+            let used = caller.processes().map(in_flight);
+            let used = used.map(|attempts| attempts.div_ceil(pool.streams)).sum();
+            let (first, end) = shape.routes[index].endpoints;
+            let each = if pool.per_instance {
+                end - first + u32::from(pool.follows_dns)
+            } else {
+                1
+            };
+            let exists = |process: &u32| moment.status(*process) != Status::Absent;
+            let callers = caller.processes().filter(exists).count().max(1) as u32;
+            let size = pool.pool.size.saturating_mul(each * callers);
+            return Some(pools(moment, settings, index, used, size));
+        } else if let Some(ResolvedBulkhead(bulkhead)) = own.gate_as() {
+            let (used, all) = (in_flight(process), bulkhead.permits);
+            let status = format!("{used} of {all} permits in use");
+            (GateState::Permits(used, 0, all), status)
+        } else if let Some(ResolvedLimit::Rate(limit)) = own.gate_as() {
+            let passed = attempts
+                .sent_by(process, at)
+                .filter(|own| own.route == route);
+            level(limit, at, &mut passed.map(|own| own.sent))
+        } else {
+            (
+                GateState::Unknown,
+                format!("{} in flight", in_flight(process)),
+            )
+        };
+        if caller.replicas > 1 {
+            title = format!("{title} of {}", moment.name(process));
+        }
+        let rejected = rate(moment, &moment.recording.routes[index].refused);
+        let mut gate = gate(title, state, rejected);
+        if rejected > 0.0 && caller.replicas > 1 {
+            gate.effect += " in total";
+        }
+        Some(gate)
+    }
+
+    fn breaker(
+        &self,
+        moment: &Moment<'_>,
+        settings: &BreakerSettings,
+        process: u32,
+        route: u16,
+    ) -> (GateState, String) {
+        let at = moment.at;
+        let before = &self.0[..self.0.partition_point(|change| change.0 <= at)];
+        let own = before
+            .iter()
+            .rev()
+            .filter(|own| (own.1, own.2) == (process, route));
+        let since = own.clone().next().map_or(Instant::ZERO, |own| own.0);
+        let (state, progress, status) = match (moment.breaker(process, route), settings.trip) {
+            (BreakerState::Open, _) => {
+                let outage = own.take_while(|own| own.3 != BreakerState::Closed);
+                let trials = outage.filter(|own| own.3 == BreakerState::HalfOpen).count();
+                let period = settings.open_after(trials as u32);
+                let left = (period - (at - since)).as_secs();
+                let status = if left > 0.0 {
+                    format!("open, next probe in {}", Unit::Seconds.print(left))
+                } else {
+                    "open, the next call is a probe".to_owned()
+                };
+                (1, left / period.as_secs(), status)
+            }
+            (BreakerState::HalfOpen, _) => (2, 0.0, "half-open, probing".to_owned()),
+            (BreakerState::Closed, Trip::Failures { count, .. }) => {
+                let failed = consecutive_failures(moment, settings, (process, route), since);
+                let status = format!("closed, {failed} of {count} failures in a row");
+                (0, f64::from(failed) / f64::from(count), status)
+            }
+            (BreakerState::Closed, Trip::Rate { failures, .. }) => {
+                let percent = f64::from(failures) / 10.0;
+                (0, 0.0, format!("closed, opens at {percent} % failures"))
+            }
+        };
+        (GateState::Breaker(state, progress), status)
+    }
+}
+
+/// The failures since the last success, among the calls that a breaker has passed since an instant.
+fn consecutive_failures(
+    moment: &Moment<'_>,
+    settings: &BreakerSettings,
+    breaker: (u32, u16),
+    since: Instant,
+) -> u32 {
+    /// The most recent calls that are examined.
+    const CALLS: usize = 20_000;
+    let all = &moment.recording.guarded;
+    let before = &all[..all.partition_point(|call| call.asked.at <= moment.at)];
+    let recent = before.iter().rev().take(CALLS);
+    let recent = recent.take_while(|call| call.asked.at >= since);
+    let own = recent.filter(|call| (call.asked.process, call.asked.route) == breaker);
+    let ended = own.filter_map(|call| {
+        let told = call.told.filter(|told| told.at <= moment.at)?;
+        let took = told.local - call.asked.local;
+        let is_slow = settings
+            .slow
+            .is_some_and(|own| own.fails && took > own.longer_than);
+        let failed = is_slow || told.shows == Feedback::Failure;
+        (told.shows != Feedback::Nothing).then_some((told.turn, failed))
+    });
+    let successes = ended.clone().filter(|(_, failed)| !failed);
+    let last_success = successes.map(|(turn, _)| turn).max().unwrap_or(0);
+    ended.filter(|(turn, _)| *turn > last_success).count() as u32
+}
+
+/// The connections of all pools to a callee, against the callee's limit if it has one.
+fn pools(moment: &Moment<'_>, settings: &Settings, route: usize, used: u32, size: u32) -> Gate {
+    let node = usize::from(moment.plan.shape.routes[route].to);
+    let callee = &moment.plan.shape.topology.nodes[node];
+    let reports = callee.processes();
+    let reports = reports.filter_map(|process| moment.report(process, ReportName::Connections));
+    let open = (reports.sum::<u64>() as u32).max(used);
+    let limit = settings.nodes[node].accepts;
+    let limit = limit.map(|limit| limit.saturating_mul(callee.members()));
+    let all = limit.unwrap_or(size).max(open);
+    let state = GateState::Permits(used, open - used, all);
+    let status = format!("{open} of {all} open, {used} in use");
+    let rejected = rate(moment, &moment.recording.routes[route].refused);
+    let mut gate = gate(
+        format!("Connections to {}", callee.label),
+        (state, status),
+        rejected,
+    );
+    if limit == Some(open) {
+        gate.tone = Tone::Bad;
+        "new connections are refused".clone_into(&mut gate.effect);
+    }
+    gate
+}
+
+/// The gate of a limiter node. With per-key limits it shows the first key, which is the hottest.
+pub(super) fn limiter(
+    moment: &Moment<'_>,
+    settings: &Settings,
+    attempts: &Attempts,
+    node: usize,
+) -> Option<Gate> {
+    let (limit, per_key) = limit_of(&settings.nodes[node])?;
+    let (at, shape) = (moment.at, &moment.plan.shape);
+    let process = shape.topology.nodes[node].first;
+    let key = |request: u32| {
+        moment
+            .recording
+            .operations
+            .get(request as usize)
+            .map(|own| own.key)
+    };
+    let passed = attempts.received_by(process, at).filter(|(_, own)| {
+        own.succeeded == Some(true) && (!per_key || key(own.request) == Some(0))
+    });
+    let state = if !moment.condition(process).is_running() {
+        (GateState::Unknown, moment.status(process).word().to_owned())
+    } else if moment.plan.tracing.share < 1.0 {
+        unknown()
+    } else {
+        level(&limit, at, &mut passed.map(|(_, own)| own.arrived))
+    };
+    let routes = shape.routes.iter().zip(&moment.recording.routes);
+    let incoming = routes.filter(|(route, _)| usize::from(route.to) == node);
+    let rejected = incoming.map(|(_, series)| rate(moment, &series.failures));
+    let title = limit_name(&limit).to_owned() + if per_key { " of key 0" } else { "" };
+    Some(gate(title, state, rejected.sum()))
+}
+
+/// The level of a rate limit, given the times at which it passed requests, newest first.
+pub(super) fn level(
+    limit: &RateSettings,
+    at: Instant,
+    passed: &mut dyn Iterator<Item = Instant>,
+) -> (GateState, String) {
+    let (used, all, unit) = match limit {
+        RateSettings::Bucket(own) => {
+            // The deficit is the largest excess of tokens taken over tokens added in any range that ends now.
+            let mut deficit = 0.0_f64;
+            for (taken, when) in passed.enumerate() {
+                let excess = (taken + 1) as f64 - (at - when).as_secs() / own.interval.as_secs();
+                if excess + f64::from(own.burst) < deficit && own.wait == Span::ZERO {
+                    break;
+                }
+                deficit = deficit.max(excess);
+            }
+            (deficit.ceil() as u32, own.burst, "tokens")
+        }
+        RateSettings::Window(own) => {
+            let (window, elapsed) = (own.window.0.max(1), at.0 % own.window.0.max(1));
+            let weight = |when: Instant| match ((at - when).0, own.counting) {
+                (age, _) if age <= elapsed => 1.0,
+                (age, Counting::Log) if age < window => 1.0,
+                (age, Counting::Sliding) if age <= elapsed + window => {
+                    1.0 - elapsed as f64 / window as f64
+                }
+                _ => 0.0,
+            };
+            let used: f64 = passed.map(weight).take_while(|weight| *weight > 0.0).sum();
+            (used as u32, own.limit, "requests")
+        }
+    };
+    let left = all.saturating_sub(used);
+    let unit = if all == 1 {
+        unit.trim_end_matches('s')
+    } else {
+        unit
+    };
+    (
+        GateState::Tokens(left, all),
+        format!("{left} of {all} {unit} left"),
+    )
+}

@@ -1,0 +1,60 @@
+//! A hash table from a message's key to the latest attempt with that key.
+//!
+//! The trace of a lab has up to a million messages, and each needs a lookup. A `BTreeMap` took as long for them as the simulation.
+//! The table cannot be iterated, so its order affects nothing.
+
+/// The link of the request, the client's request and the attempt number.
+pub(super) type Key = (u32, u32, u16);
+
+#[derive(Clone, Copy)]
+struct Slot {
+    key: Key,
+    index: u32,
+}
+
+/// The index of an unused slot.
+const VACANT: u32 = u32::MAX;
+
+/// Open addressing with linear probing. The number of slots is a power of two, and a third of them stays vacant.
+pub struct Latest(Vec<Slot>);
+
+impl Latest {
+    /// A table for at most this many keys.
+    pub fn with_capacity(keys: usize) -> Self {
+        let vacant = Slot {
+            key: (0, 0, 0),
+            index: VACANT,
+        };
+        Self(vec![vacant; (keys + keys / 2 + 1).next_power_of_two()])
+    }
+
+    #[inline]
+    pub fn get(&self, key: Key) -> Option<usize> {
+        let index = self.0[self.position(key)].index;
+        (index != VACANT).then_some(index as usize)
+    }
+
+    /// Returns the index that it replaces.
+    #[inline]
+    pub fn insert(&mut self, key: Key, index: usize) -> Option<usize> {
+        let position = self.position(key);
+        let index = index as u32;
+        let old = std::mem::replace(&mut self.0[position], Slot { key, index }).index;
+        (old != VACANT).then_some(old as usize)
+    }
+
+    /// The slot that has the key, or else the vacant one where it belongs.
+    #[inline]
+    pub fn position(&self, key: Key) -> usize {
+        let (link, request, attempt) = key;
+        let mask = self.0.len() - 1;
+        let word = u64::from(link) << 40 ^ u64::from(attempt) << 32 ^ u64::from(request);
+        // Fibonacci hashing spreads consecutive request numbers evenly, so collisions are rare.
+        let hash = word.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32;
+        let mut position = ((hash * self.0.len() as u64) >> 32) as usize;
+        while self.0[position].index != VACANT && self.0[position].key != key {
+            position = (position + 1) & mask;
+        }
+        position
+    }
+}

@@ -1,0 +1,216 @@
+//! The queue figure: the threads and queues of a node, with its callers, its dependencies and the gate in front of it.
+//!
+//! ```text
+//! caller --> gate --> [ queue | threads ] --> dependency
+//!                 \-> [ queue | threads ] -/
+//! ```
+//!
+//! The figure of a call shows the callee behind that call's gate. The figure of a cache or a limiter shows it as the gate of the
+//! node that it protects.
+
+mod attempts;
+mod cache;
+mod gate;
+#[doc(hidden)]
+pub(crate) mod latest;
+mod source;
+mod text;
+mod traffic;
+
+use netsplit_base::panel::Tone;
+use netsplit_engine::plan::Plan;
+use serde::{Deserialize, Serialize};
+
+use super::{Family, Subject};
+
+pub(super) const FAMILY: Family = Family {
+    word: "queue",
+    subjects,
+    prepare: |plan, recording, subject| Box::new(source::Index::new(plan, recording, subject)),
+};
+
+/// The maximum number of downstream nodes that the queue figure shows.
+pub const DEPENDENCIES: usize = 4;
+
+/// The data of the queue figure: a node's queues and threads, its caller and its dependencies at one instant.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Queue {
+    /// The node whose replicas are shown in detail.
+    pub node: Stage,
+    /// The busiest caller of `node`, if any.
+    pub caller: Option<Stage>,
+    /// The admission control (such as a rate limiter or circuit breaker) or cache between `caller` and `node`, if any.
+    pub gate: Option<Gate>,
+    /// The downstream nodes that `node` calls.
+    pub dependencies: Vec<Stage>,
+    /// The shortest timeout of the callers upstream, in seconds.
+    pub timeout: Option<f64>,
+    /// True if `timeout` belongs to a node further upstream than the direct caller.
+    #[serde(default)]
+    pub is_upstream_timeout: bool,
+    /// True if any request of the run has to queue at the node.
+    pub has_queue: bool,
+    /// The capacity of one replica's queue; `None` is unbounded.
+    pub capacity: Option<u32>,
+    /// Display text for the current rate of attempts and retries.
+    pub traffic: String,
+    /// Display text and style for the current ratio of failed attempts. The style is `Busy` instead of `Bad` if all client requests
+    /// succeeded despite those failures.
+    pub failures: Option<(String, Tone)>,
+    /// The display label for [`Message::Retry`] messages, such as `retry` or `hedge`; empty if the caller makes only one attempt per
+    /// call.
+    pub retry_label: String,
+    /// For each time bin of `history`, the number of failed attempts that were retried.
+    pub retried: Vec<u32>,
+    /// The `(succeeded, failed)` attempt counts in each time bin, up to the instant shown.
+    pub history: Vec<(u32, u32)>,
+    /// The number of time bins in the whole run.
+    pub bins: u32,
+}
+
+/// A node as drawn in the queue figure: the main node, its caller or one of its dependencies.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Stage {
+    /// The node's name, as used in fault targets.
+    #[serde(default)]
+    pub id: String,
+    /// The node's display label.
+    pub label: String,
+    /// Threads per replica; `None` if it has no concurrency limit.
+    pub threads: Option<u32>,
+    /// The state of the node's replicas.
+    pub replicas: Vec<Replica>,
+    /// Status text for the admission control, such as a circuit breaker, on calls to this node. Used for the entries of
+    /// [`Queue::dependencies`].
+    pub note: String,
+}
+
+/// One process of a node.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Replica {
+    /// The process name as used in fault targets, such as `app/1`.
+    #[serde(default)]
+    pub id: String,
+    /// The replica's display label.
+    pub label: String,
+    /// A description of the fault that affects the replica; empty if the replica is healthy.
+    pub fault: String,
+    /// The display style: `Bad` if the replica is down or unreachable, `Busy` if it is starting, paused or slow.
+    pub tone: Tone,
+    /// Number of requests being served.
+    pub busy: u32,
+    /// For each downstream node, the number of requests being served that are blocked on a call to it.
+    pub blocked: [u32; DEPENDENCIES],
+    /// Wasted work: the number of requests still being processed after their caller timed out, excluding those in `blocked`.
+    pub wasted: u32,
+    /// Number of requests in the queue.
+    pub queued: u32,
+    /// Number of queued requests whose caller has timed out.
+    pub expired: u32,
+    /// An evenly spaced sample of the queued requests as `(age in seconds, caller timed out)`, oldest first; empty if the trace lacks this data.
+    pub ages: Vec<(f64, bool)>,
+    /// A sample of the replica's requests and responses in flight, each with its progress from 0 to 1.
+    ///
+    /// Transit is slowed down to be visible. A request's arrival time and a response's send time are exact.
+    pub messages: Vec<(Message, f64)>,
+}
+
+/// A message between a caller and a replica.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Message {
+    /// The first attempt of a call.
+    Request,
+    /// A successful response that arrived before the timeout.
+    Success,
+    /// An error, or a response after the timeout.
+    Failure,
+    /// A later attempt: a retry or a hedge.
+    Retry,
+}
+
+/// An admission control or cache in front of a node, such as a rate limiter, circuit breaker or connection pool.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Gate {
+    /// The mechanism's display name, such as `Token bucket`.
+    pub title: String,
+    /// A short description of the mechanism's current state.
+    pub status: String,
+    /// A short description of the mechanism's effect on requests; may be empty.
+    pub effect: String,
+    /// The display style: `Bad` while the mechanism rejects requests.
+    pub tone: Tone,
+    /// The state to draw.
+    pub state: GateState,
+}
+
+/// The state of an admission control or cache, with one variant per kind of mechanism.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum GateState {
+    /// A circuit breaker: closed (0), open (1) or half-open (2), and its progress towards the next state, from 0 to 1.
+    Breaker(u8, f64),
+    /// A rate limiter: the remaining tokens or quota, and the maximum.
+    Tokens(u32, u32),
+    /// A concurrency limit or connection pool, as the `(in use, idle, maximum)` number of permits or connections.
+    Permits(u32, u32, u32),
+    /// A cache's hottest entries, each as `(key, remaining fraction of the TTL, status text)`.
+    Entries(Vec<(u32, f64, String)>),
+    /// The recording does not contain the mechanism's state.
+    Unknown,
+}
+
+impl Stage {
+    /// The sum of `count` over this node's replicas.
+    pub fn total(&self, count: fn(&Replica) -> u32) -> u32 {
+        self.replicas.iter().map(count).sum()
+    }
+}
+
+/// Calls with a gate, then nodes with threads, each in the order in which requests reach them.
+fn subjects(plan: &Plan) -> Vec<Subject> {
+    const KINDS: [&str; 6] = ["service", "store", "cache", "limiter", "database", "table"];
+    let (shape, topology) = (&plan.shape, &plan.shape.topology);
+    let count = topology.nodes.len();
+    let mut order: Vec<_> = (0..count).filter(|n| shape.traits[*n].sends).collect();
+    let mut all = Vec::new();
+    for next in 0..count {
+        if next == order.len() {
+            order.extend((0..count).find(|node| !order.contains(node)));
+        }
+        for &index in &shape.routes_of[order[next]] {
+            let route = &topology.routes[usize::from(index)];
+            if !order.contains(&(route.to as usize)) {
+                order.push(route.to as usize);
+            }
+            let mut settings = plan.settings.iter();
+            if let Some(kind) = settings.find_map(|own| gate::name(&own.routes[usize::from(index)]))
+            {
+                all.push(Subject {
+                    name: route.name.clone(),
+                    title: format!("{kind}: {}", route.label),
+                    index: index.into(),
+                });
+            }
+        }
+    }
+    for index in order {
+        let node = &topology.nodes[index];
+        let kind = match node.kind.as_str() {
+            "cache" => "Cache entries",
+            "limiter" => "Rate limiter",
+            kind if KINDS.contains(&kind) => "Queue and threads",
+            _ => continue,
+        };
+        all.push(Subject {
+            name: node.name.clone(),
+            title: format!("{kind}: {}", node.label),
+            index: index as u32,
+        });
+    }
+    all
+}

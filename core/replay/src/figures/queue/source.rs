@@ -1,0 +1,316 @@
+//! Chooses the nodes of a figure, and reads their state at an instant.
+
+use netsplit_base::panel::Tone;
+use netsplit_base::sort;
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::unit::Unit;
+use netsplit_engine::kernel::Effect;
+use netsplit_engine::observer::{Course, Moment};
+use netsplit_engine::plan::{Op, Plan, Settings};
+use netsplit_engine::recording::{Recording, RouteSeries};
+use netsplit_engine::vocabulary::Status;
+use netsplit_machines::traffic::Order;
+
+use super::super::{Body, Source, Subject};
+use super::attempts::{Attempts, settings_at};
+use super::cache::CacheIndex;
+use super::gate::{self, Gates};
+use super::traffic::Traffic;
+use super::{DEPENDENCIES, Message, Queue, Replica, Stage, text};
+use netsplit_scenario::internal::NOT_STARTED;
+
+/// The maximum number of replicas whose requests are shown one by one.
+const DETAILED: u32 = 8;
+
+/// The maximum number of ages per queue, and messages per replica.
+const SAMPLES: usize = 120;
+
+/// A message is visible for this fraction of the run.
+const TRAVEL: f64 = 1.0 / 40.0;
+
+/// The mean number of requests that are visible on their way to a replica.
+const VISIBLE: f64 = 4.0;
+
+#[derive(Debug)]
+pub(super) struct Index {
+    attempts: Attempts,
+    gates: Gates,
+    traffic: Option<Traffic>,
+    /// The node that is shown in detail.
+    node: usize,
+    /// The route on which its requests arrive.
+    route: Option<u16>,
+    /// The routes to its dependencies.
+    calls: Vec<u16>,
+    /// The routes from the users to it.
+    path: Vec<u16>,
+    /// The subject, if it is a cache or a limiter.
+    front: Option<usize>,
+    cache: Option<CacheIndex>,
+    has_queue: bool,
+}
+
+/// The route on which a node receives the most attempts.
+fn busiest(plan: &Plan, recording: &Recording, node: usize) -> Option<u16> {
+    let routes = plan.shape.routes.iter().zip(&recording.routes).enumerate();
+    let own = routes.filter(|(_, (own, _))| usize::from(own.to) == node && own.from != own.to);
+    let attempts = |series: &RouteSeries| series.outcomes.iter().sum::<u64>();
+    let (index, _) = own.max_by_key(|(_, (_, series))| attempts(series))?;
+    Some(index as u16)
+}
+
+/// The call that a cache or a limiter protects: its own call, or the next call of its caller.
+fn protected(plan: &Plan, node: usize, incoming: Option<u16>) -> Option<u16> {
+    if let Some(own) = plan.shape.routes_of[node].first() {
+        return Some(*own);
+    }
+    let incoming = incoming?;
+    let caller = plan.shape.routes[usize::from(incoming)].from;
+    let mut programs = plan.settings[0].nodes[usize::from(caller)].handlers.all();
+    programs.find_map(|program| {
+        let routes = program.ops().iter().flat_map(Op::routes).copied();
+        routes
+            .skip_while(|route| *route != incoming)
+            .find(|route| *route != incoming)
+    })
+}
+
+/// The rate of a route's events just before an instant, per second.
+pub(super) fn rate(moment: &Moment<'_>, counts: &[u32]) -> f64 {
+    let course = Course::of(moment.recording);
+    let place = course.before(moment.at);
+    let sum = course.sum(place, |bin| counts.get(bin).map_or(0, |n| u64::from(*n)));
+    sum * 1e9 / course.time_before(place).max(1.0)
+}
+
+impl Index {
+    pub(super) fn new(plan: &Plan, recording: &Recording, subject: &Subject) -> Self {
+        let shape = &plan.shape;
+        let ends = |route: u16| shape.routes[usize::from(route)];
+        let index = subject.index as usize;
+        let is_node = shape.node(&subject.name).is_some();
+        let kind = is_node.then(|| shape.topology.nodes[index].kind.as_str());
+        let front = matches!(kind, Some("cache" | "limiter")).then_some(index);
+        let mut route = if is_node {
+            busiest(plan, recording, index)
+        } else {
+            Some(index as u16)
+        };
+        if front.is_some() {
+            route = protected(plan, index, route).or(route);
+        }
+        let node = route.map_or(index, |route| usize::from(ends(route).to));
+        let upstream = |route: &u16| {
+            let caller = usize::from(ends(*route).from);
+            busiest(plan, recording, caller).filter(|_| !shape.traits[caller].calls_later)
+        };
+        let calls = shape.routes_of[node].iter().copied();
+        let calls = calls.filter(|route| !shape.is_between_peers(*route));
+        let processes = shape.topology.nodes[node].processes();
+        let mut bins = processes.flat_map(|own| &recording.processes[own as usize].bins);
+        let attempts = Attempts::of(plan, recording);
+        Self {
+            cache: front.and_then(|node| CacheIndex::new(plan, recording, &attempts, node)),
+            gates: Gates::new(recording),
+            traffic: route.map(|route| Traffic::new(plan, recording, &attempts, route)),
+            attempts,
+            has_queue: bins.any(|bin| bin.queue_max > 0),
+            node,
+            route,
+            calls: calls.take(DEPENDENCIES).collect(),
+            path: std::iter::successors(route, upstream).take(16).collect(),
+            front,
+        }
+    }
+
+    /// A node; `calls` are the routes by which its blocked threads are counted.
+    fn stage(&self, moment: &Moment<'_>, settings: &Settings, node: usize, calls: &[u16]) -> Stage {
+        let shape = &moment.plan.shape.topology.nodes[node];
+        let pool = settings.nodes[node].pool;
+        let is_traced = moment.plan.tracing.share >= 1.0;
+        let replica = |process| {
+            let mut own = replica(moment, process);
+            if is_traced && pool.order != Order::Shares {
+                self.requests(moment.at, process, calls, &mut own);
+            }
+            if node == self.node && shape.members() <= DETAILED {
+                own.messages = self.messages(moment, process);
+            } else {
+                own.ages.clear();
+            }
+            own
+        };
+        let exists = |process: &u32| moment.status(*process) != Status::Absent;
+        let mut processes: Vec<_> = shape.member_processes().filter(exists).collect();
+        if processes.is_empty() {
+            processes.push(shape.first);
+        }
+        Stage {
+            id: shape.name.clone(),
+            label: shape.label.clone(),
+            threads: pool.slots,
+            replicas: processes.into_iter().map(replica).collect(),
+            note: String::new(),
+        }
+    }
+
+    /// Adds the requests inside a process.
+    fn requests(&self, at: Instant, process: u32, calls: &[u16], replica: &mut Replica) {
+        if replica.busy + replica.queued == 0 {
+            return;
+        }
+        let blocking = self.attempts.in_flight(process, at).filter_map(|own| {
+            Some((
+                own.request,
+                calls.iter().position(|call| *call == own.route)?,
+            ))
+        });
+        let mut blocking: Vec<_> = blocking.collect();
+        sort::by_key(&mut blocking, |(request, _)| *request);
+        let (mut busy, mut ages) = (0, Vec::new());
+        let inside = self.attempts.received_by(process, at);
+        for (_, own) in inside.filter(|(_, own)| own.left > at) {
+            let is_expired = own.expires <= at;
+            if own.started > at && ages.len() < replica.queued as usize {
+                ages.push(((at - own.arrived).as_secs(), is_expired));
+                replica.expired += u32::from(is_expired);
+            } else if own.started <= at && busy < replica.busy {
+                busy += 1;
+                match blocking.binary_search_by_key(&own.request, |(request, _)| *request) {
+                    Ok(found) => replica.blocked[blocking[found].1] += 1,
+                    Err(_) => replica.wasted += u32::from(is_expired),
+                }
+            }
+            if busy == replica.busy && ages.len() == replica.queued as usize {
+                break;
+            }
+        }
+        if ages.len() == replica.queued as usize {
+            let (all, shown) = (ages.len(), ages.len().min(SAMPLES));
+            replica.ages = (0..shown)
+                .map(|n| ages[all - 1 - n * all / shown])
+                .collect();
+        }
+    }
+
+    fn messages(&self, moment: &Moment<'_>, process: u32) -> Vec<(Message, f64)> {
+        let (at, travel) = (moment.at, moment.plan.duration.scaled(TRAVEL));
+        let processes = moment.plan.shape.topology.nodes[self.node].member_processes();
+        let received = processes.map(|own| self.attempts.received[own as usize].len());
+        let stride = (received.max().unwrap_or(0) as f64 * TRAVEL / VISIBLE) as usize + 1;
+        // Retries often alternate with first attempts, and an even stride would show only one kind.
+        let stride = stride | 1;
+        let part = |span: Span| span.as_secs() / travel.as_secs();
+        let sample = self.attempts.received_by(process, at + travel);
+        let sample = sample.filter(|(position, _)| position % stride == 0);
+        let visible = sample.filter_map(|(_, own)| {
+            if own.arrived > at {
+                let kind = if own.number > 1 {
+                    Message::Retry
+                } else {
+                    Message::Request
+                };
+                return Some((kind, 1.0 - part(own.arrived - at)));
+            }
+            let is_good = own.succeeded.unwrap_or(false) && own.left <= own.ended;
+            let kind = if is_good {
+                Message::Success
+            } else {
+                Message::Failure
+            };
+            (own.left <= at && at - own.left < travel).then(|| (kind, part(at - own.left)))
+        });
+        visible.take(SAMPLES).collect()
+    }
+}
+
+/// True while a crash at time zero keeps a process from starting.
+fn is_unstarted(moment: &Moment<'_>, process: u32) -> bool {
+    let faults = moment.plan.faults.iter().zip(&moment.state.active);
+    let mut active = faults.filter(|(fault, active)| **active && fault.from == Instant::ZERO);
+    active.any(|(fault, _)| {
+        matches!(fault.effect, Some(Effect::Crash)) && fault.processes.contains(&process)
+    })
+}
+
+fn replica(moment: &Moment<'_>, process: u32) -> Replica {
+    let state = &moment.state.processes[process as usize];
+    let condition = moment.condition(process);
+    let links = moment.conditions.links.iter();
+    let mut links = links.zip(&moment.plan.shape.topology.links);
+    let (tone, fault) = match state.status {
+        Status::Crashed if is_unstarted(moment, process) => (Tone::Busy, NOT_STARTED.to_owned()),
+        Status::Crashed | Status::HostDown => (Tone::Bad, state.status.word().to_owned()),
+        Status::Paused | Status::Starting | Status::Terminating | Status::Absent => {
+            (Tone::Busy, state.status.word().to_owned())
+        }
+        Status::Up if condition.slowness > 1.0 => {
+            (Tone::Busy, format!("{}\u{d7} slower", condition.slowness))
+        }
+        Status::Up
+            if moment.state.active.contains(&true)
+                && links.any(|(state, link)| state.cut && link.to == process) =>
+        {
+            (Tone::Bad, "partitioned".to_owned())
+        }
+        Status::Up if condition.errors > 0.0 => (
+            Tone::Busy,
+            format!("{} errors", Unit::Share.print(condition.errors)),
+        ),
+        Status::Up => (Tone::Plain, String::new()),
+    };
+    Replica {
+        id: crate::figures::process_id(moment, process),
+        label: moment.name(process).to_owned(),
+        fault,
+        tone,
+        busy: state.busy,
+        blocked: [0; DEPENDENCIES],
+        wasted: 0,
+        queued: state.queued,
+        expired: 0,
+        ages: Vec::new(),
+        messages: Vec::new(),
+    }
+}
+
+impl Source for Index {
+    fn at(&self, moment: &Moment<'_>) -> (Body, String) {
+        let settings = settings_at(moment.plan, moment.at);
+        let ends = |route: u16| moment.plan.shape.routes[usize::from(route)];
+        let gate_of = |route| self.gates.at(moment, settings, &self.attempts, route);
+        let dependency = |route: &u16| Stage {
+            note: gate_of(*route).map_or(String::new(), |own| text::gate(&own)),
+            ..self.stage(moment, settings, usize::from(ends(*route).to), &[])
+        };
+        let caller = |route| self.stage(moment, settings, usize::from(ends(route).from), &[]);
+        let gate = match (&self.cache, self.front) {
+            (Some(cache), _) => cache.at(moment, settings),
+            (None, Some(node)) => gate::limiter(moment, settings, &self.attempts, node),
+            (None, None) => self.route.and_then(gate_of),
+        };
+        let timeout_of = |route: u16| settings.routes[usize::from(route)].timeout;
+        let timeout = self.path.iter().copied().filter_map(timeout_of).min();
+        let mut queue = Queue {
+            node: self.stage(moment, settings, self.node, &self.calls),
+            caller: self.route.map(caller),
+            gate,
+            dependencies: self.calls.iter().map(dependency).collect(),
+            timeout: timeout.map(Span::as_secs),
+            is_upstream_timeout: timeout != self.route.and_then(timeout_of),
+            has_queue: self.has_queue,
+            capacity: settings.nodes[self.node].pool.queue,
+            traffic: "no traffic measured yet".to_owned(),
+            failures: None,
+            retry_label: String::new(),
+            retried: Vec::new(),
+            history: Vec::new(),
+            bins: moment.plan.bins() as u32,
+        };
+        if let Some(traffic) = &self.traffic {
+            traffic.fill(moment, &mut queue);
+        }
+        let description = text::describe(&queue);
+        (Body::Queue(queue), description)
+    }
+}

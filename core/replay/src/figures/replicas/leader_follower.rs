@@ -1,0 +1,245 @@
+//! Leader-follower stores: each replica's log against the leader's, and the entries that a failover drops.
+
+use netsplit_base::panel::Tone;
+use netsplit_base::time::Instant;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::Moment;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::{Observed, ReplicaRole, Status};
+use netsplit_machines::replication::leader_follower::{Acknowledge, LeaderFollowerSettings};
+
+use super::operations::{self, Read, Versions};
+use super::{Body, Log, Replica, Replicas, Source, Store, lag_state, seconds, settings_at};
+use netsplit_scenario::internal::counted;
+
+/// Consecutive entries of one term. Logs are linked lists of segments; segment 0 is the empty log.
+#[derive(Clone, Copy, Default, Debug)]
+struct Segment {
+    term: u32,
+    /// The index before its first entry.
+    after: u32,
+    previous: usize,
+}
+
+/// A replica from an instant on.
+#[derive(Clone, Copy, Default, Debug)]
+struct State {
+    at: Instant,
+    length: u32,
+    segment: usize,
+    leads: bool,
+    /// The position in the replica's history since which its log has only grown.
+    grows_from: usize,
+}
+
+#[derive(Debug)]
+pub(super) struct Index {
+    store: Store,
+    segments: Vec<Segment>,
+    histories: Vec<Vec<State>>,
+    /// Each new leader, with the start of its term.
+    leaders: Vec<(Instant, u32)>,
+    versions: Versions,
+    stale_reads: Vec<Read>,
+}
+
+impl Index {
+    pub(super) fn new(plan: &Plan, recording: &Recording, store: Store) -> Self {
+        let mut index = Self {
+            store,
+            segments: vec![Segment::default()],
+            histories: vec![vec![State::default()]; store.count as usize],
+            leaders: Vec::new(),
+            versions: Versions::new(recording, store),
+            stale_reads: Vec::new(),
+        };
+        for seen in store.observations(recording) {
+            index.observe(seen.at, seen.process - store.first, seen.what);
+        }
+        for read in operations::reads(plan, recording, store, &index.versions) {
+            let is_due = |last: &Read| read.attempt.replied - last.attempt.replied > store.hold;
+            if read.is_stale && index.stale_reads.last().is_none_or(is_due) {
+                index.stale_reads.push(read);
+            }
+        }
+        index
+    }
+
+    fn observe(&mut self, at: Instant, replica: u32, what: Observed) {
+        let mut state = self.state(replica, at);
+        match what {
+            Observed::Became { role, .. } => {
+                state.leads = role == ReplicaRole::Leader;
+                if state.leads && self.leaders.last().is_none_or(|last| last.1 != replica) {
+                    self.leaders.push((at, replica));
+                }
+            }
+            Observed::Appended { index, term, .. } => {
+                if state.segment == 0 || self.segments[state.segment].term != term {
+                    let (after, previous) = (state.length, state.segment);
+                    state.segment = self.segments.len();
+                    self.segments.push(Segment {
+                        term,
+                        after,
+                        previous,
+                    });
+                }
+                state.length = index;
+            }
+            Observed::Truncated { after } | Observed::Crashed { after } => {
+                (state.length, state.segment) = (after, self.segment_of(state.segment, after));
+                state.grows_from = self.histories[replica as usize].len();
+            }
+            _ => return,
+        }
+        self.histories[replica as usize].push(State { at, ..state });
+    }
+
+    fn history(&self, replica: u32, at: Instant) -> &[State] {
+        let history = &self.histories[replica as usize];
+        &history[..history.partition_point(|state| state.at <= at)]
+    }
+
+    fn state(&self, replica: u32, at: Instant) -> State {
+        self.history(replica, at)
+            .last()
+            .copied()
+            .unwrap_or_default()
+    }
+
+    /// The segment of a log that holds this index.
+    fn segment_of(&self, mut segment: usize, index: u32) -> usize {
+        while segment > 0 && self.segments[segment].after >= index {
+            segment = self.segments[segment].previous;
+        }
+        segment
+    }
+
+    /// The length of the common prefix of two logs.
+    fn matched(&self, logs: [State; 2]) -> u32 {
+        let mut index = logs[0].length.min(logs[1].length);
+        while index > 0 {
+            let [one, other] = logs.map(|log| self.segments[self.segment_of(log.segment, index)]);
+            if one.term == other.term {
+                break;
+            }
+            index = one.after.max(other.after);
+        }
+        index
+    }
+
+    fn replica(&self, replica: u32, leader: u32, at: Instant) -> (Replica, Log) {
+        let (own, head) = (self.state(replica, at), self.state(leader, at));
+        let matched = self.matched([own, head]);
+        let growth = &self.history(leader, at)[head.grows_from..];
+        let first_missing = growth.get(growth.partition_point(|state| state.length <= matched));
+        let lag = first_missing.map(|state| Unit::Seconds.print((at - state.at).as_secs()));
+        let (role, (state, tone)) = match (replica == leader, own.leads) {
+            (true, _) => ("leader", ("takes writes".to_owned(), Tone::Plain)),
+            (false, true) => ("old leader", ("split brain".to_owned(), Tone::Bad)),
+            (false, false) => ("follower", lag_state(lag)),
+        };
+        let replica = Replica {
+            values: vec![(role.to_owned(), String::new())],
+            state,
+            tone,
+            ..Replica::default()
+        };
+        let missing = head.length - matched;
+        (
+            replica,
+            Log {
+                length: own.length,
+                matched,
+                missing,
+            },
+        )
+    }
+
+    fn caption(
+        &self,
+        moment: &Moment<'_>,
+        leaders: &[(Instant, u32)],
+        logs: &[Log],
+    ) -> (String, Tone) {
+        let name = |replica| moment.name(self.store.first + replica);
+        let leader = leaders.last().map_or(0, |last| last.1);
+        if moment.status(self.store.first + leader) != Status::Up {
+            let text = "The leader is down: writes fail until the leader recovers or a follower is promoted.";
+            return (text.to_owned(), Tone::Bad);
+        }
+        let shown = self
+            .stale_reads
+            .partition_point(|read| read.attempt.replied <= moment.at);
+        if let Some(Read {
+            attempt,
+            write: Some(write),
+            ..
+        }) = self.stale_reads[..shown].last()
+            && moment.at - attempt.replied <= self.store.hold * 2
+            && logs.iter().all(|log| log.length == log.matched)
+        {
+            let key = attempt.call.key;
+            let [old, new] = [attempt, write].map(|own| self.versions.name(key, own.call.value));
+            let replica = moment.name(attempt.process);
+            let text = format!(
+                "Stale read: {replica} returned {old} for key {key} after {new} was acknowledged."
+            );
+            return (text, Tone::Bad);
+        }
+        if let [.., (_, old), (since, new)] = *leaders {
+            let logs = [old, new].map(|replica| self.state(replica, since));
+            // Only asynchronous replication acknowledges entries that no follower has.
+            let settings =
+                settings_at::<LeaderFollowerSettings>(moment.plan, self.store.node, since);
+            let is_async = settings.is_some_and(|own| own.acknowledge == Acknowledge::Async);
+            let loss = if is_async { Tone::Bad } else { Tone::Busy };
+            let (text, tone) = match logs[0].length - self.matched(logs) {
+                0 => ("with all entries".to_owned(), Tone::Good),
+                1 => ("without the last entry".to_owned(), loss),
+                count => (format!("without the last {count} entries"), loss),
+            };
+            let (since, new) = (seconds(since), name(new));
+            return (
+                format!(
+                    "Failover at {since}: {new} took over as leader {text} of the old leader's log."
+                ),
+                tone,
+            );
+        }
+        let text = match logs.iter().map(|log| log.missing).max() {
+            Some(most @ 1..) => format!(
+                "The slowest follower is {} behind the leader.",
+                counted(most, "entry", "entries")
+            ),
+            _ => "Every replica has the leader's whole log.".to_owned(),
+        };
+        (text, Tone::Plain)
+    }
+}
+
+impl Source for Index {
+    fn at(&self, moment: &Moment<'_>) -> (Body, String) {
+        let settings =
+            settings_at::<LeaderFollowerSettings>(moment.plan, self.store.node, moment.at);
+        let heading = match settings.map(|settings| settings.acknowledge) {
+            Some(Acknowledge::Sync) => "Synchronous: writes wait for all live followers",
+            Some(Acknowledge::SemiSync) => "Semi-synchronous: writes wait for one follower",
+            _ => "Asynchronous: writes wait for no follower",
+        };
+        let leaders = &self.leaders[..self.leaders.partition_point(|own| own.0 <= moment.at)];
+        let leader = leaders.last().map_or(0, |last| last.1);
+        let mut figure = Replicas {
+            heading: heading.to_owned(),
+            ..Replicas::default()
+        };
+        for replica in 0..self.store.count {
+            let (replica, log) = self.replica(replica, leader, moment.at);
+            figure.replicas.push(replica);
+            figure.logs.push(log);
+        }
+        (figure.caption, figure.tone) = self.caption(moment, leaders, &figure.logs);
+        self.store.finish(moment, figure)
+    }
+}

@@ -1,0 +1,233 @@
+//! The replicas figure: versions, quorums, conflicts and lag of a quorum, leader-follower or multi-leader store.
+//!
+//! Operations last milliseconds, so each mode picks examples from the run and keeps each one visible for a while.
+
+mod leader_follower;
+mod multi_leader;
+mod operations;
+mod quorum;
+
+use netsplit_base::panel::Tone;
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::observer::Moment;
+use netsplit_engine::plan::{Change, Plan};
+use netsplit_engine::recording::{Observation, Recording};
+use netsplit_engine::vocabulary::{MessageKind, Status};
+use netsplit_machines::replication::leader_follower::LeaderFollowerSettings;
+use netsplit_machines::replication::multi_leader::MultiLeaderSettings;
+use netsplit_machines::replication::quorum::QuorumSettings;
+use serde::{Deserialize, Serialize};
+
+use super::{Body, Family, Source, Subject};
+
+/// Messages in flight that are drawn.
+const MAX_MESSAGES: usize = 40;
+
+pub(super) const FAMILY: Family = Family {
+    word: "replicas",
+    subjects,
+    prepare,
+};
+
+/// The data of the replication figure: the versions, quorums and lag of a store's replicas at one instant.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Replicas {
+    /// A heading that states the replication settings and what they imply.
+    pub heading: String,
+    /// The data key whose versions the figure shows on each replica.
+    pub key: u32,
+    /// The replicas, followed by any spares.
+    pub replicas: Vec<Replica>,
+    /// The writes in flight, each as `(sender index, receiver index, progress from 0 to 1)`.
+    pub messages: Vec<(u32, u32, f64)>,
+    /// Pairs of replicas that a network partition separates, the lower index first.
+    pub partitions: Vec<(u32, u32)>,
+    /// The annotation rows drawn below the replicas, such as the read and write quorums, the most important first.
+    pub lanes: Vec<Lane>,
+    /// Replicas that belong to both the write quorum and the read quorum.
+    pub overlap: Vec<u32>,
+    /// The log of each replica; empty unless the store has a leader.
+    pub logs: Vec<Log>,
+    /// A caption that describes the outcome of the operations shown.
+    pub caption: String,
+    /// The severity of `caption`, which selects its colour.
+    pub tone: Tone,
+}
+
+/// The state of one replica in the replication figure.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Replica {
+    /// The process name as used in fault targets, such as `db/1`.
+    #[serde(default)]
+    pub id: String,
+    /// The replica's display label.
+    pub name: String,
+    /// The replica's availability zone; empty if all replicas are in the same zone.
+    pub zone: String,
+    /// False while the replica is crashed or paused.
+    pub is_up: bool,
+    /// `(text, detail)` pairs that show the replica's role or its versions of the key, with a detail such as a vector clock.
+    /// Multiple versions are concurrent siblings.
+    pub values: Vec<(String, String)>,
+    /// A short description of the replica's lag or failure.
+    pub state: String,
+    /// The severity of `state`, which selects its colour.
+    pub tone: Tone,
+}
+
+/// An annotation row of the replication figure, with at most one cell per replica. It shows a quorum, two concurrent writes, or another key.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Lane {
+    /// The row's short label.
+    pub label: String,
+    /// A second line of the label, shown in wide layouts.
+    pub detail: String,
+    /// The `(replica index, text, display style)` of each cell.
+    pub cells: Vec<(u32, String, Tone)>,
+}
+
+/// The log of a replica, compared with the leader's.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Log {
+    /// The index of the replica's last log entry.
+    pub length: u32,
+    /// The highest index up to which the replica's log matches the leader's.
+    pub matched: u32,
+    /// The number of entries in the leader's log that the replica lacks.
+    pub missing: u32,
+}
+
+/// The settings of a node at an instant, if they are of this type.
+pub(super) fn settings_at<M: 'static>(plan: &Plan, node: u32, at: Instant) -> Option<&M> {
+    let past = &plan.changes[..plan.changes.partition_point(|(from, _)| *from <= at)];
+    let index = past.iter().rev().find_map(|(_, change)| match change {
+        Change::Settings(_, index) => Some(*index as usize),
+        _ => None,
+    });
+    plan.settings[index.unwrap_or(0)].nodes[node as usize].machine_as()
+}
+
+fn subjects(plan: &Plan) -> Vec<Subject> {
+    let nodes = (0..).zip(&plan.shape.topology.nodes);
+    let subjects = nodes.filter_map(|(index, node): (u32, _)| {
+        let own = &plan.settings[0].nodes[index as usize];
+        let is_replicated = own.machine_as::<QuorumSettings>().is_some()
+            || own.machine_as::<MultiLeaderSettings>().is_some()
+            || own.machine_as::<LeaderFollowerSettings>().is_some();
+        is_replicated.then(|| Subject {
+            name: node.name.clone(),
+            title: format!("Replication: {}", node.label),
+            index,
+        })
+    });
+    subjects.collect()
+}
+
+fn prepare(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Source> {
+    let node = &plan.shape.topology.nodes[subject.index as usize];
+    let own = &plan.settings[0].nodes[subject.index as usize];
+    let quorums = own.machine_as::<QuorumSettings>();
+    let store = Store {
+        node: subject.index,
+        first: node.first,
+        count: node.members() + quorums.map_or(0, |settings| settings.spares),
+        hold: Span(plan.duration.0 / 20),
+    };
+    if quorums.is_some() {
+        Box::new(quorum::Index::new(plan, recording, store))
+    } else if let Some(settings) = own.machine_as() {
+        Box::new(multi_leader::Index::new(recording, store, *settings))
+    } else {
+        Box::new(leader_follower::Index::new(plan, recording, store))
+    }
+}
+
+/// The processes of a store that hold data.
+#[derive(Clone, Copy, Debug)]
+struct Store {
+    node: u32,
+    first: u32,
+    count: u32,
+    /// How long an example stays visible.
+    hold: Span,
+}
+
+impl Store {
+    /// The index of a process among the replicas.
+    fn replica(self, process: u32) -> Option<u32> {
+        let replica = process.wrapping_sub(self.first);
+        (replica < self.count).then_some(replica)
+    }
+
+    /// The observations of the replicas, in order.
+    fn observations(self, recording: &Recording) -> Vec<&Observation> {
+        let all = recording.observations.iter();
+        all.filter(|seen| self.replica(seen.process).is_some())
+            .collect()
+    }
+
+    /// Adds the parts that all modes share: names, failures, partitions and messages.
+    fn finish(self, moment: &Moment<'_>, mut figure: Replicas) -> (Body, String) {
+        let topology = &moment.plan.shape.topology;
+        let processes = &topology.processes[self.first as usize..][..self.count as usize];
+        let spans_zones = processes.iter().any(|own| own.zone != processes[0].zone);
+        let mut text = format!("{}. {}", figure.heading, figure.caption);
+        for ((process, shape), replica) in (self.first..).zip(processes).zip(&mut figure.replicas) {
+            let status = moment.status(process);
+            replica.id.clone_from(&shape.name);
+            replica.name.clone_from(&shape.label);
+            replica.is_up = status == Status::Up;
+            if spans_zones {
+                replica.zone.clone_from(&shape.zone);
+            }
+            if !replica.is_up {
+                (replica.state, replica.tone) = (status.word().to_owned(), Tone::Bad);
+                text = format!("{text} {}: {}.", replica.name, replica.state);
+            }
+        }
+        let ends = |link: usize| {
+            let link = &topology.links[link];
+            self.replica(link.from).zip(self.replica(link.to))
+        };
+        for (link, condition) in moment.conditions.links.iter().enumerate() {
+            if let Some((from, to)) = ends(link).filter(|(from, to)| condition.cut && from != to)
+                && !figure.partitions.contains(&(from.min(to), from.max(to)))
+            {
+                figure.partitions.push((from.min(to), from.max(to)));
+            }
+        }
+        if !figure.partitions.is_empty() {
+            text += " A network partition separates some of the replicas.";
+        }
+        for flight in &moment.state.flights {
+            let kinds = [MessageKind::Write, MessageKind::Entries, MessageKind::Hint];
+            if let Some((from, to)) = ends(flight.link as usize)
+                && kinds.contains(&flight.kind)
+                && flight.arrives > moment.at
+                && figure.messages.len() < MAX_MESSAGES
+                && !moment.conditions.links[flight.link as usize].cut
+            {
+                let [elapsed, total] = [moment.at, flight.arrives].map(|end| end - flight.sent);
+                let progress = elapsed.as_secs() / total.as_secs();
+                figure.messages.push((from, to, progress));
+            }
+        }
+        (Body::Replicas(figure), text)
+    }
+}
+
+/// The state and tone of a replica that lags by this much, if at all.
+fn lag_state(lag: Option<String>) -> (String, Tone) {
+    match lag {
+        Some(lag) => (format!("{lag} behind"), Tone::Busy),
+        None => ("up to date".to_owned(), Tone::Good),
+    }
+}
+
+fn seconds(at: Instant) -> String {
+    format!("{:.2} s", at.as_secs())
+}

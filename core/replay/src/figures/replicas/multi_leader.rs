@@ -1,0 +1,375 @@
+//! Multi-leader stores: the values of a key with their vector clocks, and two concurrent writes of that key.
+
+use netsplit_base::panel::Tone;
+use netsplit_base::sort;
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::Moment;
+use netsplit_engine::recording::{Observation, Recording};
+use netsplit_engine::vocabulary::Observed;
+use netsplit_machines::replication::multi_leader::{
+    Conflicts, Data, Dot, ITEMS, MultiLeaderSettings, Update, Vector,
+};
+
+use super::operations::Versions;
+use super::{Body, Lane, Replica, Replicas, Source, Store, lag_state, seconds};
+use netsplit_scenario::internal::counted;
+
+/// Siblings that are spelled out.
+const MAX_SIBLINGS: usize = 3;
+/// Other keys that are listed.
+const MAX_KEYS: usize = 4;
+
+#[derive(Clone, Copy, Debug)]
+struct Write {
+    key: u32,
+    value: u32,
+    replica: u32,
+    /// Counts the writes of this key, by replica, that the writer had seen, this one included.
+    clock: Vector,
+    update: Option<Update>,
+}
+
+impl Write {
+    fn dot(&self) -> Dot {
+        let (replica, number) = (self.replica, self.clock.of(self.replica));
+        Dot { replica, number }
+    }
+}
+
+/// A key at one replica, from an instant on.
+#[derive(Clone, Default, Debug)]
+struct State {
+    at: Instant,
+    clock: Vector,
+    /// The latest writes that are values of the key, and the number of all of them.
+    siblings: Vec<u32>,
+    count: usize,
+    /// A counter, or a bit for each item of a set.
+    content: u32,
+}
+
+impl State {
+    fn updated(mut self, at: Instant, siblings: &[u32]) -> Self {
+        (self.at, self.count) = (at, siblings.len());
+        self.siblings = siblings[self.count.saturating_sub(MAX_SIBLINGS)..].to_vec();
+        sort::ascending(&mut self.siblings);
+        self
+    }
+}
+
+#[derive(Debug)]
+pub(super) struct Index {
+    store: Store,
+    settings: MultiLeaderSettings,
+    versions: Versions,
+    writes: Vec<Write>,
+    /// The history of each key at each replica, by key.
+    keys: Vec<(u32, Vec<Vec<State>>)>,
+    /// Pairs of concurrent writes, each with the instant from which it is shown.
+    conflicts: Vec<(Instant, u32, u32)>,
+    /// For each replica, the times at which it applied its own writes, and at which it applied any write.
+    applied: Vec<[Vec<Instant>; 2]>,
+}
+
+impl Index {
+    pub(super) fn new(recording: &Recording, store: Store, settings: MultiLeaderSettings) -> Self {
+        let mut index = Self {
+            store,
+            settings,
+            versions: Versions::new(recording, store),
+            writes: Vec::new(),
+            keys: Vec::new(),
+            conflicts: Vec::new(),
+            applied: vec![Default::default(); store.count as usize],
+        };
+        let observations = store.observations(recording);
+        let mut by_key = Vec::new();
+        for (order, seen) in (0_u32..).zip(&observations) {
+            if let Observed::Written { key, .. }
+            | Observed::Merged { key, .. }
+            | Observed::Replaced { key, .. }
+            | Observed::Updated { key, .. } = seen.what
+            {
+                by_key.push((key, order, seen.at));
+            }
+            if let Observed::Merged { replica, .. } = seen.what {
+                let here = seen.process - store.first;
+                let [own, all] = &mut index.applied[here as usize];
+                own.extend((u32::from(replica) == here).then_some(seen.at));
+                all.push(seen.at);
+            }
+        }
+        sort::ascending(&mut by_key);
+        for of_key in by_key.chunk_by(|one, other| one.0 == other.0) {
+            let own: Vec<_> = of_key
+                .iter()
+                .map(|own| observations[own.1 as usize])
+                .collect();
+            index.add_key(of_key[0].0, &own);
+        }
+        sort::ascending(&mut index.conflicts);
+        index
+            .conflicts
+            .dedup_by(|next, last| next.0 - last.0 < store.hold);
+        index
+    }
+
+    fn add_key(&mut self, key: u32, observations: &[&Observation]) {
+        let count = self.store.count as usize;
+        let mut histories = vec![vec![State::default()]; count];
+        // By replica: the number and index of each write that it took, and its current siblings.
+        let mut taken: Vec<Vec<(u32, u32)>> = vec![Vec::new(); count];
+        let mut siblings: Vec<Vec<u32>> = vec![Vec::new(); count];
+        let mut last_merged = 0;
+        for seen in observations {
+            let (at, here) = (seen.at, (seen.process - self.store.first) as usize);
+            let mut state = histories[here].last().cloned().unwrap_or_default();
+            let find = |replica: u8, number| {
+                let own = &taken[usize::from(replica)];
+                own.get(own.partition_point(|write| write.0 < number))
+                    .map(|write| write.1)
+            };
+            match seen.what {
+                Observed::Written { value, number, .. } => {
+                    let (own, replica, write) =
+                        (&mut taken[here], here as u32, self.writes.len() as u32);
+                    own.truncate(own.partition_point(|write| write.0 < number));
+                    own.push((number, write));
+                    let (mut clock, number) = (state.clock, own.len() as u32);
+                    clock.add(Dot { replica, number });
+                    self.writes.push(Write {
+                        key,
+                        value,
+                        replica,
+                        clock,
+                        update: None,
+                    });
+                    self.compare_with_latest(at, &taken, write);
+                    continue;
+                }
+                Observed::Merged {
+                    number,
+                    replica,
+                    counts,
+                    ..
+                } => {
+                    let Some(write) = find(replica, number) else {
+                        continue;
+                    };
+                    last_merged = write as usize;
+                    state.clock.add(self.writes[last_merged].dot());
+                    siblings[here].extend(counts.then_some(write));
+                    if let Some(own) = taken[here].last() {
+                        self.compare(at, own.1, write);
+                    }
+                }
+                Observed::Replaced {
+                    number, replica, ..
+                } => {
+                    let replaced = find(replica, number);
+                    siblings[here].retain(|write| Some(*write) != replaced);
+                }
+                Observed::Updated {
+                    update, content, ..
+                } => {
+                    state.content = content;
+                    if let Some(write) = self.writes.get_mut(last_merged) {
+                        write.update = Some(update);
+                    }
+                }
+                _ => {}
+            }
+            histories[here].push(state.updated(at, &siblings[here]));
+        }
+        self.keys.push((key, histories));
+    }
+
+    /// Compares a write with the latest one that each replica took.
+    fn compare_with_latest(&mut self, at: Instant, taken: &[Vec<(u32, u32)>], write: u32) {
+        for other in taken.iter().filter_map(|own| own.last()) {
+            self.compare(at, other.1, write);
+        }
+    }
+
+    /// Records a conflict if neither write had seen the other.
+    fn compare(&mut self, at: Instant, first: u32, second: u32) {
+        let [one, other] = [first, second].map(|write| &self.writes[write as usize]);
+        if !one.clock.covers(other.dot()) && !other.clock.covers(one.dot()) {
+            self.conflicts.push((at, first, second));
+        }
+    }
+
+    /// A key at every replica.
+    fn states(&self, key: u32, at: Instant) -> Vec<State> {
+        let histories = self.keys.get(self.keys.partition_point(|own| own.0 < key));
+        let state = |replica| {
+            let history: &Vec<State> = histories?.1.get(replica)?;
+            history[..history.partition_point(|state| state.at <= at)]
+                .last()
+                .cloned()
+        };
+        let replicas = 0..self.store.count as usize;
+        replicas
+            .map(|replica| state(replica).unwrap_or_default())
+            .collect()
+    }
+
+    fn clock(&self, clock: &Vector) -> String {
+        let counts = (0..self.store.count).map(|replica| clock.of(replica).to_string());
+        format!("[{}]", counts.collect::<Vec<_>>().join(","))
+    }
+
+    fn name(&self, write: &Write) -> String {
+        match write.update {
+            Some(Update::Increment) => "+1".to_owned(),
+            Some(Update::Add(item)) => format!("add {}", letter(item)),
+            Some(Update::Remove(item)) => format!("remove {}", letter(item)),
+            None => self.versions.name(write.key, write.value),
+        }
+    }
+
+    fn values(&self, state: &State) -> Vec<(String, String)> {
+        let content = match self.settings.data {
+            Data::Counter => state.content.to_string(),
+            Data::Set => {
+                let items = (0..ITEMS).filter(|item| state.content & 1 << item != 0);
+                format!("{{{}}}", items.map(letter).collect::<String>())
+            }
+            Data::Register if state.count == 0 => "no value".to_owned(),
+            Data::Register => {
+                let writes = state
+                    .siblings
+                    .iter()
+                    .map(|write| &self.writes[*write as usize]);
+                let mut all: Vec<_> = writes
+                    .map(|write| (self.name(write), self.clock(&write.clock)))
+                    .collect();
+                if state.count > MAX_SIBLINGS {
+                    all[0] = (
+                        format!("+{} more", state.count - MAX_SIBLINGS + 1),
+                        String::new(),
+                    );
+                }
+                return all;
+            }
+        };
+        vec![(content, self.clock(&state.clock))]
+    }
+
+    fn key_lane(&self, key: u32, at: Instant) -> Lane {
+        let text = |state| {
+            let names: Vec<_> = self.values(state).into_iter().map(|own| own.0).collect();
+            names.join(" | ")
+        };
+        let states = self.states(key, at);
+        let texts: Vec<_> = states.iter().map(text).collect();
+        let differs = texts.iter().any(|text| *text != texts[0]);
+        let (detail, tone) = if differs {
+            ("diverged", Tone::Busy)
+        } else {
+            ("converged", Tone::Good)
+        };
+        Lane {
+            label: format!("Key {key}"),
+            detail: detail.to_owned(),
+            cells: (0..)
+                .zip(texts)
+                .map(|(replica, text)| (replica, text, tone))
+                .collect(),
+        }
+    }
+
+    fn outcome(&self, pair: [&Write; 2], states: &[State]) -> (String, Tone) {
+        let has_both = |state: &State| pair.iter().all(|write| state.clock.covers(write.dot()));
+        let (outcome, tone) = match (self.settings.conflicts, self.settings.data) {
+            _ if !states.iter().any(has_both) => {
+                ("No replica has received both writes yet", Tone::Busy)
+            }
+            (Conflicts::LastWriteWins, _) => {
+                ("Last write wins silently discards one write", Tone::Bad)
+            }
+            (Conflicts::Siblings, Data::Register) => (
+                "Both values are kept as siblings until the next write",
+                Tone::Good,
+            ),
+            (Conflicts::Siblings, Data::Counter) => (
+                "Resolving the conflict by keeping the larger counter value loses increments",
+                Tone::Bad,
+            ),
+            (Conflicts::Siblings, Data::Set) => (
+                "Merging the sets by union can resurrect a deleted item",
+                Tone::Bad,
+            ),
+            (Conflicts::Union, _) => ("The union keeps both values", Tone::Good),
+            (Conflicts::Crdt, _) => ("The CRDT applies both updates", Tone::Good),
+        };
+        let text = format!(
+            "The two writes are concurrent: neither vector clock dominates the other. {outcome}."
+        );
+        (text, tone)
+    }
+}
+
+fn letter(item: u8) -> char {
+    char::from(b'A' + item)
+}
+
+impl Source for Index {
+    fn at(&self, moment: &Moment<'_>) -> (Body, String) {
+        let at = moment.at;
+        let conflict = self.conflicts[..self.conflicts.partition_point(|own| own.0 <= at)].last();
+        let conflict = conflict.map(|own| {
+            (
+                own.0,
+                [own.1, own.2].map(|write| &self.writes[write as usize]),
+            )
+        });
+        let first_key = self.keys.first().map_or(0, |own| own.0);
+        let key = conflict.map_or(first_key, |(_, pair)| pair[0].key);
+        let states = self.states(key, at);
+        let resolution = match self.settings.conflicts {
+            Conflicts::LastWriteWins => "last write wins",
+            Conflicts::Siblings if self.settings.data == Data::Register => "siblings",
+            Conflicts::Siblings => "application merge",
+            Conflicts::Union => "set union",
+            Conflicts::Crdt => "CRDT",
+        };
+        let mut figure = Replicas {
+            heading: format!("Multi-leader, conflict resolution: {resolution}"),
+            key,
+            caption: "There have been no concurrent writes to the same key yet.".to_owned(),
+            ..Replicas::default()
+        };
+        let so_far = |times: &Vec<Instant>| times.partition_point(|time| *time <= at) as u32;
+        let total: u32 = self.applied.iter().map(|[own, _]| so_far(own)).sum();
+        for (state, [_, applied]) in states.iter().zip(&self.applied) {
+            let missing = total.saturating_sub(so_far(applied));
+            let values = self.values(state);
+            let (state, tone) =
+                lag_state((missing > 0).then(|| counted(missing, "write", "writes")));
+            figure.replicas.push(Replica {
+                values,
+                state,
+                tone,
+                ..Replica::default()
+            });
+        }
+        if let Some((since, pair)) = conflict {
+            (figure.caption, figure.tone) = self.outcome(pair, &states);
+            let cell = |write: &Write| {
+                let text = format!("{} {}", self.name(write), self.clock(&write.clock));
+                (write.replica, text, Tone::Plain)
+            };
+            figure.lanes.push(Lane {
+                label: format!("Conflict on key {key}"),
+                detail: format!("at {}", seconds(since)),
+                cells: pair.map(cell).to_vec(),
+            });
+        }
+        let others = self.keys.iter().take(MAX_KEYS);
+        figure
+            .lanes
+            .extend(others.map(|own| self.key_lane(own.0, at)));
+        self.store.finish(moment, figure)
+    }
+}

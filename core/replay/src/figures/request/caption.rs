@@ -1,0 +1,398 @@
+//! Names the mechanism that a traced request shows.
+
+use netsplit_base::panel::Tone;
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::Outcome;
+
+use super::examples::{Example, Finding, Selection};
+use super::journey::{Attempt, Call, Task};
+use super::lanes::joined;
+use super::notes::Fact;
+use super::spent::Place;
+use super::traced::{Traced, settings_at};
+use super::{RequestTrace, Spent, duration, times};
+use crate::figures::consensus::Caption;
+use netsplit_scenario::internal::RaceKind;
+
+/// A task with at least this many calls is worth a headline.
+const MANY_CALLS: usize = 8;
+
+/// The rows that the text alternative lists.
+const DESCRIBED: u32 = 9;
+
+fn caption(headline: &str, reason: String, tone: Tone) -> Caption {
+    Caption {
+        headline: headline.to_owned(),
+        reason,
+        tone,
+    }
+}
+
+/// The figure of a run without an example, and its text alternative.
+pub(super) fn empty(recording: &Recording, selection: Selection) -> (RequestTrace, String) {
+    let reason = match selection {
+        _ if recording.sampled > 0 => "Requests cannot be traced in a sampled run.",
+        Selection::Failed => "No request failed in this run.",
+        _ => "No client sent a request in this run.",
+    };
+    let caption = caption("No request to show", reason.to_owned(), Tone::Plain);
+    (
+        RequestTrace {
+            caption,
+            ..RequestTrace::default()
+        },
+        "The waterfall is empty.".to_owned(),
+    )
+}
+
+/// The text alternative: the most important rows, from the top.
+pub(super) fn description(figure: &RequestTrace) -> String {
+    let lanes = figure.lanes.iter().filter(|lane| lane.rank < DESCRIBED);
+    let rows: Vec<_> = lanes
+        .map(|lane| joined(&lane.label, ", ", &lane.text))
+        .collect();
+    let start = figure.lanes.first().map_or(0.0, |lane| lane.from);
+    format!("From {start:.3} s: {}.", rows.join(" \u{2192} "))
+}
+
+pub(super) fn of(traced: &[Traced<'_>], example: &Example) -> Caption {
+    let (mut own, mut rival) = (&traced[0], &traced[traced.len() - 1]);
+    if own.number != example.request {
+        std::mem::swap(&mut own, &mut rival);
+    }
+    if let Some((reason, tone)) = finding(own, rival, &example.finding) {
+        return caption(example.finding.name(), reason, tone);
+    }
+    let request = Request {
+        own,
+        attempts: own.awaited(),
+        latency: own.operation.latency_until(own.horizon),
+    };
+    let mechanisms = [
+        Request::failure,
+        Request::deduplication,
+        Request::outbox,
+        Request::throttling,
+        Request::hedge,
+        Request::many_calls,
+    ];
+    let found = mechanisms.iter().find_map(|mechanism| mechanism(&request));
+    found.unwrap_or_else(|| request.longest_part())
+}
+
+fn finding(own: &Traced<'_>, rival: &Traced<'_>, finding: &Finding) -> Option<(String, Tone)> {
+    let (number, other) = (own.number, rival.number);
+    let holder = if number == other {
+        "another of its calls".to_owned()
+    } else {
+        format!("#{other}")
+    };
+    let stale = |process: u32, verb: &str| {
+        let (old, new) = (
+            tokens(own).min().unwrap_or(0),
+            tokens(rival).max().unwrap_or(0),
+        );
+        let store = own.plan.process_label(process);
+        format!(
+            "#{number} lost its lock to {holder} (token {new}). It then wrote with its old token {old}, and {store} {verb} the write."
+        )
+    };
+    let reason = match finding {
+        Finding::Latency | Finding::Failure | Finding::KeyedRetry => return None,
+        Finding::Duplicate(process) => duplicate(own, own.node(*process)),
+        Finding::Race(RaceKind::Violation) => {
+            own.notes.iter().find_map(|note| match &note.fact {
+                Fact::Transaction(access) => Some(format!(
+                    "Request #{number} committed {}, which violates the invariant {}.",
+                    access.writes,
+                    access.violates.as_ref()?
+                )),
+                _ => None,
+            })?
+        }
+        Finding::Race(RaceKind::LostUpdate(_)) => format!(
+            "#{number} read a value before #{other} committed a change to it, then wrote a result based on the old value. The update of #{other} is lost."
+        ),
+        Finding::Race(RaceKind::WriteSkew) => format!(
+            "#{other} and #{number} each read a value that the other then changed. They wrote different columns, so both committed."
+        ),
+        Finding::Race(RaceKind::Conflict | RaceKind::Deadlock) => {
+            let reason = format!(
+                "#{other} and #{number} used the same row concurrently. The database aborted #{number}, so it could not commit a result based on old values."
+            );
+            return Some((reason, Tone::Good));
+        }
+        Finding::TwoHolders => {
+            format!("#{number} was still in its locked step when the lock passed to {holder}.")
+        }
+        Finding::StaleWrite(process) => stale(*process, "accepted"),
+        Finding::Fenced(process) => return Some((stale(*process, "rejected"), Tone::Good)),
+        Finding::MissingEvent => format!(
+            "Request #{number} committed its row, but its event was not published. The row stays, and no subscriber learns of it."
+        ),
+        Finding::PhantomEvent => format!(
+            "Request #{number} published its event, but its row was not committed or was lost. The event describes a write that does not exist."
+        ),
+        Finding::Evidence(check, says) => format!("{check}: {says}"),
+    };
+    Some((reason, Tone::Bad))
+}
+
+fn tokens(own: &Traced<'_>) -> impl Iterator<Item = u32> {
+    own.journey
+        .tasks
+        .iter()
+        .map(Task::token)
+        .filter(|token| *token > 0)
+}
+
+fn duplicate(own: &Traced<'_>, node: usize) -> String {
+    let notes = own
+        .notes
+        .iter()
+        .filter(|note| own.node(note.process) == node);
+    let times = times(
+        1 + notes
+            .filter(|note| matches!(note.fact, Fact::Duplicate))
+            .count(),
+    );
+    let timed_out = own.awaited().iter().any(|(call, attempt)| {
+        call.attempts.len() > 1 && attempt.outcome == Some(Outcome::Timeout)
+    });
+    let cause = if timed_out {
+        "The caller timed out and retried, but a timeout does not undo an attempt."
+    } else {
+        "The write was delivered more than once."
+    };
+    let (store, number) = (&own.plan.shape.topology.nodes[node].label, own.number);
+    format!("{cause} {store} executed the write of request #{number} {times}.")
+}
+
+/// A request without an anomaly.
+struct Request<'a> {
+    own: &'a Traced<'a>,
+    /// Callers come before their callees.
+    attempts: Vec<(&'a Call, &'a Attempt)>,
+    latency: Span,
+}
+
+impl Request<'_> {
+    fn timed(&self, what: &str, reason: String, tone: Tone) -> Caption {
+        caption(&format!("{what} {}", duration(self.latency)), reason, tone)
+    }
+
+    fn label(&self, process: u32) -> &str {
+        self.own.plan.process_label(process)
+    }
+
+    fn failure(&self) -> Option<Caption> {
+        let own = self.own;
+        if own.operation.is_success() {
+            return None;
+        }
+        let Some(outcome) = own.operation.outcome else {
+            return Some(self.timed("No response after", self.longest_part().reason, Tone::Busy));
+        };
+        let (mut call, mut cause) = (own.journey.calls.first(), String::new());
+        while let Some(failed) = call
+            && let Some(last) = failed.decisive()
+        {
+            let route = Place::Call(failed.route).name(&own.plan.shape);
+            cause = format!(
+                "The call from {route} failed ({}).",
+                last.outcome.unwrap_or(outcome).word()
+            );
+            let task = own.task(last).filter(|task| task.left <= last.over);
+            call = task.and_then(|task| task.failed_call(&own.journey));
+        }
+        Some(self.timed(
+            "Failed after",
+            joined(&cause, " ", &self.longest_part().reason),
+            Tone::Bad,
+        ))
+    }
+
+    fn deduplication(&self) -> Option<Caption> {
+        let task = self
+            .own
+            .journey
+            .tasks
+            .iter()
+            .find(|task| task.is_deduplicated)?;
+        let (store, number) = (self.label(task.process), self.own.number);
+        let reason = format!(
+            "{store} received the write of request #{number} again, recognised its idempotency key and did not execute the duplicate."
+        );
+        let has_duplicate = self
+            .own
+            .notes
+            .iter()
+            .any(|note| matches!(note.fact, Fact::Duplicate));
+        (!has_duplicate).then(|| caption("Retry deduplicated", reason, Tone::Good))
+    }
+
+    fn outbox(&self) -> Option<Caption> {
+        let (committed, published) = self.own.outbox()?;
+        let (store, delay) = (
+            self.label(committed.process),
+            duration(published.at - committed.at),
+        );
+        let reason = format!(
+            "{store} committed the row and its event together, and kept the event until its relay could publish it, {delay} later."
+        );
+        Some(caption("Event relayed", reason, Tone::Good))
+    }
+
+    /// The CPU quota of a process when the request arrived, in words.
+    fn quota(&self, process: u32) -> Option<String> {
+        let settings = settings_at(self.own.plan, self.own.operation.arrived);
+        let cpu = settings.nodes[self.own.node(process)].cpu?;
+        Some(format!(
+            "its CPU quota of {} per {} period",
+            cpu.quota?, cpu.period
+        ))
+    }
+
+    fn throttling(&self) -> Option<Caption> {
+        let total = |attempt| {
+            self.own
+                .throttled(attempt)
+                .iter()
+                .map(|(from, to)| (*to - *from).0)
+                .sum::<u64>()
+        };
+        let (time, process) = self
+            .attempts
+            .iter()
+            .map(|(_, attempt)| (total(attempt), attempt.to))
+            .max()?;
+        let process = process.filter(|_| time > 0)?;
+        let (name, quota, time) = (
+            self.label(process),
+            self.quota(process)?,
+            duration(Span(time)),
+        );
+        let reason = format!(
+            "{name} stops until the next period whenever its requests use up {quota}. That cost this request {time}."
+        );
+        Some(self.timed("Throttled request:", reason, Tone::Busy))
+    }
+
+    fn hedge(&self) -> Option<Caption> {
+        let hedges = self.attempts.iter().filter(|(call, attempt)| {
+            call.is_hedge(attempt) && attempt.sent < self.own.operation.completed
+        });
+        let (call, hedge) = hedges.max_by_key(|(call, _)| call.to - call.from)?;
+        let first = call.attempts.first()?;
+        let (slow, second) = (self.label(first.to?), self.label(hedge.to?));
+        let slower = self.attempts.iter().filter(|(other, _)| {
+            other.route == call.route && other.from == call.from && other.to > call.to
+        });
+        let result = if let Some((_, slowest)) = slower.max_by_key(|(other, _)| other.to) {
+            format!(
+                "The slowest call, to {}, was not hedged.",
+                self.label(slowest.to?)
+            )
+        } else if hedge.outcome.is_some_and(Outcome::is_success) {
+            format!(
+                "The hedge responded first, in {}.",
+                duration(hedge.over - hedge.sent)
+            )
+        } else {
+            "The hedge did not win.".to_owned()
+        };
+        let delay = duration(hedge.sent - first.sent);
+        let reason = format!(
+            "{slow} had not responded after {delay}, so the same call also went to {second}. {result}"
+        );
+        Some(self.timed("Hedged request:", reason, Tone::Plain))
+    }
+
+    fn many_calls(&self) -> Option<Caption> {
+        let tasks = self
+            .attempts
+            .iter()
+            .filter_map(|(_, attempt)| self.own.task(attempt));
+        let task = tasks
+            .max_by_key(|task| task.calls.len())
+            .filter(|task| task.calls.len() >= MANY_CALLS)?;
+        let (mut rounds, mut busy, mut end) = (0, 0, Instant::ZERO);
+        for call in task.calls.iter().map(|call| &self.own.journey.calls[*call]) {
+            let to = call.to.min(task.left).min(self.own.horizon);
+            rounds += u64::from(call.from >= end);
+            busy += (to - call.from.max(end)).0;
+            end = end.max(to);
+        }
+        let (name, calls, round) = (
+            self.label(task.process),
+            task.calls.len(),
+            duration(Span(busy / rounds)),
+        );
+        let ended = task
+            .calls
+            .iter()
+            .filter(|call| self.own.journey.calls[**call].to <= task.left)
+            .count();
+        let reason = match rounds {
+            1 if ended < calls => format!(
+                "{name} made {calls} calls in parallel and waited for only {ended} of them."
+            ),
+            1 => format!("{name} made {calls} calls in parallel and waited {round} for them."),
+            _ => format!(
+                "{name} made {calls} calls for one request, in {rounds} sequential round trips of {round} on average."
+            ),
+        };
+        Some(self.timed(&format!("{calls} calls in"), reason, Tone::Plain))
+    }
+
+    fn longest_part(&self) -> Caption {
+        let own = self.own;
+        let mut longest = (Span::ZERO, Spent::Rest, Place::Call(0));
+        let mut consider = |from: Instant, to: Instant, spent, place| {
+            let time = to.min(own.operation.arrived + self.latency) - from;
+            if time > longest.0 {
+                longest = (time, spent, place);
+            }
+        };
+        for (call, attempt) in &self.attempts {
+            let route = Place::Call(call.route);
+            for wait in &call.waits {
+                consider(wait.from, wait.to, wait.spent, route);
+            }
+            let Some(process) = attempt.to else { continue };
+            let ((start, end), callee) = (own.served(attempt), Place::Process(process));
+            if let Some(outage) = own.outage(process, (start, end)) {
+                consider(outage.from, outage.to, Spent::Standstill, callee);
+            } else if attempt.task.is_none() {
+                consider(start, end, Spent::InVain, callee);
+            }
+            for (from, to, spent) in own.phases(attempt) {
+                let place = if spent == Spent::Travel {
+                    route
+                } else {
+                    callee
+                };
+                consider(from, to.min(attempt.over), spent, place);
+            }
+        }
+        let (time, spent, place) = longest;
+        let mut reason = String::new();
+        // A short step does not explain a failure.
+        if time > Span::ZERO && (own.operation.is_success() || time * 4 > self.latency) {
+            reason = format!(
+                "The longest step was {}: {}.",
+                spent.says(place, &own.plan.shape),
+                duration(time)
+            );
+        }
+        if let Some(throttling) = self.throttling() {
+            reason = throttling.reason;
+        } else if let (Place::Process(process), Spent::Work) = (place, spent)
+            && let Some(quota) = self.quota(process)
+        {
+            reason = format!("{reason} {} stayed within {quota}.", self.label(process));
+        }
+        self.timed("Response after", reason, Tone::Plain)
+    }
+}

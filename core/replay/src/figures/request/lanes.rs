@@ -1,0 +1,502 @@
+//! Turns the call tree of a request into rows, and ranks them for figures that cannot show all.
+
+use netsplit_base::panel::Tone;
+use netsplit_base::sort;
+use netsplit_base::time::Instant;
+use netsplit_engine::payload::Payload;
+use netsplit_engine::vocabulary::{Outcome, Status};
+
+use super::examples::{Example, Finding};
+use super::journey::{Attempt, Call, Outage, Task};
+use super::notes::{Fact, Note};
+use super::traced::Traced;
+use super::{Lane, Spent, duration, times};
+use netsplit_scenario::internal::RaceKind;
+
+const MAX_LANES: usize = 40;
+/// More parallel calls to one node share a row.
+const MAX_PARALLEL: usize = 3;
+/// More sequential rounds of calls to one node share a row.
+const MAX_ROUNDS: usize = 8;
+/// The maximum number of calls that the row of a group draws.
+const MAX_STRANDS: usize = 100;
+/// An attempt below this ratio of the time axis is drawn as a single event.
+const BRIEF: f64 = 0.06;
+
+/// The rows of the requests, and the number of rows left out. `last` is the last event.
+pub(super) fn of(traced: &[Traced<'_>], example: &Example, last: Instant) -> (Vec<Lane>, u32) {
+    let scale = (last - traced[0].operation.arrived).as_secs().max(1e-9);
+    let mut lanes = Vec::new();
+    for own in traced {
+        let finding = if own.number == example.request {
+            &example.finding
+        } else {
+            &Finding::Latency
+        };
+        let mut builder = Builder {
+            own,
+            finding,
+            scale,
+            unplaced: own.notes.iter().collect(),
+            lanes: &mut lanes,
+        };
+        builder.request();
+    }
+    rank(&mut lanes, scale);
+    let omitted = lanes.len().saturating_sub(MAX_LANES) as u32;
+    lanes.retain(|lane| (lane.rank as usize) < MAX_LANES);
+    (lanes, omitted)
+}
+
+/// Failures come first, then effects and long rows. A row never ranks before its parent.
+fn rank(lanes: &mut [Lane], scale: f64) {
+    let mut weights = vec![0.0; lanes.len()];
+    let mut path = Vec::new();
+    for (index, lane) in lanes.iter().enumerate() {
+        let bonus = match lane.tone {
+            _ if lane.depth == 0 => 9.0,
+            Tone::Bad if lane.from == lane.to => 2.0,
+            Tone::Bad => 0.7,
+            Tone::Good => 0.6,
+            Tone::Busy => 0.5,
+            Tone::Plain => 0.0,
+        };
+        let weight = bonus + ((lane.to - lane.from) / scale).min(1.0);
+        path.truncate(lane.depth as usize);
+        path.push(index);
+        for &row in &path {
+            weights[row] = weight.max(weights[row]);
+        }
+    }
+    let mut order: Vec<_> = (0..lanes.len()).collect();
+    sort::by(&mut order, |one, other| {
+        weights[*other].total_cmp(&weights[*one])
+    });
+    for (index, rank) in order.into_iter().zip(0..) {
+        lanes[index].rank = rank;
+    }
+}
+
+struct Builder<'a> {
+    own: &'a Traced<'a>,
+    finding: &'a Finding,
+    /// Length of the time axis, in seconds.
+    scale: f64,
+    unplaced: Vec<&'a Note>,
+    lanes: &'a mut Vec<Lane>,
+}
+
+impl<'a> Builder<'a> {
+    fn push(
+        &mut self,
+        depth: u32,
+        label: &str,
+        (from, to): (Instant, Instant),
+        (text, tone): (String, Tone),
+    ) -> &mut Lane {
+        let index = self.lanes.len();
+        self.lanes.push(Lane {
+            depth,
+            label: label.to_owned(),
+            from: from.as_secs(),
+            to: to.min(self.own.horizon).as_secs(),
+            text,
+            tone,
+            ..Lane::default()
+        });
+        &mut self.lanes[index]
+    }
+
+    fn wait(
+        &mut self,
+        depth: u32,
+        label: &str,
+        (from, to, spent): (Instant, Instant, Spent),
+        what: &str,
+    ) {
+        let text = format!("{what} {}", duration(to - from));
+        let tone = if spent == Spent::Backoff {
+            Tone::Plain
+        } else {
+            Tone::Busy
+        };
+        let lane = self.push(depth, label, (from, to), (text, tone));
+        lane.segments.push((lane.from, lane.to, spent));
+    }
+
+    fn take(&mut self, belongs: &dyn Fn(&Note) -> bool) -> Vec<&'a Note> {
+        self.unplaced.extract_if(.., |note| belongs(note)).collect()
+    }
+
+    fn outcome(&self, outcome: Option<Outcome>, (from, to): (Instant, Instant)) -> (String, Tone) {
+        let time = duration(to.min(self.own.horizon) - from);
+        match outcome {
+            None => (format!("no response after {time}"), Tone::Busy),
+            Some(Outcome::Success) => (time, Tone::Plain),
+            Some(other) => {
+                let tone = if other.is_failure() {
+                    Tone::Bad
+                } else {
+                    Tone::Plain
+                };
+                let time = if from == to { "" } else { &time };
+                (joined(other.word(), " after ", time), tone)
+            }
+        }
+    }
+
+    fn request(&mut self) {
+        let (own, first) = (self.own, self.lanes.len());
+        let span = (own.operation.arrived, own.operation.completed);
+        let root = own.journey.calls.first();
+        let is_direct = root.is_some_and(
+            |call| matches!(call.attempts[..], [only] if (only.sent, only.over) == span),
+        );
+        if !is_direct {
+            let client = &own.plan.shape.topology.nodes[usize::from(own.operation.client)];
+            self.push(
+                0,
+                &client.label,
+                span,
+                self.outcome(own.operation.outcome, span),
+            );
+        }
+        if let Some(call) = root {
+            self.call(call, u32::from(!is_direct));
+        }
+        let head = &mut self.lanes[first];
+        head.label = format!("#{} {}", own.number, head.label);
+        head.text = joined(own.kind, ": ", &head.text);
+        if let Some((committed, published)) = own.outbox() {
+            self.wait(
+                1,
+                "outbox",
+                (committed.at, published.at, Spent::Queue),
+                "event waits",
+            );
+            if let Some(outage) = own.outage(published.process, (committed.at, published.at)) {
+                let (broker, text) = (
+                    own.plan.process_label(published.process),
+                    format!("{} for", outage.status.word()),
+                );
+                self.wait(
+                    2,
+                    broker,
+                    (outage.from, outage.to, Spent::Standstill),
+                    &text,
+                );
+            }
+        }
+        let background: Vec<_> = own.journey.background().collect();
+        self.calls(&background, 1);
+        for note in std::mem::take(&mut self.unplaced) {
+            self.push(
+                1,
+                own.plan.process_label(note.process),
+                (note.at, note.at),
+                note.fact.describe(),
+            );
+        }
+        let missing = match self.finding {
+            Finding::MissingEvent => "the event is never published",
+            Finding::PhantomEvent => "the event has no row",
+            _ => return,
+        };
+        let end = span.1.min(own.horizon);
+        self.push(1, "result", (end, end), (missing.to_owned(), Tone::Bad));
+    }
+
+    /// Calls in the order of their start. Fan-outs and long series of calls to one node are grouped.
+    fn calls(&mut self, calls: &[&Call], depth: u32) {
+        for series in calls.chunk_by(|one, next| one.route == next.route) {
+            let rounds = || series.chunk_by(|one, next| one.from == next.from);
+            let (total, count) = (series.len(), rounds().count());
+            if count
+                > if series[0].is_awaited {
+                    MAX_ROUNDS
+                } else {
+                    MAX_PARALLEL
+                }
+            {
+                let text = if count == total {
+                    format!("{total} calls in turn")
+                } else {
+                    format!("{total} calls in {count} rounds")
+                };
+                self.group(series, depth, &text, true);
+                continue;
+            }
+            let mut done = 0;
+            for round in rounds() {
+                if round.len() <= MAX_PARALLEL {
+                    for call in round {
+                        self.call(call, depth);
+                    }
+                } else if count == 1 {
+                    self.group(round, depth, &format!("{total} calls in parallel"), true);
+                } else {
+                    let text = format!("calls {}\u{2013}{}", done + 1, done + round.len());
+                    self.group(round, depth, &text, false);
+                }
+                done += round.len();
+            }
+        }
+    }
+
+    /// One row for many calls. The slowest call that failed, was retried or was hedged follows it, and so may the last to end.
+    fn group(&mut self, calls: &[&Call], depth: u32, text: &str, shows_last: bool) {
+        let (own, shape) = (self.own, &self.own.plan.shape);
+        let Some(last) = calls.iter().max_by_key(|call| call.to) else {
+            return;
+        };
+        let node = &shape.topology.nodes[usize::from(shape.routes[usize::from(last.route)].to)];
+        let text = match calls.iter().filter(|call| call.has_failed()).count() {
+            0 => text.to_owned(),
+            failed => format!("{text}, {failed} failed"),
+        };
+        let lane = self.push(
+            depth,
+            &node.label,
+            (calls[0].from, last.to),
+            (text, Tone::Plain),
+        );
+        lane.target = Some((node.name.clone(), node.label.clone()));
+        let sample = calls.iter().step_by(calls.len().div_ceil(MAX_STRANDS));
+        lane.calls = sample.map(|call| strand(own, call)).collect();
+        let unusual = calls
+            .iter()
+            .filter(|call| call.attempts.len() > 1 || call.has_failed());
+        let unusual = unusual.max_by_key(|call| call.to - call.from);
+        if let Some(call) = unusual {
+            self.call(call, depth + 1);
+        }
+        if shows_last && unusual.is_none_or(|call| call.to < last.to) {
+            self.call(last, depth + 1);
+        }
+    }
+
+    fn call(&mut self, call: &Call, depth: u32) {
+        let mut waits = call.waits.iter().peekable();
+        for attempt in call.attempts.iter().map(Some).chain([None]) {
+            while let Some(wait) =
+                waits.next_if(|wait| attempt.is_none_or(|next| wait.from < next.sent))
+            {
+                let label = if wait.spent == Spent::Backoff {
+                    "backoff"
+                } else {
+                    "pool or limit"
+                };
+                self.wait(depth, label, (wait.from, wait.to, wait.spent), "waits");
+            }
+            if let Some(attempt) = attempt {
+                self.attempt(call, attempt, depth);
+            }
+        }
+    }
+
+    fn attempt(&mut self, call: &Call, attempt: &Attempt, depth: u32) {
+        let (own, index, span) = (self.own, self.lanes.len(), (attempt.sent, attempt.over));
+        let task = own.task(attempt);
+        // The row of the lease shows the release.
+        if depth > 0 && task.is_some_and(|task| matches!(task.payload, Some(Payload::Unlock(1..))))
+        {
+            return;
+        }
+        let shape = &own.plan.shape;
+        let node = &shape.topology.nodes[usize::from(shape.routes[usize::from(call.route)].to)];
+        let process = attempt
+            .to
+            .map(|process| &shape.topology.processes[process as usize]);
+        let (name, label) =
+            process.map_or((&node.name, &node.label), |own| (&own.name, &own.label));
+        let lane = self.push(depth, label, span, self.outcome(attempt.outcome, span));
+        lane.target = Some((name.clone(), label.clone()));
+        if let Some(process) = attempt.to {
+            self.timeline(index, attempt, process);
+        }
+        if let Some(task) = task {
+            let calls: Vec<_> = task
+                .calls
+                .iter()
+                .map(|call| &own.journey.calls[*call])
+                .collect();
+            self.calls(&calls, depth + 1);
+            self.effects(index, task);
+            self.lease(index, task);
+        }
+        let role = match attempt.number {
+            _ if attempt.to.is_none() => "not sent".to_owned(),
+            _ if call.is_hedge(attempt) => "hedge".to_owned(),
+            2.. => format!("retry {}", attempt.number - 1),
+            _ => String::new(),
+        };
+        let lane = &mut self.lanes[index];
+        lane.text = joined(&role, ": ", &lane.text);
+        if !role.is_empty() && lane.tone == Tone::Plain {
+            lane.tone = Tone::Busy;
+        }
+    }
+
+    /// Adds how an attempt spent its time: queueing and work, outages, throttling and lost packets.
+    fn timeline(&mut self, index: usize, attempt: &Attempt, process: u32) {
+        let own = self.own;
+        let seconds =
+            |(from, to, spent): (Instant, Instant, Spent)| (from.as_secs(), to.as_secs(), spent);
+        let lane = &mut self.lanes[index];
+        lane.segments = own.phases(attempt).into_iter().map(seconds).collect();
+        if let Some(Outage { from, to, status }) = own.outage(process, own.served(attempt)) {
+            lane.segments.push(seconds((from, to, Spent::Standstill)));
+            lane.text = match status {
+                Status::Paused if attempt.outcome == Some(Outcome::Success) => {
+                    format!("paused {} of {}", duration(to - from), lane.text)
+                }
+                Status::Paused => format!("paused {}; {}", duration(to - from), lane.text),
+                _ => format!("{}; {}", status.word(), lane.text),
+            };
+        }
+        if attempt.outcome == Some(Outcome::Cancelled)
+            && lane
+                .segments
+                .iter()
+                .any(|own| own.2 == Spent::Work && own.1 > lane.to + BRIEF * self.scale)
+        {
+            lane.text.push_str("; work continues");
+        }
+        let (depth, throttled) = (lane.depth + 1, own.throttled(attempt));
+        if let Some((first, last)) = throttled.first().zip(throttled.last()) {
+            let text = format!("used up: throttled {}", times(throttled.len()));
+            let lane = self.push(depth, "CPU quota", (first.0, last.1), (text, Tone::Busy));
+            lane.segments.extend(
+                throttled
+                    .iter()
+                    .map(|&(from, to)| seconds((from, to, Spent::Standstill))),
+            );
+        }
+        let is_packet = |note: &Note| {
+            matches!(note.fact, Fact::Packet(number, _) if number == attempt.number)
+                && note.process == process
+                && (attempt.sent..=attempt.over).contains(&note.at)
+        };
+        for note in self.take(&is_packet) {
+            self.push(depth, "network", (note.at, note.at), note.fact.describe());
+        }
+    }
+
+    /// Adds what a task read and wrote.
+    fn effects(&mut self, index: usize, task: &Task) {
+        let own = self.own;
+        let notes = self.take(&|note| own.is_effect_of(note, task));
+        let main = notes.iter().max_by_key(|note| note.fact.precedence());
+        let main = main.map(|note| (note.at, note.fact.describe()));
+        let Some((at, (mut text, mut tone))) =
+            main.or_else(|| Some((task.left, self.response(task)?)))
+        else {
+            return;
+        };
+        let lane = &mut self.lanes[index];
+        if matches!(task.payload, Some(Payload::Event(_)))
+            && notes
+                .iter()
+                .any(|note| matches!(note.fact, Fact::Duplicate))
+        {
+            "same event again".clone_into(&mut text);
+        }
+        if task.token() > 0 {
+            text = format!("token {}: {text}", task.token());
+        }
+        let is_race = matches!(
+            self.finding,
+            Finding::Race(RaceKind::LostUpdate(_) | RaceKind::WriteSkew)
+        );
+        let is_brief = (lane.to - lane.from) / self.scale < BRIEF;
+        let is_received = task.response.is_some() && task.left.as_secs() <= lane.to;
+        for note in notes {
+            if let Fact::Transaction(access) = &note.fact
+                && !(access.reads.is_empty() || access.writes.is_empty())
+            {
+                if is_received {
+                    lane.text = format!("read {}", access.reads);
+                }
+                if is_race {
+                    tone = Tone::Bad;
+                }
+            }
+        }
+        if is_received && (is_brief || !task.mutates || lane.tone == Tone::Bad) {
+            (lane.text, lane.tone) = (text, tone);
+        } else {
+            let depth = lane.depth + 1;
+            self.push(depth, "", (at, at), (text, tone));
+        }
+    }
+
+    /// The effect of a task that only its response shows.
+    fn response(&self, task: &Task) -> Option<(String, Tone)> {
+        let (outcome, value) = task.response?;
+        if task.is_deduplicated {
+            return Some(("key known: not executed again".to_owned(), Tone::Good));
+        }
+        let shape = &self.own.plan.shape;
+        let node = self.own.node(task.process);
+        let has_duplicate =
+            matches!(self.finding, Finding::Duplicate(other) if self.own.node(*other) == node);
+        if outcome != Outcome::Success || !(shape.traits[node].is_store || has_duplicate) {
+            return None;
+        }
+        match (task.mutates, value) {
+            (true, _) if shape.peer_routes[node].is_some() => {
+                Some(("write acknowledged".to_owned(), Tone::Good))
+            }
+            (true, _) => Some(Fact::Stored.describe()),
+            _ if !matches!(self.finding, Finding::Evidence(..)) => None,
+            (false, 0) => Some(("read no value".to_owned(), Tone::Busy)),
+            (false, _) => Some((
+                format!("read {value}, written by #{}", value - 1),
+                Tone::Busy,
+            )),
+        }
+    }
+
+    /// Extends the row of a granted lock to the end of its lease.
+    fn lease(&mut self, index: usize, task: &Task) {
+        let Some(token) = self.own.granted(task) else {
+            return;
+        };
+        let end = self.unplaced.iter().position(|note| {
+            matches!(note.fact, Fact::LeaseEnded(_))
+                && note.at > task.left
+                && self.own.node(note.process) == self.own.node(task.process)
+        });
+        let end = end.map(|position| self.unplaced.remove(position));
+        let lane = &mut self.lanes[index];
+        let how = end.map(|note| note.fact.describe().0).unwrap_or_default();
+        lane.text = joined(&format!("lock, token {token}"), ": ", &how);
+        lane.tone = Tone::Busy;
+        if let Some(end) = end {
+            lane.to = end.at.as_secs();
+            lane.segments
+                .push((task.left.as_secs(), lane.to, Spent::Rest));
+        }
+    }
+}
+
+/// How one call of a group spent its time. The first segment is the whole call, in the neutral colour of a wait.
+fn strand(own: &Traced<'_>, call: &Call) -> Vec<(f64, f64, Spent)> {
+    let seconds = |at: Instant| at.min(call.to).min(own.horizon).as_secs();
+    let mut phases = vec![(call.from, call.to, Spent::Backoff)];
+    for attempt in &call.attempts {
+        phases.extend(own.phases(attempt));
+    }
+    let segment = |(from, to, spent)| (seconds(from), seconds(to), spent);
+    phases.into_iter().map(segment).collect()
+}
+
+/// Joins two texts, either of which may be empty.
+pub(super) fn joined(first: &str, separator: &str, second: &str) -> String {
+    let separator = if first.is_empty() || second.is_empty() {
+        ""
+    } else {
+        separator
+    };
+    [first, separator, second].concat()
+}

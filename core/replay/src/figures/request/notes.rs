@@ -1,0 +1,152 @@
+//! What a request did to data, locks and events, and which of its packets were lost.
+
+use netsplit_base::panel::Tone;
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::Facts;
+use netsplit_engine::vocabulary::{LeaseChange, Observed, TransactionChange, written_by};
+use netsplit_machines::events::EventChange;
+use netsplit_machines::transactions::database::Abort;
+
+use super::examples::Finding;
+use netsplit_scenario::internal::Access;
+use netsplit_scenario::internal::RaceKind;
+use netsplit_scenario::internal::accesses;
+
+/// The maximum number of notes of one request.
+const MAX_NOTES: usize = 200;
+
+#[derive(Clone, Debug)]
+pub(super) struct Note {
+    pub(super) at: Instant,
+    pub(super) process: u32,
+    pub(super) fact: Fact,
+}
+
+#[derive(Clone, Debug)]
+pub(super) enum Fact {
+    Stored,
+    Transaction(Access),
+    Duplicate,
+    StaleWrite,
+    /// True if the lease expired, false if the lock was released.
+    LeaseEnded(bool),
+    Published,
+    /// A packet of this attempt, to or from the note's process.
+    Packet(u16, &'static str),
+    Other(&'static str, Tone),
+}
+
+impl Fact {
+    /// Of the facts about the same write, the one with the highest precedence is shown. 0 for other facts.
+    pub(super) fn precedence(&self) -> u8 {
+        match self {
+            Self::Stored => 1,
+            Self::Transaction(access) if access.violates.is_some() => 4,
+            Self::Transaction(_) | Self::Published => 2,
+            Self::Duplicate | Self::StaleWrite => 3,
+            _ => 0,
+        }
+    }
+
+    pub(super) fn describe(&self) -> (String, Tone) {
+        let (text, tone) = match self {
+            Self::Stored => ("write committed", Tone::Good),
+            Self::Transaction(access) => match access.abort {
+                None if access.writes.is_empty() => {
+                    return (format!("read {}", access.reads), Tone::Plain);
+                }
+                None => {
+                    let tone = if access.violates.is_some() {
+                        Tone::Bad
+                    } else {
+                        Tone::Good
+                    };
+                    return (format!("commit {}", access.writes), tone);
+                }
+                Some(Abort::Declined) => ("declined: a precondition is false", Tone::Plain),
+                Some(Abort::Conflict) => ("aborted: conflict", Tone::Busy),
+                Some(Abort::Deadlock) => ("aborted: deadlock", Tone::Busy),
+                Some(Abort::Overflow) => ("aborted: integer overflow", Tone::Bad),
+                Some(Abort::Outdated) => ("stale, write rejected", Tone::Good),
+            },
+            Self::Duplicate => ("same write committed again", Tone::Bad),
+            Self::StaleWrite => ("stale, write accepted", Tone::Bad),
+            Self::LeaseEnded(true) => ("lease expired", Tone::Busy),
+            Self::LeaseEnded(false) => ("released", Tone::Plain),
+            Self::Published => ("event published", Tone::Good),
+            Self::Packet(_, text) => (*text, Tone::Busy),
+            Self::Other(text, tone) => (*text, *tone),
+        };
+        (text.to_owned(), tone)
+    }
+}
+
+/// The notes of a request, in the order of time.
+pub(super) fn of(facts: &Facts<'_>, request: u32, finding: &Finding) -> Vec<Note> {
+    let focus = match finding {
+        Finding::Race(RaceKind::LostUpdate(item)) => Some(*item),
+        _ => None,
+    };
+    let mut notes = Vec::new();
+    let mut add = |at, process, fact| notes.push(Note { at, process, fact });
+    for access in accesses(facts, request, focus) {
+        add(access.at, access.process, Fact::Transaction(access));
+    }
+    observations(facts, request, &mut add);
+    super::packets::note(facts, request, &mut add);
+    notes.truncate(MAX_NOTES);
+    netsplit_base::sort::by_key(&mut notes, |note| note.at);
+    notes
+}
+
+fn observations(facts: &Facts<'_>, own: u32, add: &mut dyn FnMut(Instant, u32, Fact)) {
+    const LOST: Fact = Fact::Other("acknowledged write lost", Tone::Bad);
+    let shape = &facts.plan.shape;
+    let mut events = Vec::new();
+    for seen in &facts.recording.observations {
+        let node = shape.processes[seen.process as usize].node;
+        let fact = match seen.what {
+            Observed::Stored { value, .. } if value == written_by(own) => {
+                match shape.peer_routes[usize::from(node)] {
+                    Some(_) => Fact::Other("write stored", Tone::Plain),
+                    None => Fact::Stored,
+                }
+            }
+            Observed::Lost { value, .. } if value == written_by(own) => LOST,
+            Observed::Transaction {
+                request,
+                change: TransactionChange::Lost { .. },
+            } if request == own => LOST,
+            Observed::Repeated { request } if request == own => Fact::Duplicate,
+            Observed::Outdated {
+                request,
+                refused: false,
+                ..
+            } if request == own && !shape.traits[usize::from(node)].takes_events => {
+                Fact::StaleWrite
+            }
+            Observed::Lease { request, change } if request == own => match change {
+                LeaseChange::Granted { .. } => continue,
+                _ => Fact::LeaseEnded(change == LeaseChange::Expired),
+            },
+            Observed::Event { event, change } => match change {
+                EventChange::Published { request } if request == own => {
+                    events.push((node, event));
+                    Fact::Published
+                }
+                // A new leader of a broker reuses the numbers of lost events.
+                EventChange::Published { .. } => {
+                    events.retain(|known| *known != (node, event));
+                    continue;
+                }
+                _ if events.iter().all(|known| known.1 != event) => continue,
+                EventChange::Handled => Fact::Other("event handled", Tone::Good),
+                EventChange::Dead { .. } => Fact::Other("event dead-lettered", Tone::Bad),
+                EventChange::Expired { .. } => Fact::Other("event expired", Tone::Bad),
+                _ => continue,
+            },
+            _ => continue,
+        };
+        add(seen.at, seen.process, fact);
+    }
+}

@@ -1,0 +1,385 @@
+//! Splits the recording of a router into epochs, one for each placement of its keys.
+
+use netsplit_base::luck::mixed;
+use netsplit_base::sort;
+use netsplit_base::time::Instant;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{Course, Moment, ratio};
+use netsplit_engine::plan::{Capacity, Plan};
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::{Observed, Status};
+
+use super::{Flow, KeyRange, Layout, Ring, Shard};
+use crate::figures::replicas::settings_at;
+use crate::figures::{Body, Source};
+use netsplit_scenario::internal::RouterSettings;
+use netsplit_scenario::internal::counted;
+use netsplit_scenario::node_kinds::router::params::Division;
+
+/// In place of a shard: the recording does not say which shard owns the key.
+const UNKNOWN: u16 = u16::MAX;
+/// Keys that are sampled for a ring or for ranges.
+const MAX_KEYS: usize = 1000;
+/// Keys that are listed for modulo hashing.
+const MODULO_KEYS: usize = 48;
+
+/// The time from one placement to the next.
+#[derive(Debug, Default)]
+struct Epoch {
+    start: Instant,
+    /// The figure at its start, without ranges.
+    figure: Ring,
+    /// Sampled keys, in order, each with the time of its move.
+    keys: Vec<(KeyRange, Instant)>,
+    /// The times at which each shard lost and gained a key.
+    moves: Vec<[Vec<Instant>; 2]>,
+}
+
+#[derive(Debug)]
+pub(super) struct Index {
+    routes: Vec<u16>,
+    epochs: Vec<Epoch>,
+}
+
+/// A migration of one key: time, key, old shard and new shard.
+type Move = (Instant, u32, u16, u16);
+
+impl Index {
+    pub(super) fn new(plan: &Plan, recording: &Recording, node: u32) -> Self {
+        let (routes, epochs) = (Vec::new(), Vec::new());
+        let mut index = Self { routes, epochs };
+        let Some(first) = settings_at::<RouterSettings>(plan, node, Instant::ZERO) else {
+            return index;
+        };
+        index.routes.clone_from(&first.routes);
+        let process = plan.shape.topology.nodes[node as usize].first;
+        // Each placement with its start, its key counts and its migrations.
+        let mut placements: Vec<(Instant, Vec<u32>, Vec<Move>)> = Vec::new();
+        let mut owners = observed_owners(plan, recording, node, first);
+        for seen in recording
+            .observations
+            .iter()
+            .filter(|seen| seen.process == process)
+        {
+            if let Observed::Placed { shard: 0, .. } = seen.what {
+                placements.push((seen.at, Vec::new(), Vec::new()));
+            }
+            match (seen.what, placements.last_mut()) {
+                (Observed::Placed { keys, .. }, Some(last)) => last.1.push(keys),
+                (Observed::Moved { key, from, to }, Some(last)) => {
+                    last.2.push((seen.at, key, from, to));
+                }
+                _ => {}
+            }
+        }
+        for (_, key, from, _) in placements.iter().flat_map(|own| &own.2).rev() {
+            owners[*key as usize] = *from;
+        }
+        // A restart or a new migration rate repeats the placement.
+        let settings = |at| settings_at::<RouterSettings>(plan, node, at).unwrap_or(first);
+        placements.dedup_by(|next, last| {
+            let is_same = next.1 == last.1 && settings(next.0).by == settings(last.0).by;
+            if is_same {
+                last.2.append(&mut next.2);
+            }
+            is_same
+        });
+        let mut counts = placements
+            .first()
+            .map(|own| own.1.clone())
+            .unwrap_or_default();
+        for (start, wanted, moves) in &placements {
+            let shards = (0..).zip(counts.iter().zip(wanted));
+            let shards = shards.map(|(place, (before, after))| Shard {
+                id: first.shard(plan, place).name.clone(),
+                name: first.shard(plan, place).label.clone(),
+                before: *before,
+                after: *after,
+                ..Shard::default()
+            });
+            let mut epoch = Epoch::new(settings(*start), shards.collect(), &owners, moves);
+            epoch.start = *start;
+            index.epochs.push(epoch);
+            for (_, key, from, to) in moves {
+                owners[*key as usize] = *to;
+                counts[*from as usize] = counts[*from as usize].saturating_sub(1);
+                counts[*to as usize] += 1;
+            }
+        }
+        index
+    }
+
+    fn add_load(&self, moment: &Moment<'_>, place: usize, shard: &mut Shard) {
+        let (course, route) = (Course::of(moment.recording), self.routes[place] as usize);
+        let (bin, shape) = (course.before(moment.at), &moment.plan.shape);
+        let attempts = &moment.recording.routes[route].attempts;
+        let calls = course.sum(bin, |bin| u64::from(attempts[bin]));
+        shard.rate = ratio(calls, course.time_before(bin) / 1e9).max(0.0);
+        let node = shape.routes[route].to as usize;
+        let capacity = Capacity::of(moment.plan, node);
+        for process in shape.topology.nodes[node].processes() {
+            let bins = &moment.recording.processes[process as usize].bins;
+            let area = course.sum(bin, |bin| bins[bin].slot_area);
+            let busy = capacity
+                .as_ref()
+                .and_then(|own| own.utilisation(area, 1, course.range_before(bin)));
+            shard.utilisation = shard.utilisation.max(busy.unwrap_or(0.0));
+            shard.is_up |= moment.status(process) == Status::Up;
+        }
+    }
+}
+
+/// Whether a node is a router when the run starts.
+pub(super) fn is_router(plan: &Plan, node: u32) -> bool {
+    plan.settings[0].nodes[node as usize]
+        .machine_as::<RouterSettings>()
+        .is_some()
+}
+
+/// The initial shard of each key: computed where the placement has no random salt, else the first shard that served the key.
+fn observed_owners(
+    plan: &Plan,
+    recording: &Recording,
+    node: u32,
+    settings: &RouterSettings,
+) -> Vec<u16> {
+    if layout(settings) != Layout::Ring {
+        return settings.places(0);
+    }
+    let mut owners = vec![UNKNOWN; settings.keys as usize];
+    let mut is_routed = vec![false; recording.operations.len()];
+    let shard_of = |store| {
+        let mut routes = settings.routes.iter();
+        routes.position(|route| plan.shape.routes[*route as usize].to == store)
+    };
+    let calls = &recording.store_calls;
+    for calls in calls.chunk_by(|one, next| {
+        (one.request, one.key, one.invoked) == (next.request, next.key, next.invoked)
+    }) {
+        // Several calls at once are a scatter-gather query, which says nothing about the owner.
+        let ([call], Some(is_routed)) = (calls, is_routed.get_mut(calls[0].request as usize))
+        else {
+            continue;
+        };
+        *is_routed |= u32::from(call.store) == node;
+        if let Some(owner) = owners.get_mut(call.key as usize)
+            && *is_routed
+            && *owner == UNKNOWN
+            && let Some(shard) = shard_of(call.store)
+        {
+            *owner = shard as u16;
+        }
+    }
+    owners
+}
+
+fn layout(settings: &RouterSettings) -> Layout {
+    match settings.by {
+        Division::Modulo => Layout::Modulo,
+        Division::Range => Layout::Ranges,
+        Division::Ring | Division::Region => Layout::Ring,
+    }
+}
+
+/// The position of a key on the ring, as `Placement::Ring` hashes it.
+pub fn ring_position(key: u32) -> u32 {
+    (mixed(1 << 63 | u64::from(key)) >> 32) as u32
+}
+
+impl Epoch {
+    fn new(settings: &RouterSettings, shards: Vec<Shard>, owners: &[u16], moves: &[Move]) -> Self {
+        let mut epoch = Self::default();
+        let layout = layout(settings);
+        let mut targets = if layout == Layout::Ring {
+            owners.to_vec()
+        } else {
+            settings.places(0)
+        };
+        let mut moved_at = vec![Instant::NEVER; owners.len()];
+        epoch.moves = vec![Default::default(); shards.len()];
+        for (at, key, from, to) in moves {
+            (targets[*key as usize], moved_at[*key as usize]) = (*to, *at);
+            epoch.moves[*from as usize][0].push(*at);
+            epoch.moves[*to as usize][1].push(*at);
+        }
+        let mut matrix = vec![0; shards.len() * shards.len()];
+        let mut sample: Vec<(u32, u32, Instant)> = Vec::new();
+        for (key, (from, to)) in (0..).zip(owners.iter().zip(&targets)) {
+            if *from != UNKNOWN {
+                matrix[*from as usize * shards.len() + *to as usize] += u32::from(from != to);
+                let position = if layout == Layout::Ring {
+                    ring_position(key)
+                } else {
+                    key
+                };
+                sample.push((position, key, moved_at[key as usize]));
+            }
+        }
+        sort::ascending(&mut sample);
+        if layout == Layout::Modulo {
+            sample.truncate(MODULO_KEYS);
+        }
+        epoch.add_keys(layout, &sample, owners, &targets);
+        let figure = &mut epoch.figure;
+        for (cell, keys) in matrix.into_iter().enumerate().filter(|(_, keys)| *keys > 0) {
+            let (from, to) = ((cell / shards.len()) as u16, (cell % shards.len()) as u16);
+            figure.flows.push(Flow { from, to, keys });
+            figure.moving += keys;
+        }
+        // The run may end before the last key of a ring has moved.
+        let gained = shards
+            .iter()
+            .map(|shard| shard.after.saturating_sub(shard.before));
+        figure.moving = figure.moving.max(gained.sum());
+        (figure.layout, figure.shards) = (layout, shards);
+        (figure.heading, figure.caption) = describe(settings, figure);
+        epoch
+    }
+
+    /// Turns the sampled keys (position, key, time of its move) into adjacent ranges.
+    fn add_keys(
+        &mut self,
+        layout: Layout,
+        sample: &[(u32, u32, Instant)],
+        owners: &[u16],
+        targets: &[u16],
+    ) {
+        let mut start = 0.0;
+        for chunk in sample.chunks(sample.len().div_ceil(MAX_KEYS).max(1)) {
+            let (position, key, at) = chunk[chunk.len() - 1];
+            let end = (f64::from(position) + 1.0)
+                / if layout == Layout::Ring {
+                    4_294_967_296.0
+                } else {
+                    1.0
+                };
+            let (from, to) = (owners[key as usize], targets[key as usize]);
+            self.keys.push((
+                KeyRange {
+                    start,
+                    end,
+                    from,
+                    to,
+                    has_moved: false,
+                },
+                at,
+            ));
+            start = end;
+        }
+        if let (Layout::Ring, Some((first, _))) = (layout, self.keys.first_mut()) {
+            // The arc of the first key begins at the last key, before the top of the ring.
+            first.start = start - 1.0;
+        }
+    }
+}
+
+/// The heading and the caption.
+fn describe(settings: &RouterSettings, figure: &Ring) -> (String, String) {
+    let in_use = settings.in_use.len();
+    let (heading, rule) = match figure.layout {
+        Layout::Modulo => (
+            format!("Modulo hashing: shard = (key mod {in_use}) + 1"),
+            "With modulo hashing, consecutive keys go to the shards in turn.",
+        ),
+        Layout::Ranges => (
+            "Range partitioning".to_owned(),
+            "Each shard owns one contiguous range of keys.",
+        ),
+        Layout::Ring => (
+            format!(
+                "Consistent hashing: {} per shard",
+                counted(settings.points, "virtual node", "virtual nodes")
+            ),
+            "Each key belongs to the next virtual node clockwise on the hash ring.",
+        ),
+    };
+    let Some(first) = figure.flows.first() else {
+        return (heading, rule.to_owned());
+    };
+    let [from, to] = [first.from, first.to].map(|shard| &figure.shards[shard as usize]);
+    let reason = match figure.layout {
+        Layout::Modulo => {
+            "every key whose remainder changes, even between existing shards".to_owned()
+        }
+        Layout::Ranges => "those between an old and a new split point".to_owned(),
+        Layout::Ring if to.before == 0 && figure.flows.iter().all(|flow| flow.to == first.to) => {
+            format!(
+                "only those on the arcs that the new shard takes over ({})",
+                to.name
+            )
+        }
+        Layout::Ring
+            if from.after == 0 && figure.flows.iter().all(|flow| flow.from == first.from) =>
+        {
+            format!(
+                "only those on the arcs of the removed shard ({})",
+                from.name
+            )
+        }
+        Layout::Ring => "those on the arcs that change owner".to_owned(),
+    };
+    let percent = f64::from(figure.moving) * 100.0 / f64::from(settings.keys);
+    (
+        heading,
+        format!(
+            "{} % of the keys move: {reason}.",
+            Unit::Count.print(percent.round())
+        ),
+    )
+}
+
+impl Source for Index {
+    fn at(&self, moment: &Moment<'_>) -> (Body, String) {
+        let begun = self
+            .epochs
+            .partition_point(|epoch| epoch.start <= moment.at);
+        let Some(epoch) = self.epochs[..begun].last() else {
+            let mut figure = Ring::default();
+            figure.caption += "The router has not assigned any keys to shards yet.";
+            return (Body::Ring(figure.clone()), figure.caption);
+        };
+        let mut figure = epoch.figure.clone();
+        let so_far = |times: &Vec<Instant>| times.partition_point(|at| *at <= moment.at) as u32;
+        for (place, (shard, [lost, gained])) in
+            figure.shards.iter_mut().zip(&epoch.moves).enumerate()
+        {
+            shard.keys = (shard.before + so_far(gained)).saturating_sub(so_far(lost));
+            figure.moved += so_far(gained);
+            self.add_load(moment, place, shard);
+        }
+        figure.moved = figure.moved.min(figure.moving);
+        for (key, at) in &epoch.keys {
+            let has_moved = *at <= moment.at;
+            match figure.ranges.last_mut() {
+                Some(last)
+                    if figure.layout != Layout::Modulo
+                        && (last.from, last.to, last.has_moved)
+                            == (key.from, key.to, has_moved) =>
+                {
+                    last.end = key.end;
+                }
+                _ => figure.ranges.push(KeyRange { has_moved, ..*key }),
+            }
+        }
+        let mut text = format!("{}. {}", figure.heading, figure.caption);
+        if figure.moving > 0 {
+            text = format!(
+                "{text} Migrated so far: {} of {}.",
+                figure.moved,
+                counted(figure.moving, "key", "keys")
+            );
+        }
+        if let Some(busiest) = figure
+            .shards
+            .iter()
+            .max_by(|one, other| one.rate.total_cmp(&other.rate))
+            .filter(|shard| shard.rate > 0.0)
+        {
+            text = format!(
+                "{text} The busiest shard is {}, with {:.0} calls/s.",
+                busiest.name, busiest.rate
+            );
+        }
+        (Body::Ring(figure), text)
+    }
+}

@@ -1,0 +1,393 @@
+//! An index of the transactions of one coordinator, or of the orders of all ledgers.
+
+use netsplit_base::internal::SortedMap;
+use netsplit_base::panel::Tone;
+use netsplit_base::sort;
+use netsplit_base::time::{Instant, SECOND, Span};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{Entry, Observation, Recording, What};
+use netsplit_engine::vocabulary::{CommitmentChange, MessageKind, Observed, RequestKind, Status};
+use netsplit_machines::events::EventChange;
+
+use super::state::State;
+use super::{Protocol, ledgers};
+use netsplit_scenario::internal::CoordinatorSettings;
+
+/// A transaction that stays open gives way to newer ones after this time.
+const MAX_FEATURED: Span = Span(10 * SECOND);
+
+/// The same for an order, which stays open for ever once an event is lost.
+const MAX_FEATURED_ORDER: Span = Span(2 * SECOND);
+
+/// Of the retries of a message, the first few and the last are kept.
+const MAX_RETRIES: usize = 3;
+
+#[derive(Debug)]
+pub(super) struct Index {
+    pub(super) protocol: Protocol,
+    /// The processes that take part in a transaction, by step, unless it is routed to shards.
+    participants: Vec<u32>,
+    /// In the order in which they started.
+    pub(super) records: Vec<Record>,
+    /// The position of the longest transaction of each second.
+    featured: Vec<usize>,
+    /// By process: the number of locks from an instant on.
+    pub(super) locks: Vec<Vec<(Instant, u32)>>,
+    /// By process: its status from an instant on.
+    pub(super) statuses: Vec<Vec<(Instant, Status)>>,
+}
+
+/// One transaction.
+#[derive(Debug, Default)]
+pub(super) struct Record {
+    pub(super) request: u32,
+    pub(super) started: Instant,
+    /// [`Instant::NEVER`] if it stays open.
+    pub(super) ended: Instant,
+    /// Its processes. The coordinator comes first.
+    pub(super) lanes: Vec<u32>,
+    /// The process of each step.
+    pub(super) participants: Vec<u32>,
+    pub(super) changes: Vec<Change>,
+    /// Empty unless it is featured.
+    pub(super) messages: Vec<Message>,
+    /// The incarnation of the coordinator that started it.
+    life: u16,
+    /// The steps that hold a lock, as a bit mask.
+    locked: u32,
+    /// When each of its events was published (true) or delivered (false).
+    events: Vec<(Instant, RequestKind, bool)>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Change {
+    pub(super) at: Instant,
+    pub(super) process: u32,
+    pub(super) state: State,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Message {
+    pub(super) from: u32,
+    pub(super) to: u32,
+    pub(super) sent: Instant,
+    pub(super) arrives: Instant,
+    pub(super) kind: MessageKind,
+    pub(super) topic: Option<RequestKind>,
+    pub(super) is_lost: bool,
+}
+
+impl Index {
+    pub(super) fn new(plan: &Plan, recording: &Recording, node: u32) -> Self {
+        let protocol = Protocol::of(plan, node).unwrap_or(Protocol::Choreography);
+        let coordinator = plan.settings[0].nodes[node as usize].machine_as::<CoordinatorSettings>();
+        let orchestrator = plan.orchestrator(plan.shape.topology.nodes[node as usize].first);
+        let steps = coordinator.map(|own| &own.parts);
+        let participants = match steps.or(orchestrator.map(|own| &own.steps)) {
+            Some(steps) => steps.iter().map(|step| plan.participant(*step)).collect(),
+            None => ledgers(plan),
+        };
+        let mut index = Self {
+            protocol,
+            participants,
+            records: Vec::new(),
+            featured: Vec::new(),
+            locks: vec![Vec::new(); plan.shape.processes.len()],
+            statuses: vec![Vec::new(); plan.shape.processes.len()],
+        };
+        // The record of each transaction id, and of each event of a broker.
+        let mut ids = SortedMap::new();
+        for seen in &recording.observations {
+            index.observe(plan, seen, (node, &mut ids));
+        }
+        if protocol == Protocol::Choreography {
+            index.records.retain(|record| !record.changes.is_empty());
+        }
+        index.feature();
+        index.read_trace(plan, recording);
+        index
+    }
+
+    fn observe(
+        &mut self,
+        plan: &Plan,
+        seen: &Observation,
+        (node, ids): (u32, &mut SortedMap<u64, usize>),
+    ) {
+        let is_order = self.protocol == Protocol::Choreography;
+        if let Observed::Event { event, change } = seen.what
+            && is_order
+        {
+            let broker = plan.shape.processes[seen.process as usize].node;
+            let key = (u64::from(broker) + 1) << 32 | u64::from(event.0);
+            let is_new = matches!(change, EventChange::Published { .. });
+            if let EventChange::Published { request } = change {
+                let record = self.open(seen, request.into(), ids);
+                ids.insert(key, record);
+            }
+            if let Some(record) = ids.get(&key)
+                && (is_new || matches!(change, EventChange::Delivered { .. }))
+            {
+                self.records[*record]
+                    .events
+                    .push((seen.at, event.topic(), is_new));
+            }
+        }
+        if let Observed::Commitment {
+            transaction,
+            change: CommitmentChange::Routed { part, route },
+        } = seen.what
+            && let Some(record) = ids.get(&transaction).filter(|_| !is_order)
+        {
+            let shard = plan.shape.routes[route as usize].to as usize;
+            self.records[*record].participants[part as usize] =
+                plan.shape.topology.nodes[shard].first;
+        }
+        let Some((id, state)) = State::of(seen.what) else {
+            return;
+        };
+        let is_own = match seen.what {
+            Observed::Order { .. } => is_order,
+            _ => !is_order && id >> 32 == u64::from(node),
+        };
+        if is_own {
+            if state == State::Voting {
+                ids.remove(&id);
+            }
+            let record = self.open(seen, id, ids);
+            self.change(record, seen, state);
+        }
+    }
+
+    /// The position of a transaction, which starts now if it is new.
+    fn open(&mut self, seen: &Observation, id: u64, ids: &mut SortedMap<u64, usize>) -> usize {
+        let position = *ids.entry(id).or_insert(self.records.len());
+        if position == self.records.len() {
+            self.records.push(Record {
+                request: id as u32,
+                started: seen.at,
+                lanes: vec![seen.process],
+                participants: self.participants.clone(),
+                ..Record::default()
+            });
+        }
+        position
+    }
+
+    fn change(&mut self, mut position: usize, seen: &Observation, state: State) {
+        let Observation { at, process, what } = *seen;
+        if let Observed::Commitment { change, .. } = what {
+            if let CommitmentChange::Begun { life } = change {
+                self.records[position].life = life;
+            }
+            if let CommitmentChange::Part { life, part, .. }
+            | CommitmentChange::Lost { life, part } = change
+            {
+                // A coordinator that has restarted may have begun the same request again.
+                let request = self.records[position].request;
+                let is_it = |one: &Record| one.request == request && one.life == life;
+                position = self.records[..=position]
+                    .iter()
+                    .rposition(is_it)
+                    .unwrap_or(position);
+                let locked = &mut self.records[position].locked;
+                if (*locked >> part & 1 == 1) != state.holds_lock() {
+                    *locked ^= 1 << part;
+                    let locks = &mut self.locks[process as usize];
+                    let held = locks.last().map_or(0, |(_, held)| *held);
+                    let now = if state.holds_lock() {
+                        held + 1
+                    } else {
+                        held.saturating_sub(1)
+                    };
+                    locks.push((at, now));
+                }
+            }
+        }
+        let record = &mut self.records[position];
+        if record.state(process, at) != Some(state) {
+            record.changes.push(Change { at, process, state });
+        }
+    }
+
+    fn feature(&mut self) {
+        for position in 0..self.records.len() {
+            let is_open = self.outcome(&self.records[position], Instant::NEVER) == Tone::Busy;
+            let record = &mut self.records[position];
+            let last = record.changes.last().map_or(record.started, |one| one.at);
+            let stays_open = match self.protocol {
+                Protocol::Commit(_) => record.locked != 0,
+                Protocol::Orchestration | Protocol::Choreography => is_open,
+            };
+            record.ended = if stays_open { Instant::NEVER } else { last };
+            let record = &self.records[position];
+            let rival = self.featured.last().map(|last| &self.records[*last]);
+            match rival.filter(|rival| rival.started.0 / SECOND == record.started.0 / SECOND) {
+                Some(rival) if self.rank(rival) >= self.rank(record) => continue,
+                Some(_) => drop(self.featured.pop()),
+                None => {}
+            }
+            self.featured.push(position);
+        }
+    }
+
+    /// Inconsistent transactions are the most telling, and then long ones.
+    fn rank(&self, record: &Record) -> (bool, Span) {
+        let is_broken = self.outcome(record, Instant::NEVER) == Tone::Bad;
+        (is_broken, record.ended.since(record.started))
+    }
+
+    fn read_trace(&mut self, plan: &Plan, recording: &Recording) {
+        let mut requests = SortedMap::new();
+        for position in &self.featured {
+            let record = &mut self.records[*position];
+            requests.insert(u64::from(record.request), *position);
+            let changed = record.changes.iter().map(|change| change.process);
+            for process in record.participants.iter().copied().chain(changed) {
+                if !record.lanes.contains(&process) {
+                    record.lanes.push(process);
+                }
+            }
+        }
+        for entry in &recording.entries {
+            match entry.what {
+                What::Status { process, status } => {
+                    self.statuses[process as usize].push((entry.at, status));
+                }
+                What::Sent { request, .. } | What::Lost { request, .. } => {
+                    if let Some(position) = requests.get(&request.into()) {
+                        self.records[*position].trace(plan, entry, self.protocol);
+                    }
+                }
+                _ => {}
+            }
+        }
+        for position in &self.featured {
+            let record = &mut self.records[*position];
+            sort::by_key(&mut record.changes, |change| change.at);
+            let arrivals = record.messages.iter().map(|message| message.arrives);
+            record.ended = arrivals.fold(record.ended, Instant::max);
+        }
+    }
+
+    /// The oldest featured transaction that is open, or else the latest.
+    pub(super) fn featured(&self, at: Instant) -> Option<&Record> {
+        let max = match self.protocol {
+            Protocol::Choreography => MAX_FEATURED_ORDER,
+            Protocol::Commit(_) | Protocol::Orchestration => MAX_FEATURED,
+        };
+        let record = |position: &usize| &self.records[*position];
+        let started = self
+            .featured
+            .partition_point(|one| record(one).started <= at);
+        let latest = self.featured[..started].iter().rev().map(record);
+        let recent = latest.clone().take_while(|one| at.since(one.started) < max);
+        let open = recent.filter(|one| one.ended > at).last();
+        open.or(latest.clone().next())
+    }
+
+    /// Good if it is committed, busy if it is open, plain if it is rolled back, and bad if it is left inconsistent.
+    pub(super) fn outcome(&self, record: &Record, at: Instant) -> Tone {
+        let has = |state| record.has(state, at);
+        let all = |states: &[Option<State>]| {
+            let mut steps = record.participants.iter();
+            steps.all(|process| states.contains(&record.state(*process, at)))
+        };
+        let mut steps = record.participants.iter();
+        let is_locked =
+            steps.any(|process| record.state(*process, at).is_some_and(State::holds_lock));
+        let undone = [None, Some(State::Refused), Some(State::Compensated)];
+        match self.protocol {
+            Protocol::Commit(_)
+                if has(State::Committed) && (has(State::Aborted) || has(State::Lost)) =>
+            {
+                Tone::Bad
+            }
+            Protocol::Commit(_) if is_locked => Tone::Busy,
+            Protocol::Commit(_) if has(State::Committed) => Tone::Good,
+            Protocol::Commit(_) if has(State::Aborted) || has(State::DecidedAbort) => Tone::Plain,
+            Protocol::Orchestration if has(State::Completed) => Tone::Good,
+            Protocol::Orchestration if has(State::RolledBack) => Tone::Plain,
+            Protocol::Orchestration if has(State::GivenUp) => Tone::Bad,
+            Protocol::Choreography if all(&[Some(State::Done)]) => Tone::Good,
+            Protocol::Choreography if has(State::Refused) && all(&undone) => Tone::Plain,
+            _ => Tone::Busy,
+        }
+    }
+}
+
+impl Record {
+    pub(super) fn state(&self, process: u32, at: Instant) -> Option<State> {
+        let mut changes = self.changes.iter();
+        let last = changes.rfind(|one| one.process == process && one.at <= at);
+        last.map(|one| one.state)
+    }
+
+    pub(super) fn has(&self, state: State, at: Instant) -> bool {
+        self.changes
+            .iter()
+            .any(|one| one.state == state && one.at <= at)
+    }
+
+    /// Takes a message of its request, if that runs between its processes.
+    fn trace(&mut self, plan: &Plan, entry: &Entry, protocol: Protocol) {
+        let (link, kind, arrives, is_lost) = match entry.what {
+            What::Sent {
+                link,
+                kind,
+                arrives,
+                ..
+            } => (link, kind, arrives, false),
+            What::Lost { link, kind, .. } => (link, kind, entry.at, true),
+            _ => return,
+        };
+        let link = &plan.shape.topology.links[link as usize];
+        let (from, to, sent) = (link.from, link.to, entry.at);
+        let is_inside = self.lanes.contains(&from) && self.lanes.contains(&to);
+        let is_same = |one: &Message| (one.from, one.to, one.kind) == (from, to, kind);
+        if !is_inside || sent < self.started || kind.is_response() {
+            return;
+        }
+        let mut earlier = self.messages.iter_mut();
+        if let Some(lost) = earlier.rfind(|one| is_lost && is_same(one) && one.arrives == sent) {
+            lost.is_lost = true;
+            return;
+        }
+        if self.messages.iter().filter(|one| is_same(one)).count() > MAX_RETRIES
+            && let Some(last) = self.messages.iter().rposition(is_same)
+        {
+            self.messages.remove(last);
+        }
+        if kind == MessageKind::Refused
+            && protocol != Protocol::Orchestration
+            && self.state(from, sent).is_none()
+        {
+            self.changes.push(Change {
+                at: sent,
+                process: from,
+                state: State::VotedNo,
+            });
+        }
+        self.messages.push(Message {
+            from,
+            to,
+            sent,
+            arrives,
+            kind,
+            topic: self.topic(from == self.lanes[0], sent, arrives),
+            is_lost,
+        });
+    }
+
+    /// The topic of an event that the broker delivers at `sent`, or publishes once it has arrived.
+    fn topic(&self, is_delivery: bool, sent: Instant, arrives: Instant) -> Option<RequestKind> {
+        let found = self.events.iter().find(|(at, _, is_published)| {
+            if is_delivery {
+                !is_published && *at == sent
+            } else {
+                *is_published && *at >= arrives
+            }
+        });
+        found.map(|(_, topic, _)| *topic)
+    }
+}

@@ -1,0 +1,298 @@
+//! The transaction figure: a sequence diagram of one two-phase commit or saga, with the locks that its participants hold.
+//!
+//! Transactions are too many and too short to watch them all. The figure follows the longest one of each second, which is the one that
+//! blocks or compensates if any does.
+
+mod caption;
+mod index;
+mod state;
+
+use netsplit_base::panel::Tone;
+use netsplit_base::sort;
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::Moment;
+use netsplit_engine::plan::Plan;
+use netsplit_machines::transactions::two_phase::Phases;
+use serde::{Deserialize, Serialize};
+
+use super::consensus::{Caption, elapsed, fraction, outage};
+use super::{Body, Family, Source, Subject};
+use index::{Index, Record};
+use netsplit_scenario::internal::CoordinatorSettings;
+use netsplit_scenario::internal::LedgerSettings;
+
+pub(super) const FAMILY: Family = Family {
+    word: "transaction",
+    subjects,
+    prepare: |plan, recording, subject| Box::new(Index::new(plan, recording, subject.index)),
+};
+
+/// The number of recent transactions whose outcome is shown.
+const RECENT: usize = 40;
+
+/// The data of the transaction figure: a sequence diagram of one distributed commit or saga. Positions on its time axis run
+/// from 0 to 1, and long waits are compressed.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Transaction {
+    /// The caption that explains the transaction's state at this instant.
+    pub caption: Caption,
+    /// A title that names the request shown, with its start time and age.
+    pub title: String,
+    /// One lane (lifeline) for the coordinator, orchestrator or broker, and one for each participant.
+    pub lanes: Vec<Lane>,
+    /// The messages exchanged between the lanes, up to the instant shown.
+    pub arrows: Vec<Arrow>,
+    /// The position of the current instant on the time axis, from 0 to 1; `None` unless the transaction is in progress.
+    pub now: Option<f64>,
+    /// The outcomes of the latest transactions, oldest first: `Good` if committed, `Busy` if in progress, `Plain` if rolled
+    /// back, `Bad` if left inconsistent.
+    pub recent: Vec<Tone>,
+    /// The legend labels of committed and rolled-back transactions.
+    pub outcomes: [String; 2],
+}
+
+/// A process that takes part in the transaction.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Lane {
+    /// The name of the lane's process or node, as used in fault targets.
+    #[serde(default)]
+    pub id: String,
+    /// The process's display label.
+    pub name: String,
+    /// The process's fault status: `down`, `paused` or `partitioned`; empty if it is healthy.
+    pub fault: String,
+    /// Number of locks that the process holds, across all transactions of this coordinator.
+    pub locks: u32,
+    /// The process's protocol states during this transaction, in time order.
+    pub states: Vec<Period>,
+    /// The intervals in which the process was down or paused.
+    pub outages: Vec<Period>,
+}
+
+/// An interval that a process spent in one state.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Period {
+    /// The start position on the figure's time axis, from 0 to 1.
+    pub from: f64,
+    /// The end position on the figure's time axis, from 0 to 1.
+    pub to: f64,
+    /// The display name of the state.
+    pub label: String,
+    /// The severity, which selects the colour.
+    pub tone: Tone,
+}
+
+/// A message between two processes in the transaction's sequence diagram.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Arrow {
+    /// The sender's lane index, and the send time as a position from 0 to 1 on the time axis.
+    pub from: (u32, f64),
+    /// The receiver's lane index, and the arrival time as a position from 0 to 1 on the time axis.
+    pub to: (u32, f64),
+    /// The message's progress from sender (0) to receiver (1).
+    pub progress: f64,
+    /// True if the message was lost.
+    pub is_lost: bool,
+    /// The protocol's name for this message type.
+    pub label: String,
+    /// The display style: `Good` for a positive reply, `Bad` for a rejection.
+    pub tone: Tone,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Protocol {
+    Commit(Phases),
+    Orchestration,
+    Choreography,
+}
+
+impl Protocol {
+    fn of(plan: &Plan, node: u32) -> Option<Self> {
+        let first = plan.shape.topology.nodes[node as usize].first;
+        let settings = &plan.settings[0].nodes[node as usize];
+        if let Some(coordinator) = settings.machine_as::<CoordinatorSettings>() {
+            return Some(Self::Commit(coordinator.phases));
+        }
+        if plan.orchestrator(first).is_some() {
+            return Some(Self::Orchestration);
+        }
+        // All ledgers take part in every order, so the first stands for them all.
+        matches!(*ledgers(plan), [one, _, ..] if one == first).then_some(Self::Choreography)
+    }
+}
+
+fn ledgers(plan: &Plan) -> Vec<u32> {
+    let nodes = plan.nodes_with::<LedgerSettings>();
+    nodes.map(|(node, _)| node.first).collect()
+}
+
+fn subjects(plan: &Plan) -> Vec<Subject> {
+    let nodes = (0..).zip(&plan.shape.topology.nodes);
+    let subjects = nodes.filter_map(|(index, node)| {
+        let title = match Protocol::of(plan, index)? {
+            Protocol::Commit(Phases::Three) => format!("3PC: {}", node.label),
+            Protocol::Commit(_) => format!("2PC: {}", node.label),
+            Protocol::Orchestration => format!("Saga: {}", node.label),
+            Protocol::Choreography => "Choreographed saga".to_owned(),
+        };
+        let name = node.name.clone();
+        Some(Subject { name, title, index })
+    });
+    subjects.collect()
+}
+
+/// A time axis on which the distance between two events grows with the logarithm of the time between them.
+struct Axis {
+    /// Each event and its distance from the first.
+    events: Vec<(Instant, f64)>,
+    length: f64,
+}
+
+impl Axis {
+    fn new(record: &Record, at: Instant) -> Self {
+        let mut times = vec![record.started];
+        times.extend(record.changes.iter().map(|change| change.at));
+        times.extend(
+            record
+                .messages
+                .iter()
+                .flat_map(|one| [one.sent, one.arrives]),
+        );
+        sort::ascending(&mut times);
+        let mut axis = Self {
+            events: Vec::new(),
+            length: 1.0,
+        };
+        let mut last = (record.started, 0.0);
+        for time in times {
+            last = (time, last.1 + Self::gap(last.0, time));
+            axis.events.push(last);
+        }
+        // The axis grows with the transaction, and leaves room for the label of the last state.
+        axis.length = (axis.x(at) + 3.0).max(12.0).min(last.1.max(2.0)) * 1.2;
+        axis
+    }
+
+    fn gap(from: Instant, to: Instant) -> f64 {
+        libm::log1p(to.since(from).as_millis()).min(3.5)
+    }
+
+    fn x(&self, at: Instant) -> f64 {
+        let next = self.events.partition_point(|(time, _)| *time <= at);
+        let (time, x) = self.events[next.saturating_sub(1)];
+        let further = match self.events.get(next) {
+            Some((until, end)) => (end - x) * fraction(time, *until, at),
+            None => self.length * Self::gap(time, at) / 3.5,
+        };
+        (x + further) / self.length
+    }
+}
+
+impl Source for Index {
+    fn at(&self, moment: &Moment<'_>) -> (Body, String) {
+        let at = moment.at;
+        let started = &self.records[..self.records.partition_point(|one| one.started <= at)];
+        let recent = started[started.len().saturating_sub(RECENT)..].iter();
+        let outcomes = match self.protocol {
+            Protocol::Commit(_) => ["committed", "aborted"],
+            Protocol::Orchestration | Protocol::Choreography => ["completed", "compensated"],
+        };
+        let mut figure = Transaction {
+            recent: recent.map(|one| self.outcome(one, at)).collect(),
+            outcomes: outcomes.map(str::to_owned),
+            ..Transaction::default()
+        };
+        if let Some(record) = self.featured(at) {
+            self.show(&mut figure, moment, record);
+            figure.caption = caption::of(self, record, &figure.lanes, at);
+        } else {
+            let reason = "The sequence diagram starts with the first write request.".to_owned();
+            figure.caption = Caption::new(Tone::Plain, "No transaction yet".to_owned(), reason);
+        }
+        let description = figure.caption.description();
+        (Body::Transaction(figure), description)
+    }
+}
+
+impl Index {
+    fn show(&self, figure: &mut Transaction, moment: &Moment<'_>, record: &Record) {
+        let (at, axis) = (moment.at, Axis::new(record, moment.at));
+        let until = at.min(record.ended);
+        let x = |time| axis.x(time).min(1.0);
+        let (age, start) = (elapsed(record.started, until), record.started.as_secs());
+        figure.title = format!("Request {}: {age} from {start:.3} s", record.request);
+        figure.now = (at < record.ended).then(|| x(at));
+        let period = |from, to: Option<Instant>, (label, tone): (&str, Tone)| Period {
+            from: x(from),
+            to: to.map_or(figure.now.unwrap_or(1.0), x),
+            label: label.to_owned(),
+            tone,
+        };
+        for process in record.lanes.iter().copied() {
+            let mut lane = self.lane(moment, record, process);
+            let own = record.changes.iter().filter(|one| one.process == process);
+            let mut changes = own.filter(|one| one.at <= at).peekable();
+            while let Some(change) = changes.next() {
+                let end = changes.peek().map(|next| next.at);
+                lane.states
+                    .push(period(change.at, end, change.state.label()));
+            }
+            let statuses = &self.statuses[process as usize];
+            let first = statuses.partition_point(|(time, _)| *time <= record.started);
+            let last = statuses.partition_point(|(time, _)| *time <= until);
+            for index in first.saturating_sub(1)..last {
+                let (from, status) = statuses[index];
+                let end = statuses[..last].get(index + 1).map(|(time, _)| *time);
+                let down = outage(status).map(|word| period(from, end, (word, Tone::Bad)));
+                lane.outages.extend(down);
+            }
+            figure.lanes.push(lane);
+        }
+        let lane = |process| {
+            record
+                .lanes
+                .iter()
+                .take_while(|one| **one != process)
+                .count() as u32
+        };
+        for message in record.messages.iter().filter(|one| one.sent <= at) {
+            let (label, tone) = state::message_label(message.kind, self.protocol);
+            let topic = message
+                .topic
+                .map(|topic| moment.plan.shape.topic_name(topic));
+            figure.arrows.push(Arrow {
+                from: (lane(message.from), x(message.sent)),
+                to: (lane(message.to), x(message.arrives)),
+                progress: if message.arrives <= at {
+                    1.0
+                } else {
+                    fraction(message.sent, message.arrives, at)
+                },
+                is_lost: message.is_lost && message.arrives <= at,
+                label: topic.unwrap_or(label).to_owned(),
+                tone,
+            });
+        }
+    }
+
+    fn lane(&self, moment: &Moment<'_>, record: &Record, process: u32) -> Lane {
+        let links = moment.plan.shape.topology.links.iter();
+        let mut links = links.zip(&moment.conditions.links);
+        let ends = [(record.lanes[0], process), (process, record.lanes[0])];
+        let is_cut = links.any(|(link, state)| state.cut && ends.contains(&(link.from, link.to)));
+        let fault = outage(moment.status(process)).or(is_cut.then_some("partitioned"));
+        let locks = &self.locks[process as usize];
+        let known = locks.partition_point(|(time, _)| *time <= moment.at);
+        Lane {
+            id: super::process_id(moment, process),
+            name: moment.name(process).to_owned(),
+            fault: fault.unwrap_or_default().to_owned(),
+            locks: locks[..known].last().map_or(0, |(_, count)| *count),
+            ..Lane::default()
+        }
+    }
+}

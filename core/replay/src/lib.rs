@@ -1,0 +1,13 @@
+//! The state of a Netsplit run at any instant. `netsplit-model` is the API of this crate.
+//!
+//! Nothing here can change a result, so it is compiled apart from the model.
+
+// Determinism: no module may make an exception to `clippy.toml`.
+#![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
+
+mod deprecated;
+
+pub mod figures;
+#[doc(hidden)]
+pub mod internal;
+pub mod replay;

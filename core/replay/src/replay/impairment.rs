@@ -1,0 +1,69 @@
+//! Effects of faults on processes and links that keep working: delays, errors, losses, wrong clocks.
+
+use netsplit_base::frame::{Impairment, Kind};
+use netsplit_base::time::Span;
+use netsplit_base::unit::Unit;
+use netsplit_engine::kernel::{LinkCondition, ProcessCondition};
+
+/// The impairments of a process.
+pub fn of_process(condition: &ProcessCondition) -> Vec<Impairment> {
+    let slow = (condition.slowness != 1.0).then(|| Impairment {
+        kind: Kind::Slow,
+        says: format!("processing takes {}x as long", condition.slowness),
+    });
+    let faulty = (condition.errors > 0.0).then(|| Impairment {
+        kind: Kind::Faulty,
+        says: format!("{} of requests fail", Unit::Share.print(condition.errors)),
+    });
+    let wrong = condition.clock_offset != 0 || condition.clock_rate != 1.0;
+    let clock = wrong.then(|| {
+        let offset = condition.clock_offset as f64 / 1e9;
+        Impairment {
+            kind: Kind::Clock,
+            says: format!(
+                "clock skew: offset {offset:+} s, rate {}x",
+                condition.clock_rate
+            ),
+        }
+    });
+    [slow, faulty, clock].into_iter().flatten().collect()
+}
+
+/// The links of a route, taken together.
+#[derive(Clone, Default)]
+pub struct RouteLinks {
+    pub all: u32,
+    pub cut: u32,
+    /// Longest time that is added to messages.
+    pub extra: Span,
+    /// Largest share of transmissions that is lost.
+    pub loss: f64,
+}
+
+impl RouteLinks {
+    /// Takes another link into account.
+    pub fn take(&mut self, link: &LinkCondition) {
+        self.all += 1;
+        self.cut += u32::from(link.cut);
+        self.extra = self.extra.max(link.extra);
+        self.loss = self.loss.max(link.loss);
+    }
+
+    /// The fraction of links that are partitioned.
+    pub fn cut(&self) -> f64 {
+        f64::from(self.cut) / f64::from(self.all.max(1))
+    }
+
+    /// The impairments of the route, each as on the worst of its links.
+    pub fn impairments(&self) -> Vec<Impairment> {
+        let slow = (self.extra > Span(0)).then(|| Impairment {
+            kind: Kind::Slow,
+            says: format!("{} of added latency", self.extra),
+        });
+        let lossy = (self.loss > 0.0).then(|| Impairment {
+            kind: Kind::Lossy,
+            says: format!("{} packet loss", Unit::Share.print(self.loss)),
+        });
+        [slow, lossy].into_iter().flatten().collect()
+    }
+}

@@ -1,0 +1,277 @@
+//! Formats the trace as log lines.
+
+use std::iter;
+
+use netsplit_base::panel::{EventKind, LogLine, Sought};
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::Facts;
+use netsplit_engine::recording::{Entry, Observation, Recording, What};
+use netsplit_engine::vocabulary::{MessageKind, NO_REQUEST, Status};
+
+use super::Replay;
+use netsplit_scenario::evaluation;
+
+/// True for faults, states of processes, lost messages and requests that failed.
+fn is_notable(entry: &Entry) -> bool {
+    match entry.what {
+        What::Fault { .. } | What::Status { .. } | What::Lost { .. } => true,
+        What::Completed { outcome, .. } => !outcome.is_success(),
+        _ => false,
+    }
+}
+
+/// True if an entry is of that kind.
+fn is_of(kind: EventKind, entry: &Entry) -> bool {
+    let own = match entry.what {
+        What::Sent { .. } | What::Received { .. } | What::Lost { .. } => EventKind::Message,
+        What::Invoked { .. } | What::Completed { .. } => EventKind::Request,
+        What::Fault { .. } | What::Status { .. } => EventKind::Fault,
+        _ => EventKind::Step,
+    };
+    match kind {
+        EventKind::All => true,
+        EventKind::Notable => is_notable(entry),
+        _ => own == kind,
+    }
+}
+
+/// The request that an entry belongs to, if it belongs to one.
+fn request_of(entry: &Entry) -> Option<u32> {
+    let request = match entry.what {
+        What::Sent { request, .. }
+        | What::Received { request, .. }
+        | What::Lost { request, .. }
+        | What::Invoked { request }
+        | What::Completed { request, .. } => request,
+        _ => NO_REQUEST,
+    };
+    (request != NO_REQUEST).then_some(request)
+}
+
+impl Replay {
+    /// The run's human-readable event log around `at`: up to `lines` lines before that time, and as many after.
+    pub fn log(&self, at: Instant, lines: usize) -> Vec<LogLine> {
+        self.log_of(at, lines, &Sought::default())
+    }
+
+    /// Like [`Self::log`], but only the lines that match the filter.
+    pub fn log_of(&self, at: Instant, lines: usize, sought: &Sought) -> Vec<LogLine> {
+        let Recording {
+            entries,
+            observations,
+            ..
+        } = &*self.recording;
+        let middle = entries.partition_point(|entry| entry.at <= at);
+        let turn = observations.partition_point(|observation| observation.at <= at);
+        let told = |entry: &Entry| {
+            let wanted = is_of(sought.kind, entry) && self.is_about(sought.node, entry);
+            let line = wanted.then(|| self.tell(entry))?;
+            line.filter(|line| sought.has(line))
+        };
+        let facts = Facts::new(&self.plan, &self.recording);
+        let steps = [EventKind::All, EventKind::Notable, EventKind::Step];
+        let turned = |observation: &Observation| {
+            let own = self.plan.shape.processes[observation.process as usize].node;
+            let is_here = sought.node.is_none_or(|node| node == u32::from(own));
+            let wanted = steps.contains(&sought.kind) && is_here;
+            let line = wanted.then(|| self.tell_observed(&facts, observation))?;
+            line.filter(|line| sought.has(line))
+        };
+        let before = merged(
+            entries[..middle].iter().rev().filter_map(told),
+            observations[..turn].iter().rev().filter_map(turned),
+            |entry, turn| entry > turn,
+        );
+        let after = merged(
+            entries[middle..].iter().filter_map(told),
+            observations[turn..].iter().filter_map(turned),
+            |entry, turn| entry <= turn,
+        );
+        let mut log: Vec<_> = before.take(lines).collect();
+        log.reverse();
+        log.extend(after.take(lines));
+        log
+    }
+
+    /// A one-line summary of the events logged at exactly `at`: the first event, and a count of the others. `None` if nothing was
+    /// logged at that time.
+    pub fn told(&self, at: Instant) -> Option<String> {
+        const FEW: usize = 20;
+        let mut lines = self.log(at, FEW);
+        lines.retain(|line| line.at == at.as_secs());
+        let first = lines.first()?;
+        let more = match lines.len() {
+            1 => String::new(),
+            count => format!(", and {} more", count - 1),
+        };
+        Some(format!("{}: {}{more}", first.place, first.says))
+    }
+
+    /// The log lines in a time range: faults, status changes, lost messages, failed requests and protocol events. Delivered messages are
+    /// omitted.
+    pub fn events(&self, from: Instant, to: Instant) -> Vec<LogLine> {
+        let is_within = |at: Instant| (from..=to).contains(&at);
+        let facts = Facts::new(&self.plan, &self.recording);
+        let entries = self.recording.entries.iter();
+        let entries = entries
+            .filter(|entry| is_within(entry.at))
+            .filter(|entry| is_notable(entry));
+        let observations = self.recording.observations.iter();
+        let observations = observations.filter(|observation| is_within(observation.at));
+        merged(
+            entries.filter_map(|entry| self.tell(entry)),
+            observations.filter_map(|observation| self.tell_observed(&facts, observation)),
+            |entry, turn| entry <= turn,
+        )
+        .collect()
+    }
+
+    /// The log line of an observation, if an observer formats it.
+    fn tell_observed(&self, facts: &Facts<'_>, observation: &Observation) -> Option<LogLine> {
+        let mut tells = evaluation::all().flat_map(|observer| observer.tells);
+        let (says, bad) = tells.find_map(|tell| tell(facts, observation))?;
+        Some(LogLine {
+            at: observation.at.as_secs(),
+            place: self.plan.process_label(observation.process).to_owned(),
+            says,
+            bad,
+            request: None,
+        })
+    }
+
+    /// True if an entry involves the node. A fault involves its targets.
+    fn is_about(&self, node: Option<u32>, entry: &Entry) -> bool {
+        let Some(node) = node else { return true };
+        let shape = &self.plan.shape;
+        let hosts = |process: u32| u32::from(shape.processes[process as usize].node) == node;
+        let joins = |link: u32| {
+            let link = &shape.topology.links[link as usize];
+            hosts(link.from) || hosts(link.to)
+        };
+        match entry.what {
+            What::Sent { link, .. } | What::Received { link, .. } | What::Lost { link, .. } => {
+                joins(link)
+            }
+            What::Status { process, .. } => hosts(process),
+            What::Fault { fault, .. } => {
+                let fault = &self.plan.faults[fault as usize];
+                let mut links = fault.links.iter();
+                fault.processes.iter().any(|process| hosts(*process))
+                    || links.any(|link| joins(*link))
+            }
+            What::Invoked { request } | What::Completed { request, .. } => {
+                u32::from(self.recording.operations[request as usize].client) == node
+            }
+            _ => false,
+        }
+    }
+
+    /// An entry as a sentence.
+    fn tell(&self, entry: &Entry) -> Option<LogLine> {
+        let (place, says, bad) = match entry.what {
+            What::Sent {
+                link,
+                request,
+                kind,
+                attempt,
+                ..
+            } => (
+                self.plan.shape.topology.way(link),
+                format!("sends {}", about(kind, request, attempt)),
+                kind.is_bad(),
+            ),
+            What::Received {
+                link,
+                request,
+                kind,
+                attempt,
+            } => (
+                self.plan.shape.topology.way(link),
+                format!("delivers {}", about(kind, request, attempt)),
+                kind.is_bad(),
+            ),
+            What::Lost {
+                link,
+                request,
+                kind,
+                attempt,
+            } => (
+                self.plan.shape.topology.way(link),
+                format!("drops {}", about(kind, request, attempt)),
+                true,
+            ),
+            What::Status { process, status } => (
+                self.plan.process_label(process).to_owned(),
+                format!("is {}", status.word()),
+                !matches!(status, Status::Up | Status::Terminating | Status::Absent),
+            ),
+            What::Fault { fault, .. } if !self.plan.faults[fault as usize].does_something() => {
+                return None;
+            }
+            What::Fault { fault, begins } => {
+                let verb = if begins { "starts" } else { "ends" };
+                let label = self.fault_label(fault);
+                ("fault".to_owned(), format!("{label}: {verb}"), begins)
+            }
+            What::Invoked { request } => (self.client_of(request), self.asks(request), false),
+            What::Completed { request, outcome } => {
+                let says = format!("request {request} completes: {}", outcome.word());
+                (self.client_of(request), says, !outcome.is_success())
+            }
+            // A breaker is observed too; changes of load are left to the charts.
+            _ => return None,
+        };
+        Some(LogLine {
+            at: entry.at.as_secs(),
+            place,
+            says,
+            bad,
+            request: request_of(entry),
+        })
+    }
+
+    /// A fault in a few words, with its target if that was settled only when it began.
+    fn fault_label(&self, fault: u32) -> String {
+        let mut resolved_targets = self.recording.resolved_targets.iter();
+        match resolved_targets.find(|resolved_targets| resolved_targets.fault == fault) {
+            Some(resolved_targets) => resolved_targets.label(&self.plan),
+            None => self.plan.faults[fault as usize].label.clone(),
+        }
+    }
+
+    fn client_of(&self, request: u32) -> String {
+        let client = self.recording.operations[request as usize].client;
+        self.plan.shape.topology.nodes[client as usize]
+            .label
+            .clone()
+    }
+
+    fn asks(&self, request: u32) -> String {
+        let operation = &self.recording.operations[request as usize];
+        let verb = operation.kind.traits().says;
+        format!("{verb} key {}, request {request}", operation.key)
+    }
+}
+
+/// Merges two sorted sequences of lines. `first` compares their times.
+fn merged(
+    one: impl Iterator<Item = LogLine>,
+    other: impl Iterator<Item = LogLine>,
+    first: impl Fn(f64, f64) -> bool,
+) -> impl Iterator<Item = LogLine> {
+    let (mut one, mut other) = (one.peekable(), other.peekable());
+    iter::from_fn(move || match (one.peek(), other.peek()) {
+        (Some(own), Some(others)) if !first(own.at, others.at) => other.next(),
+        (None, Some(_)) => other.next(),
+        (Some(_), _) | (None, None) => one.next(),
+    })
+}
+
+/// A message in a few words.
+fn about(kind: MessageKind, request: u32, attempt: u16) -> String {
+    match (request, attempt) {
+        (NO_REQUEST, _) => kind.word().to_owned(),
+        (_, 0 | 1) => format!("{} for request {request}", kind.word()),
+        (_, again) => format!("{} for request {request}, attempt {again}", kind.word()),
+    }
+}

@@ -1,0 +1,346 @@
+//! Reconstructs the state of a run at any instant by folding its trace.
+//!
+//! Keyframes every few thousand entries make seeking cheap; the entries after a keyframe are applied one by one.
+
+#[doc(hidden)]
+pub(crate) mod impairment;
+mod log;
+#[doc(hidden)]
+pub mod narration;
+pub(crate) mod retries;
+
+use std::cell::OnceCell;
+use std::sync::{Arc, OnceLock};
+
+use netsplit_base::frame::{Flight, Frame, ProcessFrame, RouteFrame};
+use netsplit_base::panel::{Mark, StateTable, Tone};
+use netsplit_base::time::Instant;
+use netsplit_engine::kernel::Conditions;
+use netsplit_engine::observer::{Course, FlightState, Moment, NodeTable, State, ratio};
+use netsplit_engine::plan::{Capacity, Plan};
+use netsplit_engine::recording::Recording;
+
+use crate::figures::{Figure, FigureName, Figures};
+use impairment::RouteLinks;
+use netsplit_scenario::evaluation;
+use retries::{Repeat, Window};
+
+/// Entries between two keyframes.
+const KEYFRAME: usize = 2048;
+
+/// A seekable view of a recording, which reconstructs the state at any instant.
+#[derive(Debug)]
+pub struct Replay {
+    plan: Arc<Plan>,
+    recording: Arc<Recording>,
+    /// State tables, each with its node; built on first use.
+    tables: OnceLock<Vec<(u32, Box<dyn NodeTable>)>>,
+    figures: Figures,
+    keyframes: Vec<State>,
+}
+
+impl Clone for Replay {
+    fn clone(&self) -> Self {
+        Self {
+            plan: Arc::clone(&self.plan),
+            recording: Arc::clone(&self.recording),
+            tables: OnceLock::new(),
+            figures: Figures::of(&self.plan),
+            keyframes: self.keyframes.clone(),
+        }
+    }
+}
+
+/// The tables of every node.
+fn tables(plan: &Plan, recording: &Recording) -> Vec<(u32, Box<dyn NodeTable>)> {
+    let nodes = 0..plan.shape.topology.nodes.len() as u32;
+    let of_node = |node| {
+        let makers = evaluation::all().flat_map(|observer| observer.tables);
+        makers.filter_map(move |table| Some((node, table(plan, recording, node)?)))
+    };
+    nodes.flat_map(of_node).collect()
+}
+
+impl Replay {
+    /// Indexes a recording for seeking.
+    pub fn new(plan: Arc<Plan>, recording: Arc<Recording>) -> Self {
+        let mut state = State::start(&plan);
+        let mut keyframes = vec![state.clone()];
+        for entry in &recording.entries {
+            state.apply(&plan, entry, Instant::ZERO);
+            if state.applied.is_multiple_of(KEYFRAME) {
+                keyframes.push(state.clone());
+            }
+        }
+        Self {
+            tables: OnceLock::new(),
+            figures: Figures::of(&plan),
+            plan,
+            recording,
+            keyframes,
+        }
+    }
+
+    /// The system's state at `at`, without building a seekable replay. It reads the recording only up to `at`, so use it when one frame is enough.
+    pub fn first_frame(plan: &Arc<Plan>, recording: &Arc<Recording>, at: Instant) -> Frame {
+        Self::without_keyframes(plan, recording).frame(at)
+    }
+
+    /// Like [`Self::first_frame`], plus a figure from the same pass over the recording.
+    #[doc(hidden)]
+    pub fn first_frame_and_figure(
+        plan: &Arc<Plan>,
+        recording: &Arc<Recording>,
+        at: Instant,
+        id: &str,
+    ) -> (Frame, Option<Figure>) {
+        let replay = Self::without_keyframes(plan, recording);
+        replay.look(at, |moment| {
+            (replay.frame_of(moment), replay.figures.at(id, moment))
+        })
+    }
+
+    fn without_keyframes(plan: &Arc<Plan>, recording: &Arc<Recording>) -> Self {
+        Self {
+            tables: OnceLock::new(),
+            figures: Figures::of(plan),
+            plan: Arc::clone(plan),
+            recording: Arc::clone(recording),
+            keyframes: vec![State::start(plan)],
+        }
+    }
+
+    /// Tables of the internal state, such as replica logs, of the node with index `node` at time `at`. Events at exactly `at` are
+    /// already applied.
+    pub fn state_tables(&self, at: Instant, node: u32) -> Vec<StateTable> {
+        let all = self
+            .tables
+            .get_or_init(|| tables(&self.plan, &self.recording));
+        let own = all.iter().filter(|(of, _)| *of == node);
+        self.look(at, |moment| {
+            own.map(|(_, table)| table.at(moment)).collect()
+        })
+    }
+
+    /// The figures (visualisations of mechanisms) that are available for this run, the most specific first.
+    pub fn figures(&self) -> Vec<FigureName> {
+        self.figures.names()
+    }
+
+    /// The data of a figure at `at`. `id` is a full id such as `consensus:db`, or a family such as `consensus`, which
+    /// selects that family's first figure.
+    pub fn figure(&self, id: &str, at: Instant) -> Option<Figure> {
+        self.look(at, |moment| self.figures.at(id, moment))
+    }
+
+    /// The recording that is being replayed.
+    pub fn recording(&self) -> &Recording {
+        &self.recording
+    }
+
+    /// The state of the whole system at `at`, including the effects of events at exactly that time.
+    pub fn frame(&self, at: Instant) -> Frame {
+        self.look(at, |moment| self.frame_of(moment))
+    }
+
+    fn look<T>(&self, at: Instant, what: impl FnOnce(&Moment<'_>) -> T) -> T {
+        let state = self.state(at);
+        let conditions = self.plan.conditions(
+            |fault| state.active[fault],
+            &self.recording.resolved_targets,
+        );
+        what(&Moment {
+            plan: &self.plan,
+            recording: &self.recording,
+            at,
+            state: &state,
+            conditions: &conditions,
+        })
+    }
+
+    fn frame_of(&self, moment: &Moment<'_>) -> Frame {
+        let Moment {
+            at,
+            state,
+            conditions,
+            ..
+        } = *moment;
+        let (links, window) = (self.links(conditions), OnceCell::new());
+        Frame {
+            at: at.as_secs(),
+            window: Course::of(&self.recording).window().as_secs(),
+            processes: (0..state.processes.len() as u32)
+                .map(|process| process_frame(moment, process))
+                .collect(),
+            routes: (0..self.plan.shape.routes.len())
+                .map(|index| self.route(moment, &links[index], index, &window))
+                .collect(),
+            messages: state
+                .flights
+                .iter()
+                .filter(|flight| flight.arrives > at)
+                .map(|flight| flown(flight, at))
+                .collect(),
+            faults: (0..state.active.len() as u32)
+                .filter(|fault| state.active[*fault as usize])
+                .filter(|fault| self.recording.does_something(&self.plan, *fault))
+                .collect(),
+            cut: self.cut_within(conditions),
+        }
+    }
+
+    /// The partitioned links between processes of the same node.
+    fn cut_within(&self, conditions: &Conditions) -> Vec<u32> {
+        let shape = &self.plan.shape;
+        let links = shape
+            .topology
+            .links
+            .iter()
+            .zip(&conditions.links)
+            .enumerate();
+        let cut = links.filter(|(_, (link, condition))| {
+            condition.cut && shape.is_between_peers(link.route as u16)
+        });
+        cut.map(|(index, _)| index as u32).collect()
+    }
+
+    fn state(&self, at: Instant) -> State {
+        let entries = &self.recording.entries;
+        let wanted = entries.partition_point(|entry| entry.at <= at);
+        let nearest = (wanted / KEYFRAME).min(self.keyframes.len() - 1);
+        let mut state = self.keyframes[nearest].clone();
+        for entry in &entries[state.applied..wanted] {
+            state.apply(&self.plan, entry, at);
+        }
+        state
+    }
+
+    /// The links of each route, taken together.
+    fn links(&self, conditions: &Conditions) -> Vec<RouteLinks> {
+        let shape = &self.plan.shape;
+        let mut all = vec![RouteLinks::default(); shape.routes.len()];
+        let links = shape.topology.links.iter().zip(&conditions.links);
+        // A replica needs no network to reach itself.
+        for (link, condition) in links.filter(|(link, _)| link.from != link.to) {
+            all[link.route as usize].take(condition);
+        }
+        all
+    }
+
+    fn route(
+        &self,
+        moment: &Moment<'_>,
+        links: &RouteLinks,
+        index: usize,
+        window: &OnceCell<Window>,
+    ) -> RouteFrame {
+        let series = &self.recording.routes[index];
+        let course = Course::of(&self.recording);
+        let place = course.before(moment.at);
+        let sum = |counts: &[u32]| course.sum(place, |bin| u64::from(counts[bin]));
+        let known = |value: f64| if value.is_nan() { 0.0 } else { value };
+        let retrying = || {
+            let failures = sum(&series.failures);
+            Repeat::on(&self.plan, index).filter(|own| *own != Repeat::Hedge && failures > 0.0)?;
+            window
+                .get_or_init(|| Window::before(moment))
+                .mark(index, failures)
+        };
+        RouteFrame {
+            rate: known(ratio(
+                sum(&series.attempts),
+                course.time_before(place) / 1e9,
+            )),
+            failed: known(ratio(sum(&series.failures), sum(&series.ended))),
+            cut: links.cut(),
+            mark: evaluation::all()
+                .flat_map(|observer| observer.route_marks)
+                .find_map(|mark| mark(moment, index as u32))
+                .or_else(retrying),
+            impairments: links.impairments(),
+        }
+    }
+
+    /// The time of the next trace entry after `at`, or of the previous entry if `forward` is false. If there is none, returns the end
+    /// or the start of the run, respectively.
+    pub fn step(&self, at: Instant, forward: bool) -> Instant {
+        let entries = &self.recording.entries;
+        if forward {
+            let next = entries.partition_point(|entry| entry.at <= at);
+            entries
+                .get(next)
+                .map_or(self.recording.end, |entry| entry.at)
+        } else {
+            let next = entries.partition_point(|entry| entry.at < at);
+            next.checked_sub(1)
+                .map_or(Instant::ZERO, |index| entries[index].at)
+        }
+    }
+}
+
+fn process_frame(moment: &Moment<'_>, process: u32) -> ProcessFrame {
+    let state = &moment.state.processes[process as usize];
+    let rows = evaluation::all().flat_map(|observer| observer.rows);
+    let marks = evaluation::all().flat_map(|observer| observer.marks);
+    ProcessFrame {
+        status: state.status.word().to_owned(),
+        busy: state.busy,
+        queued: state.queued,
+        utilisation: utilisation(moment, process),
+        rows: rows.flat_map(|rows| rows(moment, process)).collect(),
+        mark: marks
+            .filter_map(|mark| mark(moment, process))
+            .reduce(|one, other| together(one, &other)),
+        impairments: impairment::of_process(&moment.conditions.processes[process as usize]),
+    }
+}
+
+/// The thread utilisation of a process over the trailing window.
+fn utilisation(moment: &Moment<'_>, process: u32) -> f64 {
+    let node = moment.plan.shape.processes[process as usize].node as usize;
+    let Some(capacity) = Capacity::of(moment.plan, node) else {
+        return 0.0;
+    };
+    let course = Course::of(moment.recording);
+    let place = course.before(moment.at);
+    let bins = &moment.recording.processes[process as usize].bins;
+    let area = course.sum(place, |bin| bins[bin].slot_area);
+    let share = capacity.utilisation(area, 1, course.range_before(place));
+    share.unwrap_or(0.0)
+}
+
+/// Combines two badges of a process, keeping the worse tone.
+fn together(one: Mark, other: &Mark) -> Mark {
+    let rank = |tone: Tone| match tone {
+        Tone::Plain => 0,
+        Tone::Good => 1,
+        Tone::Busy => 2,
+        Tone::Bad => 3,
+    };
+    Mark {
+        letter: one.letter + &other.letter,
+        says: format!("{}, {}", one.says, other.says),
+        tone: if rank(one.tone) < rank(other.tone) {
+            other.tone
+        } else {
+            one.tone
+        },
+    }
+}
+
+/// A message in flight at a moment.
+fn flown(flight: &FlightState, at: Instant) -> Flight {
+    let gone = (at - flight.sent).0 as f64;
+    let all = (flight.arrives - flight.sent).0 as f64;
+    Flight {
+        link: flight.link,
+        progress: if all > 0.0 {
+            (gone / all).clamp(0.0, 1.0)
+        } else {
+            1.0
+        },
+        kind: flight.kind.word().to_owned(),
+        request: flight.request,
+        attempt: flight.attempt,
+    }
+}

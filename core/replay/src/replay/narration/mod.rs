@@ -1,0 +1,143 @@
+//! The narration of a run: its notable events as sentences, and the few of them that are cues on the timeline.
+//!
+//! It is derived from the recording, so it is true for any scenario, seed and setting.
+
+mod mechanisms;
+mod outages;
+mod trends;
+
+use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
+use netsplit_base::sort;
+use netsplit_base::summary::{Holds, Summary};
+use netsplit_engine::observer::Facts;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+
+/// The id of the state timeline that holds the narration (generated descriptions of notable events) in a run's summary.
+pub const ID: &str = "narration";
+
+/// The maximum number of cues.
+const MAX_CUES: usize = 8;
+
+/// Events that are closer than this fraction of the run count as one moment.
+const NEAR: f64 = 0.02;
+
+/// A frequent kind of event is narrated about this many times.
+const MAX_REPEATS: usize = 100;
+
+/// The rank of an event that is never a cue.
+const NO_CUE: usize = usize::MAX;
+
+/// Longer evidence does not fit into the narration line of a phone.
+const MAX_EVIDENCE: usize = 100;
+
+struct Event {
+    at: f64,
+    /// The end of an event that plays in slow motion; otherwise equal to `at`.
+    until: f64,
+    text: String,
+    /// The events with the lowest ranks become cues. Each repetition of a kind of event ranks higher.
+    rank: usize,
+}
+
+impl Event {
+    fn new(at: f64, rank: usize, text: String) -> Self {
+        Self {
+            at,
+            until: at,
+            text,
+            rank,
+        }
+    }
+
+    fn span(&self) -> StateTimelineSpan {
+        StateTimelineSpan {
+            from: self.at,
+            to: self.until,
+            says: self.text.clone(),
+            tone: Tone::Plain,
+        }
+    }
+}
+
+/// Adds the narration (generated descriptions of notable events) to a run's summary. Read it with [`events`] and [`cues`].
+pub fn add(summary: &mut Summary, plan: &Plan, recording: &Recording) {
+    let facts = Facts::new(plan, recording);
+    // Of the events at one instant, the first in this order is narrated.
+    let mut all = outages::events(&facts, summary);
+    all.extend(violations(summary));
+    mechanisms::add(&mut all, &facts);
+    trends::add(&mut all, summary);
+    all.retain(|event| event.at < recording.end.as_secs());
+    // The bits of a non-negative float are ordered as the float is.
+    let mut events = ordered(all.iter().collect(), |event| event.at.to_bits());
+    events.dedup_by(|later, first| later.at == first.at);
+    let cues = choose_cues(events.clone(), summary.duration);
+    let row = |label: &str, events: Vec<&Event>| StateTimelineRow {
+        label: label.to_owned(),
+        spans: events.into_iter().map(Event::span).collect(),
+    };
+    summary.state_timelines.push(StateTimeline {
+        id: ID.to_owned(),
+        title: "Narration".to_owned(),
+        definition: "The notable events of the run.".to_owned(),
+        rows: vec![row("events", events), row("cues", cues)],
+    });
+}
+
+/// The event descriptions that [`add`] stored in `summary`, in time order.
+pub fn events(summary: &Summary) -> &[StateTimelineSpan] {
+    row(summary, 0)
+}
+
+/// The most notable events, for marking on the playback timeline, in time order. An event with a duration plays in slow motion.
+pub fn cues(summary: &Summary) -> &[StateTimelineSpan] {
+    row(summary, 1)
+}
+
+fn row(summary: &Summary, index: usize) -> &[StateTimelineSpan] {
+    let narration = summary.state_timelines.iter().find(|one| one.id == ID);
+    let row = narration.and_then(|narration| narration.rows.get(index));
+    row.map_or(&[], |row| &row.spans)
+}
+
+fn ordered(mut events: Vec<&Event>, key: fn(&Event) -> u64) -> Vec<&Event> {
+    sort::by_key(&mut events, |event| key(event));
+    events
+}
+
+fn choose_cues(events: Vec<&Event>, duration: f64) -> Vec<&Event> {
+    let mut cues: Vec<&Event> = Vec::new();
+    for event in ordered(events, |event| event.rank as u64) {
+        // An election keeps its slow motion although it closely follows the crash that caused it.
+        let is_crowded = cues.iter().any(|cue| {
+            (cue.at - event.at).abs() < NEAR * duration
+                && (event.until == event.at || cue.until > cue.at)
+        });
+        if event.rank != NO_CUE && event.at > 0.0 && !is_crowded && cues.len() < MAX_CUES {
+            cues.push(event);
+        }
+    }
+    ordered(cues, |event| event.at.to_bits())
+}
+
+fn violations(summary: &Summary) -> impl Iterator<Item = Event> {
+    let failed = summary.verdicts.iter().filter(|one| one.holds == Holds::No);
+    failed.filter_map(|verdict| {
+        let (name, evidence) = (&verdict.name, verdict.evidence.as_ref()?);
+        let text = if name.len() + evidence.says.len() <= MAX_EVIDENCE {
+            format!("{name}: failed. {}", evidence.says.trim_end_matches('.'))
+        } else {
+            format!("The check \u{201c}{name}\u{201d} fails here")
+        };
+        Some(Event::new(evidence.at, 0, text))
+    })
+}
+
+/// True if the event at `index` of these times is narrated. Of many, only the first and the last of each time slice are.
+fn is_sampled(times: &[f64], index: usize, duration: f64) -> bool {
+    let slice = |at: &f64| (at / duration * MAX_REPEATS as f64) as u32;
+    times.len() <= MAX_REPEATS
+        || index == 0
+        || times.get(index).map(slice) != times.get(index + 1).map(slice)
+}

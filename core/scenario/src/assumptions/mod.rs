@@ -1,0 +1,88 @@
+//! The guesses that a result depends on: assumed capacity, invented SLOs, placeholder prices and a failed fit.
+//!
+//! They are read from the [`Document`] and travel in its [`Plan`], so every command that evaluates a run qualifies it in the same way.
+
+mod capacity;
+
+use std::sync::Arc;
+
+use netsplit_base::params::listed;
+use netsplit_base::summary::{Holds, Metric, ObjectiveResult};
+pub use netsplit_engine::internal::Assumptions;
+use netsplit_engine::internal::PlanOptions;
+use netsplit_engine::plan::{Goal, Plan};
+
+use crate::node_kinds;
+use crate::scenario::recorded::Fit;
+use crate::scenario::{Document, Scenario};
+
+const FAILED_FIT: &str = "This model failed its fit: it does not match the traces that it was built from, so its results may be wrong. See the fit report of `netsplit model`.";
+
+/// Makes a pass on assumed capacity inconclusive, and marks an assumed SLO.
+pub(crate) fn qualify(own: &Assumptions, goal: &Goal, result: &mut ObjectiveResult) {
+    if prevents_pass(own, goal) && result.holds == Holds::Yes {
+        result.holds = Holds::Undecided;
+        result.says = format!("The result depends on assumed capacity: {}", result.says);
+    }
+    if own.is_assumed_slo(&result.want) {
+        result.says += " This SLO is assumed; replace it with your own.";
+    }
+}
+
+pub(crate) fn prevents_pass(own: &Assumptions, goal: &Goal) -> bool {
+    own.capacity.is_some() && matches!(goal, Goal::Metric { id, .. } if id != "cost")
+}
+
+/// Marks the costs that include placeholders. The mark is in the name, which every table, tile and chart shows.
+pub(crate) fn mark_costs(plan: &Plan, metrics: &mut [Metric]) {
+    let options = PlanOptions::of(&plan.settings[0]);
+    let prices = &options.assumptions.prices;
+    // A lab describes no real system, so its cost metrics keep their names.
+    if prices.is_none() || options.is_lab {
+        return;
+    }
+    for metric in metrics.iter_mut().filter(|metric| is_cost(&metric.id)) {
+        metric.name += " (placeholder prices)";
+        metric.note.clone_from(prices);
+    }
+}
+
+/// True if the metric with this id is computed from the prices of nodes.
+pub fn is_cost(id: &str) -> bool {
+    matches!(id, "cost" | "cost_per_million")
+}
+
+/// Stores a document's assumptions in its plan.
+pub(crate) fn attach(document: &Document, scenario: &Scenario, plan: &mut Plan) {
+    let (mut own, mut slos) = (Assumptions::default(), Vec::new());
+    own.prices = prices(document, scenario);
+    if document.has_provenance() || document.value().get("recorded").is_some() {
+        let recorded = document.recorded();
+        own.fit = (recorded.fit == Some(Fit::Failed)).then(|| FAILED_FIT.to_owned());
+        own.capacity = capacity::caveat(document, scenario, &recorded, plan);
+        slos = document.assumed_slos();
+        own.slos = (!slos.is_empty()).then(|| {
+            let wants = slos.join(", ");
+            format!("These SLOs are assumed, because the importer chose them: {wants}. Set your own in `objectives`.")
+        });
+    }
+    PlanOptions::edit(Arc::make_mut(&mut plan.settings[0]), |options| {
+        options.assume(own, slos);
+        options.is_lab = scenario.id.is_some();
+    });
+}
+
+fn prices(document: &Document, scenario: &Scenario) -> Option<String> {
+    let mut names = Vec::new();
+    for (name, node) in &scenario.nodes {
+        let is_guess = document.value()["nodes"][name]["price"].is_null();
+        if is_guess && node_kinds::of(node).monthly_cost() > 0.0 {
+            names.push(name.as_str());
+        }
+    }
+    let first = *names.first()?;
+    Some(format!(
+        "The cost uses placeholder prices for {}. Set each node's monthly price, such as `nodes.{first}.price`.",
+        listed(names)
+    ))
+}

@@ -1,0 +1,245 @@
+//! Locking. The *locked part* of a scenario is its full form, with every default, minus presentation and editable settings.
+//! A solution must have the same locked part as its challenge, so a key that is added to the format is locked without a change here.
+
+use netsplit_base::params::{Field, Issue, Issues, listed, shorten};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::node_kinds::{self, contract::Site};
+use crate::scenario::challenge::validate::declaration;
+use crate::scenario::challenge::{Editable, KEY, contains, matches};
+use crate::scenario::document::get;
+use crate::scenario::extension::WholeCall;
+use crate::scenario::typed::typed;
+use crate::scenario::{Document, Kind, Scenario};
+
+/// Settings that never change a result, as the path of their parent and their key.
+const PRESENTATION: [(&str, &str); 8] = [
+    ("", "title"),
+    ("", "family"),
+    ("", "story"),
+    ("", "controls"),
+    ("", "claims"),
+    ("", "provenance"),
+    ("nodes.*", "label"),
+    ("nodes.*", "place"),
+];
+
+/// The settings that are read-only in a challenge (graded design exercise). The UI uses this to disable form fields;
+/// [`Document::check_solution`] enforces the rules.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Locks {
+    /// Patterns of the editable settings, and names of the editable controls.
+    settings: Vec<String>,
+    /// Patterns below which every setting is editable.
+    groups: Vec<String>,
+    /// True if the challenge opens in the playground's workspace (the design editor).
+    pub in_workspace: bool,
+}
+
+impl Locks {
+    /// The locked (read-only) settings of a challenge; `None` if the scenario is not a challenge.
+    pub fn of(document: &Document) -> Option<Self> {
+        let challenge = document.challenge()?;
+        let mut locks = Self {
+            in_workspace: challenge.workspace,
+            ..Self::default()
+        };
+        for rule in challenge.editable {
+            if rule.values.is_empty() {
+                locks.groups.push(rule.path.clone());
+            }
+            locks.settings.push(rule.path);
+        }
+        for control in &document.scenario().ok()?.controls {
+            let options = control.options.iter().flat_map(|option| option.set.keys());
+            let mut paths = control.path.iter().chain(&control.also).chain(options);
+            if !paths.any(|path| locks.is_locked(path)) {
+                locks.settings.push(control.name.clone());
+            }
+        }
+        Some(locks)
+    }
+
+    /// True if a solution may not change `name`, which is a control's name or a setting's dotted path.
+    pub fn is_locked(&self, name: &str) -> bool {
+        !self.settings.iter().any(|own| matches(own, name))
+            && !self.groups.iter().any(|own| contains(own, name))
+    }
+}
+
+impl Document {
+    /// Checks that `solution` changes only what this challenge allows. A scenario that is not a challenge allows everything.
+    ///
+    /// # Errors
+    /// Each locked setting that differs, or each value outside its limits.
+    #[doc(hidden)]
+    pub fn check_solution(&self, solution: &Self) -> Result<(), Issues> {
+        let Some(challenge) = self.challenge() else {
+            return Ok(());
+        };
+        let (mut changes, mut limits) = (Issues::default(), Issues::default());
+        let before = locked_part(self, &challenge.editable, None)?;
+        let after = locked_part(solution, &challenge.editable, Some(&mut limits))?;
+        compare(&before, &after, "", &mut changes);
+        changes.or(()).and(limits.or(()))
+    }
+
+    /// The part of a challenge's (design exercise's) JSON that solutions must leave unchanged; `None` if the scenario is not a valid
+    /// challenge.
+    #[doc(hidden)]
+    pub fn locked_part(&self) -> Option<Value> {
+        locked_part(self, &self.challenge()?.editable, None).ok()
+    }
+}
+
+/// The locked part of a document. If `issues` is given, it receives the editable values that are outside their limits.
+fn locked_part(
+    document: &Document,
+    rules: &[Editable],
+    issues: Option<&mut Issues>,
+) -> Result<Value, Issues> {
+    let scenario = &*document.scenario()?;
+    let mask = Mask {
+        document,
+        scenario,
+        rules,
+    };
+    let (mut full, default_call) = (scenario.write(), WholeCall::default().write());
+    // A call without an entry has the default policies, which must be within the limits too.
+    for (name, node) in &scenario.nodes {
+        for callee in node_kinds::of(node).callees(Site::new(scenario, name, node_kinds::of)) {
+            let call = &mut full["calls"][format!("{name}->{callee}")];
+            if call.is_null() {
+                call.clone_from(&default_call);
+            }
+        }
+    }
+    mask.apply(&mut full, "", issues);
+    mask.drop_default_calls(&mut full["calls"], &default_call);
+    full[KEY] = document.challenge().write();
+    Ok(full)
+}
+
+struct Mask<'a> {
+    document: &'a Document,
+    scenario: &'a Scenario,
+    rules: &'a [Editable],
+}
+
+impl Mask<'_> {
+    /// Removes the presentation and the editable settings below a path, innermost first.
+    fn apply(&self, value: &mut Value, path: &str, mut issues: Option<&mut Issues>) {
+        let Value::Object(map) = value else { return };
+        for (key, inner) in map.iter_mut().filter(|(_, inner)| inner.is_object()) {
+            self.apply(inner, &join(path, key), issues.as_deref_mut());
+        }
+        let mut removed = PRESENTATION.to_vec();
+        for rule in self.rules {
+            let (parent, key) = rule.path.rsplit_once('.').unwrap_or_default();
+            removed.push((parent, key));
+            if let Some(issues) = issues.as_mut().filter(|_| matches(parent, path)) {
+                let (path, found) = (join(path, key), map.get(key).unwrap_or(&Value::Null));
+                let checked = self.check_range(rule, &path, found);
+                if let Err(problem) = checked.and_then(|()| self.check_values(rule, found)) {
+                    issues.0.push(Issue { path, problem });
+                }
+            }
+        }
+        for (_, key) in removed.iter().filter(|(parent, _)| matches(parent, path)) {
+            map.remove(*key);
+        }
+    }
+
+    /// An entry of `calls` with default policies equals no entry, except that it gives a load balancer its backend.
+    fn drop_default_calls(&self, calls: &mut Value, unmasked: &Value) {
+        let Value::Object(calls) = calls else { return };
+        calls.retain(|name, call| {
+            let caller = name.split("->").next().unwrap_or_default();
+            let mut default = unmasked.clone();
+            self.apply(&mut default, &join("calls", name), None);
+            let kind = self.scenario.nodes.get(caller).map(|node| &node.kind);
+            *call != default || matches!(kind, Some(Kind::Balancer(_)))
+        });
+    }
+
+    fn check_range(&self, rule: &Editable, path: &str, found: &Value) -> Result<(), String> {
+        let is_limited = rule.min.is_some() || rule.max.is_some();
+        let Some(param) = declaration(self.scenario, path).filter(|_| is_limited) else {
+            return Ok(());
+        };
+        let (min, max) = rule.range(param.kind)?;
+        // A timeout or queue that is left out is unlimited.
+        if (min..=max).contains(&param.kind.magnitude(found).unwrap_or(f64::INFINITY)) {
+            return Ok(());
+        }
+        let (range, found) = (rule.range_text(), typed(found));
+        Err(format!("expected {range} in this challenge, found {found}"))
+    }
+
+    fn check_values(&self, rule: &Editable, found: &Value) -> Result<(), String> {
+        let values = &rule.values;
+        let is_listed = |name: &Value| name.is_string() && values.contains(name);
+        let names = found.as_array().filter(|names| !names.is_empty());
+        if values.is_empty() || names.is_some_and(|names| names.iter().all(is_listed)) {
+            return Ok(());
+        }
+        let is_found = |value| self.full_form(&rule.path, value).as_ref() == Some(found);
+        if values.contains(found) || values.iter().any(is_found) {
+            return Ok(());
+        }
+        if values.iter().any(|one| one.is_object() || one.is_array()) {
+            return Err(format!(
+                "this challenge does not allow this change to {}",
+                rule.path
+            ));
+        }
+        let texts: Vec<_> = values.iter().map(typed).collect();
+        let (allowed, found) = (
+            listed(texts.iter().map(String::as_str)),
+            shorten(&typed(found)),
+        );
+        Err(format!(
+            "expected one of {allowed} in this challenge, found {found}"
+        ))
+    }
+
+    /// A listed value with its defaults, and without the settings inside it that are editable themselves.
+    fn full_form(&self, path: &str, value: &Value) -> Option<Value> {
+        let mut document = self.document.clone();
+        document.set(KEY, Value::Null).ok()?;
+        document.set(path, value.clone()).ok()?;
+        let mut full = get(&document.scenario().ok()?.write(), path)?.clone();
+        self.apply(&mut full, path, None);
+        Some(full)
+    }
+}
+
+fn join(path: &str, key: &str) -> String {
+    if path.is_empty() {
+        key.to_owned()
+    } else {
+        format!("{path}.{key}")
+    }
+}
+
+/// Reports each path at which two locked parts differ.
+fn compare(before: &Value, after: &Value, path: &str, issues: &mut Issues) {
+    if before == after || issues.room() == 0 {
+        return;
+    }
+    if let (Value::Object(old), Value::Object(new)) = (before, after) {
+        let added = new.keys().filter(|key| !old.contains_key(*key));
+        for key in old.keys().chain(added) {
+            compare(&before[key], &after[key], &join(path, key), issues);
+        }
+        return;
+    }
+    let change = match (before, after) {
+        (Value::Null, _) => "adding",
+        (_, Value::Null) => "removing",
+        _ => "changing",
+    };
+    let problem = format!("this challenge does not allow {change} {path}");
+    issues.0.push(Issue::whole(problem));
+}

@@ -1,0 +1,70 @@
+//! Applies settings, as `--set` and the sliders do.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::params::{Issue, Issues};
+use serde_json::Value;
+
+use crate::scenario::typed::typed;
+use crate::scenario::{Document, assign};
+use crate::{planner, runner};
+
+/// Parses `text` and assigns it to `name`, which is a control's name or a parameter's dotted path. Missing parent objects are created.
+///
+/// In an imported scenario, the value's provenance becomes "declared" instead of "assumed" or "measured".
+///
+/// # Errors
+/// If there is no such control or path, or the value is invalid. The error gives the expected and found values.
+pub fn apply(document: &mut Document, name: &str, text: &str) -> Result<(), Issue> {
+    let path = document.by_names(name);
+    if !(path.starts_with("objectives.") && path.ends_with(".want")) {
+        return assign(document, name, text);
+    }
+    let mut changed = document.clone();
+    assign(&mut changed, name, text)?;
+    if let Ok(scenario) = changed.scenario() {
+        planner::goals::of_scenario(text, &scenario, &runner::catalogue()).map_err(|problem| {
+            let path = name.to_owned();
+            Issue { path, problem }
+        })?;
+    }
+    *document = changed;
+    Ok(())
+}
+
+/// Returns a copy of `document` with the values in `set` applied. Each key is a control's name or a parameter's dotted path.
+///
+/// # Errors
+/// Returns the scenario's validation errors if it is invalid, and otherwise an error for each rejected setting.
+pub fn changed(document: &Document, set: &BTreeMap<String, Value>) -> Result<Document, Issues> {
+    let settings: Vec<_> = set
+        .iter()
+        .map(|(name, value)| (name.clone(), typed(value)))
+        .collect();
+    let mut changed = document.clone();
+    change(&mut changed, &settings)?;
+    Ok(changed)
+}
+
+/// Applies `(name, value)` settings in order, as `--set` does. A rejected setting is retried after the others, because its
+/// valid range may depend on them.
+///
+/// # Errors
+/// Returns the scenario's validation errors if it is invalid, and otherwise an error for each rejected setting.
+pub fn change(document: &mut Document, settings: &[(String, String)]) -> Result<(), Issues> {
+    document.scenario()?;
+    let mut pending: Vec<_> = settings.iter().collect();
+    loop {
+        let before = pending.len();
+        let mut issues = Issues::default();
+        pending.retain(|(name, value)| {
+            let refused = apply(document, name, value).err();
+            let is_refused = refused.is_some();
+            issues.0.extend(refused);
+            is_refused
+        });
+        if pending.is_empty() || pending.len() == before {
+            return issues.or(());
+        }
+    }
+}

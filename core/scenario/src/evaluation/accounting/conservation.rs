@@ -1,0 +1,70 @@
+//! Each request ends exactly once, or is in flight when the run ends: none is lost, none answered twice.
+
+use netsplit_base::summary::{Evidence, Holds};
+use netsplit_engine::observer::{Facts, Judgement};
+use netsplit_engine::recording::{ClientRequest, Recording};
+
+/// Checks a recording.
+pub(super) fn check(facts: &Facts<'_>) -> Judgement {
+    judge(facts.recording)
+}
+
+pub fn judge(recording: &Recording) -> Judgement {
+    let operations = &recording.operations;
+    let unended = operations
+        .iter()
+        .filter(|operation| operation.outcome.is_none())
+        .count() as u64;
+    let twice = first(operations, |operation| operation.endings > 1);
+    let vanished = unended != recording.in_flight;
+    let evidence = match twice {
+        Some(request) => Some(evidence(recording, request, "completed more than once")),
+        None if vanished => first(operations, |operation| operation.outcome.is_none())
+            .map(|request| evidence(recording, request, "never completed and is not in flight")),
+        None => None,
+    };
+    let violated = twice.is_some() || vanished;
+    let ended = operations.len() as u64 - unended;
+    let says = if violated {
+        format!(
+            "The request counts are inconsistent: {} sent, {ended} completed, {} in flight at the end.",
+            operations.len(),
+            recording.in_flight
+        )
+    } else {
+        format!(
+            "Every request completed exactly once or was still in flight at the end ({} sent, {unended} in flight).",
+            operations.len()
+        )
+    };
+    if violated {
+        // No request is the evidence if more are in flight than were sent.
+        let holds = Holds::No;
+        return Judgement {
+            holds,
+            says,
+            evidence,
+        };
+    }
+    Judgement::checked(operations.len(), "requests", says, None)
+}
+
+fn first(operations: &[ClientRequest], wanted: impl Fn(&ClientRequest) -> bool) -> Option<u32> {
+    operations
+        .iter()
+        .position(wanted)
+        .map(|request| request as u32)
+}
+
+fn evidence(recording: &Recording, request: u32, problem: &str) -> Evidence {
+    let operation = &recording.operations[request as usize];
+    Evidence {
+        at: operation.arrived.as_secs(),
+        requests: vec![request],
+        processes: Vec::new(),
+        says: format!(
+            "Request {request}, sent at {}, {problem}.",
+            operation.arrived
+        ),
+    }
+}

@@ -1,0 +1,56 @@
+//! Checks Little's law exactly: the time integral of the requests in a node equals the sum of their residence times.
+//!
+//! The left side is measured by watching the node, the right side by following each request. They must agree
+//! to the nanosecond, in every run. Source: Little 1961, "A proof for the queuing formula L = lambda W".
+
+use netsplit_base::summary::Evidence;
+use netsplit_engine::observer::{Facts, Judgement};
+use netsplit_engine::recording::NodeTotals;
+
+/// Checks a recording.
+pub fn check(facts: &Facts<'_>) -> Judgement {
+    let Facts {
+        plan, recording, ..
+    } = *facts;
+    let nodes = &plan.shape.topology.nodes;
+    let wrong = recording
+        .nodes
+        .iter()
+        .position(|node| node.area != node.time_inside);
+    let seconds = recording.end.as_secs();
+    let sides = |index: usize| {
+        let node = &recording.nodes[index];
+        format!("{}: {}", nodes[index].label, sides(node, seconds))
+    };
+    let busiest = (0..nodes.len()).max_by_key(|index| recording.nodes[*index].area);
+    let evidence = wrong.map(|index| Evidence {
+        at: 0.0,
+        requests: Vec::new(),
+        processes: nodes[index].processes().collect(),
+        says: format!(
+            "Little's law does not hold in {}: mean concurrency differs from the arrival rate times the mean time per request.",
+            sides(index)
+        ),
+    });
+    let says = match (wrong, busiest) {
+        (Some(index), _) => format!(
+            "Little's law (concurrency = arrival rate x time per request) is violated in {}.",
+            sides(index)
+        ),
+        (None, Some(index)) => format!(
+            "Little's law holds in every node: mean concurrency equals the arrival rate times the mean time per request; {}.",
+            sides(index)
+        ),
+        (None, None) => "The scenario has no nodes.".to_owned(),
+    };
+    let used = recording.nodes.iter().filter(|node| node.arrived > 0);
+    Judgement::checked(used.count(), "requests", says, evidence)
+}
+
+fn sides(node: &NodeTotals, seconds: f64) -> String {
+    let seconds = seconds.max(1e-9);
+    let rate = node.arrived as f64 / seconds;
+    let time = node.time_inside as f64 / 1e9 / (node.arrived as f64).max(1.0);
+    let inside = node.area as f64 / 1e9 / seconds;
+    format!("{inside:.3} = {rate:.1}/s x {:.3} ms", time * 1e3)
+}

@@ -1,0 +1,27 @@
+//! Accounting checks for every run: each request ends exactly once, and Little's law holds to the nanosecond.
+
+#[doc(hidden)]
+pub(crate) mod conservation;
+#[doc(hidden)]
+pub(crate) mod little;
+
+use netsplit_engine::observer::{Observer, VerdictDefinition, always};
+
+/// The accounting checks that apply to every run.
+pub(super) const ACCOUNTING: Observer = Observer {
+    verdicts: &[
+        VerdictDefinition {
+            id: "conservation",
+            name: "Request accounting",
+            applies: always,
+            check: conservation::check,
+        },
+        VerdictDefinition {
+            id: "littles-law",
+            name: "Little's law",
+            applies: always,
+            check: little::check,
+        },
+    ],
+    ..Observer::NONE
+};

@@ -1,0 +1,93 @@
+//! Forged requests: how many were executed, and where first.
+
+use netsplit_base::internal::SortedSet;
+use netsplit_base::summary::{Better, Evidence};
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    Facts, Judgement, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
+};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::{Observed, Outcome, RequestKind};
+
+/// Request types that are marked as `forged`.
+pub(super) const FORGERY: Observer = Observer {
+    metrics: &[MetricDefinition {
+        id: "forgeries_accepted",
+        name: "Forged requests accepted",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Number of forged requests that at least one service or store executed successfully, over the whole run. A forged request counts as executed even if its sender timed out before the response.",
+        applies: |plan| !forged_types(plan).is_empty() || plan.wants("forgeries_accepted"),
+        measure: |facts| Some(accepted(facts) as f64),
+        note: no_note,
+    }],
+    verdicts: &[VerdictDefinition {
+        id: "no-forgery",
+        name: "Rejection of forged requests",
+        applies: |plan| !forged_types(plan).is_empty() || plan.wants("no-forgery"),
+        check,
+    }],
+    tells: &[tell],
+    ..Observer::NONE
+};
+
+fn forged_types(plan: &Plan) -> &[RequestKind] {
+    let mut lists = plan.settings[0].nodes.iter().map(|node| &node.forged[..]);
+    lists.find(|list| !list.is_empty()).unwrap_or_default()
+}
+
+/// Each execution of a forged request, with the request.
+fn executions<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, u32)> + use<'a> {
+    let all = facts.recording.observations.iter();
+    all.filter_map(|seen| match seen.what {
+        Observed::Forged { request } => Some((seen, request)),
+        _ => None,
+    })
+}
+
+fn accepted(facts: &Facts<'_>) -> usize {
+    let requests = executions(facts).map(|(_, request)| request);
+    requests.collect::<SortedSet<_>>().len()
+}
+
+/// A pass needs a forged request that was rejected as unauthorised: one that merely failed proves nothing.
+fn check(facts: &Facts<'_>) -> Judgement {
+    let types = forged_types(facts.plan);
+    let requests = facts.recording.kinds.iter();
+    let requests = requests.zip(&facts.recording.operations);
+    let forged = requests.filter(|(kind, _)| types.contains(kind));
+    let sent = forged.clone().count();
+    let Some((seen, request)) = executions(facts).next() else {
+        let rejected = forged.filter(|(_, own)| own.outcome == Some(Outcome::Unauthorized));
+        let rejected = rejected.count();
+        let says = format!(
+            "No forged request was executed ({sent} sent, {rejected} rejected with HTTP 401)."
+        );
+        return Judgement::checked(rejected, "rejected forged requests", says, None);
+    };
+    let evidence = Evidence {
+        at: seen.at.as_secs(),
+        requests: vec![request],
+        processes: vec![seen.process],
+        says: format!(
+            "At {:.3} s, {} executed forged request {request} without authenticating its sender.",
+            seen.at.as_secs(),
+            facts.plan.process_label(seen.process),
+        ),
+    };
+    let says = format!(
+        "{} of {sent} forged requests were executed as if they were genuine.",
+        accepted(facts)
+    );
+    Judgement::failed(says, evidence)
+}
+
+fn tell(_: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
+    let Observed::Forged { request } = seen.what else {
+        return None;
+    };
+    Some((format!("executes forged request {request}"), true))
+}

@@ -1,0 +1,182 @@
+//! Computes metrics, charts and verdicts from a recording. It lists every observer: the general ones here, and those of store modes,
+//! node kinds and call policies.
+
+pub(crate) mod accounting;
+mod cost;
+mod deployments;
+mod duplicates;
+mod effects;
+mod forgery;
+mod health;
+mod losses;
+mod missed_faults;
+mod processes;
+mod recovery;
+mod replica_counts;
+pub mod requests;
+pub(crate) mod stores;
+mod totals;
+
+#[doc(hidden)]
+pub(crate) use deployments::postponed_replicas;
+pub use missed_faults::missed_faults;
+#[doc(hidden)]
+pub use stores::{completion, deciding_history, session_history, users_of};
+pub use totals::{node_summaries, route_summaries};
+
+use netsplit_base::panel::StateTimeline;
+use netsplit_base::summary::{Chart, Curve, Metric, Verdict};
+use netsplit_engine::observer::{
+    Course, Facts, MetricDefinition, Observer, Shown, VerdictDefinition,
+};
+use netsplit_engine::recording::Recording;
+
+use crate::assumptions;
+use crate::node_kinds;
+use crate::policies;
+
+/// Observers that need only client requests and totals.
+const REQUESTS: &[Observer] = &[
+    processes::PROCESSES,
+    requests::REQUESTS,
+    requests::ERROR_BUDGET,
+];
+
+/// Observers of prices and replica counts.
+const PRICES: &[Observer] = &[cost::COST, deployments::DEPLOYMENTS];
+
+/// Observers that need no more of a run than a sample of its requests.
+const OF_SAMPLES: [&[Observer]; 2] = [REQUESTS, PRICES];
+
+/// Every observer (a set of metric, check and chart definitions), in groups and in display order.
+#[doc(hidden)]
+pub const ALL: [&[Observer]; 8] = [
+    REQUESTS,
+    &[stores::STORES],
+    PRICES,
+    &[losses::LOSSES],
+    crate::stores::OBSERVERS,
+    node_kinds::OBSERVERS,
+    policies::OBSERVERS,
+    &[
+        accounting::ACCOUNTING,
+        effects::EFFECTS,
+        health::HEALTH,
+        forgery::FORGERY,
+    ],
+];
+
+/// Iterates over every observer (a set of metric, check and chart definitions), in display order.
+pub fn all() -> impl Iterator<Item = &'static Observer> + Clone {
+    ALL.iter().copied().flatten()
+}
+
+/// The observers that the recording's level of detail supports.
+fn of(recording: &Recording) -> impl Iterator<Item = &'static Observer> + Clone {
+    let all = if recording.sampled == 0 {
+        &ALL[..]
+    } else {
+        &OF_SAMPLES[..]
+    };
+    all.iter().copied().flatten()
+}
+
+/// The metrics of some observers, in the order in which they are shown.
+fn metrics_of(
+    observers: impl Iterator<Item = &'static Observer> + Clone,
+) -> impl Iterator<Item = &'static MetricDefinition> {
+    let shown = move |place| {
+        let metrics = observers.clone().flat_map(|observer| observer.metrics);
+        metrics.filter(move |metric| metric.shown == place)
+    };
+    shown(Shown::First).chain(shown(Shown::Later))
+}
+
+/// Every metric definition, in display order.
+pub fn metrics() -> impl Iterator<Item = &'static MetricDefinition> {
+    metrics_of(all())
+}
+
+/// The definition of every verdict (built-in check, such as linearizability), in display order.
+pub fn verdicts() -> impl Iterator<Item = &'static VerdictDefinition> {
+    all().flat_map(|observer| observer.verdicts)
+}
+
+/// Computes the metrics of a run. Metrics that an SLO refers to come first, then the other overall metrics, then the metrics per
+/// request type.
+pub fn measure(facts: &Facts<'_>) -> Vec<Metric> {
+    measure_only(facts, None)
+}
+
+/// Like [`measure`], but if `ids` is `Some`, computes only the metrics with those ids.
+#[doc(hidden)]
+pub fn measure_only(facts: &Facts<'_>, ids: Option<&[&str]>) -> Vec<Metric> {
+    let is_asked = |id: &str| ids.is_none_or(|ids| ids.contains(&id));
+    let asked = metrics_of(of(facts.recording)).filter(|metric| is_asked(metric.id));
+    let mut all: Vec<_> = asked.filter_map(|metric| metric.of(facts)).collect();
+    let is_missing = |id: &&str| all.iter().all(|metric| metric.id != *id);
+    if ids.is_none_or(|ids| ids.iter().any(is_missing)) {
+        let of_types = requests::metrics_of_types(facts).into_iter();
+        all.extend(of_types.filter(|metric| is_asked(&metric.id)));
+    }
+    let (mut metrics, others): (Vec<_>, Vec<_>) = all
+        .into_iter()
+        .partition(|metric| facts.plan.wants(&metric.id));
+    metrics.extend(others);
+    assumptions::mark_costs(facts.plan, &mut metrics);
+    metrics
+}
+
+/// Evaluates the built-in checks that apply to a run, and returns their results.
+pub fn check(facts: &Facts<'_>) -> Vec<Verdict> {
+    check_only(facts, &|_| true)
+}
+
+/// Like [`check`], but evaluates only the checks whose id satisfies `is_asked`.
+#[doc(hidden)]
+pub fn check_only(facts: &Facts<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Verdict> {
+    let verdicts = of(facts.recording).flat_map(|observer| observer.verdicts);
+    let asked = verdicts.filter(|verdict| is_asked(verdict.id));
+    asked.filter_map(|verdict| verdict.of(facts)).collect()
+}
+
+/// Computes the time series charts of a run.
+pub fn charts(facts: &Facts<'_>) -> Vec<Chart> {
+    charts_only(facts, &|_| true)
+}
+
+/// Like [`charts`], but computes only the charts whose id satisfies `is_asked`.
+#[doc(hidden)]
+pub fn charts_only(facts: &Facts<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Chart> {
+    let charts = of(facts.recording).flat_map(|observer| observer.charts);
+    let there = charts.filter(|chart| is_asked(chart.id) && (chart.applies)(facts.plan));
+    let course = Course::of(facts.recording);
+    let chart = there.map(|chart| Chart {
+        id: chart.id.to_owned(),
+        title: chart.title.to_owned(),
+        unit: chart.unit,
+        bin: facts.recording.bin.as_secs(),
+        window: course.window().as_secs(),
+        lines: (chart.lines)(facts),
+    });
+    chart.collect()
+}
+
+/// Computes the curves of a run: plots whose x axis is not simulated time, such as read freshness.
+pub fn curves(facts: &Facts<'_>) -> Vec<Curve> {
+    let curves = of(facts.recording).flat_map(|observer| observer.curves);
+    let mut curves: Vec<Curve> = curves.filter_map(|curve| curve.of(facts)).collect();
+    for model in of(facts.recording).flat_map(|observer| observer.expectations) {
+        for curve in &mut curves {
+            model.add_to(curve, facts);
+        }
+    }
+    curves
+}
+
+/// Computes a run's state timelines, which show how the states of components change over time.
+pub fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
+    let all = of(facts.recording).flat_map(|observer| observer.timelines);
+    let all = all.filter(|timelines| (timelines.applies)(facts.plan));
+    all.flat_map(|timelines| (timelines.find)(facts)).collect()
+}

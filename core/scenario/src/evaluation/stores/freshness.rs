@@ -1,0 +1,90 @@
+//! How old a write has to be for reads to see it, and how many versions behind reads are.
+//!
+//! Source: Bailis et al. 2012, "Probabilistically bounded staleness for practical partial quorums", sections 3.1 and 3.3. The probabilities
+//! that the paper predicts are measured here from each read.
+
+use netsplit_base::time::Span;
+use netsplit_engine::observer::{Derived, Facts};
+
+use super::staleness::{Read, Reads};
+
+/// The stale read ratio at which a write counts as visible.
+const STALE: f64 = 0.001;
+
+/// Number of points on the age curve. Each covers about the same number of reads.
+pub const POINTS: usize = 40;
+
+/// Versions that the curve over versions goes back.
+const VERSIONS: u32 = 10;
+
+/// For each read, the age of the latest acknowledged write and whether the read was stale, sorted by age.
+pub struct Ages(Vec<(Span, bool)>);
+
+impl Derived for Ages {
+    fn of(facts: &Facts<'_>) -> Self {
+        Self::new(facts.get::<Reads>().measured(facts))
+    }
+}
+
+impl Ages {
+    pub fn new(reads: &[Read]) -> Self {
+        let aged = reads
+            .iter()
+            .filter_map(|read| Some((read.age?, read.is_stale())));
+        let mut aged: Vec<_> = aged.collect();
+        aged.sort_unstable();
+        Self(aged)
+    }
+
+    /// The write age beyond which 99.9 % of reads are fresh, if there is one.
+    pub fn visible_after(&self) -> Option<Span> {
+        let (mut stale, mut seen) = (0_u32, 0_u32);
+        let mut visible = None;
+        // From the oldest on; reads of one age are taken together.
+        for same in self.0.chunk_by(|one, other| one.0 == other.0).rev() {
+            seen += same.len() as u32;
+            stale += same.iter().filter(|(_, is_stale)| *is_stale).count() as u32;
+            if f64::from(stale) <= STALE * f64::from(seen) {
+                visible = Some(same[0].0);
+            }
+        }
+        visible
+    }
+
+    /// Mean age and share of fresh reads, in groups of about the same size. Reads of one age are in one group.
+    pub fn points(&self) -> Vec<(f64, f64)> {
+        let size = self.0.len().div_ceil(POINTS).max(1);
+        let mut points = Vec::new();
+        let mut rest = &self.0[..];
+        while let Some((last, _)) = rest.get(size.min(rest.len()).wrapping_sub(1)) {
+            let (group, later) = rest.split_at(rest.partition_point(|(age, _)| age <= last));
+            points.push(point(group));
+            rest = later;
+        }
+        points
+    }
+}
+
+fn point(group: &[(Span, bool)]) -> (f64, f64) {
+    let count = group.len() as f64;
+    let age: u128 = group.iter().map(|(age, _)| u128::from(age.0)).sum();
+    let fresh = group.iter().filter(|(_, is_stale)| !is_stale).count();
+    (age as f64 / count / 1e9, fresh as f64 / count)
+}
+
+pub fn by_versions(reads: &[Read]) -> Vec<(f64, f64)> {
+    // A read that had to see nothing cannot have missed it.
+    let behind: Vec<_> = reads
+        .iter()
+        .filter(|read| read.age.is_some())
+        .map(|read| read.behind)
+        .collect();
+    let within = |versions: &u32| {
+        let count = behind.iter().filter(|behind| *behind < versions).count();
+        (f64::from(*versions), count as f64 / behind.len() as f64)
+    };
+    if behind.is_empty() {
+        return Vec::new();
+    }
+    (1..=VERSIONS).map(|versions| within(&versions)).collect()
+}

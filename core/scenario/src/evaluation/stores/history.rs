@@ -1,0 +1,176 @@
+//! The histories of a run: the calls to each store, and the requests of clients. Verdicts, staleness metrics and exports all read these.
+
+use netsplit_base::internal::SortedMap;
+use netsplit_base::sort;
+use netsplit_base::time::Instant;
+use netsplit_checker::history::{Call, Clock, Completion, History, Moment, Operation, Value};
+use netsplit_engine::observer::Facts;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{ClientRequest, Recording, StoreCall, with_second_keys};
+use netsplit_engine::vocabulary::{Outcome, Verb};
+
+/// The calls to a store as operations on single keys, in the order of their invocations.
+pub(super) fn of_store(facts: &Facts<'_>, store: usize) -> Vec<StoreCall> {
+    let (shape, calls) = (&facts.plan.shape, facts.calls_of(store));
+    let mut calls = if shape.traits[store].pairs_keys {
+        with_second_keys(&calls, facts.observations_of(&shape.topology.nodes[store]))
+    } else {
+        calls.into_iter().copied().collect()
+    };
+    if may_replay(facts.plan, store) {
+        backdate_replays(&mut calls);
+    }
+    calls
+}
+
+/// True if a call to a store may get the stored response of an earlier call. The idempotency key may be the store's, a shard's or a saga's.
+fn may_replay(plan: &Plan, store: usize) -> bool {
+    let shape = &plan.shape;
+    let has_keys = |node: usize| {
+        shape.traits[node].remembers_requests && !plan.settings[0].deduplicates_attempts(node)
+    };
+    // A router answers a repeated two-key transaction from its log.
+    has_keys(store)
+        || shape.traits[store].pairs_keys
+        || shape.routes.iter().any(|route| {
+            let (from, to) = (usize::from(route.from), usize::from(route.to));
+            (to == store && has_keys(from))
+                || (from == store
+                    && to != store
+                    && shape.traits[store].is_router
+                    && may_replay(plan, to))
+        })
+}
+
+/// A replayed write took effect during the first call, so it starts with that call. The response to a replayed compare-and-set says
+/// nothing about the present value.
+fn backdate_replays(calls: &mut [StoreCall]) {
+    let (mut firsts, mut is_sorted) = (SortedMap::new(), true);
+    for call in calls.iter_mut().filter(|call| call.kind.mutates()) {
+        match firsts.get(&(call.key, call.value)) {
+            Some(_) if call.kind == Verb::CompareAndSet => call.outcome = None,
+            Some(first) => (call.invoked, is_sorted) = (*first, false),
+            None if call.is_untouched() => {}
+            None => firsts.extend([((call.key, call.value), call.invoked)]),
+        }
+    }
+    if !is_sorted {
+        sort::by_key(calls, |call| call.invoked);
+    }
+}
+
+/// A client's request as a call to the whole system.
+pub(super) fn as_call(request: u32, own: &ClientRequest) -> StoreCall {
+    StoreCall {
+        store: 0,
+        // The number is unknown, so no failure proves that a write had no effect.
+        attempts: 0,
+        request,
+        kind: if own.kind.mutates() {
+            Verb::Write
+        } else {
+            Verb::Read
+        },
+        key: own.key,
+        value: own.value,
+        expected: 0,
+        invoked: own.arrived,
+        completed: own.completed,
+        outcome: own.outcome,
+    }
+}
+
+/// The requests of clients as operations on single keys, in the order of their invocations.
+pub(super) fn of_clients(facts: &Facts<'_>) -> Vec<StoreCall> {
+    let requests = (0..).zip(&facts.recording.operations);
+    let calls: Vec<_> = requests
+        .map(|(request, own)| as_call(request, own))
+        .collect();
+    if facts
+        .plan
+        .shape
+        .traits
+        .iter()
+        .any(|traits| traits.pairs_keys)
+    {
+        return with_second_keys(
+            &calls.iter().collect::<Vec<_>>(),
+            facts.recording.observations.iter(),
+        );
+    }
+    calls
+}
+
+/// For each entry of `calls`, the index of the simulated user that made the call. Users are numbered from 0, in order of first
+/// appearance.
+#[doc(hidden)]
+pub fn users_of(recording: &Recording, calls: &[StoreCall]) -> Vec<u32> {
+    let mut numbers = SortedMap::new();
+    let number = |call: &StoreCall| {
+        let request = recording.operations.get(call.request as usize);
+        let user = request.map_or(u64::MAX, |own| {
+            u64::from(own.client) << 32 | u64::from(own.user)
+        });
+        let next = numbers.len() as u32;
+        *numbers.entry(user).or_insert(next)
+    };
+    calls.iter().map(number).collect()
+}
+
+/// Calls as a history, each with its process.
+pub fn for_checker(calls: &[StoreCall], processes: impl IntoIterator<Item = u32>) -> History {
+    let mut keys: Vec<u32> = calls.iter().map(|call| call.key).collect();
+    keys.sort_unstable();
+    keys.dedup();
+    let place = |key: u32| keys.partition_point(|other| *other < key) as u32;
+    let operation = |(call, process): (&StoreCall, u32)| Operation {
+        process,
+        key: place(call.key),
+        call: match call.kind {
+            Verb::Read => Call::Read,
+            Verb::Write | Verb::Event => Call::Write(value(call.value)),
+            Verb::CompareAndSet => Call::CompareAndSet {
+                expected: value(call.expected),
+                new: value(call.value),
+            },
+        },
+        invoked: Moment::nanos(call.invoked.0),
+        completed: (call.completed != Instant::NEVER).then_some(Moment::nanos(call.completed.0)),
+        outcome: completion(call),
+        source: call.request,
+    };
+    History {
+        clock: Clock::Nanoseconds,
+        processes: Vec::new(),
+        keys: keys.iter().map(|key| Value::Int(i64::from(*key))).collect(),
+        operations: calls.iter().zip(processes).map(operation).collect(),
+    }
+}
+
+/// The value of a key; 0 is none.
+pub fn value(value: u32) -> Value {
+    match value {
+        0 => Value::Nil,
+        value => Value::Int(i64::from(value)),
+    }
+}
+
+/// Classifies a store call for the consistency checker: succeeded, definitely failed, or outcome unknown.
+#[doc(hidden)]
+pub fn completion(call: &StoreCall) -> Completion {
+    match (call.outcome, call.kind) {
+        (Some(Outcome::Success), Verb::Write | Verb::CompareAndSet | Verb::Event) => {
+            Completion::Done
+        }
+        (Some(Outcome::Success), Verb::Read) => Completion::Returned(value(call.value)),
+        // A later attempt may have met what an earlier one has written.
+        (Some(Outcome::Conflict), _) if call.is_conflict() => Completion::Mismatch,
+        // What was read and not answered has changed nothing.
+        (Some(Outcome::Unavailable), Verb::Read) => Completion::Failed,
+        (
+            Some(Outcome::Rejected | Outcome::NotLeader | Outcome::BreakerOpen | Outcome::Declined),
+            _,
+        ) if call.attempts == 1 => Completion::Failed,
+        (Some(_) | None, _) => Completion::Unknown,
+    }
+}

@@ -1,0 +1,36 @@
+//! Store load: the number of concurrent requests.
+
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::Facts;
+use netsplit_engine::recording::StoreCall;
+
+/// The peak number of concurrent calls to one store.
+pub(super) fn peak(facts: &Facts<'_>) -> Option<f64> {
+    let (from, to) = facts.window();
+    let traits = facts.plan.shape.traits.iter().enumerate();
+    let peaks = traits
+        .filter(|(_, traits)| traits.is_store)
+        .map(|(store, _)| {
+            let calls = facts.calls_of(store).into_iter();
+            let measured = calls.filter(|call| (from..to).contains(&call.invoked));
+            at_once(measured)
+        });
+    peaks.max().map(f64::from)
+}
+
+/// The peak concurrency of calls sorted by start. A call that ends as another starts does not overlap it.
+pub fn at_once<'a>(calls: impl Iterator<Item = &'a StoreCall>) -> u32 {
+    let mut ends: BinaryHeap<Reverse<Instant>> = BinaryHeap::new();
+    let mut most = 0;
+    for call in calls.filter(|call| call.completed > call.invoked) {
+        while ends.peek().is_some_and(|end| end.0 <= call.invoked) {
+            ends.pop();
+        }
+        ends.push(Reverse(call.completed));
+        most = most.max(ends.len());
+    }
+    most as u32
+}

@@ -1,0 +1,221 @@
+//! Consistency verdicts and staleness metrics for stores.
+
+mod answers;
+mod bounded;
+#[doc(hidden)]
+pub(crate) mod freshness;
+#[doc(hidden)]
+pub(crate) mod history;
+#[doc(hidden)]
+pub(crate) mod linearizable;
+#[doc(hidden)]
+pub(crate) mod load;
+mod sessions;
+mod settled;
+#[doc(hidden)]
+pub(crate) mod staleness;
+mod timeline;
+
+#[doc(hidden)]
+pub use {
+    history::{completion, users_of},
+    linearizable::deciding_history,
+    sessions::session_history,
+};
+
+use netsplit_base::summary::{Better, Line};
+use netsplit_base::time::Span;
+use netsplit_base::unit::Unit;
+use netsplit_engine::driver::ReadPromise;
+use netsplit_engine::observer::{
+    ChartDefinition, Course, CurveDefinition, Facts, MetricDefinition, Observer, Shown,
+    VerdictDefinition, no_note,
+};
+use netsplit_engine::plan::Plan;
+
+use answers::Answers;
+use freshness::Ages;
+use staleness::Reads;
+
+/// Observer of every store, however it replicates.
+pub(super) const STORES: Observer = Observer {
+    metrics: &METRICS,
+    verdicts: &VERDICTS,
+    charts: &[ChartDefinition {
+        id: "staleness",
+        title: "Stale reads",
+        unit: Unit::Share,
+        applies: has_stores,
+        lines: stale,
+    }],
+    curves: &CURVES,
+    timelines: &[timeline::RIBBON],
+    ..Observer::NONE
+};
+
+const VERDICTS: [VerdictDefinition; 8] = [
+    VerdictDefinition {
+        id: "linearizable",
+        name: "Linearizability",
+        applies: has_stores,
+        check: |facts| facts.get::<linearizable::Judged>().0.clone(),
+    },
+    sessions::SEQUENTIAL,
+    sessions::READ_YOUR_WRITES,
+    sessions::MONOTONIC_READS,
+    sessions::MONOTONIC_WRITES,
+    sessions::WRITES_FOLLOW_READS,
+    sessions::CAUSAL_READS,
+    bounded::BOUNDED_STALENESS,
+];
+
+const METRICS: [MetricDefinition; 7] = [
+    MetricDefinition {
+        id: "stale_reads",
+        name: "Stale reads",
+        unit: Unit::Share,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: Some(("staleness", "stale")),
+        text: "Percentage of successful store reads in the measurement window that returned stale data. A read is stale if it misses a newer write that was acknowledged before the read began. Of two writes, the second counts as newer only if it began after the store acknowledged the first. Missing a concurrent write does not make a read stale.",
+        applies: has_stores,
+        measure: stale_reads,
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "outdated",
+        name: "Maximum staleness",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Maximum staleness: the longest time that a value had been out of date when a store returned it, in the measurement window. A read's staleness is the time from the acknowledgement of the first write that it missed to the start of the read.",
+        applies: has_stores,
+        measure: |facts| {
+            let reads = facts.get::<Reads>();
+            staleness::longest(reads.measured(facts)).map(Span::as_secs)
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "stale_answers",
+        name: "Stale responses",
+        unit: Unit::Share,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Percentage of successful client reads in the measurement window that returned stale data. A read is stale if it misses a newer write that was acknowledged before the read began. Staleness is measured end to end, so an outdated value from a cache also counts as a stale read. The staleness check compares a read only with writes that go to the same backend or cache as the read.",
+        applies: |plan| has_caches(plan) || plan.wants("stale_answers"),
+        measure: |facts| facts.get::<Answers>().stale(facts),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "stale_cost",
+        name: "Cost of stale responses",
+        unit: Unit::Dollars,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Total cost of stale client responses in the measurement window, using the `stale_cost` of each request type. A response is stale if it misses a newer write that was acknowledged before the request was sent.",
+        applies: |plan| plan.stale_costs.iter().any(|cost| *cost > 0.0),
+        measure: |facts| Some(facts.get::<Answers>().cost(facts)),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "settled",
+        name: "Write propagation time",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "The 99th percentile of write propagation time: from the acknowledgement of a client's write until every affected store has applied the write. Only writes in the measurement window count towards propagation time; a write that is still propagating is timed up to the end of the run.",
+        applies: |plan| plan.wants("settled"),
+        measure: settled::p99,
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "visible_after",
+        name: "Time to visibility",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Time from the acknowledgement of a write until 99.9 % of store reads return that write or a newer value (t-visibility), in the measurement window.",
+        applies: has_stores,
+        measure: |facts| facts.get::<Ages>().visible_after().map(Span::as_secs),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "store_peak",
+        name: "Peak store concurrency",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "The largest number of concurrent calls to any one store in the measurement window.",
+        applies: has_stores,
+        measure: load::peak,
+        note: no_note,
+    },
+];
+
+const CURVES: [CurveDefinition; 2] = [
+    CurveDefinition {
+        id: "freshness",
+        title: "Fresh reads by time since the last write",
+        text: "Percentage of reads that returned the latest acknowledged write, plotted against the time between that acknowledgement and the start of the read.",
+        x: Unit::Seconds,
+        unit: Unit::Share,
+        applies: has_stores,
+        points: |facts| facts.get::<Ages>().points(),
+    },
+    CurveDefinition {
+        id: "versions",
+        title: "Reads that return one of the last k versions (k-staleness)",
+        text: "Percentage of reads that returned one of the last k acknowledged versions of their key (k-staleness).",
+        x: Unit::Count,
+        unit: Unit::Share,
+        applies: has_stores,
+        points: |facts| freshness::by_versions(facts.get::<Reads>().measured(facts)),
+    },
+];
+
+/// The read consistency level of each store, with its node index.
+fn promises(plan: &Plan) -> impl Iterator<Item = (usize, ReadPromise)> {
+    let nodes = plan.settings[0].nodes.iter().enumerate();
+    nodes.filter_map(|(node, settings)| Some((node, settings.machine.as_ref()?.read_promise())))
+}
+
+/// True if an objective requires linearizability, or another store verdict applies.
+fn has_guarantees(plan: &Plan) -> bool {
+    let mut others = VERDICTS.iter().skip(1);
+    plan.wants("linearizable") || others.any(|verdict| (verdict.applies)(plan))
+}
+
+/// True if the scenario has a store.
+fn has_stores(plan: &Plan) -> bool {
+    plan.shape.traits.iter().any(|traits| traits.is_store)
+}
+
+/// True if clients may be answered by a cache.
+fn has_caches(plan: &Plan) -> bool {
+    plan.shape.traits.iter().any(|traits| traits.is_cache)
+}
+
+fn stale_reads(facts: &Facts<'_>) -> Option<f64> {
+    staleness::share(facts.get::<Reads>().measured(facts))
+}
+
+/// The chart of the stale read ratio, by completion time.
+fn stale(facts: &Facts<'_>) -> Vec<Line> {
+    let (course, reads) = (Course::of(facts.recording), facts.get::<Reads>());
+    let ends = |stale_only: bool| {
+        let wanted = reads
+            .0
+            .iter()
+            .filter(move |read| !stale_only || read.is_stale());
+        course.count(wanted.map(|read| read.completed))
+    };
+    let values = course.shares(&ends(true), &ends(false));
+    vec![Line::new("stale", values)]
+}

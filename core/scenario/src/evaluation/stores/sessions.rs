@@ -1,0 +1,225 @@
+//! Sequential consistency, causal consistency and the session guarantees, checked on the requests of clients. A user is a session.
+//!
+//! [`netsplit_checker::verdicts::guarantees`] defines them.
+
+use netsplit_base::summary::Evidence;
+use netsplit_checker::verdicts::guarantees::{self, Decision, Guarantee};
+use netsplit_engine::driver::ReadPromise;
+use netsplit_engine::observer::{Derived, Facts, Judgement, VerdictDefinition};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::StoreCall;
+use netsplit_engine::vocabulary::written_by;
+
+use super::answers::reads_have_values;
+use super::{history, promises};
+
+/// The maximum number of requests that evidence lists.
+const MAX_EVIDENCE: usize = 20;
+
+/// A guarantee as a verdict.
+struct Check {
+    guarantee: Guarantee,
+    id: &'static str,
+    name: &'static str,
+    /// The reads that it constrains.
+    cases: &'static str,
+    passed: &'static str,
+    /// Completes "a read returned a value that".
+    failed: &'static str,
+}
+
+const LATER_READS: &str = "reads of written data by a user who sent an earlier request";
+
+/// The strongest comes first.
+const CHECKS: [Check; 6] = [
+    Check {
+        guarantee: Guarantee::Sequential,
+        id: "sequential",
+        name: "Sequential consistency",
+        cases: LATER_READS,
+        passed: "The history is sequentially consistent: a single total order of all requests matches every read result and preserves each user's program order.",
+        failed: "fits no total order that preserves each user's program order",
+    },
+    Check {
+        guarantee: Guarantee::Causal,
+        id: "causal-reads",
+        name: "Causal consistency",
+        cases: LATER_READS,
+        passed: "No user saw a write without also seeing the writes that causally precede it.",
+        failed: "is older than a write in the user's causal past",
+    },
+    Check {
+        guarantee: Guarantee::ReadYourWrites,
+        id: "read-your-writes",
+        name: "Read-your-writes consistency",
+        cases: "reads of a key by a user who wrote it",
+        passed: "Read-your-writes: no user read a value older than their own write of that key.",
+        failed: "is older than a value that the same user had written",
+    },
+    Check {
+        guarantee: Guarantee::MonotonicReads,
+        id: "monotonic-reads",
+        name: "Monotonic reads",
+        cases: "repeated reads of a written key by one user",
+        passed: "Monotonic reads: no user read an older value of a key after reading a newer value.",
+        failed: "is older than a value that the same user had read",
+    },
+    Check {
+        guarantee: Guarantee::MonotonicWrites,
+        id: "monotonic-writes",
+        name: "Monotonic writes",
+        cases: LATER_READS,
+        passed: "Every user who saw a write also saw the values that the writer had written before making that write.",
+        failed: "shows the writes of one user out of order",
+    },
+    Check {
+        guarantee: Guarantee::WritesFollowReads,
+        id: "writes-follow-reads",
+        name: "Writes-follow-reads consistency",
+        cases: LATER_READS,
+        passed: "Every user who saw a write also saw the values that the writer had read before making that write.",
+        failed: "shows a write out of order with a value that its author had read",
+    },
+];
+
+pub(super) const SEQUENTIAL: VerdictDefinition = verdict::<0>();
+pub(super) const CAUSAL_READS: VerdictDefinition = verdict::<1>();
+pub(super) const READ_YOUR_WRITES: VerdictDefinition = verdict::<2>();
+pub(super) const MONOTONIC_READS: VerdictDefinition = verdict::<3>();
+pub(super) const MONOTONIC_WRITES: VerdictDefinition = verdict::<4>();
+pub(super) const WRITES_FOLLOW_READS: VerdictDefinition = verdict::<5>();
+
+const fn verdict<const INDEX: usize>() -> VerdictDefinition {
+    VerdictDefinition {
+        id: CHECKS[INDEX].id,
+        name: CHECKS[INDEX].name,
+        applies: |plan| CHECKS[INDEX].applies(plan),
+        check: |facts| {
+            let known = facts.get::<Judgements>();
+            let found = known.0.iter().find(|(id, _)| *id == CHECKS[INDEX].id);
+            found.map_or_else(
+                || check(facts, &[&CHECKS[INDEX]]).remove(0),
+                |(_, own)| own.clone(),
+            )
+        },
+    }
+}
+
+/// The history on which the session guarantees are checked; `None` if the run checks none.
+#[doc(hidden)]
+pub fn session_history(facts: &Facts<'_>) -> Option<Vec<StoreCall>> {
+    let is_checked = CHECKS.iter().any(|check| check.applies(facts.plan));
+    (is_checked && reads_have_values(facts)).then(|| history::of_clients(facts))
+}
+
+/// The results of the checks that apply, by id.
+struct Judgements(Vec<(&'static str, Judgement)>);
+
+impl Derived for Judgements {
+    fn of(facts: &Facts<'_>) -> Self {
+        let checks: Vec<_> = CHECKS
+            .iter()
+            .filter(|check| check.applies(facts.plan))
+            .collect();
+        Self(
+            checks
+                .iter()
+                .map(|check| check.id)
+                .zip(check(facts, &checks))
+                .collect(),
+        )
+    }
+}
+
+fn check(facts: &Facts<'_>, checks: &[&Check]) -> Vec<Judgement> {
+    let inconclusive = |why: &str| {
+        let says = format!("Session guarantees cannot be checked, because {why}.");
+        vec![Judgement::inconclusive(says); checks.len()]
+    };
+    if !reads_have_values(facts) {
+        return inconclusive(
+            "some reads go to nodes for which the simulator does not track stored values",
+        );
+    }
+    let calls = history::of_clients(facts);
+    let users = history::users_of(facts.recording, &calls);
+    if (0..).zip(&users).all(|(index, user)| index == *user) {
+        return inconclusive(
+            "no user sent a second request. In an open-loop workload, every request comes from a new user unless the workload sets `users`",
+        );
+    }
+    let asked: Vec<_> = checks.iter().map(|check| check.guarantee).collect();
+    match guarantees::decide(&history::for_checker(&calls, users), &asked) {
+        Ok(decisions) => {
+            let all = checks.iter().zip(&decisions);
+            all.map(|(check, decision)| check.judgement(decision, &calls))
+                .collect()
+        }
+        Err(issue) => inconclusive(&format!("the checker {}", issue.problem)),
+    }
+}
+
+impl Check {
+    /// True if an SLO names it, or a store promises it. A store with sessions gets every session check, to show which it passes.
+    fn applies(&self, plan: &Plan) -> bool {
+        plan.wants(self.id)
+            || promises(plan).any(|(_, promise)| match promise {
+                ReadPromise::Dependencies | ReadPromise::Causal => true,
+                ReadPromise::Session => self.guarantee != Guarantee::Causal,
+                ReadPromise::OwnWrites => self.guarantee == Guarantee::ReadYourWrites,
+                ReadPromise::Unsaid | ReadPromise::Within(..) => false,
+            })
+    }
+
+    fn judgement(&self, decision: &Decision, calls: &[StoreCall]) -> Judgement {
+        match decision {
+            Decision::Satisfied { cases } => {
+                Judgement::checked(*cases, self.cases, self.passed.to_owned(), None)
+            }
+            Decision::Violated(operations) => {
+                let shown = &operations[operations.len().saturating_sub(MAX_EVIDENCE)..];
+                let shown: Vec<_> = shown.iter().map(|index| calls[*index as usize]).collect();
+                self.violation(&shown)
+            }
+            _ => Judgement::inconclusive(
+                "The check is inconclusive, because it reached its step limit.".to_owned(),
+            ),
+        }
+    }
+
+    /// Builds a failed verdict with `calls` as evidence. The last call must be the read that violates the guarantee.
+    fn violation(&self, calls: &[StoreCall]) -> Judgement {
+        let (others, read) = calls.split_at(calls.len() - 1);
+        let StoreCall {
+            key,
+            request,
+            value,
+            invoked,
+            ..
+        } = read[0];
+        let value = value.checked_sub(written_by(0)).map_or_else(
+            || "the initial value".to_owned(),
+            |writer| format!("the value of request #{writer}"),
+        );
+        let others: Vec<_> = others
+            .iter()
+            .map(|call| format!("#{}", call.request))
+            .collect();
+        let others = if others.is_empty() {
+            String::new()
+        } else {
+            format!(" (see {})", others.join(", "))
+        };
+        let (at, failed) = (invoked.as_secs(), self.failed);
+        let says = format!(
+            "At {at:.3} s, a read of key {key} (request #{request}) returned {value}, which {failed}{others}."
+        );
+        let evidence = Evidence {
+            at,
+            requests: calls.iter().map(|call| call.request).collect(),
+            processes: Vec::new(),
+            says: says.clone(),
+        };
+        Judgement::failed(says, evidence)
+    }
+}

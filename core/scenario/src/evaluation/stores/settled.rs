@@ -1,0 +1,58 @@
+//! The time until a client's write has reached every store, including asynchronous writes.
+
+use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::observer::{Facts, quantiles};
+use netsplit_engine::vocabulary::{Outcome, RequestKind};
+
+/// The p99 time from a write's acknowledgement until every store has it, in seconds.
+pub(super) fn p99(facts: &Facts<'_>) -> Option<f64> {
+    let written = written(facts);
+    let stores = stores(facts, &written);
+    let (from, to) = facts.window();
+    let operations = (0..).zip(&facts.recording.operations);
+    let measured = operations.filter(|(_, own)| {
+        own.kind.mutates() && own.is_success() && (from..to).contains(&own.arrived)
+    });
+    let spans = measured.map(|(request, own)| {
+        let reached = written.range((request, 0)..=(request, u16::MAX));
+        let (count, last) = reached.fold((0, own.completed), |(count, last), (_, ended)| {
+            (count + 1, last.max(*ended))
+        });
+        let is_done = count >= stores.get(&kind(facts, request)).map_or(0, SortedSet::len);
+        let until = if is_done { last } else { Instant::NEVER };
+        until.min(facts.recording.end) - own.completed
+    });
+    let [p99] = quantiles(&mut spans.collect::<Vec<_>>(), [0.99]);
+    p99.map(Span::as_secs)
+}
+
+/// The end of the last write call, by request and store; `NEVER` if one is unfinished.
+fn written(facts: &Facts<'_>) -> SortedMap<(u32, u16), Instant> {
+    let mut written = SortedMap::new();
+    let calls = facts.recording.store_calls.iter();
+    let writes = calls.filter(|call| call.kind.mutates());
+    for call in writes.filter(|call| matches!(call.outcome, None | Some(Outcome::Success))) {
+        let last = written.entry((call.request, call.store)).or_default();
+        *last = call.completed.max(*last);
+    }
+    written
+}
+
+/// The stores that writes of each type reach.
+fn stores(
+    facts: &Facts<'_>,
+    written: &SortedMap<(u32, u16), Instant>,
+) -> SortedMap<RequestKind, SortedSet<u16>> {
+    let mut stores: SortedMap<_, SortedSet<_>> = SortedMap::new();
+    for (request, store) in written.keys() {
+        let reached = stores.entry(kind(facts, *request)).or_default();
+        reached.insert(*store);
+    }
+    stores
+}
+
+fn kind(facts: &Facts<'_>, request: u32) -> RequestKind {
+    let kind = facts.recording.kinds.get(request as usize);
+    kind.copied().unwrap_or_default()
+}

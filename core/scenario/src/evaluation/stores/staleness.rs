@@ -1,0 +1,222 @@
+//! The staleness of store reads, in real-time order.
+//!
+//! ```text
+//! write 1   |------|
+//! write 2              |------|
+//! read                             |--- 1 ---|      stale: 2 was confirmed before it began, and began after 1 was
+//! ```
+
+use netsplit_base::internal::SortedMap;
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::recording::StoreCall;
+use netsplit_engine::vocabulary::{Outcome, Verb};
+
+use super::history;
+
+/// A successful read, compared with the writes acknowledged before it started.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Read {
+    /// Start time.
+    pub invoked: Instant,
+    /// End time.
+    pub completed: Instant,
+    /// Number of acknowledged writes that are newer than the returned value.
+    pub behind: u32,
+    /// The time since the latest write was acknowledged; `None` if there was no write.
+    pub age: Option<Span>,
+    /// How long the returned value had been out of date.
+    pub outdated: Span,
+}
+
+impl Read {
+    /// True if the read missed a write that was acknowledged before it started.
+    pub fn is_stale(&self) -> bool {
+        self.behind > 0
+    }
+}
+
+/// The writes of a key that were acknowledged by some moment.
+#[derive(Default)]
+struct Confirmed {
+    /// The start and acknowledgement time of each write, sorted by start.
+    writes: Vec<(Instant, Instant)>,
+    /// The acknowledgement time of the write that started last.
+    newest: Instant,
+}
+
+impl Confirmed {
+    fn add(&mut self, write: &StoreCall) {
+        let place = self.up_to(write.invoked);
+        if place == self.writes.len() {
+            self.newest = write.completed;
+        }
+        let times = (write.invoked, write.completed);
+        self.writes.insert(place, times);
+    }
+
+    /// Number of writes that had started by `moment`.
+    fn up_to(&self, moment: Instant) -> usize {
+        self.writes.partition_point(|(began, _)| *began <= moment)
+    }
+
+    /// The earliest acknowledgement among the last `count` writes.
+    fn first_of_last(&self, count: usize) -> Option<Instant> {
+        let mut last = self.writes[self.writes.len() - count..].iter();
+        let (_, mut first) = *last.next()?;
+        // One that began later than another was confirmed cannot have been confirmed before it.
+        while let Some((_, confirmed)) = last.next().filter(|(began, _)| *began < first) {
+            first = first.min(*confirmed);
+        }
+        Some(first)
+    }
+
+    /// Measures a read's staleness. `returned` is the acknowledgement time of its value; `None` if that is unknown.
+    fn judge(&self, read: &StoreCall, returned: Option<Instant>) -> Read {
+        let behind = match (read.value, returned) {
+            (0, _) => self.writes.len(),
+            (_, None) => 0,
+            (_, Some(returned)) => self.writes.len() - self.up_to(returned),
+        };
+        let outdated = self.first_of_last(behind);
+        Read {
+            invoked: read.invoked,
+            completed: read.completed,
+            behind: behind as u32,
+            age: (!self.writes.is_empty()).then(|| read.invoked - self.newest),
+            outdated: outdated.map_or(Span::ZERO, |since| read.invoked - since),
+        }
+    }
+}
+
+/// Every successful read of a store, in the order in which they began.
+pub(super) struct Reads(pub(super) Vec<Read>);
+
+impl Derived for Reads {
+    fn of(facts: &Facts<'_>) -> Self {
+        let stores = 0..facts.plan.shape.traits.len();
+        let mut all: Vec<_> = stores
+            .filter(|store| facts.plan.shape.traits[*store].is_store)
+            .flat_map(|store| reads(&history::of_store(facts, store)))
+            .collect();
+        all.sort_by_key(|read| read.invoked);
+        Self(all)
+    }
+}
+
+impl Reads {
+    /// The reads that started in the measured window.
+    pub(super) fn measured(&self, facts: &Facts<'_>) -> &[Read] {
+        let (from, to) = facts.window();
+        between(&self.0, from, to)
+    }
+}
+
+/// Every successful read of a store, in the order in which they began.
+///
+/// Writes count as ordered where one was acknowledged before the other began; which of two that overlap is the
+/// newer one cannot be known from outside, so neither makes a read of the other stale.
+pub fn reads(calls: &[StoreCall]) -> Vec<Read> {
+    dated_reads(calls, |_| None)
+}
+
+/// As [`reads`]. `loaded` dates a value that no write has produced: writes that began after that time are newer.
+pub(super) fn dated_reads(
+    calls: &[StoreCall],
+    loaded: impl Fn(&StoreCall) -> Option<Instant>,
+) -> Vec<Read> {
+    let confirmed = confirmations(calls);
+    let mut writes: Vec<&StoreCall> = calls
+        .iter()
+        .filter(|call| writes(call) && succeeds(call))
+        .collect();
+    // A replay is not another version.
+    writes.dedup_by_key(|call| (call.invoked, call.store, call.key, call.value));
+    writes.sort_by_key(|call| call.completed);
+    let mut writes = writes.into_iter().peekable();
+    let mut known: SortedMap<u64, Confirmed> = SortedMap::new();
+    let unwritten = Confirmed::default();
+    let reads = calls.iter().filter(|call| is_read(call));
+    let judged = reads.map(|read| {
+        while let Some(write) = writes.next_if(|write| write.completed < read.invoked) {
+            let of_key = known.entry(in_store(write.store, write.key)).or_default();
+            of_key.add(write);
+        }
+        let returned = confirmed
+            .of(read.store, read.value)
+            .or_else(|| loaded(read));
+        let of_key = known.get(&in_store(read.store, read.key));
+        of_key.unwrap_or(&unwritten).judge(read, returned)
+    });
+    judged.collect()
+}
+
+/// A key or a value of a store as one number, which is quicker to compare than a pair.
+fn in_store(store: u16, number: u32) -> u64 {
+    u64::from(store) << 32 | u64::from(number)
+}
+
+pub(super) fn is_read(call: &StoreCall) -> bool {
+    call.kind == Verb::Read && succeeds(call)
+}
+
+fn succeeds(call: &StoreCall) -> bool {
+    call.outcome == Some(Outcome::Success)
+}
+
+/// True if it may have written something.
+fn writes(call: &StoreCall) -> bool {
+    match call.kind {
+        Verb::Read => false,
+        Verb::Write | Verb::Event => true,
+        Verb::CompareAndSet => !call.is_conflict(),
+    }
+}
+
+/// Time at which the write of each value was acknowledged, by store and value: the last of them, where a request has written it more than
+/// once.
+struct Confirmations(Vec<(u64, Instant)>);
+
+impl Confirmations {
+    fn of(&self, store: u16, value: u32) -> Option<Instant> {
+        let found = self
+            .0
+            .binary_search_by_key(&in_store(store, value), |(of, _)| *of);
+        found.ok().map(|place| self.0[place].1)
+    }
+}
+
+fn confirmations(calls: &[StoreCall]) -> Confirmations {
+    let until = |call: &StoreCall| {
+        if succeeds(call) {
+            call.completed
+        } else {
+            Instant::NEVER
+        }
+    };
+    let written = calls.iter().filter(|call| writes(call));
+    let mut confirmed: Vec<_> = written
+        .map(|call| (in_store(call.store, call.value), until(call)))
+        .collect();
+    // The last comes first, and the others go.
+    confirmed.sort_unstable_by_key(|(of, until)| (*of, std::cmp::Reverse(*until)));
+    confirmed.dedup_by_key(|(of, _)| *of);
+    Confirmations(confirmed)
+}
+
+/// The share of reads that were stale; `None` if there are none.
+pub fn share(reads: &[Read]) -> Option<f64> {
+    let stale = reads.iter().filter(|read| read.is_stale()).count();
+    (!reads.is_empty()).then(|| stale as f64 / reads.len() as f64)
+}
+
+/// The maximum staleness of these reads; `None` if there are none.
+pub(super) fn longest(reads: &[Read]) -> Option<Span> {
+    reads.iter().map(|read| read.outdated).max()
+}
+
+/// The reads that started in a half-open time range.
+pub fn between(reads: &[Read], from: Instant, to: Instant) -> &[Read] {
+    let before = |moment| reads.partition_point(|read| read.invoked < moment);
+    &reads[before(from)..before(to).max(before(from))]
+}

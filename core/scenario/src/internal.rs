@@ -1,0 +1,37 @@
+//! Items that only other Netsplit crates need. They are no API, and any release may change them.
+
+pub use crate::challenge::Locks;
+pub use crate::editing::{apply, change, changed};
+pub use crate::planner::fault_label::NOT_STARTED;
+pub use crate::runner::judge::is_unconfirmed_pass;
+pub use crate::scenario::extension::field::{put, take};
+pub use crate::scenario::extension::{
+    CallKeys, Group, NodeKeys, Settings as ExtensionValues, WholeCall,
+};
+pub use crate::scenario::lab::DIAGRAM;
+pub use crate::scenario::reserved::{RESERVED_NAMES, is_reserved};
+
+/// The index behind the log figure.
+pub mod log_history {
+    pub use crate::node_kinds::log_history::*;
+}
+pub use crate::node_kinds::broker::observer::figure::index_log as index_broker;
+pub use crate::node_kinds::cache::plan::cache_of;
+pub use crate::node_kinds::database::observer::races::{Access, Race, RaceKind, accesses, races};
+pub use crate::node_kinds::event_store::observer::figure::index_log as index_event_store;
+pub use crate::node_kinds::ledger::plan::Settings as LedgerSettings;
+pub use crate::node_kinds::limiter::plan::limit_of;
+pub use crate::node_kinds::router::settings::RouterSettings;
+pub use crate::node_kinds::table::observer::torn_writes;
+pub use crate::node_kinds::two_phase::settings::CoordinatorSettings;
+pub use crate::planner::deployments::hosting;
+pub use crate::policies::resolved::{ResolvedBulkhead, ResolvedLimit, ResolvedPool};
+pub use crate::scenario::document::Origin;
+pub use crate::scenario::positions::moves_since;
+pub use crate::scenario::standard::control_names;
+pub use crate::stores::leadership::logs::{Group as ReplicaGroup, VisibleLog, VisibleLogs};
+pub use crate::stores::mode::counted;
+pub use crate::stores::paxos::observer::decrees::Decrees;
+pub use crate::stores::quorum::observer::under_replicated::stored_version;
+
+pub mod tested;

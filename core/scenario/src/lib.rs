@@ -1,0 +1,33 @@
+//! Netsplit scenarios: node kinds, call policies, the planner, metrics and verdicts. `netsplit-model` is the API of this crate.
+//!
+//! The modules follow the data flow, and each imports only from those after it:
+//!
+//! | modules | contents |
+//! |---|---|
+//! | `editing`, `challenge` | changes that need the whole model to be validated |
+//! | [`runner`] | plans, simulates and evaluates in one call |
+//! | [`evaluation`] | computes metrics, charts and verdicts from a recording |
+//! | `assumptions` | the guesses that a result depends on |
+//! | [`planner`] | validates a scenario and compiles it to a plan |
+//! | [`node_kinds`], [`stores`], [`policies`] | one folder for each node kind, replication mode and call policy |
+//! | [`scenario`] | the JSON document and its typed form, which includes the `params` of those folders |
+
+// Determinism: no module may make an exception to `clippy.toml`.
+#![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
+
+#[doc(hidden)]
+mod deprecated;
+
+#[doc(hidden)]
+pub mod assumptions;
+mod challenge;
+mod editing;
+pub mod evaluation;
+#[doc(hidden)]
+pub mod internal;
+pub mod node_kinds;
+pub mod planner;
+pub mod policies;
+pub mod runner;
+pub mod scenario;
+pub mod stores;

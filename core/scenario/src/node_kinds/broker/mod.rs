@@ -1,0 +1,43 @@
+//! Message brokers: they store published events and deliver them to subscribers, see [`netsplit_machines::events`].
+//!
+//! ```text
+//! service -- publish --> [ slots ] --> disk --> each subscription --> a request of the subscriber, under its topic
+//!        <-- confirmed ----------------+             ^                    |
+//!                                                    +-- acknowledged ----+
+//! ```
+//!
+//! A delivery is an ordinary request to the subscriber, made by a background program of the broker, so concurrency limits, call policies,
+//! links and faults apply to it. The response is the acknowledgement, and the call's timeout is the visibility timeout.
+//!
+//! A subscriber's processes may form a consumer group. Each then sends heartbeats to the broker, as it would to a registry, and an event
+//! goes only to the owner of its partition.
+//!
+//! A broker with several processes replicates its log ([`netsplit_machines::replication::in_sync`]). Only the leader accepts and delivers events.
+
+mod ages;
+mod driver;
+mod log;
+mod members;
+mod notices;
+pub(crate) mod observer;
+pub mod params;
+mod plan;
+mod replicated;
+
+pub(super) use observer::{EVENTS, GROUPS, REPLICAS, TRANSFORMS, is_pending};
+
+/// True for a broker with a consumer group that has a maximum poll interval.
+pub(crate) fn limits_poll_interval(node: &netsplit_engine::plan::NodeSettings) -> bool {
+    node.machine_as::<plan::Settings>().is_some_and(|own| {
+        let mut groups = own.subscriptions.iter().filter_map(|own| own.group);
+        groups.any(|group| group.max_poll_interval.is_some())
+    })
+}
+
+/// True if a broker delivers to a consumer group on a route.
+pub(crate) fn feeds_group(node: &netsplit_engine::plan::NodeSettings, route: usize) -> bool {
+    node.machine_as::<plan::Settings>().is_some_and(|own| {
+        let mut all = own.subscriptions.iter();
+        all.any(|own| usize::from(own.route) == route && own.group.is_some())
+    })
+}

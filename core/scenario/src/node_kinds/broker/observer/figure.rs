@@ -1,0 +1,184 @@
+//! Indexes the subscriptions of a broker for the log figure.
+
+use netsplit_base::panel::Tone;
+use netsplit_base::sort;
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::Facts;
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::Observed;
+use netsplit_machines::events::{EventChange, GroupChange, Order};
+
+use super::journeys::{Fate, Journey, Journeys};
+use crate::node_kinds::broker::plan::{Settings, SubscriptionPlan};
+use crate::node_kinds::log_history::{
+    Assignment, Counter, LogHistory, PartitionHistory, Series, SubscriptionHistory,
+};
+
+/// The journeys and observations of one subscription.
+#[derive(Clone, Default)]
+struct Records<'a> {
+    journeys: Vec<&'a Journey>,
+    /// The event number and time of every delivery.
+    deliveries: Vec<(u32, Instant)>,
+    group: Vec<(Instant, GroupChange)>,
+}
+
+/// Adds the subscriptions of `node`, if it is a broker.
+pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
+    let Some(settings) = facts.plan.settings[0].nodes[node].machine_as::<Settings>() else {
+        return;
+    };
+    let (plans, journeys) = (&settings.subscriptions, facts.get::<Journeys>());
+    let place = |topic, route| {
+        let mut all = plans.iter();
+        all.position(|plan| (plan.topic, plan.route) == (topic, route))
+    };
+    let mut records = vec![Records::default(); plans.len()];
+    for journey in &journeys.0 {
+        if let Some(place) = place(journey.event.topic(), journey.to) {
+            records[place].journeys.push(journey);
+        }
+    }
+    let broker = &facts.plan.shape.topology.nodes[node];
+    for &Observation {
+        at, process, what, ..
+    } in facts.observations_of(broker)
+    {
+        match what {
+            Observed::Event {
+                event,
+                change: EventChange::Delivered { to },
+            } => {
+                if let Some(place) = place(event.topic(), to) {
+                    records[place].deliveries.push((event.number(), at));
+                }
+            }
+            Observed::Event {
+                change: EventChange::Led,
+                ..
+            } => log.leader.set(at, process - broker.first),
+            Observed::Group {
+                topic,
+                route,
+                change,
+            } => {
+                if let Some(place) = place(topic, route) {
+                    records[place].group.push((at, change));
+                }
+            }
+            _ => {}
+        }
+    }
+    for (plan, records) in plans.iter().zip(records) {
+        log.add(subscription(facts, plan, records));
+    }
+}
+
+/// The changes to the series of a partition.
+#[derive(Clone, Default)]
+struct Changes {
+    lag: Vec<(Instant, i64)>,
+    in_flight: Vec<(Instant, i64)>,
+    redelivered: Vec<(Instant, i64)>,
+    consumed: Vec<(Instant, i64)>,
+    /// True once an event never finishes: the committed offset stays there.
+    is_stuck: bool,
+}
+
+impl Changes {
+    /// Appends an event with its deliveries to a partition.
+    fn append(
+        &mut self,
+        to: &mut PartitionHistory,
+        event: &Journey,
+        deliveries: &[(u32, Instant)],
+    ) {
+        let (offset, end) = (to.published.len() as u32, event.end.map(|(_, at)| at));
+        to.published.push(event.published);
+        to.deliveries
+            .extend(deliveries.iter().map(|(_, at)| (offset, *at)));
+        let delivery = |index: usize| deliveries.get(index).map(|(_, at)| *at);
+        for (changes, from) in [
+            (&mut self.lag, Some(event.published)),
+            (&mut self.in_flight, delivery(0)),
+            (&mut self.redelivered, delivery(1)),
+        ] {
+            if let Some(from) = from {
+                changes.push((from, 1));
+                changes.extend(end.map(|end| (end.max(from), -1)));
+            }
+        }
+        if let Some((EventChange::Acknowledged { .. }, at)) = event.end {
+            self.consumed.push((at, 1));
+        }
+        match end {
+            Some(end) if !self.is_stuck => to.offset.set(end, offset + 1),
+            _ => self.is_stuck = true,
+        }
+    }
+}
+
+fn subscription(
+    facts: &Facts<'_>,
+    plan: &SubscriptionPlan,
+    mut records: Records<'_>,
+) -> SubscriptionHistory {
+    let is_ordered = plan.settings.order == Order::ByKey;
+    let count = if is_ordered {
+        plan.settings.parallel
+    } else {
+        1
+    } as usize;
+    let mut partitions = vec![PartitionHistory::default(); count];
+    let mut changes = vec![Changes::default(); count];
+    let [mut lost, mut dead, mut repeated, mut rebalances] = [const { Vec::new() }; 4];
+    sort::ascending(&mut records.deliveries);
+    for event in records.journeys {
+        let (all, number) = (&records.deliveries, event.event.number());
+        let [from, to] = [number, number + 1].map(|next| all.partition_point(|one| one.0 < next));
+        let index = event.key as usize % count;
+        changes[index].append(&mut partitions[index], event, &all[from..to]);
+        repeated.extend(all[from..to].iter().skip(1).map(|(_, at)| (*at, 1)));
+        match (event.fate(), event.end) {
+            (Fate::Lost(at), _) => lost.push((at, 1)),
+            (_, Some((EventChange::Dead { .. }, at))) => dead.push((at, 1)),
+            _ => {}
+        }
+    }
+    for (partition, changes) in partitions.iter_mut().zip(changes) {
+        partition.lag = Series::sum(changes.lag);
+        partition.in_flight = Series::sum(changes.in_flight);
+        partition.redelivered = Series::sum(changes.redelivered);
+        partition.consumed = Series::sum(changes.consumed);
+    }
+    for (at, change) in records.group {
+        match change {
+            GroupChange::Rebalances => rebalances.push((at, 1)),
+            GroupChange::Owned { partition, by } => partitions[partition as usize]
+                .owner
+                .set(at, u32::from(by) + 1),
+            GroupChange::GivenUp { partition } | GroupChange::Orphaned { partition } => {
+                partitions[partition as usize].owner.set(at, 0);
+            }
+        }
+    }
+    let counters = [
+        ("lost event", Tone::Bad, lost),
+        ("dead letter", Tone::Bad, dead),
+        ("redelivery", Tone::Busy, repeated),
+        ("rebalance", Tone::Plain, rebalances),
+    ];
+    let shape = &facts.plan.shape;
+    let subscriber = &shape.topology.nodes[shape.routes[plan.route as usize].to as usize];
+    SubscriptionHistory {
+        topic: shape.topic_name(plan.topic).to_owned(),
+        subscriber: subscriber.label.clone(),
+        processes: subscriber.first..subscriber.first + subscriber.replicas,
+        route: Some(plan.route),
+        assignment: plan.group.map_or(Assignment::Any, |_| Assignment::Group),
+        is_ordered,
+        partitions,
+        counters: counters.map(Counter::new).into(),
+        ..SubscriptionHistory::default()
+    }
+}

@@ -1,0 +1,321 @@
+//! Broker metrics and verdicts: consumer lag, lost events and duplicates.
+
+mod backlog;
+mod chains;
+pub(crate) mod figure;
+mod groups;
+mod guarantees;
+mod journeys;
+mod replicas;
+mod transforms;
+
+use netsplit_base::internal::SortedMap;
+use netsplit_base::summary::{Better, Line};
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    ChartDefinition, Course, Facts, MetricDefinition, Observer, Shown, levels, mean, no_note,
+    quantiles,
+};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::Observed;
+use netsplit_machines::events::EventChange;
+
+use super::plan::Settings;
+pub(in crate::node_kinds) use journeys::is_pending;
+use journeys::{Fate, Journey, Journeys};
+
+/// The observer of event delivery.
+pub(in crate::node_kinds) const EVENTS: Observer = Observer {
+    metrics: &METRICS,
+    verdicts: &guarantees::VERDICTS,
+    charts: &[ChartDefinition {
+        id: "backlog",
+        title: "Consumer lag",
+        unit: Unit::Count,
+        applies: has_brokers,
+        lines,
+    }],
+    tells: &[tell],
+    ..Observer::NONE
+};
+
+/// The observer of consumer groups.
+pub(in crate::node_kinds) const GROUPS: Observer = Observer {
+    metrics: &groups::METRICS,
+    charts: &[groups::CHART],
+    timelines: &[groups::TIMELINE],
+    tells: &[groups::tell],
+    ..Observer::NONE
+};
+
+/// The observer of handlers that consume and publish events.
+pub(in crate::node_kinds) const TRANSFORMS: Observer = Observer {
+    metrics: &chains::METRICS,
+    verdicts: &[transforms::VERDICT],
+    ..Observer::NONE
+};
+
+/// The observer of broker replication.
+pub(in crate::node_kinds) const REPLICAS: Observer = Observer {
+    metrics: &replicas::METRICS,
+    ..Observer::NONE
+};
+
+const METRICS: [MetricDefinition; 8] = [
+    MetricDefinition {
+        id: "event_p99",
+        name: "p99 event latency",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "The 99th percentile of the time from a broker storing an event until a subscriber processed it. If an event is still waiting to be processed when the run ends, its latency is the time that it has waited so far. Lost events are excluded from event latency. Event latency excludes the time that an event waits in an outbox, which the metric `outbox_p99` reports.",
+        applies: has_brokers,
+        measure: |facts| {
+            let mut spans = waits(facts);
+            let [p99] = quantiles(&mut spans, [0.99]);
+            p99.map(Span::as_secs)
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "event_mean",
+        name: "Mean event latency",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "The mean time from a broker storing an event until a subscriber processed it. Event latency excludes the time that an event waits in an outbox.",
+        applies: has_brokers,
+        measure: |facts| mean(&waits(facts)),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "backlog",
+        name: "Peak consumer lag",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: Some(("backlog", "all")),
+        text: "Peak consumer lag: the largest number of published events that were waiting to be processed, summed over all subscribers.",
+        applies: has_brokers,
+        measure: |facts| Some(longest_backlog(&facts.get::<Journeys>().0) as f64),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "drained",
+        name: "Backlog drain time",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: Some(("backlog", "all")),
+        text: "Drain time: the time from the end of the last fault until every published event had been delivered at least once to each subscriber. The drain time is not reported if the backlog of events never drained.",
+        applies: |plan| has_brokers(plan) && last_fault(plan).is_some(),
+        measure: drained,
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "events_lost",
+        name: "Lost events",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Lost events: the number of events that a broker acknowledged but discarded before a subscriber processed them, over the whole run. An event that is lost for several subscribers is counted once for each of those subscribers.",
+        applies: has_brokers,
+        measure: |facts| Some(count(facts, |own| matches!(own.fate(), Fate::Lost(_)))),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "dead_letters",
+        name: "Dead letters",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Number of events moved to the dead-letter queue after too many failed deliveries, over the whole run. An event can be both dead-lettered and processed, if the subscriber finishes processing it after the delivery timeout.",
+        applies: has_brokers,
+        measure: |facts| Some(count(facts, Journey::is_dead_letter)),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "redelivered",
+        name: "Redeliveries",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Redeliveries: the number of times that an event was delivered again to the same subscriber, over the whole run.",
+        applies: has_brokers,
+        measure: |facts| {
+            let again = |own: &Journey| u64::from(own.deliveries.saturating_sub(1));
+            let all = facts.get::<Journeys>();
+            Some(all.0.iter().map(again).sum::<u64>() as f64)
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "events_twice",
+        name: "Events processed twice",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Duplicate processing: the number of events that a subscriber processed more than once because the acknowledgement was lost or late, over the whole run.",
+        applies: has_brokers,
+        measure: |facts| Some(count(facts, |own| own.handled[1].is_some())),
+        note: no_note,
+    },
+];
+
+fn has_brokers(plan: &Plan) -> bool {
+    plan.nodes_with::<Settings>().next().is_some()
+}
+
+fn count(facts: &Facts<'_>, which: impl Fn(&Journey) -> bool) -> f64 {
+    let all = facts.get::<Journeys>();
+    all.0.iter().filter(|own| which(own)).count() as f64
+}
+
+/// Time until each event of the measured window was handled, or until the end of the run for those that still wait.
+fn waits(facts: &Facts<'_>) -> Vec<Span> {
+    let ((from, to), end) = (facts.window(), facts.recording.end);
+    let all = facts.get::<Journeys>();
+    let measured = all
+        .0
+        .iter()
+        .filter(|own| (from..to).contains(&own.published));
+    let wait = |own: &Journey| match own.fate() {
+        Fate::Handled => own.handled[0].map(|at| at - own.published),
+        Fate::Waits => Some(end - own.published),
+        Fate::Dead | Fate::Lost(_) => None,
+    };
+    measured.filter_map(wait).collect()
+}
+
+/// Moments of events, in order.
+fn sorted(moments: impl Iterator<Item = Instant>) -> Vec<Instant> {
+    let mut moments: Vec<Instant> = moments.collect();
+    moments.sort_unstable();
+    moments
+}
+
+/// The peak backlog.
+fn longest_backlog(journeys: &[Journey]) -> u64 {
+    let ends = sorted(journeys.iter().filter_map(Journey::over));
+    let (mut gone, mut most) = (0, 0);
+    for (published, own) in journeys.iter().enumerate() {
+        while ends.get(gone).is_some_and(|at| *at <= own.published) {
+            gone += 1;
+        }
+        most = most.max(published + 1 - gone);
+    }
+    most as u64
+}
+
+/// End of the last fault that does something.
+fn last_fault(plan: &Plan) -> Option<Instant> {
+    let faults = plan.faults.iter();
+    let faults = faults.filter(|fault| fault.effect.is_some() && fault.does_something());
+    let ends = faults.map(|fault| fault.to);
+    ends.max()
+}
+
+/// Time from the end of the last fault until no event was waiting to be delivered.
+fn drained(facts: &Facts<'_>) -> Option<f64> {
+    let last = last_fault(facts.plan)?;
+    let journeys = facts.get::<Journeys>();
+    let published = |at: Instant| journeys.0.partition_point(|own| own.published <= at);
+    let left = |own: &Journey| own.delivered.or(own.over());
+    let ends = sorted(journeys.0.iter().filter_map(left));
+    let before = ends.partition_point(|end| *end <= last);
+    if published(last) == before {
+        return Some(0.0);
+    }
+    let after = ends.iter().enumerate().skip(before);
+    let empty = after.filter(|(gone, end)| published(**end) == gone + 1);
+    let first = empty.map(|(_, end)| *end - last).next();
+    first.map(Span::as_secs)
+}
+
+/// The number of these events that are pending at each sample point.
+fn waiting(facts: &Facts<'_>, journeys: &[Journey]) -> Vec<f64> {
+    let course = Course::of(facts.recording);
+    let mut changes = vec![0; course.bins()];
+    for own in journeys {
+        changes[course.bin_of(own.published)] += 1;
+        if let Some(over) = own.over() {
+            changes[course.bin_of(over)] -= 1;
+        }
+    }
+    levels(0, &changes)
+}
+
+/// The backlog over time: in total, and per subscriber if there are several.
+fn lines(facts: &Facts<'_>) -> Vec<Line> {
+    let (course, all) = (Course::of(facts.recording), facts.get::<Journeys>());
+    let brokers = facts.plan.nodes_with::<Settings>();
+    let subscriptions = brokers.flat_map(|(_, settings)| &settings.subscriptions);
+    // By route: how many more events came than went, bin by bin.
+    let none = || vec![0_i64; course.bins()];
+    let mut changes: SortedMap<u16, Vec<i64>> =
+        subscriptions.map(|own| (own.route, none())).collect();
+    let mut sum = none();
+    for own in &all.0 {
+        let Some(change) = changes.get_mut(&own.to) else {
+            continue;
+        };
+        let moments = [(Some(own.published), 1), (own.over(), -1)];
+        for (at, by) in moments.into_iter().filter_map(|(at, by)| Some((at?, by))) {
+            change[course.bin_of(at)] += by;
+            sum[course.bin_of(at)] += by;
+        }
+    }
+    let shape = &facts.plan.shape;
+    let label = |route: u16| {
+        let node = shape.routes[route as usize].to;
+        &shape.topology.nodes[node as usize].label
+    };
+    let is_one = changes.len() == 1;
+    let each = changes.iter().filter(|_| !is_one);
+    let each = each.map(|(route, changes)| Line::new(label(*route), levels(0, changes)));
+    let all = Line::new("all", levels(0, &sum));
+    std::iter::once(all).chain(each).collect()
+}
+
+/// The log line for a delivery problem.
+fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
+    let Observed::Event { event, change } = seen.what else {
+        return None;
+    };
+    let shape = &facts.plan.shape;
+    let what = format!("{} {}", shape.topic_name(event.topic()), event.number());
+    let name = |route: u16| {
+        let node = shape.routes[route as usize].to;
+        &shape.topology.nodes[node as usize].label
+    };
+    let says = match change {
+        EventChange::Dead { to } => format!(
+            "moves event {what} to the dead-letter queue after repeated failures at {}",
+            name(to)
+        ),
+        EventChange::Dropped { to } => format!(
+            "drops event {what} without an acknowledgement from {}",
+            name(to)
+        ),
+        EventChange::Expired { to } => {
+            format!(
+                "deletes event {what} at the end of its retention period, unacknowledged by {}",
+                name(to)
+            )
+        }
+        EventChange::Published { .. }
+        | EventChange::Delivered { .. }
+        | EventChange::Handled
+        | EventChange::Acknowledged { .. }
+        | EventChange::Led => return None,
+    };
+    Some((says, true))
+}

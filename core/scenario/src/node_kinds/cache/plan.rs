@@ -1,0 +1,178 @@
+//! Validates and plans a cache.
+
+use std::any::Any;
+use std::sync::Arc;
+
+use netsplit_base::params::{Issues, Money, Path, shorten};
+use netsplit_base::time::Span;
+use netsplit_engine::driver::{Deed, Driver, MachineSettings};
+use netsplit_engine::packet::Request;
+use netsplit_engine::plan::{Handlers, NodeSettings, Op, Program, Traits};
+use netsplit_engine::vocabulary::{MessageKind, Verb};
+use netsplit_machines::traffic::CacheSettings;
+
+use super::driver::CacheDriver;
+use super::params::{Cache, WriteMode};
+use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
+
+/// The resolved settings of a cache.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Settings {
+    pub cache: CacheSettings,
+    /// Time that writes wait for the store, if they are written behind.
+    pub delay: Option<Span>,
+    /// The keys that the instances start with, see [`Cache::warm_keys`].
+    pub warm: Arc<[Vec<u32>]>,
+}
+
+/// The settings of a node's cache, if the node is a cache.
+pub fn cache_of(node: &NodeSettings) -> Option<CacheSettings> {
+    node.machine_as::<Settings>().map(|own| own.cache)
+}
+
+impl Cache {
+    fn writes_behind(&self) -> bool {
+        self.store.is_some() && self.write == WriteMode::Behind
+    }
+
+    fn machine(&self, resolver: &mut Resolver<'_>) -> Settings {
+        let warm = resolver.tables.warm_keys.entry(resolver.node);
+        let warm = warm.or_insert_with(|| self.warm_keys(resolver.site).into());
+        Settings {
+            cache: CacheSettings {
+                capacity: self.capacity,
+                ttl: self.ttl,
+                jitter: self.jitter.0,
+                coalesce: self.coalesce,
+                lease: self.lease,
+                eagerness: self.eagerness,
+            },
+            delay: self.writes_behind().then_some(self.delay),
+            warm: Arc::clone(warm),
+        }
+    }
+
+    /// The programs for reads and for writes, given the route to the store behind it.
+    fn programs(&self, store: Option<u16>) -> (Program, Program) {
+        let work = || Op::Work(self.work.sampler());
+        let Some(store) = store else {
+            let act = Program::of(vec![work(), Op::Act]);
+            return (act.clone(), act);
+        };
+        let load = || Op::Calls(vec![store]);
+        let (recall, keep) = (Op::Consult(Deed::Recall), Op::Consult(Deed::Keep));
+        // A miss goes on at the load.
+        let read = Program::of(vec![work(), recall, Op::Jump(5), load(), keep.clone()]);
+        let write = match self.write {
+            WriteMode::Through => vec![work(), load(), keep],
+            WriteMode::Around => vec![work(), load(), Op::Consult(Deed::Drop)],
+            WriteMode::Behind => vec![work(), Op::Act],
+        };
+        (read.with_alternative(1, 3), Program::of(write))
+    }
+}
+
+impl NodeKind for Cache {
+    fn traits(&self) -> Traits {
+        Traits {
+            is_cache: true,
+            is_aside: self.store.is_none(),
+            is_in_process: self.in_process,
+            keeps_writes: self.store.is_some(),
+            ..Traits::default()
+        }
+    }
+
+    fn hosting(&self) -> Hosting<'_> {
+        let price = if self.in_process {
+            Money(0.0)
+        } else {
+            self.price
+        };
+        Hosting::of(self.replicas, self.zones(), price)
+    }
+
+    fn shards_by_key(&self) -> bool {
+        self.sharded && self.replicas > 1
+    }
+
+    fn concurrency(&self) -> Option<u32> {
+        Some(self.concurrency)
+    }
+
+    fn detail(&self, processes: &str) -> String {
+        match (&self.store, self.write) {
+            (None, _) if self.in_process => "in-process cache".to_owned(),
+            (None, _) => format!("{processes}cache-aside"),
+            (Some(_), write) => format!("{processes}write-{} cache", write.word()),
+        }
+    }
+
+    fn messages(&self) -> &'static [MessageKind] {
+        &[
+            MessageKind::Read,
+            MessageKind::Write,
+            MessageKind::Drop,
+            MessageKind::Success,
+            MessageKind::Failure,
+        ]
+    }
+
+    fn callees(&self, _: Site<'_>) -> Vec<String> {
+        self.store.iter().cloned().collect()
+    }
+
+    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        if self.in_process {
+            return self.check_in_process(site, path, issues);
+        }
+        let Some(store) = &self.store else {
+            return;
+        };
+        let path = path.child("store");
+        site.check_calls(&[store], &path, issues);
+        if let Some(node) = site.scenario.nodes.get(store)
+            && !site.traits_of(store).is_some_and(|traits| traits.is_store)
+        {
+            let (found, kind) = (shorten(store), node.kind.word());
+            let problem = format!("expected a store, found {found} (kind {kind})");
+            issues.add(&path, problem);
+        }
+    }
+
+    fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
+        let store = self.store.as_deref();
+        let store = store.and_then(|store| resolver.shape.route(resolver.node, store));
+        let (read, write) = self.programs(store);
+        let by_verb = |verb: Verb| if verb.mutates() { &write } else { &read };
+        let mut handlers = Handlers::each(|verb| by_verb(verb).clone());
+        if self.writes_behind() {
+            handlers.background = vec![Program::of(vec![Op::Calls(store.into_iter().collect())])];
+        }
+        Ok(NodeSettings {
+            pool: self.pool(),
+            handlers,
+            machine: Some(Arc::new(self.machine(resolver))),
+            ..NodeSettings::default()
+        })
+    }
+}
+
+impl MachineSettings for Settings {
+    fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(CacheDriver::new(self.clone(), number))
+    }
+
+    /// Zero, because the driver responds immediately.
+    fn expected_events(&self) -> f64 {
+        0.0
+    }
+
+    fn changes_data(&self, _: &Request) -> bool {
+        false
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}

@@ -1,0 +1,344 @@
+//! The process of a database. [`commit`] is the one commit path, [`log`] makes its records durable, and each option has a file.
+
+mod commit;
+mod idempotency;
+mod log;
+mod outbox;
+mod plain;
+mod replication;
+mod transactions;
+mod two_phase;
+#[doc(hidden)]
+pub(crate) mod wal;
+
+use std::collections::VecDeque;
+
+use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::time::Instant;
+use netsplit_engine::driver::{
+    Driver, EmbeddedStore, MachineSettings, Relay, Runtime, TaskId, TimerKey,
+};
+use netsplit_engine::letters::Letter;
+use netsplit_engine::packet::{Packet, Request};
+use netsplit_engine::payload::Payload;
+use netsplit_engine::vocabulary::{Outcome, ReportName};
+use netsplit_machines::transactions::database::Database;
+use netsplit_machines::transactions::leases::Fence;
+
+use super::settings::{Settings, Storage};
+use crate::stores::Keys;
+use commit::Completion;
+use idempotency::IdempotencyKey;
+use log::{Log, LogEvent};
+use transactions::Running;
+use two_phase::Branches;
+use wal::{Checkpoint, Lsn};
+
+/// Timer numbers. The outbox relay uses 0.
+mod timers {
+    pub(super) const STATEMENT: u32 = 1;
+    pub(super) const DEADLOCK: u32 = 2;
+    pub(super) const PLAIN: u32 = 3;
+    pub(super) const INQUIRY: u32 = 4;
+}
+
+/// A request that waits for its response.
+#[derive(Clone, Copy)]
+struct Query {
+    task: TaskId,
+    request: Request,
+}
+
+impl Query {
+    /// The index of the transaction that it calls; `None` for a plain read or write.
+    fn procedure(&self) -> Option<u32> {
+        match self.request.payload() {
+            Payload::Transaction(order) => Some(order.transaction),
+            Payload::ReadOnly { transaction, .. } => Some(transaction),
+            _ => None,
+        }
+    }
+}
+
+/// One process of a database. Only the primary has state beyond its log and its reads.
+pub(super) struct DatabaseDriver {
+    settings: Settings,
+    log: Log,
+    /// The log at the promotion. The tables below hold only later changes, and entries that were looked up since.
+    recovered: Checkpoint,
+    /// False for the failover monitor.
+    is_replica: bool,
+    /// True if a crash or failover can undo a commit that was observed.
+    can_lose_commits: bool,
+    /// Effects that wait for a record, in log order.
+    completions: VecDeque<(Lsn, Completion)>,
+    /// Plain requests in their service time, by number.
+    plain: SortedMap<u32, Query>,
+    /// The keys that have a value, if the inspector shows their number: on the only replica of a database without transactions.
+    keys: Option<SortedSet<u32>>,
+    database: Database,
+    /// The observers' number of each commit of `database`.
+    commits: Vec<u32>,
+    /// The last owner of each distributed lock, by client request.
+    fence: Fence<u32>,
+    /// By transaction number.
+    running: SortedMap<u32, Running>,
+    idempotency: Option<Keys<IdempotencyKey>>,
+    relay: Relay,
+    /// Events published since the relay last logged its progress.
+    since_checkpoint: u32,
+    branches: Branches,
+    /// Numbers given to transactions and plain requests, across restarts. They identify timers.
+    begun: u32,
+    /// Rows observed, across restarts.
+    writes: u64,
+}
+
+impl DatabaseDriver {
+    pub(super) fn new(settings: Settings, number: u32, processes: u32) -> Self {
+        Self {
+            log: Log::new(&settings, number, processes),
+            recovered: Checkpoint::default(),
+            is_replica: number < settings.replicas,
+            can_lose_commits: !matches!(settings.storage, Storage::Disk),
+            completions: VecDeque::new(),
+            plain: SortedMap::new(),
+            keys: (number == 0 && settings.replicas == 1 && settings.transactions.is_empty())
+                .then(SortedSet::new),
+            database: Database::recover(settings.isolation, settings.start.clone(), &[]),
+            commits: Vec::new(),
+            fence: Fence::default(),
+            running: SortedMap::new(),
+            idempotency: settings.idempotency.clone().map(Keys::new),
+            relay: Relay::default(),
+            since_checkpoint: 0,
+            branches: Branches::new(),
+            begun: 0,
+            writes: 0,
+            settings,
+        }
+    }
+
+    /// Any replica may serve a read. Writes and transactions under a distributed lock need the primary.
+    fn route(&mut self, query: Query, run: &mut dyn Runtime) {
+        let request = &query.request;
+        if !request.verb.mutates() && transactions::token(request) == 0 {
+            self.log.read(query, run);
+        } else if !self.log.is_primary() {
+            self.log.redirect(query, run);
+        } else {
+            self.write(query, run);
+        }
+    }
+
+    /// Starts a write on the primary, unless its saga step or its idempotency key decides the response.
+    fn write(&mut self, query: Query, run: &mut dyn Runtime) {
+        let decided = run.check_saga_transaction(query.task, &query.request, self.log.timeline());
+        // The database's own keys may let a conflicting retry wait for the first attempt.
+        if let Some(outcome) = decided.filter(|outcome| *outcome != Outcome::Conflict) {
+            run.note_seen(query.task, self.log.position());
+            run.reply(query.task, outcome, 0);
+        } else if self.is_first_attempt(query, run) {
+            match (decided, query.procedure()) {
+                (Some(conflict), _) => self.reply(query, conflict, 0, run),
+                (None, Some(index)) => self.begin_for(query, index, self.log.acknowledged(), run),
+                (None, None) => self.write_plain(query, run),
+            }
+        }
+    }
+
+    /// Continues the transactions that got their locks, and handles the news from the log, until nothing is left to do.
+    fn settle(&mut self, run: &mut dyn Runtime) {
+        loop {
+            while let Some(transaction) = self.database.next_woken() {
+                self.execute(transaction, run);
+            }
+            while let Some(transaction) = self.database.next_new_wait() {
+                self.begin_wait(transaction, run);
+            }
+            match self.log.poll(run) {
+                Some(LogEvent::Promoted(head)) => self.promote(head, run),
+                Some(LogEvent::Demoted) => {
+                    self.fail_completions(run);
+                    self.roll_back_open(run);
+                    self.forget(run);
+                }
+                Some(LogEvent::Acknowledged(_)) => self.acknowledged(run),
+                Some(LogEvent::Readable(query, head)) => {
+                    self.log.expose(head, run);
+                    match query.procedure() {
+                        Some(procedure) => self.begin_for(query, procedure, head, run),
+                        None => self.read_plain(query, head, run),
+                    }
+                }
+                Some(LogEvent::Writable(query)) => self.route(query, run),
+                None => return,
+            }
+        }
+    }
+
+    /// Resumes the prepared transactions and the outbox of a log.
+    fn promote(&mut self, head: Lsn, run: &mut dyn Runtime) {
+        self.recovered = self.log.checkpoint(head, run);
+        self.database =
+            Database::recover(self.settings.isolation, self.settings.start.clone(), &[]);
+        self.recover_branches(run);
+        if self.settings.outbox.is_some() {
+            let events = self.log.wal().unpublished(head);
+            for (lsn, request) in events {
+                self.relay_event(lsn, request, run);
+            }
+        }
+    }
+
+    /// Drops the primary's state.
+    fn forget(&mut self, run: &mut dyn Runtime) {
+        let settings = &self.settings;
+        self.database = Database::recover(settings.isolation, settings.start.clone(), &[]);
+        self.idempotency = settings.idempotency.clone().map(Keys::new);
+        self.recovered = Checkpoint::default();
+        self.completions.clear();
+        self.keys.iter_mut().for_each(SortedSet::clear);
+        self.commits.clear();
+        self.fence = Fence::default();
+        self.relay.crash();
+        self.since_checkpoint = 0;
+        self.branches.clear(run);
+    }
+
+    fn report_transactions(&self, run: &mut dyn Runtime) {
+        if self.is_replica && !self.settings.transactions.is_empty() {
+            run.report(&[
+                (ReportName::Transactions, self.running.len() as u64),
+                (ReportName::Waiting, self.database.waiting() as u64),
+            ]);
+        }
+        if self.is_replica && !self.settings.coordinators.is_empty() {
+            run.report(&[(ReportName::InDoubt, self.branches.in_doubt())]);
+        }
+    }
+
+    fn report_rows(&self, run: &mut dyn Runtime) {
+        if let Some(keys) = &self.keys {
+            run.report(&[(ReportName::Keys, self.recovered.keys + keys.len() as u64)]);
+        }
+        if self.is_replica && self.settings.outbox.is_some() {
+            run.report(&[(ReportName::Backlog, self.relay.waiting())]);
+        }
+    }
+
+    fn settle_and_report(&mut self, run: &mut dyn Runtime) {
+        self.settle(run);
+        self.report_transactions(run);
+        self.report_rows(run);
+    }
+}
+
+impl Driver for DatabaseDriver {
+    fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
+        self.log.recover(self.settings.node, life, run);
+        self.settle_and_report(run);
+    }
+
+    fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
+        let request = *request;
+        let query = Query { task, request };
+        match query.procedure() {
+            Some(_) => self.route(query, run),
+            None => self.begin_plain(query, run),
+        }
+        self.settle(run);
+        self.report_transactions(run);
+    }
+
+    fn finished(
+        &mut self,
+        _: u16,
+        request: &Request,
+        outcome: Outcome,
+        _: u32,
+        run: &mut dyn Runtime,
+    ) {
+        self.published(request, outcome, run);
+        self.settle(run);
+        self.report_rows(run);
+    }
+
+    fn job_ended(&mut self, number: u32, done: bool, run: &mut dyn Runtime) {
+        self.log
+            .drive(run, |store, run| store.job_ended(number, done, run));
+        self.settle_and_report(run);
+    }
+
+    fn receive(&mut self, from: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
+        match run.letters().open(letter) {
+            Some(order) => self.take_order(from, packet, order, run),
+            None => self
+                .log
+                .drive(run, |store, run| store.receive(from, packet, letter, run)),
+        }
+        self.settle_and_report(run);
+    }
+
+    fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
+        match (EmbeddedStore::timer_key(key), key.timer) {
+            (Some(key), _) => self.log.drive(run, |store, run| store.timer(key, run)),
+            (None, timers::STATEMENT) => self.execute(key.setting, run),
+            (None, timers::DEADLOCK) => self.check_deadlock(key.setting, run),
+            (None, timers::PLAIN) => self.plain_worked(key.setting, run),
+            (None, timers::INQUIRY) => self.inquiry_due(key, run),
+            (None, _) => self.poll_outbox(key, run),
+        }
+        self.settle(run);
+        self.report_transactions(run);
+    }
+
+    fn synced(&mut self, run: &mut dyn Runtime) {
+        self.log.synced(run);
+        self.settle_and_report(run);
+    }
+
+    /// Open transactions are gone, as if they had never begun.
+    fn crash(&mut self, run: &mut dyn Runtime) {
+        self.log.crash(run);
+        self.running.clear();
+        self.plain.clear();
+        self.forget(run);
+        self.report_transactions(run);
+        self.report_rows(run);
+    }
+
+    fn lose_disk(&mut self) {
+        self.log.lose_disk();
+    }
+
+    fn records(&self) -> u64 {
+        self.log.records()
+    }
+
+    fn leads(&self) -> Option<u64> {
+        self.log.leads()
+    }
+
+    /// Times may change during a run; transactions and options may not.
+    fn configure(&mut self, settings: &dyn MachineSettings) {
+        if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
+            self.settings = settings.clone();
+            self.can_lose_commits |= !matches!(settings.storage, Storage::Disk);
+            self.log.configure(settings);
+        }
+    }
+
+    fn configured(&mut self, run: &mut dyn Runtime) {
+        self.log.drive(run, |store, run| store.configured(run));
+        self.settle(run);
+    }
+
+    fn under_way(&self) -> Vec<Instant> {
+        self.branches.arrivals()
+    }
+
+    fn deferred_requests(&self) -> Vec<u32> {
+        self.unpublished_requests()
+    }
+}

@@ -1,0 +1,298 @@
+//! The write-ahead log (WAL) of a database.
+//!
+//! ```text
+//! timeline 0   1 <- 2 <- 3 <- 4            3 and 4 never reached the new primary
+//! timeline 1         \<------------ 5 <- 6
+//! ```
+//!
+//! A record never changes and points to its predecessor, so one log sequence number (LSN), the head, identifies a whole log. Replicas
+//! therefore exchange only LSNs, and the simulation stores each record once. A replica may read only the records up to its own head.
+//! Each new primary starts a timeline at its head, as in PostgreSQL.
+
+mod checkpoint;
+#[doc(hidden)]
+pub(crate) mod timelines;
+
+use std::rc::Rc;
+
+use netsplit_base::internal::SortedMap;
+use netsplit_base::time::Instant;
+use netsplit_engine::driver::Runtime;
+use netsplit_engine::packet::Request;
+use netsplit_engine::payload::Payload;
+use netsplit_engine::protocols::saga::commands::Sender;
+use netsplit_engine::vocabulary::{Observed, TransactionChange};
+use netsplit_machines::transactions::database::{Commit, Version};
+use netsplit_machines::transactions::two_phase::Key;
+
+use crate::node_kinds::two_phase::branch::lost;
+pub(super) use checkpoint::{Checkpoint, Subject};
+use timelines::Timelines;
+
+/// A log sequence number. The default is the empty log.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
+pub struct Lsn(pub u32);
+
+/// A log record.
+#[derive(Debug)]
+pub(super) enum Record {
+    /// A plain write or a transaction, with its idempotency key and its outbox event.
+    Committed(Committed),
+    /// A yes vote in a two-phase commit.
+    Prepared(Prepared),
+    /// A prepared transaction was aborted.
+    RolledBack(Key),
+    /// The outbox events up to this record are published.
+    Relayed(Lsn),
+}
+
+#[derive(Debug)]
+pub(super) struct Committed {
+    pub(super) request: Request,
+    /// The local time of the commit.
+    pub(super) at: Instant,
+    /// The number by which observers know a transaction that wrote; otherwise 0.
+    pub(super) commit: u32,
+    /// Columns that a transaction wrote.
+    pub(super) writes: Vec<(u32, i64)>,
+    /// The new value of the request's key. A two-phase commit has none.
+    pub(super) value: Option<u32>,
+    /// The prepared transaction that it completes.
+    pub(super) branch: Option<Key>,
+}
+
+#[derive(Debug)]
+pub(super) struct Prepared {
+    pub(super) branch: Key,
+    pub(super) coordinator: Sender,
+    pub(super) request: Request,
+    pub(super) vote: Commit,
+}
+
+impl Committed {
+    /// False for a transaction that wrote nothing.
+    pub(super) fn changes_data(&self) -> bool {
+        !self.writes.is_empty() || self.value.is_some() && !self.is_transaction()
+    }
+
+    fn is_transaction(&self) -> bool {
+        matches!(self.request.payload(), Payload::Transaction(_))
+    }
+}
+
+struct Entry {
+    record: Rc<Record>,
+    previous: Lsn,
+    timeline: usize,
+    status: Status,
+    /// True once a broker has acknowledged its outbox event. The relay itself knows only its last checkpoint.
+    is_published: bool,
+    /// Set if a primary has started from this record.
+    checkpoint: Option<Box<Checkpoint>>,
+}
+
+/// What observers know of a record.
+enum Status {
+    /// Nothing yet: these observations follow when a replica exposes it.
+    Hidden(Vec<Observed>),
+    Exposed,
+    /// It was exposed, and the newest primary does not have it.
+    Lost,
+}
+
+/// The records of all timelines.
+#[derive(Default)]
+pub(super) struct Wal {
+    entries: Vec<Entry>,
+    timelines: Timelines,
+    /// The commits that decide each subject. Only a promotion extends this index.
+    subjects: SortedMap<Subject, Vec<(Lsn, ())>>,
+    /// The number of records that `subjects` covers.
+    indexed: u32,
+    /// Versions by key.
+    values: SortedMap<u32, Vec<(Lsn, u32)>>,
+    /// Versions by item, which is a column of a row.
+    items: SortedMap<u32, Vec<(Lsn, Version)>>,
+    /// The last acknowledged record of the newest timeline.
+    acknowledged: Lsn,
+}
+
+impl Wal {
+    fn entry(&self, lsn: Lsn) -> Option<&Entry> {
+        self.entries.get((lsn.0 as usize).checked_sub(1)?)
+    }
+
+    pub(super) fn record(&self, lsn: Lsn) -> Option<&Record> {
+        self.entry(lsn).map(|entry| &*entry.record)
+    }
+
+    pub(super) fn is_published(&self, lsn: Lsn) -> bool {
+        self.entry(lsn).is_some_and(|entry| entry.is_published)
+    }
+
+    pub(super) fn mark_published(&mut self, lsn: Lsn) {
+        self.entries[lsn.0 as usize - 1].is_published = true;
+    }
+
+    /// The LSN of the next record.
+    pub(super) fn next(&self) -> Lsn {
+        Lsn(self.entries.len() as u32 + 1)
+    }
+
+    pub(super) fn acknowledged(&self) -> Lsn {
+        self.acknowledged
+    }
+
+    pub(super) fn acknowledge(&mut self, timeline: usize, lsn: Lsn) {
+        if timeline + 1 == self.timelines.len() {
+            self.acknowledged = lsn;
+        }
+    }
+
+    /// Starts a timeline. Exposed records after its head are lost.
+    pub(super) fn fork(&mut self, head: Lsn, run: &mut dyn Runtime) -> usize {
+        self.expose(head, run);
+        run.note_timeline(self.timelines.len() as u32);
+        self.timelines
+            .push(head, self.entry(head).map(|own| own.timeline));
+        self.acknowledged = head;
+        for entry in &mut self.entries[head.0 as usize..] {
+            if matches!(entry.status, Status::Exposed) {
+                entry.lose(run);
+                if let Some(branch) = entry.record.branch() {
+                    run.observe(lost(branch));
+                }
+            }
+        }
+        self.timelines.len() - 1
+    }
+
+    pub(super) fn append(
+        &mut self,
+        (timeline, previous): (usize, Lsn),
+        record: Rc<Record>,
+        observations: Vec<Observed>,
+    ) -> Lsn {
+        let lsn = self.next();
+        if let Record::Committed(own) = &*record {
+            if let Some(value) = own.value {
+                let versions = self.values.entry(own.request.key).or_default();
+                versions.push((lsn, value));
+            }
+            for &(item, value) in &own.writes {
+                let commit = own.commit;
+                let versions = self.items.entry(item).or_default();
+                versions.push((lsn, Version { commit, value }));
+            }
+        }
+        self.entries.push(Entry {
+            record,
+            previous,
+            timeline,
+            status: Status::Hidden(observations),
+            is_published: false,
+            checkpoint: None,
+        });
+        lsn
+    }
+
+    /// Observes the records up to a head, unless another replica has done so.
+    pub(super) fn expose(&mut self, head: Lsn, run: &mut dyn Runtime) {
+        let is_hidden = |(_, entry): &(Lsn, &Entry)| matches!(entry.status, Status::Hidden(_));
+        let hidden = self.backwards(head).take_while(is_hidden);
+        let hidden: Vec<_> = hidden.map(|(lsn, _)| lsn).collect();
+        let newest = self.timelines.len();
+        for lsn in hidden.into_iter().rev() {
+            let entry = &mut self.entries[lsn.0 as usize - 1];
+            // The newest primary exposed its whole log when it started, so only a replaced one has such a record.
+            let is_stale = entry.timeline + 1 < newest;
+            if let Status::Hidden(mut all) = std::mem::replace(&mut entry.status, Status::Exposed) {
+                // The state of a 2PC branch is its state on the newest primary.
+                all.retain(|own| !(is_stale && matches!(own, Observed::Commitment { .. })));
+                for observed in all {
+                    run.observe(observed);
+                }
+            }
+            if let Record::Committed(own) = &*entry.record {
+                run.note_commit(&own.request, own.commit, false);
+            }
+            if is_stale {
+                entry.lose(run);
+            }
+        }
+    }
+
+    fn backwards(&self, head: Lsn) -> impl Iterator<Item = (Lsn, &Entry)> {
+        let at = |lsn| Some((lsn, self.entry(lsn)?));
+        std::iter::successors(at(head), move |(_, entry)| at(entry.previous))
+    }
+
+    /// The events of a log that it does not mark as published, oldest first.
+    pub(super) fn unpublished(&self, head: Lsn) -> Vec<(Lsn, Request)> {
+        let (mut events, mut relayed) = (Vec::new(), Lsn::default());
+        for (lsn, entry) in self.backwards(head) {
+            match &*entry.record {
+                _ if lsn <= relayed => break,
+                Record::Committed(own) if own.changes_data() => events.push((lsn, own.request)),
+                Record::Relayed(last) => relayed = relayed.max(*last),
+                Record::Committed(_) | Record::Prepared(_) | Record::RolledBack(_) => {}
+            }
+        }
+        events.reverse();
+        events
+    }
+
+    /// True if the log that ends at a head has a record that is no newer than the head.
+    fn contains(&self, head: Lsn, lsn: Lsn) -> bool {
+        self.entry(head)
+            .zip(self.entry(lsn))
+            .is_some_and(|(last, own)| {
+                last.timeline == own.timeline
+                    || self.timelines.fork_point(last.timeline, own.timeline) >= lsn
+            })
+    }
+
+    fn latest<T: Copy>(&self, head: Lsn, versions: &[(Lsn, T)]) -> Option<(Lsn, T)> {
+        let older = &versions[..versions.partition_point(|(lsn, _)| *lsn <= head)];
+        older
+            .iter()
+            .rfind(|(lsn, _)| self.contains(head, *lsn))
+            .copied()
+    }
+
+    /// The value of a key as of a head.
+    pub(super) fn value(&self, head: Lsn, key: u32) -> Option<u32> {
+        Some(self.latest(head, self.values.get(&key)?)?.1)
+    }
+
+    /// The version of an item as of a head; `None` if it has its initial value.
+    pub(super) fn item(&self, head: Lsn, item: u32) -> Option<Version> {
+        Some(self.latest(head, self.items.get(&item)?)?.1)
+    }
+}
+
+impl Entry {
+    fn lose(&mut self, run: &mut dyn Runtime) {
+        self.status = Status::Lost;
+        let Record::Committed(own) = &*self.record else {
+            return;
+        };
+        run.note_commit(&own.request, own.commit, true);
+        if own.changes_data() {
+            let change = TransactionChange::Lost { commit: own.commit };
+            let request = own.request.request;
+            run.observe(Observed::Transaction { request, change });
+        }
+    }
+}
+
+impl Record {
+    /// The 2PC branch whose vote or commit it holds.
+    fn branch(&self) -> Option<Key> {
+        match self {
+            Self::Committed(own) => own.branch,
+            Self::Prepared(own) => Some(own.branch),
+            Self::RolledBack(_) | Self::Relayed(_) => None,
+        }
+    }
+}

@@ -1,0 +1,59 @@
+//! The tree of timelines. Skew-binary jump pointers find an ancestor in logarithmic time.
+
+use super::Lsn;
+
+struct Timeline {
+    /// The last record that it shares with its parent.
+    start: Lsn,
+    /// A timeline that starts from the empty log is its own parent.
+    parent: usize,
+    jump: usize,
+    depth: u32,
+}
+
+/// All timelines, oldest first.
+#[derive(Default)]
+pub struct Timelines(Vec<Timeline>);
+
+impl Timelines {
+    pub fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    /// Starts a timeline after the record `start`, which belongs to `parent`.
+    pub fn push(&mut self, start: Lsn, parent: Option<usize>) {
+        let (parent, jump, depth) = parent.map_or((self.len(), self.len(), 0), |parent| {
+            let near = &self.0[parent];
+            let far = &self.0[near.jump];
+            let merges = near.depth - far.depth == far.depth - self.0[far.jump].depth;
+            (
+                parent,
+                if merges { far.jump } else { parent },
+                near.depth + 1,
+            )
+        });
+        self.0.push(Timeline {
+            start,
+            parent,
+            jump,
+            depth,
+        });
+    }
+
+    /// The last record that a timeline inherits from `ancestor`; the empty log if it inherits none.
+    pub fn fork_point(&self, timeline: usize, ancestor: usize) -> Lsn {
+        let mut own = &self.0[timeline];
+        while own.depth > 0 && own.parent > ancestor {
+            own = &self.0[if own.jump > ancestor {
+                own.jump
+            } else {
+                own.parent
+            }];
+        }
+        if own.parent == ancestor {
+            own.start
+        } else {
+            Lsn::default()
+        }
+    }
+}

@@ -1,0 +1,44 @@
+//! Databases: plain reads and writes, with replication, transactions, idempotency keys, an outbox and two-phase commit as options.
+//!
+//! A database that uses only replication runs exactly as a [`store`](super::store). Every other option is a layer over the commit path in
+//! `driver`. For isolation levels, see [`netsplit_machines::transactions::database`].
+//!
+//! ```text
+//! service -- transaction "pay" of row 7 --> database: statement, statement, ... commit, log
+//!         <-- success, declined, conflict --
+//! ```
+//!
+//! A message cannot carry a program, so a transaction is declared by its database and invoked by number, like a stored procedure. Think
+//! time between statements is itself a statement. A transaction's effects are observed when its commit is durable, so verdicts never see
+//! work that a crash undid.
+
+mod check;
+pub(crate) mod driver;
+pub(crate) mod observer;
+pub mod params;
+mod plan;
+mod settings;
+
+use netsplit_engine::plan::NodeSettings;
+use netsplit_machines::transactions::database::Isolation;
+
+pub(super) use observer::{DATABASES, surviving_commits};
+pub(super) use settings::{nodes_with_rows, outboxes};
+
+/// True for a database with serializable snapshot isolation, which real databases implement with predicate locks.
+pub(crate) fn needs_predicate_locks(node: &NodeSettings) -> bool {
+    node.machine_as::<settings::Settings>()
+        .is_some_and(|own| own.isolation == Isolation::SerializableSnapshot)
+}
+
+/// True for a database that an orchestrator calls.
+pub(crate) fn has_coordinators(node: &NodeSettings) -> bool {
+    node.machine_as::<settings::Settings>()
+        .is_some_and(|own| !own.coordinators.is_empty())
+}
+
+/// True for a database with transactions, which lock rows.
+pub(crate) fn locks_rows(node: &NodeSettings) -> bool {
+    node.machine_as::<settings::Settings>()
+        .is_some_and(|own| !own.transactions.is_empty())
+}

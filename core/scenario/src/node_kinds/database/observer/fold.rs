@@ -1,0 +1,114 @@
+//! The transactions of a run, rebuilt from observations.
+
+use netsplit_base::internal::SortedSet;
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::vocabulary::{Observed, TransactionChange};
+use netsplit_machines::transactions::database::Abort;
+
+use super::transactional;
+
+/// A transaction that has ended.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Ended {
+    /// Time at which the end was observed.
+    pub at: Instant,
+    /// The process of its database.
+    pub process: u32,
+    /// The client request that caused it.
+    pub request: u32,
+    /// Items that it read, and the commits that had written them.
+    pub reads: Vec<(u32, u32)>,
+    /// Items that it wrote, with their values.
+    pub writes: Vec<(u32, i64)>,
+    /// Number of its commit, 0 if it wrote nothing; or why it was aborted.
+    pub end: Result<u32, Abort>,
+    /// The previous commit of its row, where a failover can make that differ from the last one observed.
+    pub follows: Option<u32>,
+    /// True if a failover or crash has undone its commit.
+    pub is_lost: bool,
+}
+
+impl Ended {
+    /// Number of its commit, if it has committed.
+    pub fn commit(&self) -> Option<u32> {
+        self.end.ok()
+    }
+
+    /// True if it was aborted because of others.
+    pub fn is_aborted(&self) -> bool {
+        matches!(
+            self.end,
+            Err(Abort::Conflict | Abort::Deadlock | Abort::Outdated)
+        )
+    }
+}
+
+/// All transactions that have ended, for each database in the order of the plan.
+pub(super) struct Transactions(pub(super) Vec<Vec<Ended>>);
+
+impl Transactions {
+    /// The ended transactions of all databases.
+    pub(super) fn ended(&self) -> impl Iterator<Item = &Ended> {
+        self.0.iter().flatten()
+    }
+}
+
+impl Derived for Transactions {
+    fn of(facts: &Facts<'_>) -> Self {
+        let databases = transactional(facts.plan);
+        let all = databases.map(|(node, _)| {
+            let (mut ended, mut reads, mut writes) = (Vec::new(), Vec::new(), Vec::new());
+            let (mut follows, mut lost) = (None, SortedSet::new());
+            for seen in facts.observations_of(node) {
+                let Observed::Transaction { request, change } = seen.what else {
+                    continue;
+                };
+                let end = match change {
+                    TransactionChange::Read { item, commit } => {
+                        reads.push((item, commit));
+                        continue;
+                    }
+                    TransactionChange::Wrote { item, value } => {
+                        writes.push((item, value));
+                        continue;
+                    }
+                    TransactionChange::Follows { commit } => {
+                        follows = Some(commit);
+                        continue;
+                    }
+                    TransactionChange::Lost { commit } => {
+                        lost.extend((commit > 0).then_some(commit));
+                        continue;
+                    }
+                    TransactionChange::Committed { commit } => Ok(commit),
+                    TransactionChange::Aborted(why) => Err(why),
+                };
+                ended.push(Ended {
+                    at: seen.at,
+                    process: seen.process,
+                    request,
+                    reads: std::mem::take(&mut reads),
+                    writes: std::mem::take(&mut writes),
+                    end,
+                    follows: follows.take(),
+                    is_lost: false,
+                });
+            }
+            for one in &mut ended {
+                one.is_lost = one.commit().is_some_and(|commit| lost.contains(&commit));
+            }
+            ended
+        });
+        Self(all.collect())
+    }
+}
+
+/// The node and number of every commit that is still in its database at the end of the run.
+pub(in crate::node_kinds) fn surviving_commits(facts: &Facts<'_>) -> SortedSet<(u16, u32)> {
+    let all = facts.get::<Transactions>();
+    let node = |one: &Ended| facts.plan.shape.processes[one.process as usize].node;
+    let kept = all.ended().filter(|one| !one.is_lost);
+    kept.filter_map(|one| Some((node(one), one.commit()?)))
+        .collect()
+}

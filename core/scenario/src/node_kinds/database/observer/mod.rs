@@ -1,0 +1,126 @@
+//! Database metrics and verdicts: transaction outcomes, serializability and invariants.
+
+mod final_state;
+#[doc(hidden)]
+pub(crate) mod fold;
+#[doc(hidden)]
+pub(crate) mod isolation;
+mod log_lines;
+#[doc(hidden)]
+pub(crate) mod races;
+mod rules;
+mod table;
+
+use netsplit_base::summary::{Better, Line};
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    ChartDefinition, Course, Facts, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
+    share,
+};
+use netsplit_engine::plan::Plan;
+
+use super::settings::{Settings, transactional};
+pub(in crate::node_kinds) use fold::surviving_commits;
+use fold::{Ended, Transactions};
+use isolation::Reports;
+
+/// The observer of databases.
+pub(in crate::node_kinds) const DATABASES: Observer = Observer {
+    metrics: &METRICS,
+    verdicts: &[
+        VerdictDefinition {
+            id: "serializable",
+            name: "Serializability",
+            applies: has_databases,
+            check: isolation::check,
+        },
+        VerdictDefinition {
+            id: "rules-hold",
+            name: "Data invariants",
+            applies: has_rules,
+            check: rules::always,
+        },
+        VerdictDefinition {
+            id: "adds-up",
+            name: "Final-state invariants",
+            applies: |plan| {
+                let mut databases = transactional(plan);
+                databases.any(|(_, settings)| !settings.at_rest.is_empty())
+            },
+            check: final_state::check,
+        },
+    ],
+    charts: &[ChartDefinition {
+        id: "aborts",
+        title: "Aborted transactions",
+        unit: Unit::Share,
+        applies: has_databases,
+        lines: |facts| {
+            let (course, all) = (Course::of(facts.recording), facts.get::<Transactions>());
+            let ends = |aborted_only: bool| {
+                let wanted = all.ended().filter(|one| one.is_aborted() || !aborted_only);
+                course.count(wanted.map(|one| one.at))
+            };
+            vec![Line::new(
+                "aborted",
+                course.shares(&ends(true), &ends(false)),
+            )]
+        },
+    }],
+    tables: &[table::of],
+    tells: &[log_lines::tell],
+    ..Observer::NONE
+};
+
+const METRICS: [MetricDefinition; 2] = [
+    MetricDefinition {
+        id: "aborts",
+        name: "Aborted transactions",
+        unit: Unit::Share,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: Some(("aborts", "aborted")),
+        text: "The percentage of transactions in the measurement window that were aborted by a conflict, a deadlock or a stale fencing token. Callers may retry aborted transactions.",
+        applies: has_databases,
+        measure: |facts| {
+            let all = facts.get::<Transactions>();
+            let aborted = measured(facts, &all).filter(|one| one.is_aborted());
+            share(aborted.count() as u64, measured(facts, &all).count() as u64)
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "anomalies",
+        name: "Isolation anomalies",
+        unit: Unit::Share,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Serialization anomalies: the percentage of committed transactions in the measurement window that are part of a dependency cycle. Transactions in a dependency cycle produce results that no serial execution could produce.",
+        applies: has_databases,
+        measure: |facts| {
+            let (all, reports) = (facts.get::<Transactions>(), facts.get::<Reports>());
+            let committed = measured(facts, &all).filter(|one| one.commit().is_some());
+            let entangled = reports.entangled(&all);
+            let (from, to) = facts.window();
+            let entangled = entangled.filter(|one| (from..to).contains(&one.at));
+            share(entangled.count() as u64, committed.count() as u64)
+        },
+        note: no_note,
+    },
+];
+
+fn has_databases(plan: &Plan) -> bool {
+    transactional(plan).next().is_some()
+}
+
+fn has_rules(plan: &Plan) -> bool {
+    let mut databases = transactional(plan);
+    databases.any(|(_, settings)| !settings.rules.is_empty())
+}
+
+/// Transactions that ended in the measured window.
+fn measured<'a>(facts: &Facts<'_>, all: &'a Transactions) -> impl Iterator<Item = &'a Ended> {
+    let (from, to) = facts.window();
+    all.ended().filter(move |one| (from..to).contains(&one.at))
+}

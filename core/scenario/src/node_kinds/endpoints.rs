@@ -1,0 +1,193 @@
+//! Named endpoints: their numbering, the check of calls to them, and the search for call cycles.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::params::{Issues, Path, shorten, unknown};
+
+use super::site;
+use crate::node_kinds;
+use crate::node_kinds::OPERATIONS;
+use crate::node_kinds::contract::{NodeKind, Site};
+use crate::scenario::{EndpointCall, Scenario, Step};
+
+/// The maximum number of distinct endpoint names in a scenario.
+const ENDPOINTS: usize = 10_000;
+
+/// The maximum number of nested calls in one chain.
+const CHAIN: usize = 256;
+
+/// The endpoint of every step that names one, in handlers and in sagas.
+pub(crate) fn called(scenario: &Scenario) -> impl Iterator<Item = &String> {
+    let kinds = scenario.nodes.values().map(node_kinds::of);
+    let handlers = kinds.clone().filter_map(NodeKind::handlers);
+    let steps = handlers.flat_map(BTreeMap::values).flatten();
+    let of_steps = steps.flat_map(Step::flat).filter_map(|step| match step {
+        Step::Endpoint(call) => Some(&call.endpoint),
+        _ => None,
+    });
+    let others = kinds.flat_map(NodeKind::endpoint_calls);
+    of_steps.chain(others.map(|(_, endpoint)| endpoint))
+}
+
+/// The endpoint names that calls, health checks and probes use, sorted.
+pub(crate) fn names(scenario: &Scenario) -> Vec<String> {
+    let checked = super::health::endpoints(scenario);
+    let names: SortedSet<_> = called(scenario).chain(checked).collect();
+    names.into_iter().cloned().collect()
+}
+
+/// Checks that every service that a call may reach, directly or through forwarding nodes, has the endpoint.
+pub(crate) fn check_call(caller: Site<'_>, step: &EndpointCall, path: &Path, issues: &mut Issues) {
+    if step.call != caller.name {
+        caller.check_calls(&[&step.call], path, issues);
+    }
+    check_endpoint(
+        caller,
+        &step.call,
+        &step.endpoint,
+        &path.child("endpoint"),
+        issues,
+    );
+}
+
+/// The same for an endpoint that is named at `path`.
+pub(crate) fn check_endpoint(
+    caller: Site<'_>,
+    callee: &str,
+    endpoint: &str,
+    path: &Path,
+    issues: &mut Issues,
+) {
+    let (mut next, mut visited) = (vec![callee.to_owned()], SortedSet::new());
+    while let Some(name) = next.pop() {
+        let (Some(kind), true) = (caller.kind_of(&name), visited.insert(name.clone())) else {
+            continue;
+        };
+        if let Some(handlers) = kind.handlers() {
+            if !handlers.contains_key(endpoint) {
+                let problem = unknown(
+                    &format!("{name} endpoint"),
+                    endpoint,
+                    handlers.keys().map(String::as_str),
+                );
+                issues.add(path, problem);
+            }
+            continue;
+        }
+        let (traits, callees) = (kind.traits(), kind.callees(site(caller.scenario, &name)));
+        if callees.is_empty() || traits.calls_later || traits.has_protocol || traits.keeps_writes {
+            let word = caller.scenario.nodes[&name].kind.word();
+            let problem = format!(
+                "expected a call to a service, found one to {name} (kind {word}), which has no endpoints; remove `endpoint`"
+            );
+            return issues.add(path, problem);
+        }
+        next.extend(callees);
+    }
+}
+
+/// A node, and the endpoint that a call to it names.
+type Target = (String, Option<String>);
+
+/// Reports calls in a cycle, which would never end. Services may call each other as long as their endpoints do not.
+pub(crate) fn check_cycles(scenario: &Scenario, issues: &mut Issues) {
+    let found = names(scenario).len();
+    if found > ENDPOINTS {
+        let problem = format!("expected at most {ENDPOINTS} endpoint names, found {found}");
+        return issues.add(&Path::root().child("nodes"), problem);
+    }
+    let mut search = Search {
+        scenario,
+        stack: Vec::new(),
+        heights: SortedMap::new(),
+    };
+    for (name, node) in &scenario.nodes {
+        let handlers = node_kinds::of(node).handlers();
+        let handlers = handlers.into_iter().flat_map(BTreeMap::keys);
+        for endpoint in [None].into_iter().chain(handlers.cloned().map(Some)) {
+            if let Err(problem) = search.height((name.clone(), endpoint)) {
+                return issues.add(&Path::root().child("nodes").child(name), problem);
+            }
+        }
+    }
+}
+
+/// A depth-first search of the call graph.
+struct Search<'a> {
+    scenario: &'a Scenario,
+    stack: Vec<Target>,
+    heights: SortedMap<Target, usize>,
+}
+
+impl Search<'_> {
+    /// The length of the longest call chain that starts at a target.
+    fn height(&mut self, target: Target) -> Result<usize, String> {
+        if let Some(start) = self.stack.iter().position(|passed| *passed == target) {
+            let cycle = self.stack[start..].iter().chain([&target]);
+            let cycle = cycle.map(label).collect::<Vec<_>>().join(" -> ");
+            return Err(format!(
+                "expected an acyclic call graph, found the cycle {cycle}; remove one of these calls"
+            ));
+        }
+        let known = self.heights.get(&target).copied();
+        if self.stack.len() + known.unwrap_or(1) > CHAIN {
+            return Err(format!(
+                "expected call chains of at most {CHAIN} endpoints, found a longer one"
+            ));
+        }
+        if let Some(height) = known {
+            return Ok(height);
+        }
+        self.stack.push(target.clone());
+        let mut height = 1;
+        for callee in self.callees(&target) {
+            height = height.max(1 + self.height(callee)?);
+        }
+        self.stack.pop();
+        self.heights.insert(target, height);
+        Ok(height)
+    }
+
+    /// The calls that a call to a target may cause. A node that calls later, such as a broker, ends the chain.
+    fn callees(&self, (name, endpoint): &Target) -> SortedSet<Target> {
+        let site = site(self.scenario, name);
+        let Some(kind) = site.kind_of(name).filter(|kind| !kind.traits().calls_later) else {
+            return SortedSet::new();
+        };
+        let Some(handlers) = kind.handlers() else {
+            let callees = kind.callees(site).into_iter();
+            let named = kind.endpoint_calls().into_iter();
+            let named = named.map(|(callee, endpoint)| (callee.clone(), Some(endpoint.clone())));
+            return callees
+                .map(|callee| (callee, endpoint.clone()))
+                .chain(named)
+                .collect();
+        };
+        let may_run = |handler: &String| match endpoint {
+            Some(endpoint) => handler == endpoint,
+            None => {
+                OPERATIONS.contains(&handler.as_str())
+                    || self.scenario.requests.contains_key(handler)
+            }
+        };
+        let handlers = handlers.iter().filter(|(handler, _)| may_run(handler));
+        let steps = handlers.flat_map(|(_, steps)| steps).flat_map(Step::flat);
+        let targets = steps.flat_map(|step| {
+            let endpoint = match step {
+                Step::Endpoint(call) => Some(&call.endpoint),
+                _ => None,
+            };
+            let callees = step.own_callees().iter();
+            callees.map(move |callee| (callee.clone(), endpoint.cloned()))
+        });
+        targets.collect()
+    }
+}
+
+fn label((name, endpoint): &Target) -> String {
+    match endpoint {
+        Some(endpoint) => format!("{name} ({})", shorten(endpoint)),
+        None => name.clone(),
+    }
+}

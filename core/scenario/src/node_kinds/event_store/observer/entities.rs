@@ -1,0 +1,370 @@
+//! Checks that each entity's state matches its events, and measures replay after a restart.
+
+use netsplit_base::internal::SortedMap;
+use netsplit_base::summary::{Better, Evidence, Line};
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::topology::NodeShape;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    ChartDefinition, Course, Derived, Facts, Judgement, MetricDefinition, Observer, Shown,
+    VerdictDefinition, no_note, share,
+};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::{Observed, Outcome, Verb, written_by};
+use netsplit_machines::events::SourceChange;
+
+use super::table;
+use crate::node_kinds::event_store::plan::Settings;
+use netsplit_base::params::counted;
+
+/// Entities whose state follows from events.
+pub(in crate::node_kinds) const ENTITIES: Observer = Observer {
+    metrics: &METRICS,
+    verdicts: &[VerdictDefinition {
+        id: "replay-equals-state",
+        name: "Consistency of state with the event log",
+        applies: has_event_stores,
+        check,
+    }],
+    charts: &[
+        ChartDefinition {
+            id: "to_replay",
+            title: "Events since the snapshot",
+            unit: Unit::Count,
+            applies: has_event_stores,
+            lines: |facts| lines(facts, History::to_replay),
+        },
+        ChartDefinition {
+            id: "wrong_states",
+            title: "Wrong balances",
+            unit: Unit::Count,
+            applies: has_event_stores,
+            lines: |facts| lines(facts, |own, at| own.wrong_at(at) as f64),
+        },
+    ],
+    tables: &[table::of],
+    tells: &[tell],
+    ..Observer::NONE
+};
+
+const METRICS: [MetricDefinition; 4] = [
+    MetricDefinition {
+        id: "replay_time",
+        name: "Replay time",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Recovery time: the longest time that a restarted event store took to load its snapshot and replay the later events. An event store serves no requests while it replays events. The replay time is not reported if no event store restarted, or if an event store has not recovered when the run ends.",
+        applies: has_event_stores,
+        measure: |facts| {
+            let took = replays(facts).map(|(_, took)| took).max();
+            took.map(Span::as_secs)
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "replayed",
+        name: "Events replayed",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: Some(("to_replay", "all")),
+        text: "The largest number of events that an event store replayed after a restart. The number of replayed events is not reported if no event store restarted.",
+        applies: has_event_stores,
+        measure: |facts| {
+            replays(facts)
+                .map(|(events, _)| f64::from(events))
+                .reduce(f64::max)
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "wrong_states",
+        name: "Wrong balances",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: Some(("wrong_states", "all")),
+        text: "Number of event-sourced entities whose balance at the end of the run differs from the sum of their event amounts.",
+        applies: has_event_stores,
+        measure: |facts| {
+            let wrong = facts
+                .get::<Histories>()
+                .0
+                .iter()
+                .map(History::wrong)
+                .sum::<usize>();
+            Some(wrong as f64)
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "wrong_answers",
+        name: "Reads of a wrong balance",
+        unit: Unit::Share,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "The percentage of successful event store reads in the measurement window that saw a wrong balance. A balance is wrong if it differs from the sum of the amounts in the entity's events.",
+        applies: has_event_stores,
+        measure: wrong_answers,
+        note: no_note,
+    },
+];
+
+fn has_event_stores(plan: &Plan) -> bool {
+    plan.nodes_with::<Settings>().next().is_some()
+}
+
+/// Every replay after a restart: how many events, and how long it took.
+fn replays<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (u32, Span)> + use<'a> {
+    // A replay that has yet to finish may be the longest, so the others say nothing about the maximum.
+    let mut stores = facts.plan.nodes_with::<Settings>();
+    let is_known = !stores.any(|(node, _)| facts.recording.unfinished.is_unready(node.first));
+    let all = facts
+        .recording
+        .observations
+        .iter()
+        .take_while(move |_| is_known);
+    all.filter_map(|seen| match seen.what {
+        Observed::Source(SourceChange::Replayed { events, took }) => Some((events, took.into())),
+        _ => None,
+    })
+}
+
+/// An entity's expected balance from its events, and the balance that its store reports.
+#[derive(Clone, Debug, Default)]
+struct Account {
+    events: u32,
+    sum: i32,
+    balance: i32,
+    /// The times at which the two balances diverged and converged, alternately, each with the event that caused it, if any.
+    turns: Vec<(Instant, Option<u32>)>,
+}
+
+impl Account {
+    fn is_wrong(&self) -> bool {
+        self.sum != self.balance
+    }
+
+    fn was_wrong_at(&self, at: Instant) -> bool {
+        self.turns.partition_point(|(turn, _)| *turn <= at) % 2 == 1
+    }
+
+    /// The balance has changed, by an event or by a restart.
+    fn note(&mut self, at: Instant, event: Option<u32>) {
+        if self.is_wrong() != (self.turns.len() % 2 == 1) {
+            self.turns.push((at, event));
+        }
+    }
+}
+
+/// History of one event store.
+struct History {
+    /// Index of its node.
+    node: usize,
+    accounts: SortedMap<u32, Account>,
+    /// Time of each event.
+    appended: Vec<Instant>,
+    /// Snapshots: the time, and the number of events that each covers.
+    snapshots: Vec<(Instant, u32)>,
+    /// Times at which a balance became wrong, and at which it became right again.
+    parted: Vec<Instant>,
+    met: Vec<Instant>,
+}
+
+impl History {
+    fn of(facts: &Facts<'_>, node: usize, shape: &NodeShape) -> Self {
+        let mut own = Self {
+            node,
+            accounts: SortedMap::new(),
+            appended: Vec::new(),
+            snapshots: Vec::new(),
+            parted: Vec::new(),
+            met: Vec::new(),
+        };
+        for seen in facts.observations_of(shape) {
+            if let Observed::Source(change) = seen.what {
+                own.take(seen.at, change);
+            }
+        }
+        for account in own.accounts.values() {
+            let turns = account.turns.iter().map(|(at, _)| *at);
+            own.parted.extend(turns.clone().step_by(2));
+            own.met.extend(turns.skip(1).step_by(2));
+        }
+        own.parted.sort_unstable();
+        own.met.sort_unstable();
+        own
+    }
+
+    fn take(&mut self, at: Instant, change: SourceChange) {
+        match change {
+            SourceChange::Appended {
+                entity,
+                id,
+                amount,
+                balance,
+            } => {
+                self.appended.push(at);
+                let account = self.accounts.entry(entity).or_default();
+                account.events += 1;
+                account.sum += amount;
+                account.balance = balance;
+                account.note(at, Some(id));
+            }
+            SourceChange::Restored { entity, balance } => {
+                let account = self.accounts.entry(entity).or_default();
+                account.balance = balance;
+                account.note(at, None);
+            }
+            SourceChange::Snapshot { events } => self.snapshots.push((at, events)),
+            SourceChange::Replayed { .. }
+            | SourceChange::Shown { .. }
+            | SourceChange::Rebuilt { .. } => {}
+        }
+    }
+
+    /// Number of balances that are wrong at the end.
+    fn wrong(&self) -> usize {
+        self.parted.len() - self.met.len()
+    }
+
+    fn wrong_at(&self, at: Instant) -> usize {
+        let until = |all: &[Instant]| all.partition_point(|turn| *turn <= at);
+        until(&self.parted) - until(&self.met)
+    }
+
+    /// Events that a restart would have to replay.
+    fn to_replay(&self, at: Instant) -> f64 {
+        let events = self.appended.partition_point(|appended| *appended <= at);
+        let snapshots = self.snapshots.partition_point(|(taken, _)| *taken <= at);
+        let covered = snapshots.checked_sub(1).map(|last| self.snapshots[last].1);
+        events as f64 - f64::from(covered.unwrap_or(0))
+    }
+}
+
+/// The histories of all event stores.
+struct Histories(Vec<History>);
+
+impl Derived for Histories {
+    fn of(facts: &Facts<'_>) -> Self {
+        let stores = facts.plan.nodes_with::<Settings>();
+        let histories = stores.map(|(shape, _)| {
+            let node = facts.plan.shape.processes[shape.first as usize].node;
+            History::of(facts, node as usize, shape)
+        });
+        Self(histories.collect())
+    }
+}
+
+/// Every change in the number of wrong balances of an event store.
+pub(super) fn wrong_balances(facts: &Facts<'_>, node: usize) -> Vec<(Instant, i64)> {
+    let own = History::of(facts, node, &facts.plan.shape.topology.nodes[node]);
+    let parted = own.parted.iter().map(|at| (*at, 1));
+    parted.chain(own.met.iter().map(|at| (*at, -1))).collect()
+}
+
+/// Chart lines for a value of the event stores over time.
+fn lines(facts: &Facts<'_>, value: impl Fn(&History, Instant) -> f64) -> Vec<Line> {
+    let (course, histories) = (Course::of(facts.recording), facts.get::<Histories>());
+    let bin = facts.recording.bin.0;
+    let at = |moment: usize| Instant(moment as u64 * bin).min(facts.recording.end);
+    let sum = |moment| {
+        let all = histories.0.iter();
+        all.map(|own| value(own, at(moment))).sum()
+    };
+    vec![Line::new("all", course.moments().map(sum).collect())]
+}
+
+fn wrong_answers(facts: &Facts<'_>) -> Option<f64> {
+    let (from, to) = facts.window();
+    let (mut wrong, mut all) = (0, 0);
+    for own in &facts.get::<Histories>().0 {
+        for call in facts.calls_of(own.node) {
+            let is_answer = call.kind == Verb::Read && call.outcome == Some(Outcome::Success);
+            if is_answer && (from..to).contains(&call.invoked) {
+                let account = own.accounts.get(&call.key);
+                all += 1;
+                wrong += u64::from(account.is_some_and(|own| own.was_wrong_at(call.completed)));
+            }
+        }
+    }
+    share(wrong, all)
+}
+
+fn check(facts: &Facts<'_>) -> Judgement {
+    let histories = facts.get::<Histories>();
+    // A store that is down or replaying has no state to compare yet.
+    let (replaying, ready): (Vec<_>, Vec<_>) = histories.0.iter().partition(|own| {
+        let process = facts.plan.shape.topology.nodes[own.node].first;
+        facts.recording.unfinished.is_unready(process)
+    });
+    let accounts = ready.iter().flat_map(|own| own.accounts.values());
+    let (entities, wrong) = (
+        accounts.clone().count(),
+        accounts.clone().filter(|own| own.is_wrong()).count(),
+    );
+    let events: u32 = accounts.map(|own| own.events).sum();
+    let says = if wrong == 0 {
+        format!(
+            "Every entity's balance equals the sum of its event amounts (entities: {entities}; events: {events})."
+        )
+    } else {
+        format!(
+            "Entities whose balance differs from the sum of their event amounts: {wrong} of {entities}."
+        )
+    };
+    let violation = ready.iter().find_map(|own| evidence(facts, own));
+    Judgement::checked(events as usize, "stored events", says, violation)
+        .unless_unfinished(replaying.len(), "event store replays")
+        .of_final_state(facts)
+}
+
+/// The entity whose balance has been wrong for longest.
+fn evidence(facts: &Facts<'_>, own: &History) -> Option<Evidence> {
+    let wrong = own.accounts.iter().filter(|(_, own)| own.is_wrong());
+    let since = |account: &Account| account.turns.last().copied();
+    let (entity, account) = wrong.min_by_key(|(_, own)| since(own).map(|(at, _)| at))?;
+    let (at, event) = since(account)?;
+    let request = event.and_then(|id| id.checked_sub(written_by(0)));
+    let store = &facts.plan.shape.topology.nodes[own.node];
+    let how = match request {
+        Some(request) => format!("since the event of request {request}"),
+        None => "since a restart".to_owned(),
+    };
+    Some(Evidence {
+        at: at.as_secs(),
+        requests: request.into_iter().collect(),
+        processes: vec![store.first],
+        says: format!(
+            "{}, entity {entity}: the sum of {} is {}, but the balance is {}. The balance has been wrong {how} at {:.3} s.",
+            store.label,
+            counted(account.events, "event"),
+            account.sum,
+            account.balance,
+            at.as_secs()
+        ),
+    })
+}
+
+/// The log line for a replay.
+fn tell(_: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
+    match seen.what {
+        Observed::Source(SourceChange::Replayed { events, took }) => Some((
+            format!(
+                "replayed {} in {}",
+                counted(events, "event"),
+                Span::from(took)
+            ),
+            false,
+        )),
+        Observed::Source(SourceChange::Rebuilt { took }) => Some((
+            format!("rebuilt its projection in {}", Span::from(took)),
+            false,
+        )),
+        _ => None,
+    }
+}

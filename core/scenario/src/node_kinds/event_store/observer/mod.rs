@@ -1,0 +1,9 @@
+//! Event sourcing metrics and verdicts: entity state against its events, and projection lag.
+
+mod entities;
+pub(crate) mod figure;
+mod projections;
+mod table;
+
+pub(in crate::node_kinds) use entities::ENTITIES;
+pub(in crate::node_kinds) use projections::PROJECTIONS;

@@ -1,0 +1,10 @@
+//! Ledgers: event consumers that reserve stock or funds for orders and release them on failure, see [`netsplit_machines::events::Ledger`].
+
+mod driver;
+mod observer;
+pub mod params;
+#[doc(hidden)]
+pub(crate) mod plan;
+mod states;
+
+pub(super) use observer::{ORDERS, has_ledgers, money_conserved};

@@ -1,0 +1,225 @@
+//! Validates and plans a ledger.
+
+use std::any::Any;
+use std::sync::Arc;
+
+use netsplit_base::params::{Issues, Path};
+use netsplit_base::time::Span;
+use netsplit_engine::driver::{Driver, MachineSettings};
+use netsplit_engine::plan::{NodeSettings, Notice, Op, Program, Traits};
+use netsplit_engine::vocabulary::RequestKind;
+use netsplit_machines::events::{self, Change, Transition};
+
+use super::driver::LedgerDriver;
+use super::params::{Effect, Ledger, Rule, Tells};
+use super::states::{States, check_name};
+use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
+
+/// The resolved settings of a ledger.
+#[derive(Clone, Debug)]
+pub struct Settings {
+    /// The topic of each event type of the state machine.
+    pub(super) topics: Vec<RequestKind>,
+    /// Those of them that it subscribes to.
+    pub(super) subscribed: Vec<RequestKind>,
+    /// Index of its node.
+    pub(super) node: u16,
+    /// Names of the states of an order.
+    pub(super) states: Vec<String>,
+    pub(super) transitions: Vec<Transition>,
+    pub(super) rule: events::Rule,
+    /// The fraction of orders that the ledger rejects.
+    pub(super) refuse: f64,
+    /// The changes that are published, in the order of their background programs.
+    pub(super) told: Vec<Change>,
+    /// The polling interval of the outbox relay.
+    pub(super) poll: Span,
+}
+
+impl Tells {
+    /// The changes that are published, each with its topic.
+    fn topics(&self) -> impl Iterator<Item = (Change, &str)> {
+        let all = [
+            (Change::Taken, &self.taken),
+            (Change::Refused, &self.refused),
+            (Change::Returned, &self.returned),
+        ];
+        let told = all.into_iter();
+        told.filter_map(|(change, topic)| Some((change, topic.as_deref()?)))
+    }
+}
+
+impl Ledger {
+    /// The topics of the short form, each with its effect.
+    fn usual(&self) -> impl Iterator<Item = (&str, Effect)> {
+        let takes = self.takes.iter().map(|topic| (topic, Effect::Take));
+        let confirms = self.confirms.iter().map(|topic| (topic, Effect::Nothing));
+        let returns = self.returns.iter().map(|topic| (topic, Effect::Return));
+        let all = takes.chain(confirms).chain(returns);
+        all.map(|(topic, effect)| (topic.as_str(), effect))
+    }
+
+    /// Describes the consequence if the shorthand topic with this effect never gets an event.
+    fn without(&self, effect: Effect) -> Option<&'static str> {
+        match effect {
+            Effect::Take => Some("the ledger never makes a reservation"),
+            Effect::Nothing => (self.rule == Rule::State)
+                .then_some("the ledger waits for this confirmation and never makes a reservation"),
+            Effect::Return => Some("the ledger never releases a reservation"),
+        }
+    }
+
+    /// Checks that the ledger uses either explicit states or the shorthand, not both.
+    fn check_orders(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        let declares = !self.states.is_empty() || !self.transitions.is_empty();
+        if declares && self.usual().next().is_some() {
+            let problem = "expected either a state machine (`states`, `transitions`) or its shorthand (`takes`, `confirms`, `returns`), found both; keep one of the two forms";
+            issues.add(path, problem);
+        } else if declares {
+            self.check_states(site, path, issues);
+        } else if self.takes.is_none() {
+            let problem = "expected the ledger to define either `takes` or both `states` and `transitions`, found neither";
+            issues.add(path, problem);
+        }
+        for (topic, _) in self.usual() {
+            check_name("topic", topic, &site.topics(), path, issues);
+        }
+    }
+
+    fn rule(&self) -> events::Rule {
+        match self.rule {
+            Rule::Trust => events::Rule::Trust,
+            Rule::Deduplicate => events::Rule::Deduplicate,
+            Rule::Sequence => events::Rule::Sequence,
+            Rule::State => events::Rule::State,
+            Rule::Replay => events::Rule::Replay,
+        }
+    }
+}
+
+impl NodeKind for Ledger {
+    fn traits(&self) -> Traits {
+        Traits {
+            takes_events: true,
+            calls_later: true,
+            remembers_requests: true,
+            refuses_calls: Some("a ledger only consumes events"),
+            ..Traits::default()
+        }
+    }
+
+    fn hosting(&self) -> Hosting<'_> {
+        Hosting::of(1, self.zones(), self.price)
+    }
+
+    fn concurrency(&self) -> Option<u32> {
+        Some(self.concurrency)
+    }
+
+    fn detail(&self, _: &str) -> String {
+        format!("ledger, rule {}", self.rule.word())
+    }
+
+    fn callees(&self, _: Site<'_>) -> Vec<String> {
+        self.tells.iter().map(|tells| tells.to.clone()).collect()
+    }
+
+    fn publishes(&self) -> Vec<&str> {
+        let tells = self.tells.iter().flat_map(Tells::topics);
+        tells.map(|(_, topic)| topic).collect()
+    }
+
+    /// Warns about topics from which the ledger never receives an event.
+    fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
+        let missing = |topic: &str, so: &str, path: &Path| {
+            let problem = format!("this ledger receives no {topic} events, so {so}");
+            let advice = format!("add the ledger to the subscribers of {topic}");
+            (!site.hears_of(topic)).then(|| Notice::new(path, problem, advice))
+        };
+        let usual = self.usual();
+        let usual = usual.filter_map(|(topic, effect)| missing(topic, self.without(effect)?, path));
+        let declared = self.transitions.iter().enumerate();
+        let declared = declared.filter_map(|(index, one)| {
+            let path = path.child("transitions").child(&index.to_string());
+            missing(&one.on, "this transition never runs", &path)
+        });
+        usual.chain(declared).collect()
+    }
+
+    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        self.check_orders(site, path, issues);
+        if let Some(tells) = &self.tells {
+            let path = path.child("tells");
+            for (_, topic) in tells.topics() {
+                site.check_event(topic, &tells.to, &path, issues);
+            }
+            if tells.topics().next().is_none() {
+                issues.add(
+                    &path,
+                    "expected at least one topic for the ledger to publish to, found none; set `taken`, `refused` or `returned`",
+                );
+            }
+        }
+    }
+
+    fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
+        let shape = resolver.shape;
+        let program = Program::of(vec![Op::Work(self.work.sampler()), Op::Act]);
+        let mut handlers = NodeSettings::handled_by(&program);
+        let mut told = Vec::new();
+        if let Some(tells) = &self.tells {
+            let route = shape.route(resolver.node, &tells.to);
+            for (change, topic) in tells.topics() {
+                let publish = route.map(|route| Op::Publish {
+                    route,
+                    topic: shape.topic(topic),
+                    waits: true,
+                });
+                told.push(change);
+                let publish = Program::of(publish.into_iter().collect());
+                handlers.background.push(publish);
+            }
+        }
+        let states = States::of(self);
+        let subscribed = states
+            .topics
+            .iter()
+            .filter(|one| resolver.site.hears_of(one));
+        Ok(NodeSettings {
+            pool: self.pool(),
+            handlers,
+            machine: Some(Arc::new(Settings {
+                topics: states.topics.iter().map(|one| shape.topic(one)).collect(),
+                subscribed: subscribed.map(|one| shape.topic(one)).collect(),
+                node: resolver.node,
+                states: states.names.into_iter().map(str::to_owned).collect(),
+                transitions: states.transitions,
+                rule: self.rule(),
+                refuse: self.refuse.0,
+                told,
+                poll: self.tells.as_ref().map_or(Span::ZERO, |tells| tells.poll),
+            })),
+            fsync: Some(self.fsync.sampler()),
+            ..NodeSettings::default()
+        })
+    }
+}
+
+impl MachineSettings for Settings {
+    fn driver(&self, _: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(LedgerDriver::new(self.clone()))
+    }
+
+    /// At most two syncs and a poll.
+    fn expected_events(&self) -> f64 {
+        3.0
+    }
+
+    fn repeats(&self) -> bool {
+        !self.told.is_empty()
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}

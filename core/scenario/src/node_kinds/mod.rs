@@ -1,0 +1,95 @@
+//! Node kinds and their parameters: clients, services, stores, caches, brokers and more.
+//!
+//! Each folder holds one kind's parameters, validation, planning, driver and observers.
+//!
+//! A kind is registered twice: as a variant of [`Kind`], which names it in scenarios, and here.
+//! Other code calls [`of`] for a node's kind, and reads [`OBSERVERS`] for metrics, verdicts and log text.
+
+pub mod balancer;
+pub mod broker;
+pub mod cache;
+pub mod client;
+pub mod cluster;
+pub(crate) mod compile;
+#[doc(hidden)]
+pub mod contract;
+pub mod database;
+pub(crate) mod endpoints;
+pub mod event_store;
+pub(crate) mod health;
+pub mod ledger;
+pub mod limiter;
+pub mod locks;
+#[doc(hidden)]
+pub(crate) mod log_history;
+pub mod registry;
+pub mod router;
+pub mod saga;
+pub mod service;
+pub(crate) mod shared;
+pub mod store;
+pub mod table;
+pub(crate) mod two_phase;
+
+pub(crate) use broker::{feeds_group, limits_poll_interval};
+pub(crate) use cache::unconfirmed_flushes;
+
+use netsplit_engine::observer::Observer;
+
+use crate::node_kinds::contract::{NodeKind, Site};
+use crate::scenario::{Kind, Node, Scenario};
+
+/// The handler names that stand for operations, not for request types, topics or endpoints.
+pub(crate) const OPERATIONS: [&str; 3] = ["read", "write", "any"];
+
+/// The observers (metric, check and chart definitions) of all node kinds.
+pub const OBSERVERS: &[Observer] = &[
+    saga::observer::SAGAS,
+    cache::CACHES,
+    database::DATABASES,
+    locks::LOCKS,
+    router::ROUTERS,
+    two_phase::TRANSACTIONS,
+    broker::EVENTS,
+    broker::GROUPS,
+    broker::TRANSFORMS,
+    broker::REPLICAS,
+    table::ROWS,
+    ledger::ORDERS,
+    event_store::ENTITIES,
+    event_store::PROJECTIONS,
+    service::STARTS,
+    service::CPU,
+    service::CRASHES,
+    cluster::CLUSTERS,
+    registry::REGISTRIES,
+];
+
+/// Returns the [`NodeKind`] implementation for `node`.
+pub fn of(node: &Node) -> &dyn NodeKind {
+    match &node.kind {
+        Kind::Client(node) => node,
+        Kind::Balancer(node) => node,
+        Kind::Broker(node) => node,
+        Kind::Cache(node) => node,
+        Kind::Table(node) => node,
+        Kind::Ledger(node) => node,
+        Kind::Limiter(node) => node,
+        Kind::Router(node) => node,
+        Kind::Service(node) => node,
+        Kind::Store(node) => node,
+        Kind::Orchestrator(node) => node,
+        Kind::Participant(node) => node,
+        Kind::Database(node) => node,
+        Kind::Locks(node) => node,
+        Kind::EventStore(node) => node,
+        Kind::Projection(node) => node,
+        Kind::Cluster(node) => node,
+        Kind::Registry(node) => node,
+    }
+}
+
+/// A node in its scenario.
+pub(crate) fn site<'a>(scenario: &'a Scenario, name: &'a str) -> Site<'a> {
+    Site::new(scenario, name, of)
+}

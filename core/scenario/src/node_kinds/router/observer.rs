@@ -1,0 +1,255 @@
+//! Router metrics and verdicts: key and load distribution, migrations and data placement.
+
+mod guarantees;
+#[doc(hidden)]
+pub(crate) mod pairs;
+mod table;
+
+use netsplit_base::internal::SortedSet;
+use netsplit_base::summary::{Better, Line};
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::topology::NodeShape;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    ChartDefinition, Course, Derived, Facts, MetricDefinition, Observer, Shown, no_note, share,
+};
+use netsplit_engine::plan::{NodeSettings, Plan};
+use netsplit_engine::recording::{Observation, StoreCall};
+use netsplit_engine::vocabulary::{Observed, Verb};
+
+use super::settings::RouterSettings;
+use crate::stores::counted;
+
+/// The observer of shard routers.
+pub(in crate::node_kinds) const ROUTERS: Observer = Observer {
+    metrics: &METRICS,
+    verdicts: &guarantees::VERDICTS,
+    charts: &[ChartDefinition {
+        id: "shards",
+        title: "Calls per shard",
+        unit: Unit::PerSecond,
+        applies: has_routers,
+        lines,
+    }],
+    tables: &[table::of],
+    tells: &[tell],
+    ..Observer::NONE
+};
+
+const METRICS: [MetricDefinition; 4] = [
+    MetricDefinition {
+        id: "busiest_shard",
+        name: "Shard load skew",
+        unit: Unit::Times,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Load imbalance: the busiest shard's number of calls in the measurement window, divided by the mean over all shards that received calls. Writes that migrate keys between shards do not count towards shard load.",
+        applies: has_routers,
+        measure: busiest,
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "largest_shard",
+        name: "Shard size skew",
+        unit: Unit::Times,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Key imbalance: the largest shard's number of keys at the end of the run, divided by the mean over all active shards.",
+        applies: has_routers,
+        measure: largest,
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "keys_moved",
+        name: "Keys moved",
+        unit: Unit::Share,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Percentage of keys that migrated to another shard at least once during the run.",
+        applies: has_routers,
+        measure: moved,
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "rebalancing",
+        name: "Rebalancing time",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Total time during which keys were being migrated between shards. If a key migration never finishes, the rebalancing time is measured until the run ends.",
+        applies: has_routers,
+        measure: |facts| Some(unsettled(facts).as_secs()),
+        note: no_note,
+    },
+];
+
+fn routers(plan: &Plan) -> impl Iterator<Item = (&NodeShape, &RouterSettings)> {
+    plan.nodes_with()
+}
+
+fn has_routers(plan: &Plan) -> bool {
+    routers(plan).next().is_some()
+}
+
+/// Index of the node at a place in a router's list of shards.
+fn shard_node(plan: &Plan, router: &RouterSettings, place: u16) -> usize {
+    plan.shape.routes[router.routes[place as usize] as usize].to as usize
+}
+
+/// Nodes that are shards of some router, each once.
+fn shards(plan: &Plan) -> Vec<usize> {
+    let all = routers(plan).flat_map(|(_, own)| &own.routes);
+    let mut shards: Vec<_> = all
+        .map(|route| plan.shape.routes[*route as usize].to as usize)
+        .collect();
+    shards.sort_unstable();
+    shards.dedup();
+    shards
+}
+
+/// The copies that routers have made: when, of which key, to which node.
+struct Copies(SortedSet<(Instant, u32, usize)>);
+
+impl Derived for Copies {
+    fn of(facts: &Facts<'_>) -> Self {
+        let of_router = |(node, own): (&NodeShape, &RouterSettings)| {
+            let seen = facts.observations_of(node);
+            let copies = seen.filter_map(|seen| match seen.what {
+                Observed::Copied { key, to } => {
+                    Some((seen.at, key, shard_node(facts.plan, own, to)))
+                }
+                _ => None,
+            });
+            copies.collect::<Vec<_>>()
+        };
+        Self(routers(facts.plan).flat_map(of_router).collect())
+    }
+}
+
+/// The calls to a shard, excluding migration writes.
+fn wanted_calls<'a>(facts: &Facts<'a>, shard: usize) -> impl Iterator<Item = &'a StoreCall> {
+    let copies = facts.get::<Copies>();
+    let calls = facts.calls_of(shard).into_iter();
+    calls.filter(move |call| {
+        let writes = call.kind != Verb::Read;
+        !writes || !copies.0.contains(&(call.invoked, call.key, shard))
+    })
+}
+
+fn busiest(facts: &Facts<'_>) -> Option<f64> {
+    let (from, to) = facts.window();
+    let counts = shards(facts.plan).into_iter().map(|shard| {
+        let calls = wanted_calls(facts, shard);
+        let measured = calls.filter(|call| (from..to).contains(&call.invoked));
+        measured.count() as u32
+    });
+    by_mean(counts)
+}
+
+/// The largest number as a multiple of the mean of all that are not zero.
+fn by_mean(counts: impl Iterator<Item = u32>) -> Option<f64> {
+    let counts: Vec<_> = counts.filter(|count| *count > 0).collect();
+    let most = counts.iter().max()?;
+    let mean = counts.iter().map(|count| f64::from(*count)).sum::<f64>() / counts.len() as f64;
+    Some(f64::from(*most) / mean)
+}
+
+/// The size of the largest shard as a multiple of the mean, for the most unbalanced router.
+fn largest(facts: &Facts<'_>) -> Option<f64> {
+    let of_router = |(node, own): (&NodeShape, &RouterSettings)| {
+        let mut counts = vec![0; own.routes.len()];
+        for seen in facts.observations_of(node) {
+            if let Observed::Placed { shard, keys } = seen.what {
+                counts[shard as usize] = keys;
+            }
+        }
+        let most = counts.into_iter().max().unwrap_or_default();
+        f64::from(most) * in_use(facts.plan, node) / f64::from(own.keys)
+    };
+    let all = routers(facts.plan).map(of_router);
+    all.max_by(f64::total_cmp)
+}
+
+/// The shards of a router that are in use in the end.
+fn in_use(plan: &Plan, router: &NodeShape) -> f64 {
+    let node = plan.shape.processes[router.first as usize].node as usize;
+    let last = plan.settings.last().map(|settings| &settings.nodes[node]);
+    let own = last.and_then(NodeSettings::machine_as::<RouterSettings>);
+    own.map_or(1.0, |own| own.in_use.len() as f64)
+}
+
+fn moved(facts: &Facts<'_>) -> Option<f64> {
+    let (mut moved, mut all) = (0, 0);
+    for (node, own) in routers(facts.plan) {
+        let moves = facts
+            .observations_of(node)
+            .filter_map(|seen| match seen.what {
+                Observed::Moved { key, .. } => Some(key),
+                _ => None,
+            });
+        let mut keys: Vec<_> = moves.collect();
+        keys.sort_unstable();
+        keys.dedup();
+        moved += keys.len() as u64;
+        all += u64::from(own.keys);
+    }
+    share(moved, all)
+}
+
+/// The total rebalancing time of the slowest router.
+fn unsettled(facts: &Facts<'_>) -> Span {
+    let of_router = |(node, _): (&NodeShape, &RouterSettings)| {
+        let (mut since, mut sum) = (None, Span::ZERO);
+        for Observation { at, what, .. } in facts.observations_of(node) {
+            match what {
+                Observed::Placed { .. } => {
+                    since.get_or_insert(*at);
+                }
+                Observed::Settled => {
+                    sum = sum + since.take().map_or(Span::ZERO, |since| *at - since);
+                }
+                _ => {}
+            }
+        }
+        sum + since.map_or(Span::ZERO, |since: Instant| facts.recording.end - since)
+    };
+    let all = routers(facts.plan).map(of_router);
+    all.max().unwrap_or(Span::ZERO)
+}
+
+fn lines(facts: &Facts<'_>) -> Vec<Line> {
+    let course = Course::of(facts.recording);
+    let line = |shard: usize| {
+        let calls = wanted_calls(facts, shard).map(|call| call.invoked);
+        let label = &facts.plan.shape.topology.nodes[shard].label;
+        Line::new(label, course.rates(&course.count(calls)))
+    };
+    shards(facts.plan).into_iter().map(line).collect()
+}
+
+/// The end of a rebalancing.
+fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+    let is_end = observation.what == Observed::Settled && observation.at > Instant::ZERO;
+    let all = &facts.recording.observations;
+    let moved = || {
+        let own = all
+            .iter()
+            .filter(|other| other.process == observation.process);
+        let earlier = own.take_while(|other| other.at <= observation.at);
+        let moves = earlier.filter(|other| matches!(other.what, Observed::Moved { .. }));
+        moves.count()
+    };
+    is_end.then(|| {
+        (
+            format!(
+                "finishes rebalancing, with {} so far",
+                counted(moved() as u32, "key migration", "key migrations")
+            ),
+            false,
+        )
+    })
+}

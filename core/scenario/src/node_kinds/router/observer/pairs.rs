@@ -1,0 +1,189 @@
+//! Checks the atomicity of two-key transactions: no read sees their values before the commit, or older values after it.
+
+use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::summary::Evidence;
+use netsplit_base::time::Instant;
+use netsplit_base::topology::NodeShape;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{Facts, Judgement, VerdictDefinition};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{Observation, StoreCall};
+use netsplit_engine::vocabulary::{Observed, Outcome, Verb, written_by};
+
+use super::routers;
+
+pub(super) const BOTH_OR_NEITHER: VerdictDefinition = VerdictDefinition {
+    id: "both-or-neither",
+    name: "Cross-shard atomicity",
+    applies: has_pairs,
+    check,
+};
+
+fn has_pairs(plan: &Plan) -> bool {
+    plan.shape.traits.iter().any(|traits| traits.pairs_keys)
+}
+
+/// A read of a key, by a transaction or alone.
+#[derive(Clone, Copy)]
+pub struct Read {
+    pub request: u32,
+    pub key: u32,
+    pub value: u32,
+    pub began: Instant,
+    pub ended: Instant,
+}
+
+/// The history of the keys of one router.
+#[derive(Default)]
+pub struct History {
+    pub reads: Vec<Read>,
+    /// By key: the commits in order, each with its request.
+    pub commits: SortedMap<u32, Vec<(Instant, u32)>>,
+    /// By key and value of a transaction: the request, and the moment of its commit, which may be never.
+    pub transactions: SortedMap<(u32, u32), (u32, Instant)>,
+    /// By key and value: the first moment at which it had surely been written.
+    pub known: SortedMap<(u32, u32), Instant>,
+}
+
+impl History {
+    pub fn of(facts: &Facts<'_>, node: &NodeShape) -> Self {
+        let mut history = Self::default();
+        for seen in facts.observations_of(node) {
+            history.observe(seen);
+        }
+        let store = facts.plan.shape.processes[node.first as usize].node;
+        for call in facts.calls_of(store.into()) {
+            history.call(call);
+        }
+        history
+    }
+
+    pub fn observe(&mut self, &Observation { at, what, .. }: &Observation) {
+        if let Observed::Found {
+            request,
+            key,
+            value,
+        } = what
+        {
+            self.transactions
+                .entry((key, written_by(request)))
+                .or_insert((request, Instant::NEVER));
+            self.reads.push(Read {
+                request,
+                key,
+                value,
+                began: at,
+                ended: at,
+            });
+            self.know(key, value, at);
+        } else if let Observed::Paired { request, keys, .. } = what {
+            for key in keys {
+                self.commits.entry(key).or_default().push((at, request));
+                self.transactions
+                    .insert((key, written_by(request)), (request, at));
+                self.know(key, written_by(request), at);
+            }
+        }
+    }
+
+    pub fn call(&mut self, call: &StoreCall) {
+        let StoreCall {
+            request,
+            key,
+            value,
+            invoked: began,
+            completed: ended,
+            ..
+        } = *call;
+        if call.outcome == Some(Outcome::Success) {
+            self.know(key, value, ended);
+            let read = Read {
+                request,
+                key,
+                value,
+                began,
+                ended,
+            };
+            self.reads.extend((call.kind == Verb::Read).then_some(read));
+        }
+    }
+
+    pub fn know(&mut self, key: u32, value: u32, at: Instant) {
+        let first = self.known.entry((key, value)).or_insert(at);
+        *first = at.min(*first);
+    }
+
+    /// The committed transaction that a read misses. A single write that was `repeated` may have come again after it.
+    pub fn missed(&self, read: &Read, repeated: &SortedSet<u32>) -> Option<u32> {
+        let (commits, found) = (self.commits.get(&read.key)?, (read.key, read.value));
+        let (at, request) =
+            *commits[..commits.partition_point(|(at, _)| *at < read.began)].last()?;
+        let may_return = repeated.contains(&read.value) && !self.transactions.contains_key(&found);
+        let is_older = read.value == 0 || self.known[&found] <= at && !may_return;
+        (is_older && read.value != written_by(request)).then_some(request)
+    }
+
+    /// The transaction whose value a read finds before its commit.
+    pub fn foreseen(&self, read: &Read) -> Option<u32> {
+        let (request, committed) = *self.transactions.get(&(read.key, read.value))?;
+        (read.ended < committed).then_some(request)
+    }
+
+    pub fn fault(&self, read: &Read, repeated: &SortedSet<u32>) -> Option<Evidence> {
+        let missed = self
+            .missed(read, repeated)
+            .map(|other| (other, "a value older than the write", "had"));
+        let (other, found, was) =
+            missed.or_else(|| Some((self.foreseen(read)?, "the write", "had not")))?;
+        let Read { request, key, .. } = *read;
+        Some(Evidence {
+            at: read.ended.as_secs(),
+            requests: vec![other, request],
+            processes: Vec::new(),
+            says: format!(
+                "Request {request} read key {key} and got {found} of request {other}, whose transaction {was} committed."
+            ),
+        })
+    }
+}
+
+fn first_fault(facts: &Facts<'_>) -> Option<Evidence> {
+    let calls = facts.recording.store_calls.iter();
+    let repeated = calls.filter(|call| call.kind == Verb::Write && call.attempts > 1);
+    let repeated = &repeated.map(|call| call.value).collect();
+    let histories: Vec<_> = routers(facts.plan)
+        .map(|(node, _)| History::of(facts, node))
+        .collect();
+    let faults = histories.iter().flat_map(|own| {
+        own.reads
+            .iter()
+            .filter_map(|read| own.fault(read, repeated))
+    });
+    faults.min_by(|one, other| one.at.total_cmp(&other.at))
+}
+
+/// Numbers of all commits, and of those at two shards.
+fn commits(facts: &Facts<'_>) -> [u32; 2] {
+    let observed = facts.recording.observations.iter();
+    observed.fold([0; 2], |[all, across], seen| match seen.what {
+        Observed::Paired { apart, .. } => [all + 1, across + u32::from(apart)],
+        _ => [all, across],
+    })
+}
+
+fn check(facts: &Facts<'_>) -> Judgement {
+    if let Some(fault) = first_fault(facts) {
+        let says = "A two-key transaction was not atomic.".to_owned();
+        return Judgement::failed(says, fault);
+    }
+    let counts = commits(facts);
+    let [all, across] = counts.map(|count| Unit::Count.print(f64::from(count)));
+    Judgement::checked(
+        counts[0] as usize,
+        "committed two-key transactions",
+        format!(
+            "No read saw a partially applied transaction (committed transactions: {all}; cross-shard: {across})."
+        ),
+        None,
+    )
+}

@@ -1,0 +1,123 @@
+//! The resolved settings of a router.
+
+use std::any::Any;
+
+use netsplit_base::luck::{Draw, DrawKey, Purpose};
+use netsplit_base::params::{Bytes, Rate};
+use netsplit_base::time::Span;
+use netsplit_base::topology::NodeShape;
+use netsplit_engine::driver::{Driver, MachineSettings};
+use netsplit_engine::plan::{Plan, Shape};
+use netsplit_machines::traffic::Placement;
+
+use super::driver::RouterDriver;
+use super::params::{Division, Router};
+
+/// The resolved settings of a router.
+#[derive(Clone, PartialEq, Debug)]
+pub struct RouterSettings {
+    /// The route to each shard.
+    pub routes: Vec<u16>,
+    /// The indices of the active shards.
+    pub in_use: Vec<u16>,
+    /// Number of keys.
+    pub keys: u32,
+    /// The interval between the starts of two key migrations.
+    pub(super) gap: Span,
+    /// Time to send the data of one key.
+    pub(super) transfer: Span,
+    /// Distance between the keys of a transaction, if there are transactions.
+    distance: Option<u32>,
+    pub by: Division,
+    pub points: u32,
+    bound: Option<f64>,
+    borders: Vec<u32>,
+}
+
+impl RouterSettings {
+    /// The settings of the router with the node index `own`.
+    pub fn new(shape: &Shape, own: u16, node: &Router) -> Self {
+        let shards = node.shards.iter();
+        let routes: Vec<_> = shards.filter_map(|shard| shape.route(own, shard)).collect();
+        let (abroad, Rate(pace)) = (node.by != Division::Region, node.pace);
+        let transfer = |Bytes(rate)| Span::from_secs(node.key_size.0 as f64 / rate as f64);
+        let gets_keys = |route: &u16| abroad || is_near(shape, *route);
+        let places = (0..).zip(&routes).take(node.in_use());
+        Self {
+            in_use: places
+                .filter(|(_, route)| gets_keys(route))
+                .map(|(place, _)| place)
+                .collect(),
+            routes,
+            keys: node.keys,
+            gap: Span::from_secs(1.0 / pace),
+            transfer: node.bandwidth.map_or(Span::ZERO, transfer),
+            distance: (!node.pairs.is_empty()).then(|| node.distance.unwrap_or(node.keys / 2)),
+            by: node.by,
+            points: node.points,
+            bound: node.bound,
+            borders: node.borders.clone(),
+        }
+    }
+
+    /// The second key of a transaction on `key`; `None` without transactions or if `key` is out of range.
+    pub(super) fn second_key(&self, key: u32) -> Option<u32> {
+        let distance = self.distance.filter(|_| key < self.keys)?;
+        Some((key + distance) % self.keys)
+    }
+
+    /// The salt of a router's ring, from the random draws that its replicas share.
+    pub fn salt(draw: impl FnOnce(Purpose, DrawKey) -> Draw) -> u64 {
+        u64::from(draw(Purpose::Placement, DrawKey::ordinal(0)).below(u32::MAX))
+    }
+
+    /// The shard of each key. Another salt is another ring.
+    pub fn places(&self, salt: u64) -> Vec<u16> {
+        let placement = match self.by {
+            Division::Modulo => Placement::Modulo,
+            Division::Range => Placement::Ranges(self.borders.clone()),
+            Division::Ring | Division::Region => Placement::Ring {
+                points: self.points,
+                bound: self.bound,
+                salt,
+            },
+        };
+        placement.places(self.keys, &self.in_use)
+    }
+
+    /// The node at a place in the list of shards.
+    pub fn shard<'a>(&self, plan: &'a Plan, place: u16) -> &'a NodeShape {
+        let route = &plan.shape.routes[self.routes[place as usize] as usize];
+        &plan.shape.topology.nodes[route.to as usize]
+    }
+}
+
+/// True if both ends of a route are in one region, every process of them.
+pub(super) fn is_near(shape: &Shape, route: u16) -> bool {
+    let route = &shape.routes[route as usize];
+    let [from, to] = [route.from, route.to].map(|node| &shape.topology.nodes[node as usize]);
+    let mut all = from.processes().chain(to.processes());
+    let region = |process: u32| region(&shape.topology.processes[process as usize].zone);
+    let own = region(from.first);
+    all.all(|process| region(process) == own)
+}
+
+/// The region of a zone that is written `region/zone`.
+pub(super) fn region(zone: &str) -> &str {
+    zone.split('/').next().unwrap_or_default()
+}
+
+impl MachineSettings for RouterSettings {
+    fn driver(&self, number: u32, replicas: u32) -> Box<dyn Driver> {
+        Box::new(RouterDriver::new(self.clone(), number, replicas))
+    }
+
+    /// Zero, because a router only forwards requests.
+    fn expected_events(&self) -> f64 {
+        0.0
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}

@@ -1,0 +1,240 @@
+//! Saga guarantees: atomicity, conservation of money, and no stuck sagas.
+//!
+//! All three use durable state: the orchestrator's log and the lasting effect of each step. Money debited by a running saga is in transit;
+//! money that a saga left behind is lost.
+
+use netsplit_base::summary::{Evidence, Holds};
+use netsplit_base::time::Span;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{Facts, Judgement, VerdictDefinition};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_machines::transactions::saga::SagaOutcome;
+
+use super::effects::{Anomaly, Effects};
+use super::{All, Saga, separated};
+use crate::node_kinds::saga::{OrchestratorSettings, ParticipantSettings};
+use crate::node_kinds::{ledger, two_phase};
+
+pub(super) const VERDICTS: [VerdictDefinition; 3] = [
+    VerdictDefinition {
+        id: "all-or-compensated",
+        name: "Saga atomicity",
+        applies: Plan::has_sagas,
+        check: |facts| unless_stalled(facts, all_or_compensated(facts, &facts.get::<All>().0)),
+    },
+    VerdictDefinition {
+        id: "money-conserved",
+        name: "Conservation of money",
+        applies: |plan| {
+            has_accounts(plan) || ledger::has_ledgers(plan) || two_phase::has_transfers(plan)
+        },
+        check: money_everywhere,
+    },
+    VerdictDefinition {
+        id: "nothing-stuck",
+        name: "Saga termination",
+        applies: Plan::has_sagas,
+        check: |facts| {
+            let result = nothing_stuck(facts.plan, facts.recording, &facts.get::<All>().0);
+            unless_stalled(facts, result).of_final_state(facts)
+        },
+    },
+];
+
+/// Step timeouts that three attempts take at most, with backoff and jitter.
+const THREE_ATTEMPTS: f64 = (1.0 + 2.0 + 4.0) * 1.5;
+
+/// Withholds a pass if the run ends with sagas that may never finish: cut off from a participant, or failing again and again.
+fn unless_stalled(facts: &Facts<'_>, result: Judgement) -> Judgement {
+    if result.holds != Holds::Yes {
+        return result;
+    }
+    let (plan, separated) = (facts.plan, separated(facts));
+    let node = |process: u32| plan.shape.processes[process as usize].node;
+    let is_stalled = |saga: &&Saga| {
+        let Some(own) = plan
+            .orchestrator(saga.process)
+            .filter(|_| saga.is_under_way())
+        else {
+            return false;
+        };
+        let (waited, timeout) = (facts.recording.end - saga.progress, own.patience.timeout);
+        let mut callees = saga.steps.iter().map(|step| node(step.participant));
+        let is_cut_off = callees.any(|callee| separated.contains(&(own.node, callee)));
+        let is_overdue = saga.begun < facts.window().1 && waited > timeout.scaled(THREE_ATTEMPTS);
+        is_overdue || is_cut_off && waited > timeout
+    };
+    let stalled = facts.get::<All>().0.iter().filter(is_stalled).count();
+    if stalled == 0 {
+        return result;
+    }
+    Judgement::inconclusive(format!(
+        "No violation was found, but the run ended with stalled sagas that may be half done (sagas: {stalled}). To let them finish, end the faults earlier or raise `cool_down`."
+    ))
+}
+
+pub fn all_or_compensated(facts: &Facts<'_>, sagas: &[Saga]) -> Judgement {
+    let mut effects = Effects::of(facts);
+    let over = sagas.iter().filter(|saga| !saga.is_under_way());
+    let found = over
+        .clone()
+        .filter_map(|saga| Some((saga, effects.anomaly(saga)?)));
+    let (unknown, torn): (Vec<_>, Vec<_>) = found.partition(|(_, own)| own.0 == Anomaly::Unknown);
+    if let Some(&(saga, anomaly)) = torn.first() {
+        let says = format!(
+            "Some saga steps were neither applied once nor fully undone (sagas affected: {} of {}).",
+            torn.len(),
+            sagas.len()
+        );
+        return Judgement::failed(says, evidence(saga, describe(facts.plan, saga, anomaly)));
+    }
+    if let Some(&(saga, anomaly)) = unknown.first() {
+        return Judgement::inconclusive(describe(facts.plan, saga, anomaly));
+    }
+    let [completed, compensated] =
+        [SagaOutcome::Completed, SagaOutcome::Compensated].map(|outcome| {
+            sagas
+                .iter()
+                .filter(|saga| saga.outcome() == Some(outcome))
+                .count()
+        });
+    let says = format!(
+        "Sagas: {} started, {} finished ({completed} completed, {compensated} compensated).",
+        sagas.len(),
+        completed + compensated
+    );
+    Judgement::checked(over.count(), "finished sagas", says, None)
+}
+
+fn describe(plan: &Plan, saga: &Saga, (anomaly, step): (Anomaly, u32)) -> String {
+    let outcome = match saga.outcome() {
+        Some(SagaOutcome::Completed) => "completed",
+        Some(SagaOutcome::Compensated) => "was rolled back",
+        None => "was abandoned",
+    };
+    let problem = match anomaly {
+        Anomaly::Missing => "never took effect, or its write was lost",
+        Anomaly::Duplicated => "took effect more than once",
+        Anomaly::NotUndone => "was not undone",
+        Anomaly::Overcompensated => "was compensated more often than it took effect",
+        Anomaly::Unknown => {
+            "had committed only some of its transactions. To check its compensation, give each transaction an inverse"
+        }
+    };
+    format!(
+        "The saga of request {} {outcome}, but step {} at {} {problem}.",
+        saga.request(),
+        step + 1,
+        participant_label(plan, saga, step)
+    )
+}
+
+fn has_accounts(plan: &Plan) -> bool {
+    plan.has_sagas() && plan.nodes_with::<ParticipantSettings>().next().is_some()
+}
+
+/// The worst result of orchestrated sagas, choreographed sagas and atomic commit.
+fn money_everywhere(facts: &Facts<'_>) -> Judgement {
+    let plan = facts.plan;
+    let accounts = has_accounts(plan)
+        .then(|| unless_stalled(facts, money_conserved(plan, &facts.get::<All>().0)));
+    let ledgers = ledger::has_ledgers(plan).then(|| ledger::money_conserved(facts));
+    let transfers = two_phase::has_transfers(plan).then(|| two_phase::money_conserved(facts));
+    let all = accounts.into_iter().chain(ledgers).chain(transfers);
+    let worst = all.min_by_key(|own| (own.holds != Holds::No, own.holds == Holds::Yes));
+    worst.unwrap_or_else(|| Judgement::empty("finished sagas"))
+}
+
+pub fn money_conserved(plan: &Plan, sagas: &[Saga]) -> Judgement {
+    let opened: i64 = plan
+        .nodes_with::<ParticipantSettings>()
+        .map(|(_, own)| i64::from(own.accounts) * i64::from(own.balance))
+        .sum();
+    let (under_way, over): (Vec<_>, Vec<_>) = sagas.iter().partition(|saga| saga.is_under_way());
+    let sum = |sagas: &[&Saga]| sagas.iter().map(|saga| saga.moved()).sum::<i64>();
+    let (waiting, wrong) = (sum(&under_way), sum(&over));
+    // Money that one saga creates does not make up for money that another loses.
+    let unaccounted = over.iter().map(|saga| saga.moved().abs()).sum();
+    let first = over.iter().find(|saga| saga.moved() != 0);
+    let balance = format!(
+        "The accounts held {} at the start and {} at the end, and unfinished sagas are still transferring {}",
+        dollars(opened),
+        dollars(opened + waiting + wrong),
+        dollars(-waiting)
+    );
+    let says = match first {
+        None => format!("{balance}."),
+        Some(_) => format!("{balance}: {} is unaccounted for.", dollars(unaccounted)),
+    };
+    let evidence = first.map(|saga| {
+        let says = format!(
+            "The saga of request {} has stopped, leaving {} unaccounted for.",
+            saga.request(),
+            dollars(-saga.moved())
+        );
+        evidence(saga, says)
+    });
+    Judgement::checked(over.len(), "finished sagas", says, evidence)
+}
+
+/// Formats an amount in dollars.
+pub fn dollars(amount: i64) -> String {
+    let sign = if amount < 0 { "-" } else { "" };
+    let digits = Unit::Count.print(amount.unsigned_abs() as f64);
+    format!("{sign}${digits}")
+}
+
+pub fn nothing_stuck(plan: &Plan, recording: &Recording, sagas: &[Saga]) -> Judgement {
+    let patience = |saga: &Saga| {
+        plan.orchestrator(saga.process)
+            .map_or(Span::ZERO, OrchestratorSettings::patience_with_an_action)
+    };
+    let is_stuck = |saga: &&Saga| {
+        saga.given_up || saga.is_under_way() && saga.progress + patience(saga) < recording.end
+    };
+    let stuck: Vec<_> = sagas.iter().filter(is_stuck).collect();
+    let under_way = sagas.iter().filter(|saga| saga.is_under_way()).count();
+    let says = match stuck.len() {
+        0 => format!(
+            "No saga was abandoned, and none stalled for longer than the maximum duration of one step, including retries (started: {}, still in flight: {under_way}).",
+            sagas.len()
+        ),
+        count => format!(
+            "Stuck sagas: {count} of {}. A saga counts as stuck if it was abandoned, or if it made no progress for longer than the maximum duration of one step, including retries.",
+            sagas.len()
+        ),
+    };
+    let evidence = stuck.first().map(|saga| {
+        let whom = saga.waits_for().map_or_else(String::new, |step| {
+            participant_label(plan, saga, step)
+        });
+        let (request, since) = (saga.request(), saga.progress.as_secs());
+        let says = if saga.given_up {
+            format!("The saga of request {request} was abandoned at {since:.3} s: {whom} had not acknowledged the compensation command.")
+        } else {
+            format!("The saga of request {request} has been waiting for {whom} since {since:.3} s.")
+        };
+        evidence(saga, says)
+    });
+    Judgement::checked(sagas.len() - under_way, "finished sagas", says, evidence)
+}
+
+fn participant_label(plan: &Plan, saga: &Saga, step: u32) -> String {
+    let process = saga.steps[step as usize].participant;
+    let node = plan.shape.processes[process as usize].node;
+    plan.shape.topology.nodes[node as usize].label.clone()
+}
+
+fn evidence(saga: &Saga, says: String) -> Evidence {
+    let waits_for = saga.waits_for();
+    let participant = |step: u32| saga.steps.get(step as usize).map(|step| step.participant);
+    Evidence {
+        at: saga.progress.as_secs(),
+        requests: vec![saga.request()],
+        processes: std::iter::once(saga.process)
+            .chain(waits_for.and_then(participant))
+            .collect(),
+        says,
+    }
+}

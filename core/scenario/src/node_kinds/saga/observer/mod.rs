@@ -1,0 +1,98 @@
+//! Saga metrics and verdicts: outcomes, guarantees and progress.
+
+mod effects;
+mod fold;
+#[doc(hidden)]
+pub(crate) mod guarantees;
+mod log_lines;
+mod reachability;
+mod table;
+
+pub use fold::{Saga, SagaStep, sagas};
+pub(in crate::node_kinds) use reachability::separated;
+
+use netsplit_base::internal::SortedSet;
+use netsplit_base::summary::Better;
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    Derived, Facts, MetricDefinition, Observer, Shown, no_note, quantiles, share,
+};
+use netsplit_engine::plan::Plan;
+use netsplit_machines::transactions::saga::SagaOutcome;
+
+/// The observer (metric, check and chart definitions) for sagas.
+pub const SAGAS: Observer = Observer {
+    metrics: &METRICS,
+    verdicts: &guarantees::VERDICTS,
+    tables: &[table::of],
+    tells: &[log_lines::tell],
+    ..Observer::NONE
+};
+
+const METRICS: [MetricDefinition; 2] = [
+    MetricDefinition {
+        id: "sagas_compensated",
+        name: "Compensated sagas",
+        unit: Unit::Share,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Compensation rate: the percentage of finished sagas that were compensated (rolled back), counting only sagas started in the measurement window.",
+        applies: Plan::has_sagas,
+        measure: compensated,
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "saga_p99",
+        name: "p99 saga duration",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Saga duration (p99): the 99th percentile of the time from a saga's logged start to its end, for sagas started in the measurement window.",
+        applies: Plan::has_sagas,
+        measure: p99,
+        note: no_note,
+    },
+];
+
+/// Every saga of a run, as it was at the end.
+struct All(Vec<Saga>);
+
+impl Derived for All {
+    fn of(facts: &Facts<'_>) -> Self {
+        Self(sagas(facts.plan, facts.recording, Instant::NEVER))
+    }
+}
+
+impl All {
+    /// The sagas that started in the measured window and have ended.
+    fn ended(&self, facts: &Facts<'_>) -> impl Iterator<Item = &Saga> {
+        let (from, to) = facts.window();
+        let ended = self.0.iter().filter(|saga| saga.outcome().is_some());
+        ended.filter(move |saga| (from..to).contains(&saga.begun))
+    }
+}
+
+/// The client requests whose saga has neither ended nor been abandoned at the end of the run.
+pub(in crate::node_kinds) fn unfinished_requests(facts: &Facts<'_>) -> SortedSet<u32> {
+    let all = facts.get::<All>();
+    let open = all.0.iter().filter(|saga| saga.is_under_way());
+    open.map(Saga::request).collect()
+}
+
+fn compensated(facts: &Facts<'_>) -> Option<f64> {
+    let all = facts.get::<All>();
+    let is_compensated = |saga: &&Saga| saga.outcome() == Some(SagaOutcome::Compensated);
+    let compensated = all.ended(facts).filter(is_compensated).count();
+    share(compensated as u64, all.ended(facts).count() as u64)
+}
+
+fn p99(facts: &Facts<'_>) -> Option<f64> {
+    let all = facts.get::<All>();
+    let took = |saga: &Saga| saga.progress - saga.begun;
+    let mut spans: Vec<_> = all.ended(facts).map(took).collect();
+    let [p99] = quantiles(&mut spans, [0.99]);
+    p99.map(Span::as_secs)
+}

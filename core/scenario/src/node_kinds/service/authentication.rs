@@ -1,0 +1,28 @@
+//! The notice that `authenticate` cannot reject events.
+
+use netsplit_base::params::Path;
+use netsplit_engine::plan::Notice;
+
+use super::params::Service;
+use crate::node_kinds::contract::Site;
+use crate::scenario::Kind;
+
+/// Reports an authenticating consumer of a topic that a forged request may be published to.
+pub(super) fn notice(service: &Service, site: Site<'_>, path: &Path) -> Option<Notice> {
+    let has_forgeries = site.scenario.requests.values().any(|own| own.forged);
+    if service.authenticate.is_none() || !has_forgeries {
+        return None;
+    }
+    let (publisher, topic) = site.scenario.nodes.iter().find_map(|(name, node)| {
+        if matches!(&node.kind, Kind::Service(own) if own.authenticate.is_some()) {
+            return None;
+        }
+        let mut topics = site.kind_of(name)?.publishes().into_iter();
+        Some((name, topics.find(|topic| site.hears_of(topic))?))
+    })?;
+    let problem = format!(
+        "events carry no credentials, so `authenticate` rejects none of the {topic} events that {publisher} publishes"
+    );
+    let fix = "authenticate requests before their events are published";
+    Some(Notice::new(&path.child("authenticate"), problem, fix))
+}

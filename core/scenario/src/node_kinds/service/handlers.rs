@@ -1,0 +1,365 @@
+//! Validates handlers: size limits, unknown callees, and compare-and-set without a preceding read.
+
+use std::cell::LazyCell;
+
+use std::collections::BTreeMap;
+
+use netsplit_base::params::{Issues, Path, Share, listed, shorten, unknown};
+use netsplit_engine::plan::{Notice, STATUSES};
+
+use super::params::Service;
+use crate::node_kinds::OPERATIONS;
+use crate::node_kinds::contract::Site;
+use crate::node_kinds::endpoints;
+use crate::scenario::Step;
+
+/// The maximum number of steps of a handler, and calls of a step.
+const STEPS: usize = 1000;
+
+/// The maximum number of events that go with one acknowledgement.
+const ENCLOSED: usize = 4;
+
+/// The deepest that steps may be nested.
+const DEPTH: usize = 16;
+
+/// The maximum number of steps that one request may execute in a handler, with loops unrolled.
+const EXECUTIONS: u64 = 10_000;
+
+/// True if this step itself, not one within it, calls that node.
+pub(super) fn calls(step: &Step, callee: &str) -> bool {
+    let holds_others = matches!(step, Step::Cached(_) | Step::Locked(_));
+    !holds_others && step.own_callees().iter().any(|own| own == callee)
+}
+
+/// Reports what is wrong with the handlers of a service.
+pub(super) fn check(service: &Service, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    // In a scenario with endpoints, a handler without a caller gets a notice instead.
+    let has_endpoints = LazyCell::new(|| !endpoints::names(site.scenario).is_empty());
+    for (operation, steps) in &service.handlers {
+        let path = path.child("handlers").child(operation);
+        let types = site.scenario.requests.keys().map(String::as_str);
+        // Listing the topics visits every node.
+        let topics = std::iter::once_with(|| site.topics()).flatten();
+        let known = OPERATIONS.into_iter().chain(types).chain(topics);
+        if !known.clone().any(|known| known == operation) && !*has_endpoints {
+            let problem = unknown("handler name", operation, known);
+            let rule =
+                "a handler is named after an operation, request type, topic or called `endpoint`";
+            issues.add(&path, format!("{problem} ({rule})"));
+        }
+        if steps.iter().any(|step| step.depth() > DEPTH) {
+            issues.add(
+                &path,
+                format!("expected steps nested at most {DEPTH} levels deep, found deeper nesting"),
+            );
+            continue;
+        }
+        let executed = executions(steps, false);
+        if executed > EXECUTIONS
+            && steps
+                .iter()
+                .flat_map(Step::flat)
+                .any(|step| matches!(step, Step::Repeat(_)))
+        {
+            let problem = format!(
+                "expected at most {EXECUTIONS} steps per request, counting every loop iteration, found {executed}; lower `repeat`"
+            );
+            issues.add(&path, problem);
+        }
+        let all = steps.iter().flat_map(Step::flat);
+        let lists = all
+            .clone()
+            .filter(|step| is_fork(step) || matches!(step, Step::Branch(_)));
+        check_length(all.count(), "steps", &path, issues);
+        check_length(
+            lists.map(|step| step.bodies().len()).sum(),
+            "step lists",
+            &path,
+            issues,
+        );
+        check_transactional(site, operation, steps, &path, issues);
+        check_steps(site, steps, None, &path, issues);
+    }
+}
+
+/// Reports handlers that no request can reach.
+pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Notice> {
+    // Finding the endpoints walks every step of the scenario.
+    let (called, topics) = (
+        LazyCell::new(|| endpoints::names(site.scenario)),
+        LazyCell::new(|| site.topics()),
+    );
+    let unused = service.handlers.keys().filter(|name| {
+        !(OPERATIONS.contains(&name.as_str())
+            || topics.contains(&name.as_str())
+            || site.scenario.requests.contains_key(*name)
+            || called.is_empty()
+            || called.contains(name))
+    });
+    let notice = |name: &String| {
+        let problem = "no call names this endpoint, so the handler never runs".to_owned();
+        let advice = "set a call's `endpoint` to this handler's name, or remove the handler";
+        Notice::new(&path.child("handlers").child(name), problem, advice)
+    };
+    unused.map(notice).collect()
+}
+
+/// Validates transactional publishes: the handler must consume an event from the same broker, and may publish only a few.
+fn check_transactional(
+    site: Site<'_>,
+    operation: &str,
+    steps: &[Step],
+    path: &Path,
+    issues: &mut Issues,
+) {
+    let events = steps
+        .iter()
+        .flat_map(Step::flat)
+        .filter_map(|step| match step {
+            Step::Publish(own) if own.transactional => Some(own),
+            _ => None,
+        });
+    let events: Vec<_> = events.collect();
+    if events.len() > ENCLOSED {
+        let found = events.len();
+        let problem = format!(
+            "expected at most {ENCLOSED} transactional `publish` steps in one handler, found {found}"
+        );
+        issues.add(path, problem);
+    }
+    for event in events {
+        let topics = site.topics_of(&event.to);
+        if !topics.contains(&operation) {
+            let (to, topics) = (shorten(&event.to), listed(topics));
+            let problem = format!(
+                "expected a transactional publish to {to} to be in a handler for one of that broker's topics ({topics}), found it in another handler; move the `publish` step"
+            );
+            issues.add(path, problem);
+        }
+    }
+}
+
+fn check_length(found: usize, what: &str, path: &Path, issues: &mut Issues) {
+    if found > STEPS {
+        issues.add(
+            path,
+            format!("expected at most {STEPS} {what}, found {found}"),
+        );
+    }
+}
+
+/// Reports unknown callees, reads of nodes that are not stores, and invalid compare-and-set steps. `before` is the step before the first
+/// one.
+fn check_steps<'a>(
+    site: Site<'_>,
+    steps: &'a [Step],
+    mut before: Option<&'a Step>,
+    path: &Path,
+    issues: &mut Issues,
+) {
+    for (index, step) in steps.iter().enumerate() {
+        let path = path.child(&index.to_string());
+        for (field, steps) in step.bodies() {
+            // These lists do not directly follow the step before.
+            let is_apart = field == "else" || is_fork(step);
+            let path = field
+                .split('.')
+                .fold(path.clone(), |path, part| path.child(part));
+            check_steps(site, steps, before.filter(|_| !is_apart), &path, issues);
+        }
+        check_step(site, step, before, &path, issues);
+        let keeps_value = matches!(
+            step,
+            Step::Work(_)
+                | Step::Wait(_)
+                | Step::CorrelatedWork(_)
+                | Step::CorrelatedWait(_)
+                | Step::Fail(_)
+                | Step::Poison(_)
+        );
+        if !keeps_value {
+            before = Some(step);
+        }
+    }
+}
+
+/// Checks one step without the steps within it.
+fn check_step(
+    site: Site<'_>,
+    step: &Step,
+    before: Option<&Step>,
+    path: &Path,
+    issues: &mut Issues,
+) {
+    let check_callees = |issues: &mut Issues| {
+        let callees: Vec<_> = step.own_callees().iter().map(String::as_str).collect();
+        check_length(callees.len(), "calls", path, issues);
+        site.check_calls(&callees, path, issues);
+    };
+    let nested = || step.within().flat_map(Step::flat);
+    match step {
+        Step::Work(_)
+        | Step::Wait(_)
+        | Step::CorrelatedWork(_)
+        | Step::CorrelatedWait(_)
+        | Step::Try(_) => {}
+        Step::Call(_) | Step::Parallel(_) | Step::Async(_) | Step::FanOut(_) => {
+            check_callees(issues);
+        }
+        Step::Endpoint(own) => endpoints::check_call(site, own, path, issues),
+        Step::Cached(own) => check_cache(site, &own.cached, &path.child("cached"), issues),
+        Step::Locked(own) => {
+            check_locks(site, &own.locked, &path.child("locked"), issues);
+            if nested().any(|step| matches!(step, Step::Locked(_))) {
+                let problem = "nested locks are not supported; take one lock at a time";
+                issues.add(&path.child("do"), problem);
+            }
+        }
+        Step::Transaction(own) => {
+            let database = site.database_behind(&own.at);
+            site.check_transaction(database, ("transaction", &own.transaction), path, issues);
+        }
+        Step::Publish(own) => site.check_event(&own.publish, &own.to, path, issues),
+        Step::Fail(shares) => check_failures(shares, &path.child("fail"), issues),
+        Step::Poison(ratio) => {
+            if !(0.0..=1.0).contains(&ratio.0) {
+                let problem = format!("expected 0% to 100%, found {ratio}");
+                issues.add(&path.child("poison"), problem);
+            }
+        }
+        Step::Read(store) => {
+            check_callees(issues);
+            check_store(site, store, &path.child("read"), issues);
+        }
+        Step::CompareAndSet(store) => {
+            check_callees(issues);
+            let path = path.child("compare_and_set");
+            check_read(before, store, &path, issues);
+            check_compares(site, store, &path, issues);
+        }
+        Step::Branch(arms) => {
+            if arms.iter().all(|arm| arm.weight == 0.0) {
+                let problem = "expected at least one branch with a weight above 0, found none";
+                issues.add(&path.child("branch"), problem);
+            }
+        }
+        Step::Repeat(_) | Step::ParallelSteps(_) | Step::AsyncSteps(_) => {
+            if nested().any(|step| matches!(step, Step::Publish(own) if own.transactional)) {
+                let problem = "expected no transactional publish inside `repeat`, `parallel` or `async`, found one; move the `publish` step out of that block";
+                issues.add(path, problem);
+            }
+        }
+    }
+}
+
+fn is_fork(step: &Step) -> bool {
+    matches!(
+        step,
+        Step::Repeat(_) | Step::ParallelSteps(_) | Step::AsyncSteps(_)
+    )
+}
+
+/// The maximum number of steps that one request executes. In a loop, each call of a step counts.
+fn executions(steps: &[Step], is_repeated: bool) -> u64 {
+    let each = steps.iter().map(|step| {
+        let is_inside = is_repeated || matches!(step, Step::Repeat(_));
+        let bodies = step.bodies().into_iter();
+        let bodies = bodies.map(|(_, steps)| executions(steps, is_inside).max(1));
+        match step {
+            Step::Repeat(own) => bodies.sum::<u64>().saturating_mul(own.repeat.into()).max(1),
+            Step::Branch(_) => bodies.max().unwrap_or(1),
+            Step::FanOut(own) if is_repeated => own.calls.into(),
+            _ if is_repeated => bodies
+                .fold(step.own_callees().len() as u64, u64::saturating_add)
+                .max(1),
+            _ => bodies.fold(0, u64::saturating_add).max(1),
+        }
+    });
+    each.fold(0, u64::saturating_add)
+}
+
+/// Reports unknown statuses, and probabilities that add up to more than 100 %.
+fn check_failures(shares: &BTreeMap<String, Share>, path: &Path, issues: &mut Issues) {
+    for status in shares.keys() {
+        if !STATUSES.iter().any(|(known, _)| known == status) {
+            let known = listed(STATUSES.iter().map(|(known, _)| *known));
+            issues.add(
+                &path.child(status),
+                format!(
+                    "expected a supported HTTP status ({known}), found \"{}\"",
+                    shorten(status)
+                ),
+            );
+        }
+    }
+    let all: f64 = shares.values().map(|share| share.0).sum();
+    if all > 1.0 {
+        issues.add(
+            path,
+            format!(
+                "expected failure rates that add up to at most 100%, found {}",
+                Share(all)
+            ),
+        );
+    }
+}
+
+fn check_locks(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
+    match site.traits_of(name) {
+        None => site.check_calls(&[name], path, issues),
+        Some(traits) if traits.grants_locks => {}
+        Some(_) => {
+            let name = shorten(name);
+            issues.add(
+                path,
+                format!("expected a lock service (a node of kind `locks`), found {name}"),
+            );
+        }
+    }
+}
+
+fn check_cache(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
+    site.check_calls(&[name], path, issues);
+    if let Some(node) = site.scenario.nodes.get(name)
+        && !site.traits_of(name).is_some_and(|traits| traits.is_aside)
+    {
+        let (name, kind) = (shorten(name), node.kind.word());
+        let problem =
+            format!("expected a cache without a backing `store`, found {name} (kind {kind})");
+        issues.add(path, problem);
+    }
+}
+
+fn check_store(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
+    // One that is not there is reported with the call.
+    if let Some(node) = site.scenario.nodes.get(name)
+        && !site.traits_of(name).is_some_and(|traits| traits.is_store)
+    {
+        issues.add(
+            path,
+            format!("expected a store, found {name} (kind {})", node.kind.word()),
+        );
+    }
+}
+
+/// Checks that the handler has read from the store just before: it compares with that value.
+fn check_read(before: Option<&Step>, store: &str, path: &Path, issues: &mut Issues) {
+    let is_read = before.is_some_and(|step| matches!(step, Step::Read(read) if read == store));
+    if !is_read {
+        let store = shorten(store);
+        issues.add(
+            path,
+            format!(
+                "expected a read before this compare-and-set, found none; add {{\"read\": \"{store}\"}} before it, with only work steps in between"
+            ),
+        );
+    }
+}
+
+fn check_compares(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
+    check_store(site, name, path, issues);
+    let traits = site.traits_of(name);
+    if let Some(why) = traits.and_then(|traits| traits.cannot_compare) {
+        issues.add(path, why);
+    }
+}

@@ -1,0 +1,19 @@
+//! Services: they handle a request in steps, which may call other nodes.
+
+mod authentication;
+mod cpu;
+mod crashes;
+mod deployment;
+mod handlers;
+pub(crate) mod lifecycle;
+#[doc(hidden)]
+pub(crate) mod observer;
+pub mod params;
+mod plan;
+mod registration;
+mod repeated_transactions;
+mod unused_limits;
+
+pub(super) use cpu::CPU;
+pub(super) use crashes::CRASHES;
+pub(super) use observer::STARTS;

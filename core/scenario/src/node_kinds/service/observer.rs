@@ -1,0 +1,274 @@
+//! Startup metrics: startup time, ready replicas and crash loops.
+
+use netsplit_base::summary::{Better, Evidence};
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    ChartDefinition, Derived, Facts, Judgement, MetricDefinition, Observer, Shown,
+    VerdictDefinition, no_note,
+};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::{CrashCause, HealthChange, Observed, StartupChange};
+
+/// The observer of process startups.
+pub(in crate::node_kinds) const STARTS: Observer = Observer {
+    metrics: &METRICS,
+    verdicts: &[VerdictDefinition {
+        id: "no-crash-loop",
+        name: "Absence of crash loops",
+        applies: |plan| has_probes(plan) || can_be_killed(plan),
+        check: no_crash_loop,
+    }],
+    charts: &[ChartDefinition {
+        id: "serving",
+        title: "Ready replicas",
+        unit: Unit::Count,
+        applies: has_probes,
+        lines: |facts| {
+            let serving = |(seen, change)| (seen, i64::from(change == StartupChange::Done));
+            facts.levels(changes(facts).map(serving))
+        },
+    }],
+    tells: &[tell],
+    ..Observer::NONE
+};
+
+const METRICS: [MetricDefinition; 4] = [
+    MetricDefinition {
+        id: "serving",
+        name: "Ready at the end",
+        unit: Unit::Count,
+        better: Better::Higher,
+        shown: Shown::First,
+        line: None,
+        text: "Number of replicas that are running and have passed their startup probe when the run ends.",
+        applies: has_probes,
+        measure: |facts| Some(facts.get::<Starts>().serving as f64),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "started",
+        name: "Replicas started",
+        unit: Unit::Count,
+        better: Better::Higher,
+        shown: Shown::First,
+        line: None,
+        text: "Number of times that a replica started and passed its startup probe, over the whole run. Replicas that were already running when the run began do not count as startups.",
+        applies: has_probes,
+        measure: |facts| {
+            let starts = facts.get::<Starts>();
+            let ready = starts.all.iter().filter(|start| start.ready.is_some());
+            Some(ready.count() as f64)
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "longest_start",
+        name: "Longest startup",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "The longest time that a replica took to become ready, including restarts after failed startup probes. If a replica never becomes ready, its startup time is measured until the run ends.",
+        applies: has_probes,
+        measure: longest_start,
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "restarts",
+        name: "Restarts",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Number of restarts caused by failed startup probes, over the whole run.",
+        applies: has_probes,
+        measure: |facts| {
+            let starts = facts.get::<Starts>();
+            let given_up = starts.all.iter().map(|start| start.given_up.len());
+            Some(given_up.sum::<usize>() as f64)
+        },
+        note: no_note,
+    },
+];
+
+/// One startup of a process, including its restarts.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Start {
+    pub process: u32,
+    pub begun: Instant,
+    /// Times at which its probe had it restarted.
+    pub given_up: Vec<Instant>,
+    pub ready: Option<Instant>,
+    /// True if something else stopped it before it was ready.
+    pub is_broken_off: bool,
+}
+
+/// The starts of all processes, in the order in which they began.
+#[derive(Default)]
+pub struct Starts {
+    pub all: Vec<Start>,
+    /// Processes that serve at the end.
+    pub serving: usize,
+}
+
+impl Derived for Starts {
+    fn of(facts: &Facts<'_>) -> Self {
+        let processes = facts.plan.shape.processes.len();
+        let noted = changes(facts).map(|(seen, change)| (seen.process, seen.at, change));
+        starts(processes, noted)
+    }
+}
+
+/// Groups the startup observations of each process into startups.
+pub fn starts(
+    processes: usize,
+    noted: impl Iterator<Item = (u32, Instant, StartupChange)>,
+) -> Starts {
+    let mut made = Starts::default();
+    let mut serves = vec![false; processes];
+    let mut present: Vec<Option<usize>> = vec![None; processes];
+    for (process, at, change) in noted {
+        let place = process as usize;
+        serves[place] = change == StartupChange::Done;
+        match (change, present[place]) {
+            (StartupChange::Begun, None) => {
+                present[place] = Some(made.all.len());
+                made.all.push(Start {
+                    process,
+                    begun: at,
+                    given_up: Vec::new(),
+                    ready: None,
+                    is_broken_off: false,
+                });
+            }
+            (StartupChange::Done, Some(own)) => {
+                made.all[own].ready = Some(at);
+                present[place] = None;
+            }
+            (StartupChange::GivenUp, Some(own)) => made.all[own].given_up.push(at),
+            // It is stopped because it was given up, and will be started again.
+            (StartupChange::Stopped, Some(own)) if made.all[own].given_up.last() == Some(&at) => {}
+            (StartupChange::Stopped, Some(own)) => {
+                made.all[own].is_broken_off = true;
+                present[place] = None;
+            }
+            (StartupChange::Begun, Some(_)) | (_, None) => {}
+        }
+    }
+    made.serving = serves.into_iter().filter(|serves| *serves).count();
+    made
+}
+
+fn has_probes(plan: &Plan) -> bool {
+    let mut nodes = plan.settings[0].nodes.iter();
+    nodes.any(|node| node.startup.is_some())
+}
+
+/// True if a liveness probe, an out-of-memory kill or a poison message can restart a running replica.
+fn can_be_killed(plan: &Plan) -> bool {
+    let mut nodes = plan.settings.iter().flat_map(|settings| &settings.nodes);
+    nodes.any(|node| {
+        node.liveness.is_some() || node.max_requests.is_some() || node.handlers.has_poison()
+    })
+}
+
+fn changes<'a>(
+    facts: &Facts<'a>,
+) -> impl Iterator<Item = (&'a Observation, StartupChange)> + use<'a> {
+    let all = facts.recording.observations.iter();
+    all.filter_map(|seen| match seen.what {
+        Observed::Startup(change) => Some((seen, change)),
+        _ => None,
+    })
+}
+
+fn longest_start(facts: &Facts<'_>) -> Option<f64> {
+    let starts = facts.get::<Starts>();
+    let whole = starts.all.iter().filter(|start| !start.is_broken_off);
+    let took = whole.map(|start| start.ready.unwrap_or(facts.recording.end) - start.begun);
+    took.max().map(Span::as_secs)
+}
+
+/// A process is in a crash loop once it was restarted twice without having served, or killed twice within ten minutes.
+fn no_crash_loop(facts: &Facts<'_>) -> Judgement {
+    if let Some(failed) = kill_loop(facts) {
+        return failed;
+    }
+    let starts = facts.get::<Starts>();
+    let looping = starts.all.iter().filter(|start| start.given_up.len() > 1);
+    let looping: Vec<_> = looping.collect();
+    let is_killable = can_be_killed(facts.plan);
+    let says = match looping.len() {
+        0 if is_killable => "No crash loop occurred: no replica was killed twice within 10 minutes or restarted more than once before it became ready.".to_owned(),
+        0 => format!(
+            "No replica was restarted more than once before it became ready (startups checked: {}).",
+            starts.all.len()
+        ),
+        count => format!(
+            "A crash loop occurred in {count} of {} startups: the replica was restarted more than once before it became ready.",
+            starts.all.len()
+        ),
+    };
+    let evidence = looping.first().map(|start| Evidence {
+        at: start.given_up[1].as_secs(),
+        requests: Vec::new(),
+        processes: vec![start.process],
+        says: format!(
+            "The replica started at {:.1} s and was restarted {} times without becoming ready.",
+            start.begun.as_secs(),
+            start.given_up.len()
+        ),
+    });
+    let ready = starts.all.iter().filter(|start| start.ready.is_some());
+    let starting = starts
+        .all
+        .iter()
+        .filter(|start| start.ready.is_none() && !start.is_broken_off);
+    // A replica that could have been killed is a checked case even if no replica started.
+    let cases = ready.count() + usize::from(is_killable);
+    Judgement::checked(cases, "completed replica startups", says, evidence)
+        .unless_unfinished(starting.count(), "startups")
+}
+
+/// The cause of a kill, if the observation is one.
+fn kill_cause(seen: &Observation) -> Option<&'static str> {
+    match seen.what {
+        Observed::Health {
+            change: HealthChange::Killed,
+            ..
+        } => Some("failed its liveness probe"),
+        Observed::Killed(CrashCause::OutOfMemory) => Some("ran out of memory"),
+        Observed::Killed(CrashCause::Poison) => Some("crashed on a poison message"),
+        _ => None,
+    }
+}
+
+/// Fails if a process was killed twice within the ten minutes after which Kubernetes resets its backoff.
+fn kill_loop(facts: &Facts<'_>) -> Option<Judgement> {
+    let mut last_kills = vec![None; facts.plan.shape.processes.len()];
+    let all = facts.recording.observations.iter();
+    let mut kills = all.filter_map(|seen| Some((seen, kill_cause(seen)?)));
+    let (second, cause) = kills.find(|(seen, _)| {
+        let previous = last_kills[seen.process as usize].replace(seen.at);
+        previous.is_some_and(|at| seen.at - at < Span::from_millis(600_000))
+    })?;
+    let evidence = Evidence {
+        at: second.at.as_secs(),
+        requests: Vec::new(),
+        processes: vec![second.process],
+        says: format!("The replica {cause} after an earlier restart."),
+    };
+    let says = "A crash loop occurred: a replica was killed twice within 10 minutes.";
+    Some(Judgement::failed(says.to_owned(), evidence))
+}
+
+fn tell(_: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
+    match seen.what {
+        Observed::Startup(change @ (StartupChange::Done | StartupChange::GivenUp)) => {
+            Some((change.word().to_owned(), change == StartupChange::GivenUp))
+        }
+        _ => None,
+    }
+}

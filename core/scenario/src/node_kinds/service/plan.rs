@@ -1,0 +1,218 @@
+//! Validates and plans a service.
+
+use crate::node_kinds::compile::compile;
+use std::collections::BTreeMap;
+
+use netsplit_base::params::{Issues, Path, Share};
+use netsplit_base::time::Span;
+use netsplit_engine::plan::{Handlers, NodeSettings, Notice, StartupSettings, Traits};
+use netsplit_engine::vocabulary::Verb;
+use netsplit_machines::resilience::ProbeSettings;
+use netsplit_machines::traffic::Pace;
+
+use super::params::{Autoscale, Cpu, Service, Startup};
+use super::{
+    authentication, handlers, lifecycle, registration, repeated_transactions, unused_limits,
+};
+use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site, slots};
+use crate::node_kinds::{endpoints, health};
+use crate::scenario::{Deed, RequestType, Step};
+
+impl Service {
+    fn check_probes(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        for (field, probe) in [("readiness", &self.readiness), ("liveness", &self.liveness)] {
+            if let Some(probe) = probe {
+                let check = (probe.check, probe.endpoint.as_deref());
+                health::check_endpoint(site.scenario, site.name, check, &path.child(field), issues);
+            }
+        }
+        if let Some(probe) = self.liveness.as_ref().filter(|probe| probe.successes != 1) {
+            let found = probe.successes;
+            let problem = format!(
+                "expected a success threshold of 1 for a liveness probe, found {found}; remove `successes`"
+            );
+            issues.add(&path.child("liveness").child("successes"), problem);
+        }
+    }
+
+    fn check_deployment(&self, path: &Path, issues: &mut Issues) {
+        if let Some(autoscale) = &self.autoscale {
+            autoscale.check(self.cpu.is_some(), &path.child("autoscale"), issues);
+        }
+        if let Some(rollout) = &self.rollout {
+            rollout.check(&path.child("rollout"), issues);
+        }
+    }
+
+    /// The contention and warm-up model, if either is configured.
+    fn pace(&self) -> Option<Pace> {
+        let (strain, new) = (self.strain.as_ref(), self.warm_up.as_ref());
+        (strain.is_some() || new.is_some()).then(|| Pace {
+            linear: strain.map_or(0.0, |own| own.linear),
+            quadratic: strain.map_or(0.0, |own| own.quadratic),
+            warm_up: new.map_or(Span::ZERO, |own| own.lasts),
+            cold: new.map_or(1.0, |own| own.factor),
+        })
+    }
+
+    /// The handler of an operation, or else the handler `any`.
+    fn steps(&self, operation: &str) -> &[Step] {
+        let own = self.handlers.get(operation);
+        own.or_else(|| self.handlers.get("any"))
+            .map_or(&[], Vec::as_slice)
+    }
+
+    /// The steps for a request: authentication, if the service has it, then `steps`.
+    fn authenticated(&self, steps: &[Step]) -> Vec<Step> {
+        let verify = self.authenticate.iter();
+        let verify = verify.map(|own| Step::Work(own.work.clone()));
+        verify.chain(steps.iter().cloned()).collect()
+    }
+
+    /// The steps for a request type, unless it uses the handler of its operation.
+    fn steps_of_type(&self, name: &str, request: &RequestType) -> Option<Vec<Step>> {
+        if request.forged && self.authenticate.is_some() {
+            let reject = Step::Fail(BTreeMap::from([("401".to_owned(), Share(1.0))]));
+            return Some(self.authenticated(&[reject]));
+        }
+        Some(self.authenticated(self.handlers.get(name)?))
+    }
+}
+
+fn startup(own: &Startup) -> StartupSettings {
+    StartupSettings {
+        takes: own.takes.sampler(),
+        probe: ProbeSettings {
+            delay: own.delay,
+            period: own.period,
+            failures: own.failures,
+            back_off: own.back_off,
+            longest: own.longest,
+        },
+    }
+}
+
+impl NodeKind for Service {
+    fn traits(&self) -> Traits {
+        Traits {
+            takes_events: true,
+            ..Traits::default()
+        }
+    }
+
+    fn hosting(&self) -> Hosting<'_> {
+        Hosting::of(self.replicas, &self.zones, self.price)
+    }
+
+    fn concurrency(&self) -> Option<u32> {
+        Some(self.concurrency)
+    }
+
+    fn detail(&self, processes: &str) -> String {
+        if let Some(Autoscale { min, max, .. }) = &self.autoscale {
+            return format!("{min}-{max} replicas, {} each", slots(self.concurrency));
+        }
+        let each = if self.replicas == 1 { "" } else { " each" };
+        format!("{processes}{}{each}", slots(self.concurrency))
+    }
+
+    fn callees(&self, _: Site<'_>) -> Vec<String> {
+        let steps = self.handlers.values().flatten();
+        let callees = steps.flat_map(Step::callees);
+        callees
+            .chain(self.registers_at())
+            .map(str::to_owned)
+            .collect()
+    }
+
+    fn handlers(&self) -> Option<&BTreeMap<String, Vec<Step>>> {
+        Some(&self.handlers)
+    }
+
+    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        handlers::check(self, site, path, issues);
+        self.check_deployment(path, issues);
+        if let Some(cpu) = &self.cpu {
+            cpu.check(&path.child("cpu"), issues);
+        }
+        self.check_probes(site, path, issues);
+        if let Some(registers) = &self.registers {
+            registration::check(registers, site, &path.child("registers"), issues);
+        }
+    }
+
+    fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
+        let mut notices = handlers::notices(self, site, path);
+        notices.extend(authentication::notice(self, site, path));
+        notices.extend(lifecycle::slow_boot(self, site, path));
+        notices.extend(unused_limits::notices(self, site, path));
+        notices.extend(repeated_transactions::notices(self, site, path));
+        let registers = self.registers.as_ref();
+        notices.extend(registers.and_then(|own| registration::notice(own, site, path)));
+        notices
+    }
+
+    fn registers_at(&self) -> Option<&str> {
+        self.registers.as_ref().map(|own| own.at.as_str())
+    }
+
+    fn writes_to(&self, site: Site<'_>, callee: &str) -> bool {
+        let sets = self.handlers.values().flatten();
+        let mut sets = sets.flat_map(Step::flat);
+        // An endpoint runs for reads and writes alike.
+        let called = endpoints::names(site.scenario);
+        let named = called.iter().filter_map(|name| self.handlers.get(name));
+        let writing = self.steps("write").iter().chain(named.flatten());
+        let mut writing = writing.flat_map(Step::flat);
+        writing.any(|step| !matches!(step, Step::Read(_)) && handlers::calls(step, callee))
+            || sets.any(|step| match step {
+                Step::CompareAndSet(store) => store == callee,
+                Step::Transaction(own) => own.at == callee,
+                _ => false,
+            })
+    }
+
+    fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
+        let program = |operation: &str, writes: bool| {
+            compile(resolver, &self.authenticated(self.steps(operation)), writes)
+        };
+        let (read, write) = (program("read", false), program("write", true));
+        let by_verb = |verb: Verb| if verb.mutates() { &write } else { &read }.clone();
+        let types = resolver.scenario.requests.iter();
+        let types = types.filter_map(|(name, one)| {
+            let steps = self.steps_of_type(name, one)?;
+            let writes = one.does == Deed::Write;
+            Some((resolver.kind_of(name), compile(resolver, &steps, writes)))
+        });
+        let topics = resolver.shape.topics.iter();
+        let topics = topics.filter(|name| self.handlers.contains_key(*name));
+        let events = topics.map(|name| (resolver.shape.topic(name), program(name, true)));
+        let endpoints = self.handlers.keys().filter_map(|name| {
+            let number = resolver.shape.endpoint(name)?;
+            Some((number, [false, true].map(|writes| program(name, writes))))
+        });
+        let rejected = resolver.scenario.requests.iter();
+        let rejected = rejected.filter(|(_, one)| one.forged && self.authenticate.is_some());
+        let rejected = rejected.map(|(name, _)| resolver.kind_of(name));
+        Ok(NodeSettings {
+            pool: self.pool(),
+            pace: self.pace(),
+            max_requests: self.out_of_memory.as_ref().map(|own| own.requests),
+            cpu: self.cpu.as_ref().map(Cpu::settings),
+            startup: self.startup.as_ref().map(startup),
+            readiness: self
+                .readiness
+                .as_ref()
+                .map(|own| health::probe(own, resolver.shape)),
+            liveness: self
+                .liveness
+                .as_ref()
+                .map(|own| health::probe(own, resolver.shape)),
+            handlers: Handlers::each(by_verb)
+                .with_types(types.chain(events).collect())
+                .with_endpoints(endpoints.collect(), rejected.collect()),
+            machine: registration::machine(self.registers.as_ref(), resolver),
+            ..NodeSettings::default()
+        })
+    }
+}

@@ -1,0 +1,11 @@
+//! Tables that write rows and their events in one transaction (the transactional outbox), see [`netsplit_machines::events::Outbox`].
+//!
+//! A table is shorthand for an unreplicated [`database`](super::database) without declared transactions.
+
+mod event_counts;
+pub(crate) mod observer;
+mod outbox_delay;
+pub mod params;
+mod plan;
+
+pub(super) use observer::ROWS;

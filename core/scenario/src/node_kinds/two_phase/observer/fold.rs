@@ -1,0 +1,202 @@
+//! The durable state of distributed transactions at one instant.
+
+use netsplit_base::internal::SortedMap;
+use netsplit_base::time::Instant;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{Observation, Recording};
+use netsplit_engine::vocabulary::{CommitmentChange, Observed};
+use netsplit_machines::transactions::two_phase::{Decision, Turn};
+
+use super::coordinator;
+use crate::node_kinds::saga::OrderPlan;
+
+/// A transaction at one instant. A retry after a coordinator crash counts as a separate transaction.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Transaction {
+    /// Its number.
+    pub number: u64,
+    /// The process of its coordinator.
+    pub process: u32,
+    /// Start time.
+    pub begun: Instant,
+    /// The decision, if its coordinator has made one.
+    pub decision: Option<Decision>,
+    pub parts: Vec<Part>,
+    /// Times in which parts were in doubt before they were lost.
+    pub earlier: Vec<Doubt>,
+}
+
+/// A transaction branch at one instant.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Part {
+    /// The process of its participant.
+    pub participant: u32,
+    /// The time of its yes vote.
+    pub promised: Option<Instant>,
+    /// The time of its pre-commit.
+    pub ready: Option<Instant>,
+    /// Its outcome after that, and the time of it.
+    pub end: Option<(Turn, Instant)>,
+    /// The time at which its participant lost the prepared branch.
+    pub lost: Option<Instant>,
+}
+
+impl Part {
+    /// A branch that has not been prepared.
+    pub fn at(participant: u32) -> Self {
+        Self {
+            participant,
+            promised: None,
+            ready: None,
+            end: None,
+            lost: None,
+        }
+    }
+
+    /// Its period in doubt, which ends at `until` if it has no outcome.
+    pub fn doubt(&self, until: Instant) -> Option<Doubt> {
+        Some(Doubt {
+            since: self.promised?,
+            until: self.end.map_or(until, |(_, at)| at),
+        })
+    }
+}
+
+/// An in-doubt period: from a yes vote to the decision.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Doubt {
+    pub since: Instant,
+    /// The end; [`Instant::NEVER`] if the branch is still in doubt.
+    pub until: Instant,
+}
+
+impl Transaction {
+    /// The client request that started the transaction.
+    pub fn request(&self) -> u32 {
+        self.number as u32
+    }
+
+    /// The times in which a part was in doubt.
+    pub fn doubts(&self) -> impl Iterator<Item = Doubt> + '_ {
+        let parts = self.parts.iter();
+        let doubts = parts.filter_map(|part| part.doubt(Instant::NEVER));
+        doubts.chain(self.earlier.iter().copied())
+    }
+
+    /// True if any branch ended in this state.
+    pub fn has(&self, turn: Turn) -> bool {
+        let mut ends = self.parts.iter().filter_map(|part| part.end);
+        ends.any(|(end, _)| end == turn)
+    }
+
+    /// True if the coordinator has decided, or a participant without it.
+    pub fn is_decided(&self) -> bool {
+        self.decision.is_some() || self.parts.iter().any(|part| part.end.is_some())
+    }
+
+    pub fn begin(plan: &Plan, at: Instant, process: u32, number: u64) -> Self {
+        let parts = coordinator(plan, process).map_or(&[][..], |own| &own.parts);
+        let part = |order: &OrderPlan| Part::at(plan.participant(*order));
+        Self {
+            number,
+            process,
+            begun: at,
+            decision: None,
+            parts: parts.iter().map(part).collect(),
+            earlier: Vec::new(),
+        }
+    }
+
+    pub fn lose(&mut self, at: Instant, part: u16) {
+        if let Some(part) = self.parts.get_mut(part as usize) {
+            self.earlier.extend(part.doubt(at));
+            *part = Part::at(part.participant);
+            part.lost = Some(at);
+        }
+    }
+
+    pub fn take(&mut self, at: Instant, part: u16, turn: Turn) {
+        let Some(part) = self.parts.get_mut(part as usize) else {
+            return;
+        };
+        // Any record of a part has all that was promised.
+        if part.lost.take().is_some() {
+            part.promised = Some(at);
+        }
+        match turn {
+            // A record that is written again says nothing new.
+            Turn::Prepared => {
+                part.promised.get_or_insert(at);
+                part.ready = None;
+            }
+            Turn::PreCommitted => {
+                part.ready.get_or_insert(at);
+            }
+            Turn::Committed | Turn::Aborted => {
+                part.end.get_or_insert((turn, at));
+            }
+        }
+    }
+}
+
+/// Every transaction that had started by `until`, ordered by id and coordinator incarnation.
+pub(super) fn transactions(plan: &Plan, recording: &Recording, until: Instant) -> Vec<Transaction> {
+    let mut all: SortedMap<(u64, u16), Transaction> = SortedMap::new();
+    let observations = &recording.observations;
+    let known = observations.partition_point(|observation| observation.at <= until);
+    // The life in which each process began each transaction last. A deposed leader may still run its own attempt.
+    let mut lives: SortedMap<(u64, u32), u16> = SortedMap::new();
+    for Observation { at, process, what } in observations[..known].iter().copied() {
+        let Observed::Commitment {
+            transaction,
+            change,
+        } = what
+        else {
+            continue;
+        };
+        let own_attempt = || {
+            (
+                transaction,
+                *lives.get(&(transaction, process)).unwrap_or(&0),
+            )
+        };
+        match change {
+            CommitmentChange::Begun { life } => {
+                lives.insert((transaction, process), life);
+                let begun = Transaction::begin(plan, at, process, transaction);
+                all.insert((transaction, life), begun);
+            }
+            // Only the newest life can log a commit, and any later leader may report it.
+            CommitmentChange::Decided(Decision::Committed) => {
+                let mut attempts = all.range_mut((transaction, 0)..=(transaction, u16::MAX));
+                if let Some((_, own)) = attempts.next_back() {
+                    own.decision = Some(Decision::Committed);
+                }
+            }
+            CommitmentChange::Decided(decision) => {
+                if let Some(own) = all.get_mut(&own_attempt()) {
+                    own.decision = Some(decision);
+                }
+            }
+            CommitmentChange::Part { life, part, turn } => {
+                if let Some(own) = all.get_mut(&(transaction, life)) {
+                    own.take(at, part, turn);
+                }
+            }
+            CommitmentChange::Routed { part, route } => {
+                if let Some(own) = all.get_mut(&own_attempt()) {
+                    let shard = plan.shape.routes[route as usize].to;
+                    own.parts[part as usize].participant =
+                        plan.shape.topology.nodes[shard as usize].first;
+                }
+            }
+            CommitmentChange::Lost { life, part } => {
+                if let Some(own) = all.get_mut(&(transaction, life)) {
+                    own.lose(at, part);
+                }
+            }
+            CommitmentChange::Ended { .. } => {}
+        }
+    }
+    all.into_values().collect()
+}

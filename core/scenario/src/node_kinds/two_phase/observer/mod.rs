@@ -1,0 +1,260 @@
+//! Atomic commit metrics and verdicts: outcomes, time in doubt and atomicity.
+
+#[doc(hidden)]
+pub(crate) mod fold;
+#[doc(hidden)]
+pub(crate) mod guarantees;
+mod in_doubt;
+mod money;
+mod table;
+
+pub(in crate::node_kinds) use in_doubt::requests_in_doubt;
+pub(in crate::node_kinds) use money::{has_transfers, money_conserved};
+
+use fold::{Doubt, Transaction, transactions};
+
+use netsplit_base::summary::{Better, Line};
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    ChartDefinition, Course, Derived, Facts, MetricDefinition, Observer, Shown, no_note, share,
+};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Observation;
+use netsplit_engine::vocabulary::{CommitmentChange, Observed};
+use netsplit_machines::transactions::two_phase::Decision;
+
+use super::settings::{CoordinatorSettings, coordinator};
+
+/// The observer of atomic commit.
+pub(in crate::node_kinds) const TRANSACTIONS: Observer = Observer {
+    metrics: &METRICS,
+    verdicts: &guarantees::VERDICTS,
+    charts: &[ChartDefinition {
+        id: "in_doubt",
+        title: "Locks held in doubt",
+        unit: Unit::Count,
+        applies: has_transactions,
+        lines,
+    }],
+    tables: &[table::of],
+    tells: &[tell],
+    ..Observer::NONE
+};
+
+const METRICS: [MetricDefinition; 7] = [
+    MetricDefinition {
+        id: "cross_shard",
+        name: "Cross-shard transactions",
+        unit: Unit::Share,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Percentage of the transactions started in the measurement window that involve more than one participant.",
+        applies: has_shards,
+        measure: cross_shard,
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "in_doubt",
+        name: "Longest time in doubt",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: Some(("in_doubt", "in doubt")),
+        text: "In-doubt time: the longest time that a participant held a lock between voting yes and learning the commit or abort decision. If a participant never learns the decision, its in-doubt time is measured until the run ends.",
+        applies: has_transactions,
+        measure: |facts| {
+            let doubts = facts.get::<All>();
+            doubts
+                .doubts()
+                .map(|doubt| doubt.span(facts).as_secs())
+                .max_by(f64::total_cmp)
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "left_in_doubt",
+        name: "Blocked transactions",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Blocked transactions: the number of transactions in which a participant waited longer than the coordinator's timeout for the commit or abort decision.",
+        applies: has_transactions,
+        measure: |facts| Some(left_in_doubt(facts) as f64),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "locked",
+        name: "Total time in doubt",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Total in-doubt time: how long participants held locks between voting yes and learning the commit or abort decision, summed over all participants.",
+        applies: has_transactions,
+        measure: |facts| {
+            let all = facts.get::<All>();
+            Some(all.doubts().map(|doubt| doubt.span(facts).as_secs()).sum())
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "transactions_aborted",
+        name: "Abort rate",
+        unit: Unit::Share,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Abort rate: aborted transactions as a percentage of committed plus aborted transactions, counting only those started in the measurement window.",
+        applies: has_transactions,
+        measure: aborted,
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "transaction_messages",
+        name: "Messages per transaction",
+        unit: Unit::Times,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Mean number of messages between the coordinator and all participants, per fully committed transaction.",
+        applies: has_transactions,
+        measure: |facts| messages(facts, |_| 1),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "transaction_round_trips",
+        name: "Round trips per transaction",
+        unit: Unit::Times,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Mean number of round trips between the coordinator and each participant, per fully committed transaction.",
+        applies: has_transactions,
+        measure: |facts| messages(facts, |own| 2 * own.parts.len() as u64),
+        note: no_note,
+    },
+];
+
+fn has_transactions(plan: &Plan) -> bool {
+    plan.nodes_with::<CoordinatorSettings>().next().is_some()
+}
+
+fn has_shards(plan: &Plan) -> bool {
+    let mut all = plan.nodes_with::<CoordinatorSettings>();
+    all.any(|(_, own)| !own.shards.is_empty())
+}
+
+/// Every transaction of a run, as it was at the end.
+struct All(Vec<Transaction>);
+
+impl Derived for All {
+    fn of(facts: &Facts<'_>) -> Self {
+        Self(transactions(facts.plan, facts.recording, Instant::NEVER))
+    }
+}
+
+impl All {
+    /// Every time that a part was in doubt.
+    fn doubts(&self) -> impl Iterator<Item = Doubt> + '_ {
+        self.0.iter().flat_map(Transaction::doubts)
+    }
+}
+
+impl Doubt {
+    fn span(self, facts: &Facts<'_>) -> Span {
+        self.until.min(facts.recording.end) - self.since
+    }
+}
+
+fn left_in_doubt(facts: &Facts<'_>) -> usize {
+    let all = facts.get::<All>();
+    let is_left = |one: &&Transaction| {
+        let patience = coordinator(facts.plan, one.process).map(|own| own.patience.timeout);
+        let mut doubts = one.doubts();
+        doubts.any(|doubt| Some(doubt.span(facts)) > patience)
+    };
+    all.0.iter().filter(is_left).count()
+}
+
+fn aborted(facts: &Facts<'_>) -> Option<f64> {
+    let (from, to) = facts.window();
+    let all = facts.get::<All>();
+    let measured = all.0.iter().filter(|one| (from..to).contains(&one.begun));
+    let decisions: Vec<_> = measured.filter_map(|one| one.decision).collect();
+    let aborted = decisions.iter().filter(|one| **one == Decision::Aborted);
+    share(aborted.count() as u64, decisions.len() as u64)
+}
+
+fn cross_shard(facts: &Facts<'_>) -> Option<f64> {
+    let (from, to) = facts.window();
+    let all = facts.get::<All>();
+    let measured = all.0.iter().filter(|one| (from..to).contains(&one.begun));
+    let across = measured.clone().filter(|one| {
+        let mut pairs = one.parts.windows(2);
+        pairs.any(|pair| pair[0].participant != pair[1].participant)
+    });
+    share(across.count() as u64, measured.count() as u64)
+}
+
+/// The messages of ended transactions, divided by the sum of `counts` over those transactions.
+fn messages(facts: &Facts<'_>, counts: fn(&CoordinatorSettings) -> u64) -> Option<f64> {
+    let ended = facts
+        .recording
+        .observations
+        .iter()
+        .filter_map(|seen| match seen.what {
+            Observed::Commitment {
+                change: CommitmentChange::Ended { messages },
+                ..
+            } => Some((
+                u64::from(messages),
+                counts(coordinator(facts.plan, seen.process)?),
+            )),
+            _ => None,
+        });
+    let (sum, count) = ended.fold((0, 0), |(sum, count), (messages, own)| {
+        (sum + messages, count + own)
+    });
+    share(sum, count)
+}
+
+/// Parts in doubt at the end of each bin.
+fn lines(facts: &Facts<'_>) -> Vec<Line> {
+    let course = Course::of(facts.recording);
+    let all = facts.get::<All>();
+    let mut changes = vec![0_i64; course.bins() + 1];
+    for Doubt { since, until } in all.doubts() {
+        changes[course.bin_of(since)] += 1;
+        if until < facts.recording.end {
+            changes[course.bin_of(until)] -= 1;
+        }
+    }
+    let mut now = 0;
+    let in_doubt = course.moments().map(|moment| {
+        if let Some(bin) = moment.checked_sub(1) {
+            now += changes[bin];
+        }
+        now as f64
+    });
+    vec![Line::new("in doubt", in_doubt.collect())]
+}
+
+/// The log line for a coordinator's decision.
+fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+    let Observed::Commitment {
+        transaction,
+        change: CommitmentChange::Decided(decision),
+    } = observation.what
+    else {
+        return None;
+    };
+    let (verb, bad) = match decision {
+        Decision::Committed => ("commits", false),
+        Decision::Aborted => ("aborts", true),
+    };
+    let request = transaction as u32;
+    Some((format!("{verb} the transaction of request {request}"), bad))
+}

@@ -1,0 +1,227 @@
+//! The resolved settings of 2PC coordinators and participants.
+
+use std::any::Any;
+use std::sync::Arc;
+
+use netsplit_base::internal::SortedMap;
+use netsplit_base::luck::mixed;
+use netsplit_engine::driver::{Driver, MachineSettings, Way};
+use netsplit_engine::packet::Request;
+use netsplit_engine::plan::{Plan, Shape};
+use netsplit_machines::transactions::saga::Command;
+use netsplit_machines::transactions::two_phase::{Patience, Phases};
+
+use super::branch::Coordinators;
+use super::coordinator::CoordinatorDriver;
+use super::participant::ParticipantDriver;
+use super::routing::{Routing, locate};
+use crate::node_kinds::contract::Resolver;
+use crate::node_kinds::saga::params::{Orchestrator, Participant, Protocol, SagaStep};
+use crate::node_kinds::saga::settings::{order_plan, participant};
+use crate::node_kinds::saga::{self, OrderPlan};
+
+/// The resolved settings of a coordinator.
+#[derive(Clone, Debug)]
+pub struct CoordinatorSettings {
+    /// Index of its node, which forms the upper 32 bits of its transaction ids.
+    pub(super) node: u16,
+    pub(super) patience: Patience,
+    /// The protocol variant.
+    pub phases: Phases,
+    /// The branches of each transaction.
+    pub parts: Vec<OrderPlan>,
+    /// For each part at a database, the index of its named transaction.
+    pub(super) transactions: Vec<Option<u32>>,
+    /// Participants among which accounts are divided.
+    pub(super) shards: Vec<OrderPlan>,
+    /// The shard routers that its steps name.
+    pub(super) routers: Vec<Routing>,
+    /// The amount that each branch debits or credits.
+    pub(super) amount: u32,
+    /// Processes that keep its log.
+    pub(super) copies: u32,
+}
+
+/// The resolved settings of a participant.
+#[derive(Clone, Debug)]
+pub(in crate::node_kinds) struct ParticipantSettings {
+    pub(super) patience: Patience,
+    /// Accounts, refusals and service time, as in a saga.
+    pub(super) base: saga::ParticipantSettings,
+    /// The route to the service that it calls before voting.
+    pub(super) service: Option<u16>,
+    /// The route to the store that has its log.
+    pub(super) store: Option<u16>,
+    pub(super) coordinators: Coordinators,
+    /// For the termination protocol, by coordinator node: the address of each branch's participant. `None` is this participant.
+    pub(super) peers: SortedMap<u16, Vec<Option<Way>>>,
+}
+
+pub(super) fn patience(node: &Orchestrator) -> Patience {
+    Patience {
+        timeout: node.timeout,
+        longest: node.longest,
+        attempts: node.attempts,
+    }
+}
+
+impl CoordinatorSettings {
+    pub fn new(resolver: &Resolver<'_>, node: &Orchestrator) -> Self {
+        let parts = node.steps.iter();
+        let shard = |name: &String| order_plan(resolver, &SagaStep::Action(name.clone()));
+        Self {
+            node: resolver.node,
+            patience: patience(node),
+            phases: match node.protocol {
+                Protocol::Saga | Protocol::TwoPhase => Phases::Two,
+                Protocol::ThreePhase => Phases::Three,
+                Protocol::Cooperative => Phases::Cooperative,
+            },
+            parts: parts
+                .filter_map(|step| order_plan(resolver, step))
+                .collect(),
+            transactions: node
+                .steps
+                .iter()
+                .map(|step| step.transaction(resolver.site))
+                .collect(),
+            shards: node.shards.iter().filter_map(shard).collect(),
+            routers: node
+                .steps
+                .iter()
+                .filter_map(|step| Routing::new(resolver, step.participant()))
+                .collect(),
+            amount: node.amount,
+            copies: node.processes(),
+        }
+    }
+
+    /// The parts of the transaction that a request asks for, each with the route to its participant; `None` if a router lacks the
+    /// request's key. `directories` has the [directory](Routing::directory) of each router, by the route to that router.
+    pub(super) fn parts_of(
+        &self,
+        request: &Request,
+        directories: &SortedMap<u16, Vec<u16>>,
+    ) -> Option<Arc<[(u32, Command)]>> {
+        let part = |(order, place): (&OrderPlan, u64)| {
+            let (order, key) = if let Some(directory) = directories.get(&order.route) {
+                let earlier = self.parts[..place as usize].iter();
+                let earlier = earlier.filter(|own| own.route == order.route).count();
+                let (route, key) = locate(directory, request, earlier as u64)?;
+                (OrderPlan { route, ..*order }, key)
+            } else {
+                let sharded = self.at_shard(*order, request, place);
+                sharded.unwrap_or((*order, request.key))
+            };
+            Some((u32::from(order.route), order.command(key, self.amount)))
+        };
+        self.parts.iter().zip(0..).map(part).collect()
+    }
+
+    /// True if the participant of a part depends on the request.
+    pub(super) fn is_sharded(&self) -> bool {
+        !self.shards.is_empty() || !self.routers.is_empty()
+    }
+
+    /// A part at the shard that has its account, with the number of the account there; `None` if it is for no shard.
+    fn at_shard(
+        &self,
+        order: OrderPlan,
+        request: &Request,
+        place: u64,
+    ) -> Option<(OrderPlan, u32)> {
+        self.shards.iter().find(|one| one.route == order.route)?;
+        // No draw of this process: whichever copy of the coordinator is asked, the request means the same accounts.
+        let other = mixed(request.fortune.as_u64() ^ place << 32 ^ u64::from(request.key));
+        let account = if place == 0 {
+            request.key
+        } else {
+            other as u32
+        };
+        let count = self.shards.len() as u32;
+        let (shard, moves) = (self.shards[(account % count) as usize], order.moves);
+        Some((OrderPlan { moves, ..shard }, account / count))
+    }
+}
+
+/// The address from one participant to another, over the one route that joins them in either direction.
+fn way(shape: &Shape, from: u16, to: &str) -> Option<Way> {
+    let name = &shape.topology.nodes[from as usize].name;
+    let there = shape.route(from, to);
+    let route = there.or_else(|| shape.route(shape.node(to)?, name))?;
+    Some(Way {
+        route,
+        back: there.is_none(),
+        caller: 0,
+    })
+}
+
+impl ParticipantSettings {
+    /// Resolves a participant's settings, with its coordinator's timeouts. `coordinators` lists all that send it commands.
+    pub(in crate::node_kinds) fn new(
+        resolver: &Resolver<'_>,
+        node: &Participant,
+        coordinator: &Orchestrator,
+        coordinators: &[(&str, &Orchestrator)],
+    ) -> Self {
+        let shape = resolver.shape;
+        let peers = coordinators
+            .iter()
+            .filter(|(_, own)| own.protocol.has_peers());
+        let peers = peers.filter_map(|(name, own)| {
+            let participants = own.steps.iter().map(SagaStep::participant);
+            let ways = participants.map(|other| way(shape, resolver.node, other));
+            Some((shape.node(name)?, ways.collect()))
+        });
+        let route = |name: &str| shape.route(resolver.node, name);
+        Self {
+            service: node.call.as_deref().and_then(route),
+            store: node.store.as_deref().and_then(route),
+            coordinators: Coordinators::new(resolver),
+            peers: peers.collect(),
+            patience: patience(coordinator),
+            base: participant(node),
+        }
+    }
+}
+
+impl MachineSettings for CoordinatorSettings {
+    fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(CoordinatorDriver::new(self.clone(), number))
+    }
+
+    /// Two syncs and a timer; for each part four messages, work and two syncs; for a third phase one sync, and two messages and a sync for each
+    /// part; for each further copy two entries, with a sync and an answer.
+    fn expected_events(&self) -> f64 {
+        let (all, each) = match self.phases {
+            Phases::Two | Phases::Cooperative => (3.0, 7.0),
+            Phases::Three => (4.0, 10.0),
+        };
+        all + each * self.parts.len() as f64 + 6.0 * f64::from(self.copies - 1)
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}
+
+impl MachineSettings for ParticipantSettings {
+    fn driver(&self, _: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(ParticipantDriver::new(self.clone()))
+    }
+
+    /// Zero, because the coordinator's estimate includes its commands.
+    fn expected_events(&self) -> f64 {
+        0.0
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}
+
+/// The initial settings of a process, if it is a coordinator.
+pub(super) fn coordinator(plan: &Plan, process: u32) -> Option<&CoordinatorSettings> {
+    let node = plan.shape.processes[process as usize].node;
+    plan.settings[0].nodes[node as usize].machine_as()
+}

@@ -1,0 +1,174 @@
+//! The load-balancing algorithm of a call.
+
+use netsplit_base::params::{Issues, Path, shorten};
+use netsplit_engine::plan::{Notice, Selection};
+use netsplit_machines::traffic::Policy;
+
+use crate::node_kinds;
+use crate::node_kinds::contract::NodeKind;
+use crate::scenario::extension::WholeCall;
+use crate::scenario::{Balance, Call, RetryHost, Scenario};
+
+/// Weights are counted in thousandths. This is also the largest weight, and the inverse of the smallest.
+const WEIGHT_SCALE: f64 = 1000.0;
+
+/// The callee of the call with this name.
+fn callee<'a>(scenario: &'a Scenario, name: &str) -> Option<&'a dyn NodeKind> {
+    let (_, callee) = name.split_once("->")?;
+    scenario.nodes.get(callee).map(node_kinds::of)
+}
+
+/// True if the callee of the call with this name is sharded by key.
+fn is_sharded(scenario: &Scenario, name: &str) -> bool {
+    callee(scenario, name).is_some_and(NodeKind::shards_by_key)
+}
+
+/// The policies of the call with this name. For a sharded callee, consistent hashing replaces the default algorithm. The nearest
+/// instance of an in-process cache is the caller's own.
+pub(super) fn effective_call(scenario: &Scenario, name: &str) -> WholeCall {
+    let mut whole = WholeCall::of(scenario, name);
+    let call = &mut whole.call;
+    if callee(scenario, name).is_some_and(|callee| callee.traits().is_in_process) {
+        call.balance = Balance::Nearest;
+    }
+    if call.balance == Balance::RoundRobin && is_sharded(scenario, name) {
+        call.balance = Balance::ConsistentHash;
+        // A retry must hash to the same shard: another one would miss an invalidation.
+        if call.retry.host == RetryHost::Other {
+            call.retry.host = RetryHost::Any;
+        }
+    }
+    whole
+}
+
+pub(super) fn policy(call: &Call) -> Policy {
+    match call.balance {
+        Balance::Random => Policy::Random,
+        Balance::RoundRobin | Balance::Weighted | Balance::ConsistentHash => Policy::RoundRobin,
+        Balance::TwoChoices => Policy::TwoChoices,
+        Balance::LeastOutstanding => Policy::LeastOutstanding,
+        Balance::Nearest => Policy::Nearest,
+    }
+}
+
+/// The algorithm that takes the place of [`policy`], if any, for a callee with that many instances.
+pub(super) fn selection(call: &Call, instances: u32) -> Option<Selection> {
+    if call.balance == Balance::Weighted {
+        let weights = call.weights.iter().chain(std::iter::repeat(&1.0));
+        let scaled = weights.map(|weight| (weight * WEIGHT_SCALE).round() as u32);
+        return Some(Selection::Weighted(
+            scaled.take(instances as usize).collect(),
+        ));
+    }
+    let bounded = |factor: f64| Selection::BoundedHash((factor * 100.0).round() as u32);
+    let hashing = call
+        .balance_factor
+        .map_or(Selection::ConsistentHash, bounded);
+    (call.balance == Balance::ConsistentHash).then_some(hashing)
+}
+
+/// Reports weights that cannot be honoured.
+pub(super) fn check(
+    scenario: &Scenario,
+    call: &Call,
+    callee: &str,
+    path: &Path,
+    issues: &mut Issues,
+) {
+    let path = path.child("weights");
+    for (index, weight) in call.weights.iter().enumerate() {
+        if !(1.0 / WEIGHT_SCALE..=WEIGHT_SCALE).contains(weight) {
+            let problem = format!("expected a weight from 0.001 to 1000, found {weight}");
+            issues.add(&path.child(&index.to_string()), problem);
+        }
+    }
+    let Some(node) = scenario.nodes.get(callee) else {
+        return;
+    };
+    let (instances, found) = (
+        super::deployments::hosting(scenario, callee, node).processes(),
+        call.weights.len(),
+    );
+    if found > instances as usize {
+        let callee = shorten(callee);
+        let problem = format!(
+            "expected at most one weight per instance of {callee} ({instances}), found {found}"
+        );
+        issues.add(&path, problem);
+    }
+}
+
+/// Notices of load-balancing settings that have no effect, or that defeat sharding.
+pub(super) fn notices(scenario: &Scenario) -> impl Iterator<Item = Notice> {
+    let notices = unused_weights(scenario).chain(unsharded_calls(scenario));
+    notices.chain(misplaced_factors(scenario))
+}
+
+fn misplaced_factors(scenario: &Scenario) -> impl Iterator<Item = Notice> {
+    let calls = scenario.calls.iter();
+    let bounded = calls.filter(|(_, call)| call.balance_factor.is_some());
+    bounded.filter_map(|(name, _)| {
+        let (problem, fix) = factor_problem(scenario, name)?;
+        let path = Path::root().child("calls").child(name);
+        Some(Notice::new(
+            &path.child("balance_factor"),
+            problem.to_owned(),
+            fix,
+        ))
+    })
+}
+
+/// The problem with bounded loads on the call with this name, and its fix.
+fn factor_problem(scenario: &Scenario, name: &str) -> Option<(&'static str, &'static str)> {
+    let callee = callee(scenario, name)?;
+    if effective_call(scenario, name).balance != Balance::ConsistentHash {
+        Some((
+            "`balance_factor` has no effect without consistent hashing",
+            "set `balance` to consistent-hash, or remove `balance_factor`",
+        ))
+    } else if callee.shards_by_key() {
+        Some((
+            "consistent hashing with bounded loads moves keys between cache shards, so an invalidation can miss an entry",
+            "remove `balance_factor`, or set the cache's `sharded` to false",
+        ))
+    } else {
+        (callee.traits().is_led && callee.hosting().processes() > 1).then_some((
+            "the leader serves all requests, so `balance_factor` applies only until the caller finds the leader",
+            "remove `balance_factor`",
+        ))
+    }
+}
+
+fn unsharded_calls(scenario: &Scenario) -> impl Iterator<Item = Notice> {
+    let ignores_keys =
+        |call: &Call| !matches!(call.balance, Balance::RoundRobin | Balance::ConsistentHash);
+    let calls = scenario.calls.iter();
+    let calls = calls.filter(move |(name, call)| ignores_keys(call) && is_sharded(scenario, name));
+    calls.map(|(name, call)| {
+        let path = Path::root().child("calls").child(name).child("balance");
+        let problem = format!(
+            "{} load balancing ignores keys, so requests for one key reach different shards and the cache is effectively unsharded",
+            call.balance.word()
+        );
+        let fix = "remove `balance`, or set the cache's `sharded` to false";
+        Notice::new(&path, problem, fix)
+    })
+}
+
+fn unused_weights(scenario: &Scenario) -> impl Iterator<Item = Notice> {
+    let calls = scenario.calls.iter();
+    let unused =
+        calls.filter(|(_, call)| call.balance != Balance::Weighted && !call.weights.is_empty());
+    unused.map(|(name, call)| {
+        let path = Path::root().child("calls").child(name).child("weights");
+        let problem = format!(
+            "{} load balancing does not use weights, so they have no effect",
+            call.balance.word()
+        );
+        Notice::new(
+            &path,
+            problem,
+            "set `balance` to weighted, or remove `weights`",
+        )
+    })
+}

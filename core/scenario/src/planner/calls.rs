@@ -1,0 +1,83 @@
+//! Calls between nodes.
+
+use netsplit_base::sort;
+use serde_json::Value;
+
+use crate::node_kinds;
+use crate::scenario::Scenario;
+
+/// Every call that a scenario makes, as `(caller, callee)`.
+pub(super) fn all(scenario: &Scenario) -> Vec<(String, String)> {
+    let mut pairs = Vec::new();
+    for (name, node) in &scenario.nodes {
+        let callees = node_kinds::of(node).callees(node_kinds::site(scenario, name));
+        pairs.extend(callees.into_iter().map(|callee| (name.clone(), callee)));
+    }
+    sort::ascending(&mut pairs);
+    pairs.dedup();
+    pairs
+}
+
+/// The calls that exist only under some option of a control. Their policies are always allowed in the scenario.
+pub(super) fn by_controls(scenario: &Scenario) -> Vec<(String, String)> {
+    let options = scenario
+        .controls
+        .iter()
+        .flat_map(|control| &control.options);
+    let mut pairs = Vec::new();
+    for (path, value) in options.flat_map(|option| &option.set) {
+        let caller = path
+            .strip_prefix("nodes.")
+            .and_then(|path| path.split_once('.'));
+        if let Some((caller, _)) = caller {
+            let mut named = Vec::new();
+            nodes_in(value, scenario, &mut named);
+            pairs.extend(named.into_iter().map(|callee| (caller.to_owned(), callee)));
+        }
+    }
+    pairs
+}
+
+/// The service discovery lookups, as `(caller, registry)`, that do not already have a route.
+pub(super) fn lookups(scenario: &Scenario) -> Vec<(String, String)> {
+    let calls = scenario.calls.iter();
+    let asked = calls.filter_map(|(name, call)| {
+        let (caller, _) = name.split_once("->")?;
+        let registry = call.discovery.as_ref()?.registry.clone();
+        Some((caller.to_owned(), registry))
+    });
+    let mut pairs: Vec<_> = asked.collect();
+    sort::ascending(&mut pairs);
+    pairs.dedup();
+    if !pairs.is_empty() {
+        let made = all(scenario);
+        pairs.retain(|pair| !made.contains(pair));
+    }
+    pairs
+}
+
+/// The nodes that a value names.
+fn nodes_in(value: &Value, scenario: &Scenario, into: &mut Vec<String>) {
+    match value {
+        Value::String(name) if scenario.nodes.contains_key(name) => into.push(name.clone()),
+        Value::Array(all) => all.iter().for_each(|one| nodes_in(one, scenario, into)),
+        Value::Object(all) => all.values().for_each(|one| nodes_in(one, scenario, into)),
+        _ => {}
+    }
+}
+
+/// Nodes whose processes talk to each other.
+pub(super) fn peers(scenario: &Scenario) -> impl Iterator<Item = &str> {
+    let nodes = scenario.nodes.iter();
+    nodes
+        .filter(|(_, node)| {
+            let kind = node_kinds::of(node);
+            !kind.peer_messages().is_empty() && kind.hosting().processes() > 1
+        })
+        .map(|(name, _)| name.as_str())
+}
+
+/// The name of the route between the processes of a node, for `network.links`.
+pub(super) fn peer_route(name: &str) -> String {
+    format!("{name}->{name}")
+}

@@ -1,0 +1,333 @@
+//! Cross-field validation: unknown names, call cycles and empty time windows.
+
+use std::cell::LazyCell;
+use std::ops::Deref;
+
+use netsplit_base::params::{Field, Issues, Path, is_name, shorten, unknown};
+use serde_json::Value;
+
+use super::calls;
+use crate::node_kinds;
+use crate::scenario::reserved::is_reserved;
+use crate::scenario::{Control, Scenario, kind_of, may_set, unmet_condition};
+
+/// The maximum number of nodes that a scenario may have.
+const NODES: usize = 200;
+/// The maximum number of processes.
+const PROCESSES: u32 = 2000;
+/// The maximum number of request types. Their numbers fit in a byte, beside those of topics.
+const REQUEST_TYPES: usize = 200;
+/// The maximum number of faults.
+const FAULTS: usize = 1000;
+
+/// Reports everything that is wrong with a scenario whose values are each in range.
+pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
+    check_sizes(scenario, issues);
+    check_window(scenario, issues);
+    check_nodes(scenario, issues);
+    check_workload(scenario, issues);
+    check_pairs(scenario, issues);
+    super::policies::check(scenario, issues);
+    check_controls(scenario, issues);
+    if issues.is_empty() {
+        crate::node_kinds::endpoints::check_cycles(scenario, issues);
+    }
+}
+
+fn check_sizes(scenario: &Scenario, issues: &mut Issues) {
+    let nodes = Path::root().child("nodes");
+    if scenario.nodes.is_empty() || scenario.nodes.len() > NODES {
+        issues.add(
+            &nodes,
+            format!(
+                "expected 1 to {NODES} nodes, found {}",
+                scenario.nodes.len()
+            ),
+        );
+    }
+    let processes = scenario.nodes.iter();
+    let processes: u32 = processes
+        .map(|(name, node)| super::deployments::hosting(scenario, name, node).processes())
+        .sum();
+    if processes > PROCESSES {
+        issues.add(
+            &nodes,
+            format!("expected at most {PROCESSES} instances in total, found {processes}"),
+        );
+    }
+    if scenario.requests.len() > REQUEST_TYPES {
+        let found = scenario.requests.len();
+        let problem = format!(
+            "expected at most {REQUEST_TYPES} request types, found {found}; merge similar request types into one, and use a weighted `branch` step in its handler"
+        );
+        issues.add(&Path::root().child("requests"), problem);
+    }
+    if scenario.faults.len() > FAULTS {
+        let found = scenario.faults.len();
+        issues.add(
+            &Path::root().child("faults"),
+            format!("expected at most {FAULTS} faults, found {found}"),
+        );
+    }
+}
+
+fn check_window(scenario: &Scenario, issues: &mut Issues) {
+    let unmeasured = scenario.warm_up + scenario.cool_down;
+    if unmeasured >= scenario.duration {
+        let problem = format!(
+            "expected a duration longer than warm-up and cool-down together ({unmeasured}), found {}",
+            scenario.duration
+        );
+        issues.add(&Path::root().child("duration"), problem);
+    }
+}
+
+fn check_nodes(scenario: &Scenario, issues: &mut Issues) {
+    for (name, node) in &scenario.nodes {
+        let path = Path::root().child("nodes").child(name);
+        check_name(name, &path, issues);
+        let kind = node_kinds::of(node);
+        check_zones(kind.hosting().zones, &path.child("zones"), issues);
+        kind.check(node_kinds::site(scenario, name), &path, issues);
+    }
+}
+
+fn check_zones(zones: &[String], path: &Path, issues: &mut Issues) {
+    for zone in zones {
+        if zone.split('/').filter(|part| !part.is_empty()).count() != 2 {
+            let zone = shorten(zone);
+            issues.add(
+                path,
+                format!("expected region/zone, such as eu/a, found \"{zone}\""),
+            );
+        }
+    }
+    if zones.is_empty() {
+        issues.add(path, "expected at least one zone, such as eu/a, found none");
+    }
+}
+
+fn check_name(name: &str, path: &Path, issues: &mut Issues) {
+    if !is_name(name) {
+        issues.add(
+            path,
+            format!(
+                "expected a name of 1 to 40 characters from a-z, 0-9, - and _, found \"{}\"",
+                shorten(name)
+            ),
+        );
+    }
+}
+
+fn check_workload(scenario: &Scenario, issues: &mut Issues) {
+    let root = Path::root().child("workload");
+    for name in scenario.workload.keys() {
+        let node = scenario.nodes.get(name);
+        if !node.is_some_and(|node| node_kinds::of(node).traits().sends) {
+            issues.add(
+                &root.child(name),
+                format!(
+                    "expected the name of a client node, found \"{}\"",
+                    shorten(name)
+                ),
+            );
+        }
+    }
+}
+
+/// Reports policies for calls that no node makes, under any option of a control.
+///
+/// This check is separate because interventions add no calls, and are checked without the controls.
+pub(super) fn check_calls(scenario: &Scenario, issues: &mut Issues) {
+    let others = names(&calls::by_controls(scenario));
+    let named = scenario.calls.keys().filter(|name| !others.contains(name));
+    let path = Path::root().child("calls");
+    let known = [calls::all(scenario), calls::lookups(scenario)].concat();
+    check_known(named, &names(&known), &path, issues);
+}
+
+fn names(pairs: &[(String, String)]) -> Vec<String> {
+    let pairs = pairs.iter();
+    pairs
+        .map(|(caller, callee)| format!("{caller}->{callee}"))
+        .collect()
+}
+
+fn check_pairs(scenario: &Scenario, issues: &mut Issues) {
+    let peers = calls::peers(scenario).map(calls::peer_route);
+    let linked: Vec<_> = names(&calls::all(scenario))
+        .into_iter()
+        .chain(peers)
+        .collect();
+    check_known(
+        scenario.network.links.keys(),
+        &linked,
+        &Path::root().child("network").child("links"),
+        issues,
+    );
+    super::message_times::check(scenario, &linked, issues);
+    for pair in scenario.network.regions.keys() {
+        if pair.split('~').filter(|part| !part.is_empty()).count() != 2 {
+            let path = Path::root().child("network").child("regions").child(pair);
+            issues.add(
+                &path,
+                format!(
+                    "expected a pair of regions such as eu~us, found \"{}\"",
+                    shorten(pair)
+                ),
+            );
+        }
+    }
+}
+
+fn check_known<'a>(
+    keys: impl Iterator<Item = &'a String>,
+    known: &[String],
+    path: &Path,
+    issues: &mut Issues,
+) {
+    for key in keys.filter(|key| !known.contains(key)) {
+        issues.add(
+            &path.child(key),
+            unknown("call", key, known.iter().map(String::as_str)),
+        );
+    }
+}
+
+fn check_controls(scenario: &Scenario, issues: &mut Issues) {
+    let mut names: Vec<&str> = Vec::new();
+    // Serialising a scenario takes longer than the rest of planning, and many controls do not need it.
+    let json = LazyCell::new(|| scenario.write());
+    for (index, control) in scenario.controls.iter().enumerate() {
+        let path = Path::root().child("controls").child(&index.to_string());
+        if !control.is_standard() {
+            check_name(&control.name, &path.child("name"), issues);
+        }
+        if is_reserved(&control.name) || names.contains(&control.name.as_str()) {
+            issues.add(
+                &path.child("name"),
+                format!(
+                    "expected a unique control name, found {}, which another control or a URL parameter already uses",
+                    shorten(&control.name)
+                ),
+            );
+        }
+        names.push(&control.name);
+        check_control(scenario, &json, control, &path, issues);
+    }
+}
+
+/// Checks that a slider's bounds and step have the right unit, and that the bounds are in order.
+fn check_range(scenario: &Scenario, control: &Control, path: &Path, issues: &mut Issues) {
+    let Some(kind) = kind_of(control, scenario) else {
+        return;
+    };
+    let magnitude = |value: &Option<Value>| value.as_ref().and_then(|value| kind.magnitude(value));
+    for (name, value) in [
+        ("from", &control.from),
+        ("to", &control.to),
+        ("step", &control.step),
+    ] {
+        if let Some(given) = value
+            && magnitude(value).is_none()
+        {
+            let text = given
+                .as_str()
+                .map_or_else(|| given.to_string(), str::to_owned);
+            let refused = kind.parse(&text).err();
+            let refused = refused.unwrap_or_else(|| {
+                format!(
+                    "expected a value of the parameter's type and within its range, found {}",
+                    shorten(&text)
+                )
+            });
+            issues.add(&path.child(name), refused);
+        }
+    }
+    let [from, to, step] = [&control.from, &control.to, &control.step].map(magnitude);
+    if let Some((from, to)) = from.zip(to)
+        && from > to
+    {
+        let allowed = format!(
+            "expected a slider maximum of at least {} (the value of `from`), found {}",
+            kind.print(from),
+            kind.print(to)
+        );
+        issues.add(&path.child("to"), allowed);
+    }
+    if step.is_some_and(|step| step <= 0.0) {
+        issues.add(
+            &path.child("step"),
+            "expected a slider step size above 0, found 0 or less",
+        );
+    }
+}
+
+fn check_control(
+    scenario: &Scenario,
+    json: &impl Deref<Target = Value>,
+    control: &Control,
+    path: &Path,
+    issues: &mut Issues,
+) {
+    let leads = |target: &str| {
+        scenario
+            .find(&target.split('.').collect::<Vec<_>>())
+            .is_some()
+    };
+    if control.path.is_none() == control.options.is_empty() {
+        let found = if control.path.is_some() {
+            "both"
+        } else {
+            "neither"
+        };
+        issues.add(
+            path,
+            format!("expected a control with either `path` or `options`, found {found}"),
+        );
+    }
+    if control.template.is_some() && control.default.is_none() {
+        issues.add(
+            &path.child("default"),
+            "expected a default value for a control with a `template`, found none; add `default`",
+        );
+    }
+    let own = control.path.iter().chain(&control.also);
+    let patched = control.options.iter().flat_map(|option| option.set.keys());
+    let lost = own
+        .filter(|target| !leads(target))
+        .chain(patched.filter(|target| !may_set(scenario, json, target)));
+    // The parameters of a hidden control need not exist.
+    let is_active = control.when.is_empty() || unmet_condition(control, json).is_none();
+    let conditions = control.when.keys();
+    let missing = conditions.filter(|target| !may_set(scenario, json, target));
+    // A suggestion lists the whole scenario, so it is made only for issues that will be shown.
+    for target in lost
+        .filter(|_| is_active)
+        .chain(missing)
+        .take(issues.room())
+    {
+        let problem = format!(
+            "{} (in the path {})",
+            crate::scenario::unknown_path(scenario, target),
+            shorten(target)
+        );
+        issues.add(&path.child("path"), problem);
+    }
+    check_range(scenario, control, path, issues);
+    if let Some(other) = &control.at_most
+        && !scenario
+            .controls
+            .iter()
+            .any(|control| control.name == *other)
+    {
+        issues.add(
+            &path.child("at_most"),
+            unknown(
+                "control",
+                other,
+                scenario.controls.iter().map(|own| own.name.as_str()),
+            ),
+        );
+    }
+}

@@ -1,0 +1,199 @@
+//! Finds the services whose replicas change during a run, and the number of processes that each needs.
+
+use netsplit_base::params::{Issues, Path, shorten};
+use netsplit_engine::plan::{DeploymentPlan, PlannedFault, Release};
+use netsplit_machines::traffic::{RolloutSettings, Strategy};
+
+use crate::node_kinds::contract::{Hosting, Site};
+use crate::node_kinds::service::params::{Autoscale, RolloutStrategy, Service};
+use crate::node_kinds::{self};
+use crate::scenario::extension::NodeKeys;
+use crate::scenario::{FaultKind, Kind, Node, Rollout, Scenario, Set};
+
+/// The range of a service's `replicas`.
+const REPLICAS: std::ops::RangeInclusive<u32> = 1..=1000;
+
+/// The maximum number of instance names that a service reserves for terminating replicas. Each costs links to all callers and callees.
+const MAX_TERMINATING: u32 = 100;
+
+fn service<'a>(scenario: &'a Scenario, name: &str) -> Option<&'a Service> {
+    match &scenario.nodes.get(name)?.kind {
+        Kind::Service(service) => Some(service),
+        _ => None,
+    }
+}
+
+/// True if a strategy governs a `rollout` fault, in place of its `serve`.
+pub(super) fn has_strategy(scenario: &Scenario, rollout: &Rollout) -> bool {
+    service(scenario, &rollout.target).is_some_and(|own| own.rollout.is_some())
+}
+
+/// The name of the strategy by which a `rollout` fault replaces its target.
+pub(super) fn strategy_name(scenario: &Scenario, rollout: &Rollout) -> &'static str {
+    let policy = service(scenario, &rollout.target).and_then(|own| own.rollout.as_ref());
+    match policy.map(|own| own.strategy) {
+        None if rollout.serve == 0 => "recreate deployment",
+        None | Some(RolloutStrategy::Rolling) => "rolling update",
+        Some(RolloutStrategy::Recreate) => "recreate deployment",
+        Some(RolloutStrategy::BlueGreen) => "blue-green deployment",
+        Some(RolloutStrategy::Canary) => "canary release",
+    }
+}
+
+/// The name of the service whose number of replicas a `set` changes.
+pub(super) fn scaled_by<'a>(scenario: &Scenario, set: &'a Set) -> Option<&'a str> {
+    let name = set.path.strip_prefix("nodes.")?.strip_suffix(".replicas")?;
+    service(scenario, name).map(|_| name)
+}
+
+/// The value of such a `set`, if it is valid.
+fn count(set: &Set) -> Option<u32> {
+    let count = netsplit_base::params::read(&set.value).ok();
+    count.filter(|count| REPLICAS.contains(count))
+}
+
+/// The count to which a fault scales the service of that name.
+fn scale_of(scenario: &Scenario, fault: &FaultKind, name: &str) -> Option<u32> {
+    match fault {
+        FaultKind::Set(set) if scaled_by(scenario, set) == Some(name) => count(set),
+        _ => None,
+    }
+}
+
+/// The hosting of a node, with a process for every replica that can exist at once. An in-process cache has those of its service.
+pub fn hosting<'a>(scenario: &'a Scenario, name: &str, node: &'a Node) -> Hosting<'a> {
+    if node_kinds::of(node).traits().is_in_process {
+        let mut callers = Site::new(scenario, name, node_kinds::of).callers_of(name);
+        if let Some(owner) = callers.find(|caller| service(scenario, caller).is_some()) {
+            return hosting(scenario, owner, &scenario.nodes[owner]);
+        }
+    }
+    let mut hosting = node_kinds::of(node).hosting();
+    if let Kind::Service(service) = &node.kind {
+        let faults = scenario.faults.iter().filter(|fault| fault.is_enabled());
+        let counts = faults.filter_map(|fault| scale_of(scenario, &fault.kind, name));
+        let counts = counts.chain(service.autoscale.as_ref().map(|own| own.max));
+        let max = counts.fold(service.replicas, u32::max);
+        hosting.replicas = max + spare_instances(scenario, name, service, max);
+    }
+    hosting
+}
+
+/// The instances that rollouts need beyond `max` replicas: the surge, or a full set for each version that may still be terminating.
+fn spare_instances(scenario: &Scenario, name: &str, service: &Service, max: u32) -> u32 {
+    let Some(settings) = service
+        .rollout
+        .as_ref()
+        .map(|own| own.settings(scenario, name))
+    else {
+        return 0;
+    };
+    let surge = settings.surge(max);
+    if settings.strategy == Strategy::Recreate || settings.waits_for_exit {
+        return surge;
+    }
+    // Even a replica that is killed at once keeps its name until its endpoint has been removed.
+    let delay = service.shutdown.as_ref().map(|own| own.delay);
+    let faults = scenario.faults.iter().filter(|fault| fault.is_enabled());
+    let releases =
+        faults.filter(|fault| matches!(&fault.kind, FaultKind::Rollout(own) if own.target == name));
+    let outlasts_analysis = settings
+        .analysis
+        .is_some_and(|own| delay > Some(own.interval));
+    let versions = (releases.count() as u32 * (1 + u32::from(outlasts_analysis))).min(2);
+    (versions * max).clamp(surge, surge + MAX_TERMINATING)
+}
+
+/// Reports faults that cannot scale or roll out their target.
+pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
+    for (index, fault) in scenario.faults.iter().enumerate() {
+        match &fault.kind {
+            FaultKind::Set(set) if scaled_by(scenario, set).is_some() && count(set).is_none() => {
+                let problem = format!(
+                    "expected a number of replicas from {} to {}, found {}",
+                    REPLICAS.start(),
+                    REPLICAS.end(),
+                    shorten(&set.value.to_string())
+                );
+                issues.add(&fault.path(index).child("value"), problem);
+            }
+            FaultKind::Rollout(own) => check_rollout(scenario, own, &fault.path(index), issues),
+            _ => {}
+        }
+    }
+}
+
+fn has_defects(rollout: &Rollout) -> bool {
+    rollout.errors.0 > 0.0 || rollout.slowdown != 1.0
+}
+
+fn check_rollout(scenario: &Scenario, rollout: &Rollout, path: &Path, issues: &mut Issues) {
+    let target = shorten(&rollout.target);
+    match service(scenario, &rollout.target) {
+        None if has_defects(rollout) => {
+            let problem = format!(
+                "expected a service name as the rollout's target, found {target}; `errors` and `slowdown` apply only when a rollout deploys a new service version"
+            );
+            issues.add(&path.child("target"), problem);
+        }
+        Some(service) if service.rollout.is_some() && rollout.serve != 1 => {
+            let problem = format!(
+                "expected either a rollout strategy or `serve`, found both ({} sets `serve` to {}); use `max_unavailable` instead of `serve`",
+                path.as_str(),
+                rollout.serve
+            );
+            let node = Path::root().child("nodes").child(&rollout.target);
+            issues.add(&node.child("rollout"), problem);
+        }
+        None | Some(_) => {}
+    }
+}
+
+/// The services that need a deployment controller.
+pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<DeploymentPlan> {
+    let of_node = |(node, name): (u16, &String)| {
+        let service = service(scenario, name)?;
+        let mut plan = DeploymentPlan::default();
+        (plan.node, plan.replicas, plan.price) = (node, service.replicas, service.price.0);
+        plan.autoscale = service.autoscale.as_ref().map(Autoscale::settings);
+        plan.shutdown = service.shutdown.as_ref().map(|own| (own.delay, own.grace));
+        if let Some(settings) = &mut plan.autoscale {
+            plan.target_lag = NodeKeys::of(scenario, name).autoscale.lag;
+            if plan.target_lag.is_some() {
+                // Lag is reported as a percentage of its target.
+                settings.target = 1.0;
+            }
+        }
+        for (place, planned) in (0..).zip(faults) {
+            let fault = &scenario.faults[planned.origin as usize];
+            if !fault.is_enabled() {
+                continue;
+            }
+            if let Some(count) = scale_of(scenario, &fault.kind, name) {
+                plan.scales.push((place, count));
+            } else if let FaultKind::Rollout(rollout) = &fault.kind
+                && rollout.target == *name
+            {
+                plan.releases
+                    .push(release(scenario, place, rollout, service));
+            }
+        }
+        let is_configured =
+            plan.autoscale.is_some() || plan.shutdown.is_some() || service.rollout.is_some();
+        (is_configured || !plan.scales.is_empty() || !plan.releases.is_empty()).then_some(plan)
+    };
+    (0..)
+        .zip(scenario.nodes.keys())
+        .filter_map(of_node)
+        .collect()
+}
+
+/// Without a strategy of its own, a service gets a rolling update without surge that keeps `serve` replicas available.
+fn release(scenario: &Scenario, fault: u32, rollout: &Rollout, service: &Service) -> Release {
+    let in_place = RolloutSettings::in_place(rollout.serve);
+    let settings = service.rollout.as_ref();
+    let settings = settings.map_or(in_place, |own| own.settings(scenario, &rollout.target));
+    let mut release = Release::new(fault, settings, rollout.boot);
+    (release.errors, release.slowdown) = (rollout.errors.0, rollout.slowdown);
+    release
+}

@@ -1,0 +1,74 @@
+//! Short labels of faults, for the timeline and the log.
+
+use netsplit_base::params::Field;
+use netsplit_base::time::Span;
+use netsplit_engine::plan::Shape;
+
+use super::deployments::strategy_name;
+use crate::scenario::{Fault, FaultKind, Scenario, Scope};
+
+/// The state of a process that a crash at time zero holds down.
+pub const NOT_STARTED: &str = "not started";
+
+/// A fault in a few words.
+pub(super) fn label(fault: &Fault, scenario: &Scenario, shape: &Shape) -> String {
+    let spoken = |target: &str| spoken(target, shape);
+    let all = |targets: &[String]| {
+        let spoken = targets.iter().map(|target| spoken(target));
+        spoken.collect::<Vec<_>>().join(", ")
+    };
+    match &fault.kind {
+        FaultKind::Crash(crash) if crash.scope == Scope::Process && fault.at() == Span::ZERO => {
+            let name = fault
+                .name()
+                .map_or(String::new(), |name| format!(" ({name})"));
+            format!("{} {NOT_STARTED}{name}", spoken(&crash.target))
+        }
+        FaultKind::Crash(fault) => match fault.scope {
+            Scope::Process => format!("{} crashes", spoken(&fault.target)),
+            Scope::Host => format!("host of {} down", spoken(&fault.target)),
+        },
+        FaultKind::Restart(fault) => format!("{} restarts", spoken(&fault.target)),
+        FaultKind::Rollout(fault) => {
+            let strategy = strategy_name(scenario, fault);
+            format!("{strategy} of {}", spoken(&fault.target))
+        }
+        FaultKind::Flush(fault) => format!("{} flushed", spoken(&fault.target)),
+        FaultKind::Outages(fault) => format!("{} fails at random", spoken(&fault.target)),
+        FaultKind::Chaos(fault) => format!("chaos in {}", all(&fault.targets)),
+        FaultKind::Pause(fault) => format!("{} paused", spoken(&fault.target)),
+        FaultKind::Slow(fault) => format!("{} slowed {}x", spoken(&fault.target), fault.factor),
+        FaultKind::Cut(fault) => match &fault.to {
+            Some(to) => format!("{} partitioned from {}", all(&fault.from), all(to)),
+            None => format!("{} partitioned", all(&fault.from)),
+        },
+        FaultKind::Latency(fault) => format!("latency +{}", fault.add),
+        FaultKind::Loss(fault) => format!("packet loss {}", fault.share),
+        FaultKind::Errors(fault) => format!("{} error rate {}", spoken(&fault.target), fault.share),
+        FaultKind::Clock(fault) if fault.offset == Span::ZERO && fault.rate == 1.0 => {
+            format!("no clock skew on {}", spoken(&fault.target))
+        }
+        FaultKind::Clock(fault) => format!("clock skew on {}", spoken(&fault.target)),
+        // Whoever gives it a name says what it is.
+        FaultKind::Set(set) => fault
+            .name()
+            .map_or_else(|| format!("{} changed", set.path), str::to_owned),
+    }
+}
+
+/// The display name of a fault target.
+fn spoken(target: &str, shape: &Shape) -> String {
+    if let Some((kind @ ("zone" | "region"), name)) = target.split_once(':') {
+        return format!("{kind} {name}");
+    }
+    let topology = &shape.topology;
+    let find = |wanted: &str| {
+        let nodes = topology.nodes.iter().map(|node| (&node.name, &node.label));
+        let processes = topology.processes.iter();
+        let processes = processes.map(|process| (&process.name, &process.label));
+        nodes.chain(processes).find(|(name, _)| *name == wanted)
+    };
+    // A process that is alone has the name of its node.
+    let known = find(target).or_else(|| find(target.strip_suffix("/1")?));
+    known.map_or(target, |(_, label)| label).to_owned()
+}

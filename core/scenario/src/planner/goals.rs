@@ -1,0 +1,90 @@
+//! Resolves the objectives and claims of a scenario.
+
+use netsplit_base::params::{Issues, Path, shorten};
+use netsplit_engine::plan::{Catalogue, Goal, Notice, check_type};
+
+use crate::scenario::{Claim, Scenario};
+
+/// Parses the objectives of a scenario, and adds notices for trivial ones.
+///
+/// # Errors
+/// One error for each invalid objective.
+pub(crate) fn resolve(
+    scenario: &Scenario,
+    catalogue: &Catalogue,
+    notices: &mut Vec<Notice>,
+) -> Result<Vec<(String, Goal)>, Issues> {
+    let mut issues = Issues::default();
+    let mut goals = Vec::new();
+    for (index, objective) in scenario.objectives.iter().enumerate() {
+        let path = Path::root().child("objectives").child(&index.to_string());
+        let want = &objective.want;
+        match of_scenario(want, scenario, catalogue) {
+            Ok(goal) => {
+                let settled = Notice::settled(&path, want, &goal, catalogue, scenario.duration);
+                notices.extend(settled);
+                goals.push((want.clone(), goal));
+            }
+            Err(problem) => issues.add(&path, problem),
+        }
+    }
+    for (index, claim) in scenario.claims.iter().enumerate() {
+        let path = Path::root().child("claims").child(&index.to_string());
+        check_form(claim, catalogue, &path, &mut issues);
+        for want in claim.holds.iter().chain(&claim.violates) {
+            if let Err(problem) = of_scenario(want, scenario, catalogue) {
+                issues.add(&path, problem);
+            }
+        }
+    }
+    issues.or(goals)
+}
+
+/// Checks that a claim makes exactly one kind of statement, and that a comparison names known results.
+fn check_form(claim: &Claim, catalogue: &Catalogue, path: &Path, issues: &mut Issues) {
+    let compares = !claim.improves.is_empty();
+    let stated = [claim.holds.is_some(), claim.violates.is_some(), compares];
+    let found = match stated.into_iter().filter(|is_stated| *is_stated).count() {
+        0 => Some("none"),
+        1 => None,
+        _ => Some("several"),
+    };
+    if let Some(found) = found {
+        let problem = format!(
+            "expected a claim with exactly one of `holds`, `violates` and `improves`, found {found}"
+        );
+        issues.add(path, problem);
+    }
+    if !compares && (!claim.price.is_empty() || !claim.than.is_empty()) {
+        issues.add(
+            path,
+            "expected `improves` in a claim that sets `price` or `than`, found none; add `improves`, or remove `price` and `than`",
+        );
+    }
+    for (key, ids) in [("improves", &claim.improves), ("price", &claim.price)] {
+        for id in ids.iter().filter(|id| catalogue.unit_of(id).is_none()) {
+            if key == "price" {
+                issues.add(
+                    &path.child(key),
+                    format!("expected a metric id, found {}", shorten(id)),
+                );
+            } else if !catalogue.verdicts.contains(&id.as_str()) {
+                let problem = format!("expected a metric or verdict id, found {}", shorten(id));
+                issues.add(&path.child(key), problem);
+            }
+        }
+    }
+}
+
+/// Parses an objective and checks that its request type exists.
+pub(crate) fn of_scenario(
+    want: &str,
+    scenario: &Scenario,
+    catalogue: &Catalogue,
+) -> Result<Goal, String> {
+    let goal = Goal::parse(want, catalogue)?;
+    if let Goal::Metric { id, .. } = &goal {
+        check_type(id, scenario.requests.keys().map(String::as_str))?;
+    }
+    Ok(goal)
+}

@@ -1,0 +1,277 @@
+//! Lays out processes, routes and links.
+
+use std::ops::Range;
+
+use netsplit_base::internal::SortedMap;
+use netsplit_base::luck::Entity;
+use netsplit_base::params::{Issue, Issues};
+use netsplit_base::topology::{LinkShape, NodeShape, ProcessShape, RouteShape, Topology};
+use netsplit_engine::plan::{Distance, ProcessPlan, RoutePlan, Shape};
+
+use super::{calls, deployments};
+use crate::node_kinds;
+use crate::node_kinds::contract::{Hosting, Site};
+use crate::scenario::{Node, Scenario};
+
+/// The maximum number of links between processes.
+const LINKS: usize = 100_000;
+
+/// Resolves names and lays out processes and links.
+///
+/// # Errors
+/// If there are more links than a simulation holds.
+pub(super) fn shape(scenario: &Scenario) -> Result<Shape, Issues> {
+    let mut shape = nodes(scenario);
+    add_routes(&mut shape, scenario)?;
+    Ok(shape)
+}
+
+fn nodes(scenario: &Scenario) -> Shape {
+    let mut topology = Topology::default();
+    let (mut processes, mut multi_zone_monitors) = (Vec::new(), Vec::new());
+    for (index, (name, node)) in scenario.nodes.iter().enumerate() {
+        let first = processes.len() as u32;
+        let hosting = deployments::hosting(scenario, name, node);
+        for replica in 0..hosting.processes() {
+            let zone = hosting.zones[replica as usize % hosting.zones.len()].clone();
+            // Named with its number even where it is alone, so that a second one does not change its luck.
+            let numbered = numbered_name(name, replica, &hosting);
+            let entity = Entity::named(&numbered);
+            let label = node.common.label.as_deref();
+            let label = label.map(|label| process_label(label, replica, &hosting));
+            let name = match hosting.processes() {
+                1 => name.clone(),
+                _ => numbered,
+            };
+            processes.push(ProcessPlan {
+                node: index as u16,
+                replica,
+                entity,
+            });
+            topology.processes.push(ProcessShape {
+                label: label.unwrap_or_else(|| name.clone()),
+                name,
+                node: index as u32,
+                zone,
+            });
+        }
+        if node_kinds::of(node).has_failover_monitor() && monitor_spans_zones(&hosting) {
+            multi_zone_monitors.push(processes.len() as u32 - 1);
+        }
+        topology
+            .nodes
+            .push(node_shape(name, node, first..processes.len() as u32));
+    }
+    Shape {
+        traits: scenario
+            .nodes
+            .iter()
+            .map(|(name, node)| {
+                node_kinds::of(node).traits_in(Site::new(scenario, name, node_kinds::of))
+            })
+            .collect(),
+        entities: scenario
+            .nodes
+            .keys()
+            .map(|name| Entity::named(name))
+            .collect(),
+        routes_of: vec![Vec::new(); scenario.nodes.len()],
+        client_routes: vec![None; scenario.nodes.len()],
+        peer_routes: vec![None; scenario.nodes.len()],
+        topics: topics(scenario),
+        endpoints: crate::node_kinds::endpoints::names(scenario),
+        request_types: scenario.requests.len() as u8,
+        multi_zone_monitors,
+        topology,
+        processes,
+        routes: Vec::new(),
+        link_profiles: Vec::new(),
+        distances: Vec::new(),
+    }
+}
+
+fn add_routes(shape: &mut Shape, scenario: &Scenario) -> Result<(), Issues> {
+    // A check before this has found every name that is called.
+    let place = |name: &str| {
+        scenario
+            .nodes
+            .keys()
+            .take_while(|other| *other != name)
+            .count()
+    };
+    let index = |name: &str| place(name) as u16;
+    for (caller, callee) in calls::all(scenario) {
+        let (from, to) = (index(&caller), index(&callee));
+        let route = add_route(shape, format!("{caller}->{callee}"), from, to)?;
+        if shape.traits[from as usize].sends {
+            shape.client_routes[from as usize] = Some(route);
+        }
+    }
+    for (caller, registry) in calls::lookups(scenario) {
+        let name = format!("{caller}->{registry}");
+        add_route(shape, name, index(&caller), index(&registry))?;
+    }
+    for name in calls::peers(scenario) {
+        let node = index(name);
+        let route = add_route(shape, calls::peer_route(name), node, node)?;
+        shape.peer_routes[node as usize] = Some(route);
+    }
+    Ok(())
+}
+
+fn add_route(shape: &mut Shape, name: String, from: u16, to: u16) -> Result<u16, Issues> {
+    let (callers, callees) = (shape.replicas(from), shape.replicas(to));
+    let total = shape.link_profiles.len() + (callers * callees * 2) as usize;
+    if total > LINKS {
+        let problem = format!(
+            "expected at most {LINKS} links between instances, found {total}; use fewer replicas"
+        );
+        return Err(Issue {
+            path: format!("calls.{name}"),
+            problem,
+        }
+        .into());
+    }
+    let endpoints = shape.topology.nodes[to as usize].endpoints();
+    let before = shape.routes.last();
+    let first_load_balancer = before.map_or(0, |route| {
+        route.first_load_balancer + shape.replicas(route.from)
+    });
+    shape.routes.push(RoutePlan {
+        from,
+        to,
+        entity: Entity::named(&name),
+        first_link: shape.link_profiles.len() as u32,
+        callees,
+        endpoints: (endpoints.start, endpoints.end),
+        first_load_balancer,
+    });
+    let route = (shape.routes.len() - 1) as u16;
+    shape.routes_of[from as usize].push(route);
+    shape.topology.routes.push(RouteShape {
+        label: route_label(shape, &name, from, to),
+        name,
+        from: u32::from(from),
+        to: u32::from(to),
+    });
+    add_links(shape, route, from, to);
+    Ok(route)
+}
+
+fn route_label(shape: &Shape, name: &str, from: u16, to: u16) -> String {
+    let [from, to] = [from, to].map(|node| &shape.topology.nodes[node as usize]);
+    if from.name == from.label && to.name == to.label {
+        return name.to_owned();
+    }
+    format!("{} \u{2192} {}", from.label, to.label)
+}
+
+fn add_links(shape: &mut Shape, route: u16, from: u16, to: u16) {
+    let first = |node: u16| shape.topology.nodes[node as usize].first;
+    let (callers, callees) = (
+        first(from)..first(from) + shape.replicas(from),
+        first(to)..first(to) + shape.replicas(to),
+    );
+    let mut known = SortedMap::new();
+    for caller in callers {
+        for callee in callees.clone() {
+            let profile = profile(shape, route, caller, callee, &mut known);
+            shape.link_profiles.extend([profile, profile]);
+            let link = |from, to| LinkShape {
+                from,
+                to,
+                route: u32::from(route),
+            };
+            shape
+                .topology
+                .links
+                .extend([link(caller, callee), link(callee, caller)]);
+        }
+    }
+}
+
+/// Index of the distance between two processes; `known` are those of the route so far.
+fn profile(
+    shape: &mut Shape,
+    route: u16,
+    one: u32,
+    other: u32,
+    known: &mut SortedMap<Distance, u16>,
+) -> u16 {
+    let zone = |process: u32| shape.topology.processes[process as usize].zone.as_str();
+    let distance = distance(zone(one), zone(other));
+    *known.entry(distance).or_insert_with_key(|distance| {
+        shape.distances.push((route, distance.clone()));
+        (shape.distances.len() - 1) as u16
+    })
+}
+
+/// True if the replicas are in several zones, and the list of zones has no further entry that places the monitor.
+fn monitor_spans_zones(hosting: &Hosting<'_>) -> bool {
+    let zones = hosting.zones;
+    zones.len() <= hosting.replicas as usize && zones.iter().any(|zone| *zone != zones[0])
+}
+
+/// Topics of events, in the order of their numbers.
+fn topics(scenario: &Scenario) -> Vec<String> {
+    let nodes = scenario.nodes.values();
+    let topics = nodes.flat_map(|node| node_kinds::of(node).topics());
+    topics.map(str::to_owned).collect()
+}
+
+fn distance(one: &str, other: &str) -> Distance {
+    if one == other {
+        return Distance::Zone;
+    }
+    let region = |zone: &str| zone.split('/').next().unwrap_or_default().to_owned();
+    let (one, other) = (region(one), region(other));
+    match one.cmp(&other) {
+        std::cmp::Ordering::Equal => Distance::Region,
+        std::cmp::Ordering::Less => Distance::Wide(one, other),
+        std::cmp::Ordering::Greater => Distance::Wide(other, one),
+    }
+}
+
+/// `app/2`, or `db/c2` for an auxiliary, which comes after the members: both count from 1.
+fn numbered_name(name: &str, replica: u32, hosting: &Hosting<'_>) -> String {
+    match replica.checked_sub(hosting.replicas) {
+        None => format!("{name}/{}", replica + 1),
+        Some(place) => format!("{name}/{}{}", hosting.auxiliaries.letter(), place + 1),
+    }
+}
+
+/// `Database 2`, `Database coordinator 1` for an auxiliary, or `Database` if it is alone.
+fn process_label(label: &str, replica: u32, hosting: &Hosting<'_>) -> String {
+    match replica.checked_sub(hosting.replicas) {
+        _ if hosting.processes() == 1 => label.to_owned(),
+        None => format!("{label} {}", replica + 1),
+        Some(place) => format!("{label} {} {}", hosting.auxiliaries.role, place + 1),
+    }
+}
+
+fn node_shape(name: &str, node: &Node, own: Range<u32>) -> NodeShape {
+    let kind = node_kinds::of(node);
+    let hosting = kind.hosting();
+    NodeShape {
+        name: name.to_owned(),
+        label: node.common.label.as_deref().unwrap_or(name).to_owned(),
+        kind: node.kind.word().to_owned(),
+        detail: kind.detail(&processes(&hosting)),
+        first: own.start,
+        replicas: own.end - own.start,
+        auxiliaries: hosting.auxiliaries,
+        concurrency: kind.concurrency(),
+        place: node.common.place.as_ref().map(|place| (place.x, place.y)),
+    }
+}
+
+/// The subtitle prefix with the number of processes; empty for a single process.
+fn processes(hosting: &Hosting<'_>) -> String {
+    let role = &hosting.auxiliaries.role;
+    match (hosting.replicas, hosting.auxiliaries.count) {
+        (1, 0) => String::new(),
+        (count, 0) => format!("{count} replicas, "),
+        (count, 1) => format!("{count} replicas + 1 {role}, "),
+        (count, others) => format!("{count} replicas + {others} {role}s, "),
+    }
+}

@@ -1,0 +1,134 @@
+//! Validates a scenario and compiles it to a plan.
+//!
+//! This is the last step that can reject a scenario; nothing fails after it.
+//!
+//! A failover monitor stands for a quorum across its replicas' zones, so a zone or region fault hits it only if it covers a majority of them.
+
+mod balancing;
+mod calls;
+mod chaos;
+mod check;
+pub(crate) mod deployments;
+pub(crate) mod fault_label;
+mod faults;
+mod global;
+pub(crate) mod goals;
+pub(crate) mod hosts;
+mod layout;
+mod links;
+mod message_times;
+mod nodes;
+mod policies;
+mod set_ranges;
+mod settings;
+pub(crate) mod split_pools;
+mod target;
+mod unused_policies;
+mod zone_outages;
+
+pub use faults::missing_target;
+
+use std::sync::Arc;
+
+use netsplit_base::params::{Issues, Path};
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::plan::{Catalogue, Plan, Tracing};
+
+use crate::node_kinds;
+use crate::node_kinds::contract::Tables;
+use crate::scenario::{RunLimits, Scenario, extension};
+
+/// A run with at most this many expected events is traced in full.
+const FULL_TRACE_EVENTS: f64 = 400_000.0;
+
+/// The maximum number of time bins in a run.
+const BINS: u64 = 150;
+
+/// Validates a scenario and compiles it to an executable plan. `catalogue` lists the metrics and built-in checks that SLOs may refer to.
+///
+/// # Errors
+/// All validation errors, each with its path and the expected and found values.
+pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> {
+    let mut issues = Issues::default();
+    extension::check(scenario, &mut issues);
+    check::check(scenario, &mut issues);
+    check::check_calls(scenario, &mut issues);
+    deployments::check(scenario, &mut issues);
+    issues.or(())?;
+    let shape = layout::shape(scenario)?;
+    let mut tables = Tables::default();
+    let initial = settings::resolve(scenario, &shape, &mut tables)?;
+    let mut settings = vec![Arc::new(initial)];
+    let mut resolved = faults::resolve(scenario, &shape, &mut settings, &mut tables)?;
+    zone_outages::add_monitors(scenario, &shape, &mut resolved.faults);
+    let mut notices = resolved.notices;
+    for (name, node) in &scenario.nodes {
+        let path = Path::root().child("nodes").child(name);
+        notices.extend(node_kinds::of(node).notices(node_kinds::site(scenario, name), &path));
+        notices.extend(nodes::ignored_zone(node, &path));
+    }
+    notices.extend(links::empty_regions(scenario, &shape));
+    let profiles = &settings[0].profiles;
+    notices.extend(links::unused_datagram_settings(&scenario.network, profiles));
+    notices.extend(balancing::notices(scenario));
+    notices.extend(unused_policies::notices(scenario));
+    notices.extend(global::notices(scenario));
+    let goals = goals::resolve(scenario, catalogue, &mut notices)?;
+    let end = Instant::ZERO + scenario.duration;
+    let expected = settings[0].expected(&shape, end);
+    Ok(Plan {
+        tracing: tracing(scenario.duration, expected.events),
+        expected,
+        shape: Arc::new(shape),
+        settings,
+        deployments: deployments::resolve(scenario, &resolved.faults),
+        faults: resolved.faults,
+        changes: resolved.changes,
+        duration: scenario.duration,
+        window: (
+            Instant::ZERO + scenario.warm_up,
+            Instant(end.0.saturating_sub(scenario.cool_down.0)),
+        ),
+        goals,
+        bin: bin(scenario.duration),
+        notices,
+        request_types: scenario.requests.keys().cloned().collect(),
+        stale_costs: scenario
+            .requests
+            .values()
+            .map(|one| one.stale_cost.0)
+            .collect(),
+        price: scenario
+            .nodes
+            .values()
+            .map(|node| node_kinds::of(node).monthly_cost())
+            .sum(),
+        limits: RunLimits::default(),
+    })
+}
+
+/// The smallest of 1, 2, 5, 10, 20... nanoseconds that divides the run into few enough bins.
+fn bin(duration: Span) -> Span {
+    let mut decade = 1;
+    loop {
+        for step in [1, 2, 5] {
+            if duration.0.div_ceil(decade * step) <= BINS {
+                return Span(decade * step);
+            }
+        }
+        decade *= 10;
+    }
+}
+
+fn tracing(duration: Span, expected: f64) -> Tracing {
+    if expected <= FULL_TRACE_EVENTS {
+        return Tracing {
+            share: 1.0,
+            load_gap: Span::ZERO,
+        };
+    }
+    Tracing {
+        share: FULL_TRACE_EVENTS / expected,
+        load_gap: Span(duration.0 / 10_000),
+    }
+}

@@ -1,0 +1,294 @@
+//! Call policies, resolved to the settings of their state machines.
+
+use netsplit_base::params::{Issues, Path, Share, shorten};
+use netsplit_engine::plan::{DiscoverySettings, RouteSettings, Shape, Traits};
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_machines::resilience::{
+    ActiveSettings, Backoff, BudgetSettings, Growth, HedgingSettings, Jitter, Retry,
+    RetryLimitSettings, RetryRules, TokenSettings,
+};
+
+use super::{balancing, hosts, unused_policies};
+use crate::node_kinds;
+use crate::node_kinds::health;
+use crate::policies;
+use crate::scenario::extension::WholeCall;
+use crate::scenario::{self, Call, Failed, Fallback, Scenario, Transport};
+
+/// The policies of the call of that name.
+pub(super) fn resolve(
+    scenario: &Scenario,
+    shape: &Shape,
+    name: &str,
+    mut call: WholeCall,
+) -> RouteSettings {
+    let callee = name.split_once("->").map(|(_, callee)| callee);
+    let instances = callee.and_then(|callee| shape.node(callee));
+    let instances = instances.map_or(0, |node| shape.replicas(node));
+    let callee = callee.and_then(|callee| scenario.nodes.get(callee));
+    let traits = callee.map_or_else(Traits::default, |callee| node_kinds::of(callee).traits());
+    let caller = name.split_once("->").map(|(caller, _)| caller);
+    let caller = caller.and_then(|caller| scenario.nodes.get(caller));
+    let shares_out = caller.is_some_and(|caller| node_kinds::of(caller).traits().has_groups);
+    let has_leader = (traits.is_store || traits.is_led) && instances > 1;
+    let limits_instances = call.keys.bulkhead.has_effect();
+    let has_shared_pool = !limits_instances
+        && call
+            .connections
+            .as_ref()
+            .is_some_and(|own| !own.per_instance);
+    policies::connections::imply(&mut call.call, has_leader || shares_out || limits_instances);
+    let connect_timeout = policies::connections::connect_timeout(&call, instances);
+    let mut route = RouteSettings {
+        timeout: call.timeout,
+        deadline: call.deadline,
+        propagate: call.propagate,
+        retry: retry(&call.retry),
+        retried: call.retry.on.iter().copied().map(outcome).collect(),
+        knows_repetitions: traits.remembers_requests,
+        spreads_reads: traits.spreads_reads,
+        has_primary: instances > 1 && callee.is_some_and(unused_policies::elects_primary),
+        heeds_retry_after: call.retry.retry_after,
+        retry_limits: retry_limits(&call.retry),
+        hedge: call.hedge.as_ref().map(hedge),
+        eject: call.eject.as_ref().map(hosts::eject),
+        eject_on: hosts::eject_on(&call),
+        eject_rules: hosts::eject_rules(&call),
+        hosts: hosts::rules(&call),
+        cancels: call.cancel || call.hedge.as_ref().is_some_and(|hedge| hedge.tied),
+        has_pool: call.connections.is_some(),
+        pools_per_instance: call
+            .connections
+            .as_ref()
+            .is_some_and(|own| own.per_instance),
+        dns_ttl: call.dns.as_ref().map(|own| own.ttl),
+        connect_timeout: call.keys.connections.connect_timeout.or(connect_timeout),
+        binds: call.connections.is_some() || shares_out || limits_instances,
+        health_check: call
+            .health_check
+            .as_ref()
+            .map(|own| health::health_check(own, shape)),
+        discovery: discovery(scenario, shape, name, &call),
+        gates: policies::all_gates(&call),
+        breaker_counts_calls: policies::breaker::counts_calls(&call),
+        connect_round_trips: policies::connections::round_trips(&call),
+        fallback: call.fallback == Fallback::Static,
+        policy: balancing::policy(&call),
+        selection: balancing::selection(&call, instances),
+        request_size: call.request_size.0,
+        response_size: call.response_size.0,
+    };
+    if has_shared_pool {
+        policies::connections::share_behind_dns(&mut route);
+    }
+    route
+}
+
+/// Reports extension keys that cannot be honoured. A call that only a control enables has no route, and is not checked.
+pub(super) fn check_keys(scenario: &Scenario, name: &str, call: &WholeCall, issues: &mut Issues) {
+    let (keys, path) = (&call.keys, Path::root().child("calls").child(name));
+    let mut refuse =
+        |policy, key, problem: &str| issues.add(&path.child(policy).child(key), problem);
+    if keys.connections.connect_timeout.is_some() && call.reconnect.is_some() {
+        let problem =
+            "expected either `connect_timeout` or `reconnect`, found both; use `reconnect.timeout`";
+        refuse("connections", "connect_timeout", problem);
+    }
+    let caller = &scenario.nodes[name.split("->").next().unwrap_or_default()].kind;
+    if keys.connections.hold && !matches!(caller, scenario::Kind::Service(_)) {
+        let found = caller.word();
+        let problem = format!(
+            "expected a service as the caller, found a node of kind {found}; remove `hold`"
+        );
+        refuse("connections", "hold", &problem);
+    }
+    if keys.bulkhead.sticky && keys.bulkhead.instance_permits.is_empty() {
+        let problem = "expected at least one limit for a `sticky` bulkhead, found none";
+        refuse("bulkhead", "instance_permits", problem);
+    }
+    if keys.retry.redispatch.is_some() && call.retry.host == scenario::RetryHost::Same {
+        let problem = "expected `host` to be other, any or untried, found same, which never redispatches; remove `redispatch`";
+        refuse("retry", "redispatch", problem);
+    }
+}
+
+/// Reports call policies that conflict with each other or with their callee.
+pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
+    for (name, call) in &scenario.calls {
+        let path = Path::root().child("calls").child(name);
+        let (caller, callee) = name.split_once("->").unwrap_or((name, ""));
+        if call.fallback != Fallback::None && writes_to_store(scenario, caller, callee) {
+            issues.add(
+                &path.child("fallback"),
+                "a fallback is not supported on calls that write to a store: it would acknowledge writes that were never stored; remove `fallback`",
+            );
+        }
+        check_discovery(scenario, name, &path, issues);
+        if let Some(own) = &call.health_check {
+            let check = (own.check, own.endpoint.as_deref());
+            health::check_endpoint(scenario, callee, check, &path.child("health_check"), issues);
+        }
+        policies::check(call, &path, issues);
+        hosts::check(scenario, call, callee, &path, issues);
+        balancing::check(scenario, call, callee, &path, issues);
+        check_transport(scenario, name, call, &path, issues);
+    }
+}
+
+/// Reports connection settings on a datagram link.
+fn check_transport(scenario: &Scenario, name: &str, call: &Call, path: &Path, issues: &mut Issues) {
+    let link = scenario.network.links.get(name);
+    let is_datagram = link.is_some_and(|link| link.transport == Transport::Datagram);
+    for (key, is_set, what) in [
+        (
+            "connections",
+            call.connections.is_some(),
+            "a connection pool",
+        ),
+        ("reconnect", call.reconnect.is_some(), "reconnection"),
+    ] {
+        if is_set && is_datagram {
+            let problem = format!(
+                "expected a stream (TCP-like) link for {what}, found a datagram (UDP-like) link"
+            );
+            issues.add(&path.child(key), problem);
+        }
+    }
+}
+
+/// Resolves the registry that a caller asks for the processes of its callee, if it does.
+fn discovery(
+    scenario: &Scenario,
+    shape: &Shape,
+    name: &str,
+    call: &Call,
+) -> Option<DiscoverySettings> {
+    let own = call.discovery.as_ref()?;
+    let (caller, _) = name.split_once("->")?;
+    let caller = scenario.nodes.keys().position(|node| node == caller)?;
+    Some(DiscoverySettings {
+        registry: shape.route(caller as u16, &own.registry)?,
+        refresh: own.refresh,
+    })
+}
+
+/// Reports service discovery for a callee that the registry does not list.
+fn check_discovery(scenario: &Scenario, name: &str, path: &Path, issues: &mut Issues) {
+    let (Some((caller, callee)), Some(call)) = (name.split_once("->"), scenario.calls.get(name))
+    else {
+        return;
+    };
+    let (Some(own), Some(node)) = (&call.discovery, scenario.nodes.get(callee)) else {
+        return;
+    };
+    let path = path.child("discovery").child("registry");
+    let registry = shorten(&own.registry);
+    let site = node_kinds::site(scenario, caller);
+    let is_registry = |traits: Traits| traits.is_registry;
+    if !matches!(node.kind, scenario::Kind::Service(_)) {
+        let problem = format!(
+            "expected a service as the callee, found a node of kind {}; service discovery works only for services, so replace `discovery` with `health_check` or `dns`",
+            node.kind.word()
+        );
+        issues.add(&path, problem);
+    } else if !site.registers(callee, &own.registry)
+        || !site.traits_of(&own.registry).is_some_and(is_registry)
+    {
+        let problem = format!(
+            "expected the service registry that {callee} registers with, found \"{registry}\""
+        );
+        issues.add(&path, problem);
+    }
+}
+
+/// True if a caller may write to a callee that keeps what is written: a store, or the log of an orchestrator.
+fn writes_to_store(scenario: &Scenario, caller: &str, callee: &str) -> bool {
+    let kind = |name: &str| scenario.nodes.get(name).map(node_kinds::of);
+    let keeps = kind(callee).is_some_and(|callee| callee.traits().keeps_writes);
+    let site = node_kinds::site(scenario, caller);
+    keeps && kind(caller).is_some_and(|caller| caller.writes_to(site, callee))
+}
+
+pub(super) fn outcome(failed: Failed) -> Outcome {
+    match failed {
+        Failed::Error => Outcome::Error,
+        Failed::Rejected => Outcome::Rejected,
+        Failed::Refused => Outcome::Refused,
+        Failed::Timeout => Outcome::Timeout,
+        Failed::NotLeader => Outcome::NotLeader,
+        Failed::Deposed => Outcome::Deposed,
+        Failed::Unavailable => Outcome::Unavailable,
+        Failed::BreakerOpen => Outcome::BreakerOpen,
+        Failed::BulkheadFull => Outcome::BulkheadFull,
+        Failed::NoConnection => Outcome::NoConnection,
+        Failed::Conflict => Outcome::Conflict,
+        Failed::TooManyRequests => Outcome::TooManyRequests,
+        Failed::BadRequest => Outcome::BadRequest,
+        Failed::Unauthorized => Outcome::Unauthorized,
+        Failed::Forbidden => Outcome::Forbidden,
+        Failed::NotFound => Outcome::NotFound,
+        Failed::BadGateway => Outcome::BadGateway,
+        Failed::ServiceUnavailable => Outcome::ServiceUnavailable,
+        Failed::GatewayTimeout => Outcome::GatewayTimeout,
+    }
+}
+
+fn retry(retry: &scenario::Retry) -> Retry {
+    Retry {
+        attempts: retry.attempts,
+        rules: RetryRules {
+            // Which failures are worth it is said one by one.
+            transient_only: false,
+            idempotent_only: retry.idempotent_only,
+        },
+        backoff: backoff(retry),
+    }
+}
+
+fn backoff(retry: &scenario::Retry) -> Backoff {
+    Backoff {
+        growth: match retry.backoff {
+            scenario::Growth::None => Growth::None,
+            scenario::Growth::Exponential => Growth::Exponential {
+                base: retry.base,
+                cap: retry.cap,
+                factor: retry.factor,
+            },
+        },
+        jitter: match retry.jitter {
+            scenario::Jitter::None => Jitter::None,
+            scenario::Jitter::Full => Jitter::Full,
+            scenario::Jitter::Equal => Jitter::Equal,
+            scenario::Jitter::Decorrelated => Jitter::Decorrelated,
+            scenario::Jitter::Additive => Jitter::Additive,
+        },
+    }
+}
+
+fn retry_limits(retry: &scenario::Retry) -> Option<RetryLimitSettings> {
+    let limits = RetryLimitSettings {
+        budget: retry.budget.as_ref().map(|own| BudgetSettings {
+            ratio: own.ratio.thousandths(),
+            minimum: own.minimum,
+            ttl: own.window,
+        }),
+        tokens: retry.tokens.as_ref().map(|own| TokenSettings {
+            most: own.most,
+            ratio: (own.ratio * 1000.0) as u32,
+        }),
+        active: retry.active.as_ref().map(|own| ActiveSettings {
+            share: own.share.thousandths(),
+            minimum: own.minimum,
+        }),
+    };
+    (limits != RetryLimitSettings::default()).then_some(limits)
+}
+
+fn hedge(hedge: &scenario::Hedge) -> HedgingSettings {
+    HedgingSettings {
+        after: hedge.after,
+        quantile: hedge.quantile.map(Share::thousandths),
+        budget: hedge.budget.thousandths(),
+        tied: hedge.tied,
+    }
+}

@@ -1,0 +1,69 @@
+//! Circuit breakers: a caller stops calling a callee that keeps failing, see [`netsplit_machines::resilience::CircuitBreaker`].
+
+#[doc(hidden)]
+pub(crate) mod observer;
+pub mod params;
+
+use std::sync::Arc;
+
+use netsplit_base::params::{Issues, Path, Share};
+use netsplit_engine::gate::GateSettings;
+use netsplit_machines::resilience::{BreakerSettings, Slow, Trial, Trip, Window};
+
+use crate::scenario::Call;
+use params::{Breaker, Counted};
+
+/// The circuit breaker of a call, if it is enabled.
+pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
+    let own = call.breaker.as_ref().filter(|own| own.enabled)?;
+    Some(Arc::new(settings(own)))
+}
+
+/// True if the breaker of a call wraps its retries.
+pub(crate) fn counts_calls(call: &Call) -> bool {
+    let own = call.breaker.as_ref();
+    own.is_some_and(|own| own.counts == Counted::Calls)
+}
+
+/// Reports a slow call rate threshold without a slow call threshold.
+pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
+    let rate = call.breaker.as_ref().map(|own| (own.slow, &own.rate));
+    if let Some((None, Some(rate))) = rate
+        && rate.slow.is_some()
+    {
+        issues.add(
+            &path.child("breaker").child("rate").child("slow"),
+            "expected a slow call threshold for the slow call rate `breaker.rate.slow`, found none; set `breaker.slow` to a duration",
+        );
+    }
+}
+
+fn settings(breaker: &Breaker) -> BreakerSettings {
+    let by_share = breaker
+        .rate
+        .as_ref()
+        .is_some_and(|rate| rate.slow.is_some());
+    BreakerSettings {
+        trip: breaker
+            .rate
+            .as_ref()
+            .map_or(Trip::consecutive(breaker.failures), |rate| Trip::Rate {
+                failures: rate.failures.thousandths(),
+                slow: rate.slow.map(Share::thousandths),
+                minimum_calls: rate.minimum,
+                window: rate.calls.map_or(Window::Time(rate.window), Window::Calls),
+            }),
+        open_for: breaker.open,
+        growth: (breaker.growth * 1000.0) as u32,
+        longest: breaker.longest,
+        trial: Trial {
+            probes: breaker.probes,
+            successes: breaker.successes,
+            failures: breaker.failed_probes,
+        },
+        slow: breaker.slow.map(|longer_than| Slow {
+            longer_than,
+            fails: !by_share,
+        }),
+    }
+}

@@ -1,0 +1,172 @@
+//! Connection pools: every attempt needs a connection, see [`netsplit_machines::resilience::ConnectionPool`].
+
+mod gate;
+pub(super) mod observer;
+pub mod params;
+mod pool;
+
+use std::any::Any;
+use std::sync::Arc;
+
+use netsplit_base::params::{Issues, Path};
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::gate::{Gate, GateSettings};
+use netsplit_engine::plan::RouteSettings;
+use netsplit_machines::resilience::{ConnectBackoff, ConnectionSettings};
+
+pub(crate) use super::resolved::ResolvedPool as Settings;
+use crate::scenario::{Balance, Call, RetryHost, defaults};
+use params::{Connections, Tls};
+
+/// Spells out the pool that the other policies of a call imply. `is_addressed` is true if attempts must reach a particular instance.
+pub(crate) fn imply(call: &mut Call, is_addressed: bool) {
+    if call.reconnect.is_some() && call.connections.is_none() {
+        call.connections = Some(Connections {
+            size: 1,
+            streams: u32::MAX,
+            ..defaults()
+        });
+    }
+    let is_split = is_addressed || picks_instances(call).is_some();
+    if let Some(own) = &mut call.connections {
+        own.per_instance |= is_split;
+    }
+}
+
+/// The policy of a call that needs a pool per instance, if there is one.
+pub(crate) fn picks_instances(call: &Call) -> Option<&'static str> {
+    let policies = [
+        (call.reconnect.is_some(), "`reconnect`"),
+        (
+            call.balance == Balance::ConsistentHash,
+            "consistent hashing",
+        ),
+        (
+            matches!(call.retry.host, RetryHost::Same | RetryHost::Untried),
+            "`retry.host`",
+        ),
+        (call.backups > 0, "`backups`"),
+        (
+            call.eject.as_ref().is_some_and(|own| own.half_open),
+            "`outlier_detection.half_open`",
+        ),
+    ];
+    policies
+        .into_iter()
+        .find_map(|(is_set, name)| is_set.then_some(name))
+}
+
+/// The pool of a call, if it has one.
+pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
+    let own = call.connections.as_ref()?;
+    let pool = ConnectionSettings {
+        size: own.size,
+        initial: own.initial,
+        least: own.least,
+        idle: own.idle,
+        wait: own.wait,
+        pause: own.pause,
+    };
+    let reconnect = call.reconnect.as_ref();
+    Some(Arc::new(Settings {
+        pool,
+        streams: own.streams,
+        per_instance: own.per_instance,
+        follows_dns: false,
+        reuse: own.reuse,
+        lifetime: own.lifetime,
+        reconnect: reconnect
+            .map(|own| ConnectBackoff::new(own.base, own.cap, own.factor, own.jitter.0)),
+        balances_attempts: call.balance != Balance::RoundRobin,
+    }))
+}
+
+/// Gives a call that does not ask for a pool per instance one pool for the DNS name of its callee's primary. Follower reads keep theirs.
+pub(crate) fn share_behind_dns(route: &mut RouteSettings) {
+    if route.has_primary
+        && route.dns_ttl.is_some()
+        && let Some(&own) = route.gate_as::<Settings>()
+        && own.reconnect.is_none()
+    {
+        route.pools_per_instance = route.spreads_reads;
+        let [.., gate] = &mut route.gates;
+        *gate = Some(Arc::new(Settings {
+            per_instance: route.spreads_reads,
+            follows_dns: true,
+            ..own
+        }));
+    }
+}
+
+/// The time limit of each round trip of a handshake. One of several instances must not hold a place in the pool for ever.
+pub(crate) fn connect_timeout(call: &Call, instances: u32) -> Option<Span> {
+    let wait = call.connections.as_ref().map(|own| own.wait);
+    let reconnect = call.reconnect.as_ref().map(|own| own.timeout);
+    reconnect
+        .or(call.timeout)
+        .or(wait.filter(|_| instances > 1))
+}
+
+/// Round trips that open a connection of a call.
+pub(crate) fn round_trips(call: &Call) -> u16 {
+    match call.connections.as_ref().map_or(Tls::Off, |own| own.tls) {
+        Tls::Off => 1,
+        Tls::Tls13 => 2,
+        Tls::Tls12 => 3,
+    }
+}
+
+/// Reports inconsistent connection pool settings.
+pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
+    if let Some(own) = call.reconnect.as_ref().filter(|own| own.cap < own.base) {
+        let problem = format!(
+            "expected a maximum reconnection delay of at least the initial delay `base` ({}), found {}",
+            own.base, own.cap
+        );
+        issues.add(&path.child("reconnect").child("cap"), problem);
+    }
+    if call.dns.is_some() && call.discovery.is_some() {
+        issues.add(
+            &path.child("dns"),
+            "expected either `dns` or `discovery`, found both; remove one (`discovery.refresh` is the equivalent of the DNS TTL)",
+        );
+    }
+    let Some(own) = &call.connections else {
+        return;
+    };
+    let path = path.child("connections");
+    if own.streams > 1 && !own.reuse {
+        let problem = format!(
+            "expected 1 stream per connection when `reuse` is false, found {}; set `reuse` to true to multiplex requests",
+            own.streams
+        );
+        issues.add(&path.child("streams"), problem);
+    }
+    for (name, found) in [("initial", own.initial), ("least", own.least)] {
+        if found > own.size {
+            let problem = format!(
+                "expected a number of connections no larger than the pool size ({}), found {found}",
+                own.size
+            );
+            issues.add(&path.child(name), problem);
+        }
+    }
+}
+
+impl GateSettings for Settings {
+    fn gate(&self, _: Instant) -> Box<dyn Gate> {
+        Box::new(gate::PoolGate::new(*self))
+    }
+
+    fn holds_connections(&self) -> bool {
+        true
+    }
+
+    fn multiplexes(&self) -> bool {
+        self.streams > 1
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+}

@@ -1,0 +1,75 @@
+//! Call policies that act as gates: they admit, delay or reject an attempt.
+//!
+//! Each folder holds one policy's parameters, validation and gate.
+//!
+//! A policy is registered twice: as a field of [`Call`], which names it in scenarios, and in [`gates`], in the order in
+//! which an attempt passes them.
+
+pub mod breaker;
+pub mod bulkhead;
+pub mod connections;
+pub mod limiter;
+#[doc(hidden)]
+pub(crate) mod resolved;
+
+use netsplit_base::params::{Issues, Path};
+use netsplit_engine::gate::Gates;
+use netsplit_engine::observer::Observer;
+use netsplit_engine::plan::RouteSettings;
+
+use crate::scenario::Call;
+use crate::scenario::extension::WholeCall;
+pub(crate) use connections::picks_instances;
+
+/// The observers (metric, check and chart definitions) for admission control policies, such as circuit breakers.
+pub const OBSERVERS: &[Observer] = &[
+    breaker::observer::BREAKERS,
+    connections::observer::CONNECTIONS,
+];
+
+/// A call's admission controls, in order: limiter, bulkhead, circuit breaker, connection pool. The pool is last, so that the
+/// breaker counts a failure to get a connection.
+pub fn gates(call: &Call) -> Gates {
+    [
+        limiter::gate(call),
+        bulkhead::gate(call),
+        breaker::gate(call),
+        connections::gate(call),
+    ]
+}
+
+/// Like [`gates`], with the limits per user and per instance.
+pub(crate) fn all_gates(call: &WholeCall) -> Gates {
+    let mut gates = gates(call);
+    let [limiter, bulkhead, ..] = &mut gates;
+    if call.keys.limit.per_user {
+        *limiter = limiter.take().map(limiter::per_user);
+    }
+    if call.keys.bulkhead.has_effect() {
+        *bulkhead = bulkhead
+            .take()
+            .map(|total| bulkhead::per_instance(total, &call.keys.bulkhead));
+    }
+    gates
+}
+
+/// Validates a call's admission control policies, and adds any errors to `issues`.
+pub fn check(call: &Call, path: &Path, issues: &mut Issues) {
+    limiter::check(call, path, issues);
+    connections::check(call, path, issues);
+    breaker::check(call, path, issues);
+}
+
+/// True if every attempt of a call opens a new connection.
+pub(crate) fn connects_per_attempt(route: &RouteSettings) -> bool {
+    route
+        .gate_as::<connections::Settings>()
+        .is_some_and(|pool| !pool.reuse)
+}
+
+/// True if a call has one pool for the DNS name of its callee's primary.
+pub(crate) fn follows_dns(route: &RouteSettings) -> bool {
+    route
+        .gate_as::<connections::Settings>()
+        .is_some_and(|pool| pool.follows_dns)
+}

@@ -1,0 +1,35 @@
+//! The resolved settings of the gates.
+
+use netsplit_base::time::Span;
+use netsplit_machines::resilience::{
+    AdaptiveSettings, BulkheadSettings, RateSettings, ThrottleSettings,
+};
+use netsplit_machines::resilience::{ConnectBackoff, ConnectionSettings};
+
+/// The resolved settings of a bulkhead.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct ResolvedBulkhead(pub BulkheadSettings);
+
+/// The resolved settings of a limit.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ResolvedLimit {
+    Rate(RateSettings),
+    Adaptive(AdaptiveSettings),
+    Throttle(ThrottleSettings),
+}
+
+/// The resolved settings of a pool.
+#[derive(Clone, Copy, PartialEq, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "independent flags")]
+pub struct ResolvedPool {
+    pub pool: ConnectionSettings,
+    pub streams: u32,
+    pub per_instance: bool,
+    /// True if attempts that need the primary share one pool, which opens connections to the address that DNS gives.
+    pub follows_dns: bool,
+    pub reuse: bool,
+    pub(super) lifetime: Option<Span>,
+    pub(super) reconnect: Option<ConnectBackoff>,
+    /// True if load balancing picks an instance for every attempt of a shared pool, and not only for new connections.
+    pub(super) balances_attempts: bool,
+}

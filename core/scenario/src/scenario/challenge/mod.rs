@@ -1,0 +1,109 @@
+//! The `challenge` section: meet the SLOs by changing only the listed settings.
+//!
+//! It is validated with the scenario but stays in the [`Document`], so it cannot change a result.
+
+pub(crate) mod validate;
+
+use netsplit_base::params::{self, Field, declare, shorten};
+use serde_json::Value;
+
+use super::typed::typed;
+use super::{Document, canonical_path};
+pub(super) use validate::check;
+
+pub(crate) const KEY: &str = "challenge";
+
+declare! {
+    /// The top-level key.
+    struct Section {
+        /// Makes the scenario a challenge: a solution must meet every SLO on several seeds, and may change only the settings in
+        /// `editable`. The budget is an SLO too, such as `cost <= $300`.
+        challenge: Option<Challenge> = None, @fixed;
+    }
+}
+
+declare! {
+    /// The rules of a challenge.
+    pub(crate) struct Challenge {
+        /// The settings that a solution may change. Every other setting that affects a run is locked.
+        editable: Vec<Editable>;
+        /// A solution must meet every SLO on each seed from 1 to this number.
+        seeds: u32 = 5, in 2.0..=100.0;
+        /// Hints, which the page reveals one at a time. Put the most specific hint last.
+        hints: Vec<String> = Vec::new();
+        /// The explanation that the page shows once the challenge is solved.
+        explanation: String = String::new();
+        /// Opens the challenge in the workspace, where the diagram can be edited.
+        workspace: bool = false;
+    }
+}
+
+declare! {
+    /// A setting that a solution may change.
+    pub(crate) struct Editable {
+        /// Path of a setting or a group of settings, such as `nodes.app.replicas` or `calls.*.retry`. `*` matches every node or call.
+        path: String;
+        /// The smallest value that a solution may use.
+        min: Option<Value> = None;
+        /// The largest value that a solution may use.
+        max: Option<Value> = None;
+        /// The only values that a solution may use, including the initial one; `null` allows leaving the setting out. A list of names,
+        /// such as `zones`, may contain any of them. A whole node, a handler, a fallback, a price or a service time needs `values`.
+        values: Vec<Value> = Vec::new();
+    }
+}
+
+impl Challenge {
+    /// Replaces the aliases in the paths.
+    fn canonical(mut self, scenario: &Value) -> Self {
+        for rule in &mut self.editable {
+            rule.path = canonical_path(scenario, &rule.path);
+        }
+        self
+    }
+}
+
+/// Adds the key to the schema of scenarios.
+pub(super) fn describe(schema: &mut Value) {
+    schema["properties"][KEY] = Section::schema()["properties"][KEY].take();
+}
+
+/// True if a path is the pattern, in which `*` matches any one key.
+pub(crate) fn matches(pattern: &str, path: &str) -> bool {
+    let mut keys = path.split('.');
+    let is_next = |wanted| {
+        keys.next()
+            .is_some_and(|key| wanted == "*" || wanted == key)
+    };
+    pattern.split('.').all(is_next) && keys.next().is_none()
+}
+
+/// True if a path is below a match of the pattern.
+pub(crate) fn contains(pattern: &str, path: &str) -> bool {
+    let mut ends = path.match_indices('.');
+    ends.any(|(end, _)| matches(pattern, &path[..end]))
+}
+
+impl Document {
+    pub(crate) fn challenge(&self) -> Option<Challenge> {
+        let challenge: Challenge = params::read(self.value().get(KEY)?).ok()?;
+        Some(challenge.canonical(self.value()))
+    }
+
+    /// The number of seeds on which a solution is graded; `None` if the scenario is not a challenge.
+    #[doc(hidden)]
+    pub fn challenge_seeds(&self) -> Option<u32> {
+        Some(self.challenge()?.seeds)
+    }
+}
+
+impl Editable {
+    pub(crate) fn range_text(&self) -> String {
+        let text = |end: &Option<Value>| end.as_ref().map(|end| shorten(&typed(end)));
+        match (text(&self.min), text(&self.max)) {
+            (Some(min), Some(max)) => format!("{min} to {max}"),
+            (Some(min), None) => format!("at least {min}"),
+            (None, max) => format!("at most {}", max.unwrap_or_default()),
+        }
+    }
+}

@@ -1,0 +1,501 @@
+//! Controls and their current values: what a slider shows, and how an entered value is written to the document.
+
+use std::ops::Deref;
+
+use netsplit_base::luck::Distribution;
+use netsplit_base::params::{Bytes, Field, Issue, Kind, Money, Param, Rate, Share, is_logarithmic};
+use netsplit_base::time::Span;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::document::get;
+use super::parameter::{self, find, read, write};
+use super::typed::typed;
+use super::typed::{parse, print, within};
+use super::{Control, Document, Scenario, StandardSlider, labels};
+
+/// The current state of a form field: a control (a slider or switch that a lab declares) or a scenario parameter.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct ControlState {
+    /// The URL parameter name: a control's name, or a scenario parameter's dotted path.
+    pub name: String,
+    /// The display label of the input widget.
+    pub label: String,
+    /// One sentence about the control's effect.
+    pub help: String,
+    /// The input widget.
+    pub editor: Editor,
+    /// The current value as text; `none` if it is unset.
+    pub text: String,
+    /// The value in the original scenario, as text.
+    pub original: String,
+    /// True if the value can be unset, which is written `none`.
+    pub optional: bool,
+    /// True if the value can be changed during a run.
+    pub live: bool,
+    /// The global slider (latency, packet loss, error rate or load) that this control acts as; `None` for any other control.
+    pub standard: Option<StandardSlider>,
+    /// Display labels for special values such as `none`, as (value, label).
+    pub labels: Vec<(String, String)>,
+}
+
+/// The input widget for a value.
+#[doc(alias = "Widget")]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub enum Editor {
+    /// A slider beside a number.
+    Slider {
+        /// The kind of quantity, such as a duration or a rate.
+        kind: Kind,
+        /// The minimum value.
+        min: f64,
+        /// The maximum value.
+        max: f64,
+        /// The current value; `None` if it is unset.
+        magnitude: Option<f64>,
+        /// True if the slider has a logarithmic scale.
+        logarithmic: bool,
+        /// The step size, if the lab sets one; otherwise the slider snaps to round numbers.
+        step: Option<f64>,
+    },
+    /// A single choice from a list.
+    Choice {
+        /// The available options.
+        options: Vec<String>,
+    },
+    /// A multiple choice from a list.
+    Several {
+        /// The available options.
+        options: Vec<String>,
+    },
+    /// A boolean switch.
+    Flag,
+    /// A free-text field, used for values such as latency distributions.
+    Text,
+    /// A heading for a group of parameters, such as a retry policy. The group's fields follow it in the form. The heading's value is
+    /// `none` if the group is unset.
+    Part,
+}
+
+impl ControlState {
+    /// The label to show for a value, such as `unbounded` for `none`.
+    pub fn label_of<'a>(&'a self, value: &'a str) -> &'a str {
+        let found = self.labels.iter().find(|(own, _)| own == value);
+        found.map_or(value, |(_, label)| label)
+    }
+
+    /// True if the current value differs from the value in the original scenario.
+    pub fn is_changed(&self) -> bool {
+        self.text != self.original
+    }
+}
+
+/// The controls (sliders and switches) that `document` declares, with their current values and their values in `original`.
+///
+/// The list is empty unless both documents are valid scenarios.
+pub fn controls(document: &Document, original: &Document) -> Vec<ControlState> {
+    let (Ok(now), Ok(then)) = (document.scenario(), original.scenario()) else {
+        return Vec::new();
+    };
+    let (now_full, then_full) = (now.write(), then.write());
+    let is_active = |control: &&Control| unmet_condition(control, &now_full).is_none();
+    let states = now.controls.iter().filter(is_active).map(|control| {
+        let text = current(control, &now, &now_full);
+        let mut original = current(control, &then, &then_full);
+        if original.is_empty() && !control.when.is_empty() {
+            original = control.default.as_ref().map_or_else(|| text.clone(), typed);
+        }
+        state(control, &now, &now_full, text, original)
+    });
+    states.flatten().collect()
+}
+
+/// Describes the first condition in a control's `when` that the written scenario does not meet.
+pub(crate) fn unmet_condition(control: &Control, full: &Value) -> Option<String> {
+    control.when.iter().find_map(|(path, wanted)| {
+        let found = get(full, path).unwrap_or(&Value::Null);
+        (!has(found, wanted)).then(|| {
+            let (wanted, found) = (typed(wanted), typed(found));
+            format!("expected {path} to be {wanted}, found {found}; this control has no effect otherwise")
+        })
+    })
+}
+
+/// Parses `text` and assigns it to a control or parameter. It does not check that an SLO names a known metric.
+pub(crate) fn assign(document: &mut Document, name: &str, text: &str) -> Result<(), Issue> {
+    let scenario = read(document)?;
+    let named = |control: &&Control| control.name == name;
+    let control = scenario.controls.iter().find(named);
+    let imported = document.has_provenance().then(|| document.clone());
+    match control {
+        Some(control) => apply_control(document, &scenario, control, text)?,
+        None if name == super::POSITIONS => super::positions::merge(document, text)?,
+        None => parameter::apply(document, name, text)?,
+    }
+    let Some(before) = imported else {
+        return Ok(());
+    };
+    let Some(control) = control else {
+        return document.declare(&before.by_names(name), &before);
+    };
+    for (path, value) in control.options.iter().flat_map(|option| &option.set) {
+        if document.get(path) == Some(value) {
+            document.declare(path, &before)?;
+        }
+    }
+    let mut paths = control.path.iter().chain(&control.also);
+    paths.try_for_each(|path| document.declare(path, &before))
+}
+
+fn apply_control(
+    document: &mut Document,
+    scenario: &Scenario,
+    control: &Control,
+    text: &str,
+) -> Result<(), Issue> {
+    let refuse = |problem: String| Issue {
+        path: control.name.clone(),
+        problem,
+    };
+    let full = scenario.write();
+    if let Some(problem) = unmet_condition(control, &full) {
+        return Err(refuse(problem));
+    }
+    let labels = labels_of(control, scenario);
+    let is_option = control
+        .options
+        .iter()
+        .any(|option| option.name == text.trim());
+    let text = if is_option {
+        text
+    } else {
+        labels::value_of(&labels, text)
+    };
+    if !control.options.is_empty() {
+        let (options, text) = (|| control.options.iter(), text.trim());
+        let option = options()
+            .find(|option| option.name == text)
+            .or_else(|| options().find(|option| option.name.replace(' ', "-") == text))
+            .ok_or_else(|| {
+                let names = options().map(|option| option.name.as_str());
+                refuse(netsplit_base::params::unknown("option", text, names))
+            })?;
+        return option
+            .set
+            .iter()
+            .try_for_each(|(path, value)| write(document, &full, path, value.clone()));
+    }
+    let value = typed_value(control, scenario, &full, text).map_err(refuse)?;
+    let mut paths = control.path.iter().chain(&control.also);
+    paths.try_for_each(|path| write(document, &full, path, value.clone()))
+}
+
+/// The value that typed text gives the parameters of a control, if all of them accept it.
+fn typed_value(
+    control: &Control,
+    scenario: &Scenario,
+    full: &Value,
+    text: &str,
+) -> Result<Value, String> {
+    let expanded = match &control.template {
+        Some(template) => {
+            let kind = template_kind(control);
+            let magnitude = kind.parse(text)?;
+            let cap = cap(control, kind, scenario, full);
+            if magnitude > cap {
+                within(kind, (0.0, cap), magnitude, text)?;
+            }
+            Some(expand(template, kind, magnitude))
+        }
+        None => None,
+    };
+    // The limits are those of the parameters, not the ends of the slider.
+    let mut first = None;
+    for path in control.path.iter().chain(&control.also) {
+        let Some(param) = find(scenario, path) else {
+            return Err(format!(
+                "expected the path of a parameter, found {path}; a parameter path looks like nodes.app.replicas"
+            ));
+        };
+        let (max, text) = match &expanded {
+            Some(expanded) => (param.max, expanded.as_str()),
+            None => (
+                param.max.min(cap(control, param.kind, scenario, full)),
+                text,
+            ),
+        };
+        first.get_or_insert(parse(&param, (param.min, max), text)?);
+    }
+    let value = expanded.map(Value::from).or(first);
+    value.ok_or_else(|| {
+        "expected a control with either `path` or `options`, found neither".to_owned()
+    })
+}
+
+/// The labels of a control's values: its own, then the defaults of its parameter.
+fn labels_of(control: &Control, scenario: &Scenario) -> Vec<(String, String)> {
+    let kind = kind_of(control, scenario);
+    let mut all = Vec::new();
+    for (value, label) in &control.labels {
+        // `0ms` labels the value that is printed as `0s`.
+        let printed = kind.and_then(|kind| Some(kind.print(kind.parse(value).ok()?)));
+        all.push((printed.unwrap_or_else(|| value.clone()), label.clone()));
+    }
+    if let (Some(path), None) = (&control.path, &control.template)
+        && let Some(param) = find(scenario, path)
+    {
+        let defaults = labels::of(path, &param).into_iter();
+        all.extend(defaults.filter(|(value, _)| !control.labels.contains_key(value)));
+    }
+    all
+}
+
+/// The present value of the control that bounds this one; infinite if there is none.
+fn cap(control: &Control, kind: Kind, scenario: &Scenario, full: &Value) -> f64 {
+    let bounds = |other: &&Control| control.at_most.as_ref() == Some(&other.name);
+    let other = scenario.controls.iter().find(bounds);
+    let value = other.and_then(|other| kind.parse(&current(other, scenario, full)).ok());
+    value.unwrap_or(f64::INFINITY)
+}
+
+/// The range of a control: its own, within the parameter's, below the control that bounds it.
+fn range(
+    control: &Control,
+    scenario: &Scenario,
+    full: &Value,
+    param: Option<&Param>,
+) -> (f64, f64) {
+    let kind = param.map_or_else(|| template_kind(control), |param| own_kind(control, param));
+    let (low, high) = param.map_or((0.0, f64::MAX), |param| (param.min, param.max));
+    let bound = |value: &Option<Value>| value.as_ref().and_then(|value| kind.magnitude(value));
+    let min = bound(&control.from).map_or(low, |from| from.max(low));
+    let max = bound(&control.to).map_or(high, |to| to.min(high));
+    (min, max.min(cap(control, kind, scenario, full)).max(min))
+}
+
+/// Kind of the values of a control, if they have one magnitude.
+pub(crate) fn kind_of(control: &Control, scenario: &Scenario) -> Option<Kind> {
+    if control.template.is_some() {
+        return Some(template_kind(control));
+    }
+    let param = find(scenario, control.path.as_deref()?)?;
+    Some(own_kind(control, &param))
+}
+
+/// Kind of the values of a control over a parameter: a distribution with ends is a slider over constant times.
+fn own_kind(control: &Control, param: &Param) -> Kind {
+    let has_ends = control.from.is_some() || control.to.is_some();
+    match param.kind {
+        Kind::Distribution if has_ends => Kind::Time,
+        kind => kind,
+    }
+}
+
+/// Kind of a templated value, told by how its default is written.
+fn template_kind(control: &Control) -> Kind {
+    match control.default.as_ref().unwrap_or(&Value::Null) {
+        Value::String(text) if text.parse::<Span>().is_ok() => Kind::Time,
+        Value::String(text) if text.parse::<Share>().is_ok() => Kind::Share,
+        Value::String(text) if text.parse::<Rate>().is_ok() => Kind::Rate,
+        Value::String(text) if text.parse::<Bytes>().is_ok() => Kind::Bytes,
+        Value::String(text) if text.parse::<Money>().is_ok() => Kind::Money,
+        Value::Number(number) if number.is_u64() => Kind::Count,
+        _ => Kind::Factor,
+    }
+}
+
+/// Writes a value into a template: `{}` is the value, `{*3}` three times the value.
+fn expand(template: &str, kind: Kind, magnitude: f64) -> String {
+    let mut text = String::new();
+    let mut rest = template;
+    while let Some((before, after)) = rest.split_once('{') {
+        let (inside, after) = after.split_once('}').unwrap_or((after, ""));
+        let factor = inside
+            .strip_prefix('*')
+            .and_then(|factor| factor.parse::<f64>().ok())
+            .unwrap_or(1.0);
+        text.push_str(before);
+        text.push_str(&kind.print(magnitude * factor));
+        rest = after;
+    }
+    text + rest
+}
+
+/// The value that was written into a template, if the text came from it.
+fn extract(template: &str, kind: Kind, text: &str) -> Option<f64> {
+    let (before, after) = template.split_once("{}")?;
+    let rest = text.strip_prefix(before)?;
+    let end = after.split('{').next().unwrap_or("");
+    let value = if end.is_empty() {
+        rest
+    } else {
+        rest.split(end).next()?
+    };
+    let magnitude = kind.parse(value).ok()?;
+    (expand(template, kind, magnitude) == text).then_some(magnitude)
+}
+
+/// The current value of a control as text; `custom` if the control cannot represent it.
+fn current(control: &Control, scenario: &Scenario, full: &Value) -> String {
+    const CUSTOM: &str = "custom";
+    if !control.options.is_empty() {
+        let matching = control.options.iter().rev().filter(|option| {
+            option
+                .set
+                .iter()
+                .all(|(path, value)| has(get(full, path).unwrap_or(&Value::Null), value))
+        });
+        // An option that only adds to another matches together with it. The first of the most specific ones wins.
+        let chosen =
+            matching.max_by_key(|option| option.set.values().map(count_values).sum::<usize>());
+        return chosen.map_or_else(|| CUSTOM.to_owned(), |option| option.name.clone());
+    }
+    let path = control.path.as_deref().unwrap_or_default();
+    let value = get(full, path).unwrap_or(&Value::Null);
+    match &control.template {
+        Some(template) => {
+            let kind = template_kind(control);
+            let magnitude = value
+                .as_str()
+                .and_then(|text| extract(template, kind, text));
+            magnitude.map_or_else(|| CUSTOM.to_owned(), |magnitude| kind.print(magnitude))
+        }
+        None => find(scenario, path).map_or_else(String::new, |param| print(param.kind, value)),
+    }
+}
+
+/// The number of values in a JSON tree.
+fn count_values(value: &Value) -> usize {
+    1 + match value {
+        Value::Object(fields) => fields.values().map(count_values).sum(),
+        Value::Array(items) => items.iter().map(count_values).sum(),
+        _ => 0,
+    }
+}
+
+/// True if `full` contains every value in `said`.
+fn has(full: &Value, said: &Value) -> bool {
+    match (full, said) {
+        (Value::Object(full), Value::Object(said)) => said
+            .iter()
+            .all(|(name, said)| has(full.get(name).unwrap_or(&Value::Null), said)),
+        (Value::Array(full), Value::Array(said)) => {
+            full.len() == said.len() && full.iter().zip(said).all(|(full, said)| has(full, said))
+        }
+        (Value::String(full), Value::String(said)) => full == said || is_same(full, said),
+        (Value::Number(full), Value::Number(said)) => full.as_f64() == said.as_f64(),
+        (_, _) => full == said,
+    }
+}
+
+/// True if two texts are one value, such as `1h` and `3600s`.
+fn is_same(one: &str, other: &str) -> bool {
+    let units = [
+        Kind::Time,
+        Kind::Share,
+        Kind::Rate,
+        Kind::Bytes,
+        Kind::Money,
+    ];
+    let by_unit = |unit: &Kind| {
+        let (one, other) = (unit.parse(one), unit.parse(other));
+        one.is_ok() && one == other
+    };
+    let law = |text: &str| text.parse::<Distribution>().ok();
+    units.iter().any(by_unit) || law(one).is_some_and(|one| Some(one) == law(other))
+}
+
+/// True if an option may set what is at a path: a parameter, or a part such as a handler, whose place is there.
+/// `json` is the serialised scenario, which is read only for such a part.
+pub(crate) fn may_set(scenario: &Scenario, json: &impl Deref<Target = Value>, path: &str) -> bool {
+    let parent = path.rsplit_once('.').map(|(parent, _)| parent);
+    find(scenario, path).is_some()
+        || parent.is_some_and(|parent| {
+            get(json, parent).is_some_and(|part| part.is_object() || part.is_array())
+        })
+}
+
+fn state(
+    control: &Control,
+    scenario: &Scenario,
+    full: &Value,
+    text: String,
+    original: String,
+) -> Option<ControlState> {
+    let param = control
+        .path
+        .as_deref()
+        .and_then(|path| find(scenario, path));
+    let kind = match (&control.template, &param) {
+        (Some(_), _) => template_kind(control),
+        (None, Some(param)) => own_kind(control, param),
+        (None, None) if control.options.is_empty() => return None,
+        (None, None) => Kind::Text,
+    };
+    let editor = if control.options.is_empty() {
+        let param = param.as_ref().filter(|_| control.template.is_none());
+        let (min, max) = range(control, scenario, full, param);
+        // The slider reaches a value that was typed beyond its ends, as far as another control lets it.
+        let now = kind.parse(&text).unwrap_or(min);
+        let reach = now.min(cap(control, kind, scenario, full));
+        let mut editor = editor(kind, (min.min(now), max.max(reach)), &text);
+        if let Editor::Slider { step, .. } = &mut editor {
+            let given = control.step.as_ref();
+            *step = given.and_then(|given| kind.magnitude(given));
+        }
+        editor
+    } else {
+        Editor::Choice {
+            options: control
+                .options
+                .iter()
+                .map(|option| option.name.clone())
+                .collect(),
+        }
+    };
+    let help = match &param {
+        Some(param) if control.help.is_empty() => param.help.clone(),
+        _ => control.help.clone(),
+    };
+    Some(ControlState {
+        name: control.name.clone(),
+        label: control.label.clone(),
+        help,
+        editor,
+        text,
+        original,
+        optional: control.template.is_none() && param.as_ref().is_some_and(|param| param.optional),
+        live: param.is_some_and(|param| param.live),
+        standard: control.replaces,
+        labels: labels_of(control, scenario),
+    })
+}
+
+pub(super) fn editor(kind: Kind, (min, max): (f64, f64), text: &str) -> Editor {
+    let options = |words: &[&str]| words.iter().map(ToString::to_string).collect();
+    match kind {
+        Kind::Choice(words) => Editor::Choice {
+            options: options(words),
+        },
+        Kind::Several(words) => Editor::Several {
+            options: options(words),
+        },
+        Kind::Flag => Editor::Flag,
+        Kind::Distribution | Kind::Text | Kind::Names | Kind::Any => Editor::Text,
+        Kind::Group => Editor::Part,
+        Kind::Count
+        | Kind::Factor
+        | Kind::Time
+        | Kind::Share
+        | Kind::Rate
+        | Kind::Bytes
+        | Kind::Money => Editor::Slider {
+            kind,
+            min,
+            max,
+            magnitude: kind.parse(text).ok(),
+            logarithmic: is_logarithmic(min, max),
+            step: None,
+        },
+    }
+}

@@ -1,0 +1,279 @@
+//! A scenario as a JSON document: what links carry, sliders edit and the command line reads.
+
+use std::sync::{Arc, OnceLock};
+
+use netsplit_base::params::{self, Field, Issue, Issues, item_name, place};
+use serde_json::{Map, Value};
+
+use super::{RunLimits, Scenario, VERSION, aliases, canonical_path};
+
+/// A scenario's JSON, before validation. Aliases are replaced by their canonical spelling; all else is kept as given.
+#[derive(Clone, Debug)]
+pub struct Document {
+    /// Set on the original of a link; text and equality ignore it.
+    origin: Origin,
+    value: Value,
+    /// The cached typed scenario. One slider move reads it five times.
+    read: OnceLock<Arc<Scenario>>,
+    /// Limits of its runs; clones and edits keep them, text and links do not.
+    limits: RunLimits,
+}
+
+impl PartialEq for Document {
+    fn eq(&self, other: &Self) -> bool {
+        self.value == other.value
+    }
+}
+
+/// The older engine and lab revision of the link that a document came from.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Origin {
+    /// The engine that the link was made with, if it is older than this one.
+    pub older_engine: Option<u32>,
+    /// The engine whose revision of the lab the link opens.
+    pub revision: Option<u32>,
+}
+
+impl Origin {
+    /// The origin of a document.
+    pub fn of(document: &Document) -> Self {
+        document.origin
+    }
+
+    /// The origin of a document, for changing it.
+    pub fn of_mut(document: &mut Document) -> &mut Self {
+        &mut document.origin
+    }
+}
+
+/// The maximum size of a document, in bytes.
+pub const LONGEST: usize = 2_000_000;
+
+impl Document {
+    /// Reads JSON text, which may have comments, trailing commas and a byte order mark. For YAML, see `input::scenario`.
+    ///
+    /// # Errors
+    /// If it is too long, not JSON, has a key twice, is not an object, or is of a version that this engine does not know.
+    pub fn parse(text: &str) -> Result<Self, Issues> {
+        if text.len() > LONGEST {
+            let problem = format!(
+                "expected a scenario of at most {LONGEST} bytes, found {}",
+                text.len()
+            );
+            return Err(Issue::whole(problem).into());
+        }
+        let text = text.trim_start_matches('\u{feff}');
+        // Links and labs are strict JSON, and need no copy.
+        let value = super::read_json(text.as_bytes())
+            .or_else(|_| super::read_json(super::strict_json(text).as_bytes()));
+        Self::from_value(value?)
+    }
+
+    /// Creates a document from a JSON value, migrating older versions of the scenario format.
+    ///
+    /// # Errors
+    /// If it is not an object, or of a version that this engine does not know.
+    pub fn from_value(value: Value) -> Result<Self, Issues> {
+        let refuse = |problem: String| {
+            Err(Issue {
+                path: "v".to_owned(),
+                problem,
+            }
+            .into())
+        };
+        if !value.is_object() {
+            return Err(Issue::whole(
+                "expected a scenario { \"v\": 1, ... }, found JSON that is not an object",
+            )
+            .into());
+        }
+        match value.get("v").map(Value::as_u64) {
+            Some(Some(version)) if version == u64::from(VERSION) => {
+                aliases::normalized(value).map(Self::holding)
+            }
+            Some(Some(version)) if version > u64::from(VERSION) => refuse(format!(
+                "expected version {VERSION}, found version {version}; this scenario needs a newer Netsplit"
+            )),
+            Some(_) => refuse(format!(
+                "expected version {VERSION}, found a value that is not a version number"
+            )),
+            None => refuse(format!(
+                "expected a format version, found no version; add \"v\": {VERSION}"
+            )),
+        }
+    }
+
+    /// Serialises a scenario, including all defaults.
+    pub(crate) fn of(scenario: Scenario) -> Self {
+        Self {
+            origin: Origin::default(),
+            value: scenario.write(),
+            read: OnceLock::from(Arc::new(scenario)),
+            limits: RunLimits::default(),
+        }
+    }
+
+    fn holding(value: Value) -> Self {
+        Self {
+            origin: Origin::default(),
+            value,
+            read: OnceLock::new(),
+            limits: RunLimits::default(),
+        }
+    }
+
+    /// Sets the resource limits that apply when this scenario is simulated.
+    #[must_use]
+    pub fn with_limits(self, limits: RunLimits) -> Self {
+        Self { limits, ..self }
+    }
+
+    /// The resource limits that apply when this scenario is simulated.
+    pub fn limits(&self) -> RunLimits {
+        self.limits
+    }
+
+    /// Mutable access to the JSON, which invalidates the cached scenario.
+    fn change(&mut self) -> &mut Value {
+        self.read = OnceLock::new();
+        &mut self.value
+    }
+
+    /// Parses the document into a typed scenario. The result is cached.
+    ///
+    /// # Errors
+    /// All validation errors.
+    pub fn scenario(&self) -> Result<Arc<Scenario>, Issues> {
+        if let Some(read) = self.read.get() {
+            return Ok(Arc::clone(read));
+        }
+        let scenario = Arc::new(params::read(&self.value)?);
+        Ok(Arc::clone(self.read.get_or_init(|| scenario)))
+    }
+
+    /// The value at a dotted path, if the document sets one.
+    pub fn get(&self, path: &str) -> Option<&Value> {
+        get(&self.value, path).or_else(|| get(&self.value, &canonical_path(&self.value, path)))
+    }
+
+    /// Sets the value at a dotted path, creating missing parent objects; `null` removes it.
+    ///
+    /// # Errors
+    /// If the path leads through something that is neither an object nor a list with that index.
+    pub fn set(&mut self, path: &str, mut value: Value) -> Result<(), Issue> {
+        let path = canonical_path(&self.value, path);
+        aliases::normalize(&self.value, &path, &mut value);
+        let may_hold_paths = value.is_object()
+            || value.is_array()
+            || matches!(path.rsplit('.').next(), Some("path" | "value"));
+        self.set_canonical(&path, value)?;
+        if !may_hold_paths {
+            return Ok(());
+        }
+        let duplicates = aliases::normalize_paths(&mut self.value, path.split('.').next());
+        duplicates.0.into_iter().next().map_or(Ok(()), Err)
+    }
+
+    fn set_canonical(&mut self, path: &str, value: Value) -> Result<(), Issue> {
+        let refuse = |problem: &str| Issue {
+            path: path.to_owned(),
+            problem: problem.to_owned(),
+        };
+        let (parent, name) = path.rsplit_once('.').unwrap_or(("", path));
+        let mut here = self.change();
+        for part in parent.split('.').filter(|part| !part.is_empty()) {
+            here = match here {
+                Value::Array(items) => item_of(items, part).ok_or_else(|| {
+                    refuse("expected the name of a list item or its index (counted from 0), found no such item in the list")
+                })?,
+                Value::Object(map) => map.entry(part).or_insert_with(|| Value::Object(Map::new())),
+                _ => {
+                    return Err(refuse(
+                        "expected an object or a list before each dot in the path, found a scalar value, which has no fields to set",
+                    ));
+                }
+            };
+        }
+        match here {
+            Value::Object(map) if value.is_null() => drop(map.remove(name)),
+            Value::Object(map) => drop(map.insert(name.to_owned(), value)),
+            Value::Array(items) => {
+                let item = item_of(items, name);
+                *item.ok_or_else(|| {
+                    refuse("expected the name of a list item or its index (counted from 0), found no such item in the list")
+                })? = value;
+            }
+            _ => {
+                return Err(refuse(
+                    "expected an object or a list before each dot in the path, found a scalar value, which has no fields to set",
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    /// The canonical path with names in place of numbers, where faults have names: one way to say each path.
+    pub(crate) fn by_names(&self, path: &str) -> String {
+        let path = canonical_path(&self.value, path);
+        let mut here = Some(&self.value);
+        let mut named = Vec::new();
+        for part in path.split('.') {
+            here = here.and_then(|value| step(value, part));
+            let name = here.and_then(item_name);
+            let is_number = part.bytes().all(|c| c.is_ascii_digit());
+            named.push(
+                name.filter(|_| is_number && named == ["faults"])
+                    .unwrap_or(part),
+            );
+        }
+        named.join(".")
+    }
+
+    /// Appends `fault` to the scenario's `faults` list.
+    pub fn intervene(&mut self, mut fault: Value) {
+        aliases::normalize(&self.value, "faults.*", &mut fault);
+        aliases::normalize_targets(&self.value, &mut fault);
+        if let Value::Object(map) = self.change() {
+            let faults = map
+                .entry("faults")
+                .or_insert_with(|| Value::Array(Vec::new()));
+            if let Value::Array(faults) = faults {
+                faults.push(fault);
+            }
+        }
+    }
+
+    /// The document as a JSON value.
+    pub fn value(&self) -> &Value {
+        &self.value
+    }
+
+    /// The document as compact JSON.
+    pub fn text(&self) -> String {
+        self.value.to_string()
+    }
+
+    /// The document as indented JSON.
+    pub fn pretty(&self) -> String {
+        format!("{:#}", self.value)
+    }
+}
+
+/// The value at a dotted path below another.
+pub(crate) fn get<'a>(value: &'a Value, path: &str) -> Option<&'a Value> {
+    path.split('.').try_fold(value, step)
+}
+
+/// Descends one path segment. List items are found by index or by name.
+pub(super) fn step<'a>(here: &'a Value, part: &str) -> Option<&'a Value> {
+    match here {
+        Value::Array(items) => items.get(place(items, part)?),
+        Value::Object(map) => map.get(part),
+        _ => None,
+    }
+}
+
+fn item_of<'a>(items: &'a mut [Value], part: &str) -> Option<&'a mut Value> {
+    let place = place(items, part)?;
+    items.get_mut(place)
+}

@@ -1,0 +1,70 @@
+//! JSON with comments and trailing commas (JSONC).
+
+/// True if a scenario's text is YAML rather than JSON. To convert YAML, use `input::scenario_json` in `netsplit-interop`.
+#[doc(hidden)]
+pub fn is_yaml(text: &str) -> bool {
+    let text = text.trim_start_matches('\u{feff}').trim_ascii_start();
+    match text.as_bytes() {
+        // YAML's flow style differs from JSON in its first key.
+        [b'{', inside @ ..] => {
+            let first = inside.trim_ascii_start().first();
+            first.is_some_and(|byte| byte.is_ascii_alphabetic() || matches!(byte, b'\'' | b'#'))
+        }
+        [] | [b'[' | b'/', ..] => false,
+        _ => true,
+    }
+}
+
+/// The text as strict JSON. Comments and trailing commas become spaces, so every other byte keeps its offset.
+#[doc(hidden)]
+pub fn strict_json(text: &str) -> String {
+    let mut json = String::with_capacity(text.len());
+    let mut rest = text;
+    // The offset of a comma that follows a value and precedes no token yet.
+    let (mut comma, mut after_value) = (None, false);
+    while let Some(first) = rest.chars().next() {
+        if let Some(length) = comment_length(rest) {
+            for byte in rest[..length].bytes() {
+                json.push(if byte == b'\n' { '\n' } else { ' ' });
+            }
+            rest = &rest[length..];
+            continue;
+        }
+        if !first.is_ascii_whitespace() {
+            if let (Some(offset), '}' | ']') = (comma, first) {
+                json.replace_range(offset..=offset, " ");
+            }
+            comma = (first == ',' && after_value).then_some(json.len());
+            after_value = !matches!(first, '{' | '[' | ',' | ':');
+        }
+        let length = if first == '"' {
+            string_length(rest)
+        } else {
+            first.len_utf8()
+        };
+        json.push_str(&rest[..length]);
+        rest = &rest[length..];
+    }
+    json
+}
+
+/// Length of the comment that starts `text`. An unclosed block comment extends to the end.
+fn comment_length(text: &str) -> Option<usize> {
+    match text.as_bytes() {
+        [b'/', b'/', ..] => Some(text.find(['\n', '\r']).unwrap_or(text.len())),
+        [b'/', b'*', ..] => Some(text[2..].find("*/").map_or(text.len(), |end| end + 4)),
+        _ => None,
+    }
+}
+
+/// Length of the string that starts `text`, with its quotes.
+fn string_length(text: &str) -> usize {
+    let mut escaped = true;
+    for (offset, byte) in text.bytes().enumerate() {
+        if byte == b'"' && !escaped {
+            return offset + 1;
+        }
+        escaped = byte == b'\\' && !escaped;
+    }
+    text.len()
+}

@@ -1,0 +1,181 @@
+//! A scenario: a system, its workload, its faults and its objectives (SLOs).
+//!
+//! A scenario is a JSON [`Document`]. Parsing it gives a [`Scenario`], in which every value has the right type and range but names are
+//! unresolved. The [planner](crate::planner) checks the rest.
+//!
+//! Run limits travel with the `Document`, outside its text, so an experiment that edits a clone honours the caller's limits.
+
+mod accepts;
+pub(crate) mod aliases;
+mod call;
+pub(crate) mod challenge;
+mod control;
+pub(crate) mod document;
+pub(crate) mod extension;
+mod fault;
+mod fault_sentence;
+mod global;
+mod health;
+mod json;
+mod jsonc;
+pub(crate) mod lab;
+mod labels;
+mod limit;
+mod lines;
+mod network;
+mod node;
+mod parameter;
+#[doc(hidden)]
+pub(crate) mod pattern;
+pub(crate) mod positions;
+mod provenance;
+mod queueing;
+pub(crate) mod recorded;
+pub(crate) mod reserved;
+pub(crate) mod standard;
+mod step;
+mod store;
+pub(crate) mod typed;
+mod unknown_keys;
+mod workload;
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+pub use accepts::Accepts;
+pub use aliases::{canonical_key, canonical_path, source_path};
+pub use call::{
+    Active, Balance, Budget, Call, Eject, Failed, Fallback, Growth, Hedge, Jitter, Retry,
+    RetryHost, Tokens,
+};
+pub use control::{ControlState, Editor, controls};
+pub(crate) use control::{assign, kind_of, may_set, unmet_condition};
+pub use document::{Document, LONGEST};
+pub use fault::{
+    Chaos, Clock, Crash, Cut, Errors, Fault, FaultKind, Flush, Latency, Loss, Mischief, Occasion,
+    Outages, Pause, Restart, Rollout, Scope, Set, Slow,
+};
+pub use global::{Global, StandardSlider};
+pub use health::{CheckType, HealthCheck, Probe};
+pub use json::read as read_json;
+pub use jsonc::{is_yaml, strict_json};
+pub use lab::{
+    Choice, Claim, Control, Cue, Objective, Shown, SourceColumn, SourceRow, SourceTable, Story,
+    Tab, Tries, Try,
+};
+pub use labels::none_label;
+pub use limit::{Adaptive, LeakyBucket, Limit, Throttle, TokenBucket, Window};
+pub use lines::{line_of, located, position_of};
+pub use netsplit_engine::plan::RunLimits;
+pub use network::{Link, Network, Transport};
+pub use node::{Common, Kind, Node, Place};
+pub(crate) use parameter::unknown_path;
+pub use parameter::{differences, parameters};
+#[doc(hidden)]
+pub use positions::POSITIONS;
+pub use provenance::Provenance;
+pub use queueing::{CoDel, Order, Queueing};
+pub(crate) use standard::control_names;
+pub use standard::{global_controls, standard_among, standard_controls};
+pub use step::{
+    Arm, AsyncSteps, Cached, CorrelatedWait, CorrelatedWork, EndpointCall, FanOut, Locked,
+    OnCacheError, OnWrite, ParallelSteps, Publish, Repeat, Step, StepLists, Steps, Transaction,
+    TryElse,
+};
+pub use store::Replication;
+pub use workload::{Arrivals, Closed, Deed, Mix, Open, Ramp, RequestType, Spike, Workload};
+
+use netsplit_base::params::{self, Field, Issues, Path, declare};
+use netsplit_base::time::Span;
+
+/// The version of the scenario format that this engine writes.
+pub const VERSION: u32 = 1;
+
+declare! {
+    @without_field_impl
+    /// A system with its workload, faults and SLOs.
+    ///
+    /// Settings that have no field here are stored in reserved entries of `provenance`, and `v` then has a reserved value. Keep both
+    /// fields when you edit a scenario, and change those settings through its [`Document`].
+    pub struct Scenario {
+        /// Version of the scenario format.
+        v: u32, in 1.0..=1.0, @fixed;
+        /// The lab's id, if this scenario is a lab.
+        id: Option<String> = None, @fixed;
+        /// The category under which the lab gallery lists this scenario.
+        family: String = "own".to_owned(), @fixed;
+        /// Title of the scenario.
+        title: String = "Untitled".to_owned();
+        /// Simulated duration of the run.
+        duration: Span = Span::from_millis(30_000), in 0.001..=86400.0, @fixed;
+        /// Warm-up period: requests made during this initial part of the run are excluded from the metrics.
+        warm_up: Span = Span::ZERO, in 0.0..=86400.0, @fixed;
+        /// Cool-down period: requests that start in this final part of the run are excluded from the metrics, because they may not finish in time.
+        cool_down: Span = Span::from_millis(1000), in 0.0..=86400.0, @fixed;
+        /// The nodes of the system, such as clients, services and stores, keyed by name.
+        nodes: BTreeMap<String, Node>;
+        /// Call policies, such as timeouts and retries, keyed by `caller->callee`. A call that is not listed in `calls` uses the
+        /// default policies.
+        calls: BTreeMap<String, Call> = BTreeMap::new();
+        /// Network latency, packet loss and bandwidth.
+        network: Network = Network::default();
+        /// Named request types, such as `checkout` or `search`, each of which can have its own handler in a service.
+        requests: BTreeMap<String, RequestType> = BTreeMap::new();
+        /// The traffic that each client sends, keyed by client name.
+        workload: BTreeMap<String, Workload>;
+        /// Latency, packet loss, errors and load that apply to the whole system.
+        global: Global = defaults();
+        /// The faults to inject.
+        faults: Vec<Fault> = Vec::new();
+        /// A map from parameter path to the origin of each imported value: `measured`, `declared` or `assumed`. An entry for
+        /// a path, such as `nodes.app`, also covers every value that the scenario sets under that path. A parameter that keeps its default value is always marked `assumed`.
+        provenance: BTreeMap<String, Provenance> = BTreeMap::new(), @fixed;
+        /// The sliders, switches and choices that the page offers for changing this scenario.
+        controls: Vec<Control> = Vec::new();
+        /// SLOs (service level objectives) that the run must meet.
+        objectives: Vec<Objective> = Vec::new();
+        /// Statements about the lab's results, which are tested over many runs with different random seeds.
+        claims: Vec<Claim> = Vec::new();
+        /// The explanation that the page shows with the lab.
+        story: Story = defaults();
+    }
+}
+
+/// The JSON Schema of the scenario format. It also accepts aliases (alternative spellings of keys and options).
+pub fn schema() -> Value {
+    let mut schema = annotated_schema();
+    aliases::expand(&mut schema);
+    schema
+}
+
+/// The scenario format's JSON Schema with canonical names only, for reference documentation and editor completion.
+///
+/// A key or option that has aliases lists them under `spellings`, with the preferred spelling first.
+#[doc(hidden)]
+pub fn annotated_schema() -> Value {
+    let mut schema = Scenario::schema();
+    aliases::annotate(&mut schema);
+    schema[params::SCHEMA] = "https://json-schema.org/draft/2020-12/schema".into();
+    schema["title"] = "Netsplit scenario".into();
+    schema["properties"][params::SCHEMA] = serde_json::json!({ "type": "string" });
+    schema["$defs"] = serde_json::json!({ "step": Step::schema() });
+    extension::field::describe_steps(&mut schema["$defs"]["step"]);
+    schema
+}
+
+/// A declared struct with every field at its default; only for structs without required fields.
+pub(crate) fn defaults<T: Field>() -> T {
+    let empty = Value::Object(serde_json::Map::new());
+    T::read(&empty, &Path::root(), &mut Issues::default()).expect("every field has a default")
+}
+
+impl Scenario {
+    /// Parses a scenario from a JSON value.
+    ///
+    /// # Errors
+    /// All validation errors, each with its path and the expected and found values.
+    pub fn read_value(value: &Value) -> Result<Self, Issues> {
+        params::read(&aliases::normalized(value.clone())?)
+    }
+}

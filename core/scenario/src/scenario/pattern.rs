@@ -1,0 +1,64 @@
+//! Patterns that select parts of a scenario, and the same parts of its schema.
+
+use netsplit_base::params::option_of;
+use serde_json::Value;
+
+/// A path in which `*` matches every entry of a map or list, `tag=a|b` keeps those variants, and `tag=!a|b` keeps the others.
+pub type Pattern = &'static [&'static str];
+
+/// True if the value of a tag meets the condition after the `=`.
+pub(super) fn admits(tag: &str, condition: &str, value: &Value) -> bool {
+    let Some(found) = value.as_str() else {
+        return false;
+    };
+    let mut words = condition.trim_start_matches('!').split('|');
+    words.any(|word| word == found || option_of(tag, found, &[word]).is_some())
+        != condition.starts_with('!')
+}
+
+/// Calls `visit` with each value that a pattern matches.
+pub fn each_value(value: &mut Value, pattern: &[&str], visit: &mut dyn FnMut(&mut Value)) {
+    let Some((first, rest)) = pattern.split_first() else {
+        return visit(value);
+    };
+    if let Some((tag, condition)) = first.split_once('=') {
+        if admits(tag, condition, &value[tag]) {
+            each_value(value, rest, visit);
+        }
+        return;
+    }
+    let descend = |inner: &mut Value| each_value(inner, rest, visit);
+    match value {
+        Value::Object(map) if *first == "*" => map.values_mut().for_each(descend),
+        Value::Array(items) if *first == "*" => items.iter_mut().for_each(descend),
+        _ => value.get_mut(first).into_iter().for_each(descend),
+    }
+}
+
+/// Calls `visit` with each schema that a pattern matches. Each alternative of a union is visited separately.
+pub fn each_schema(schema: &mut Value, pattern: &[&str], visit: &mut dyn FnMut(&mut Value)) {
+    for union in ["oneOf", "anyOf"] {
+        if let Some(Value::Array(variants)) = schema.get_mut(union) {
+            for variant in variants.iter_mut().filter(|one| one["type"] != "null") {
+                each_schema(variant, pattern, visit);
+            }
+            return;
+        }
+    }
+    let Some((first, rest)) = pattern.split_first() else {
+        return visit(schema);
+    };
+    let next = match first.split_once('=') {
+        Some((tag, condition)) => {
+            admits(tag, condition, &schema["properties"][tag]["const"]).then_some(schema)
+        }
+        None if *first == "*" && schema["type"] == "array" => schema.get_mut("items"),
+        None if *first == "*" => schema.get_mut("additionalProperties"),
+        None => schema
+            .get_mut("properties")
+            .and_then(|all| all.get_mut(first)),
+    };
+    if let Some(next) = next {
+        each_schema(next, rest, visit);
+    }
+}

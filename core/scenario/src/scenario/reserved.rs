@@ -1,0 +1,15 @@
+//! The link parameters whose names no control may have.
+
+/// The view settings that the first release reserved. Stored scenarios may have controls with the names of the others.
+const RESERVED_VIEW_NAMES: [&str; 9] = [
+    "embed", "view", "controls", "theme", "autoplay", "from", "to", "tab", "select",
+];
+
+/// URL parameters that links reserve. A lab's controls (sliders and switches) cannot have these names.
+pub const RESERVED_NAMES: [&str; 5] = ["lab", "seed", "t", "e", "x"];
+
+/// True if `name` is a reserved URL parameter, which a lab's controls (sliders and switches) cannot use as a name.
+#[doc(hidden)]
+pub fn is_reserved(name: &str) -> bool {
+    RESERVED_VIEW_NAMES.contains(&name) || RESERVED_NAMES.contains(&name)
+}

@@ -1,0 +1,109 @@
+//! The standard sliders: added latency, packet loss, error rate and load.
+
+use netsplit_base::params::Field;
+
+use super::control::controls;
+use super::typed::print;
+use super::{Control, ControlState, Document, Editor, Global, StandardSlider, Workload, defaults};
+
+/// Each slider with its label, its ends, and its step; without a step it is logarithmic.
+const SLIDERS: [(StandardSlider, &str, f64, f64, Option<f64>); 4] = [
+    (
+        StandardSlider::Latency,
+        "Added latency",
+        0.0,
+        0.2,
+        Some(0.001),
+    ),
+    (StandardSlider::Loss, "Packet loss", 0.0, 0.3, Some(0.001)),
+    (StandardSlider::Errors, "Error rate", 0.0, 0.5, Some(0.005)),
+    (StandardSlider::Load, "Load factor", 0.1, 10.0, None),
+];
+
+impl Control {
+    /// True if the control is a standard slider with a range of its own: it has that slider's place, name and path.
+    pub(crate) fn is_standard(&self) -> bool {
+        self.replaces.is_some_and(|slot| slot.path() == self.name)
+            && self.path.as_ref() == Some(&self.name)
+    }
+}
+
+/// The names of a scenario's controls, then those of the standard sliders.
+pub fn control_names(controls: &[Control]) -> Vec<String> {
+    let own = controls.iter().filter(|control| !control.is_standard());
+    let standard = SLIDERS.iter().map(|(slot, ..)| slot.path());
+    own.map(|control| control.name.clone())
+        .chain(standard)
+        .collect()
+}
+
+/// The sliders for the four `global` settings (latency, packet loss, error rate and load), including any that a lab replaces with its own control.
+pub fn global_controls(document: &Document, original: &Document) -> Vec<ControlState> {
+    let (Ok(now), Ok(then)) = (document.scenario(), original.scenario()) else {
+        return Vec::new();
+    };
+    let values = [now.global.write(), then.global.write()];
+    let mut workloads = now.workload.values();
+    let is_open = workloads.all(|workload| matches!(workload, Workload::Open(_)));
+    let states = SLIDERS.iter().filter_map(|&(slot, label, min, max, step)| {
+        let param = Global::param_of(slot.word())?;
+        let kind = param.kind;
+        let [text, original] = [0, 1].map(|side| print(kind, &values[side][slot.word()]));
+        let magnitude = kind.parse(&text).ok()?;
+        Some(ControlState {
+            name: slot.path(),
+            label: label.to_owned(),
+            help: param.help,
+            editor: Editor::Slider {
+                kind,
+                min: min.min(magnitude),
+                max: max.max(magnitude),
+                magnitude: Some(magnitude),
+                logarithmic: step.is_none(),
+                step,
+            },
+            text,
+            original,
+            optional: false,
+            live: slot != StandardSlider::Load || is_open,
+            standard: Some(slot),
+            labels: Vec::new(),
+        })
+    });
+    states.collect()
+}
+
+/// The sliders to show for latency, packet loss, error rate and load. `own` is the result of [`controls`], and `global` that of
+/// [`global_controls`].
+///
+/// A control in `own` can replace a global slider. The replaced slider is hidden, unless it has a different name and its value differs
+/// from the default or from the original scenario. In that case it is listed after the control.
+pub fn standard_among(own: &[ControlState], global: &[ControlState]) -> Vec<ControlState> {
+    let neutral = defaults::<Global>().write();
+    let mut all = Vec::new();
+    for slider in global {
+        let replacement = own.iter().find(|own| own.standard == slider.standard);
+        all.extend(replacement.cloned());
+        if replacement.is_some_and(|own| own.name == slider.name) {
+            continue;
+        }
+        let is_neutral = match (&slider.editor, slider.standard) {
+            (Editor::Slider { kind, .. }, Some(slot)) => {
+                slider.text == print(*kind, &neutral[slot.word()])
+            }
+            _ => false,
+        };
+        if replacement.is_none() || !is_neutral || slider.is_changed() {
+            all.push(slider.clone());
+        }
+    }
+    all
+}
+
+/// The sliders to show for a scenario's latency, packet loss, error rate and load. See [`standard_among`].
+pub fn standard_controls(document: &Document, original: &Document) -> Vec<ControlState> {
+    standard_among(
+        &controls(document, original),
+        &global_controls(document, original),
+    )
+}

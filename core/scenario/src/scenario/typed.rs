@@ -1,0 +1,136 @@
+//! Parses and formats the values that users enter.
+
+use netsplit_base::luck::Distribution;
+use netsplit_base::params::{Kind, Param, shorten, unknown};
+use serde_json::Value;
+
+/// The keyword that unsets a value or removes a group.
+pub(super) const NONE: &str = "none";
+
+/// The keyword that adds a group, or resets it to its defaults.
+pub(super) const DEFAULT: &str = "default";
+
+/// The JSON value of a text that was typed for a parameter.
+pub(super) fn parse(param: &Param, range: (f64, f64), text: &str) -> Result<Value, String> {
+    let text = text.trim();
+    if param.optional && text == NONE {
+        return Ok(Value::Null);
+    }
+    match param.kind {
+        Kind::Count if text.ends_with('%') && super::extension::takes_percentage(param.name) => {
+            Kind::Share
+                .parse(text)
+                .map(|ratio| Kind::Share.value(ratio))
+        }
+        Kind::Choice(words) => chosen(param, words, text),
+        Kind::Flag => text
+            .parse::<bool>()
+            .map(Value::from)
+            .map_err(|_| format!("expected true or false, found \"{}\"", shorten(text))),
+        Kind::Distribution => text
+            .parse::<Distribution>()
+            .map(|time| Value::from(time.to_string())),
+        Kind::Text => Ok(Value::from(text)),
+        Kind::Any => Ok(serde_json::from_str(text).unwrap_or_else(|_| Value::from(text))),
+        Kind::Names | Kind::Several(_) if text.starts_with('[') => json(text),
+        Kind::Names => Ok(names(text).into_iter().map(Value::from).collect()),
+        Kind::Several(words) => names(text)
+            .into_iter()
+            .map(|word| chosen(param, words, word))
+            .collect(),
+        Kind::Group => part(param, text),
+        Kind::Count
+        | Kind::Factor
+        | Kind::Time
+        | Kind::Share
+        | Kind::Rate
+        | Kind::Bytes
+        | Kind::Money => {
+            let magnitude = param.kind.parse(text)?;
+            within(param.kind, range, magnitude, text)?;
+            Ok(param.kind.value(magnitude))
+        }
+    }
+}
+
+fn chosen(param: &Param, words: &[&str], text: &str) -> Result<Value, String> {
+    let word = super::aliases::canonical_word(param.name, text, words);
+    word.map(Value::from)
+        .ok_or_else(|| unknown("option", text, words.iter().copied()))
+}
+
+/// Names with commas between them.
+fn names(text: &str) -> Vec<&str> {
+    let names = text.split(',').map(str::trim);
+    names.filter(|name| !name.is_empty()).collect()
+}
+
+/// A group of parameters: with its defaults if it has them, or as JSON.
+fn part(param: &Param, text: &str) -> Result<Value, String> {
+    let has_defaults = !(param.optional && param.bare.is_null());
+    if text == DEFAULT && has_defaults {
+        return Ok(param.bare.clone());
+    }
+    if text.starts_with(['{', '[']) {
+        return json(text);
+    }
+    let allowed = match (has_defaults, param.optional) {
+        (true, true) => "default, none",
+        (true, false) => DEFAULT,
+        (false, _) => NONE,
+    };
+    let found = shorten(text);
+    Err(format!(
+        "expected {allowed} or JSON for a group of parameters, found \"{found}\""
+    ))
+}
+
+pub(super) fn json(text: &str) -> Result<Value, String> {
+    super::read_json(text.as_bytes()).map_err(|issues| issues.to_string())
+}
+
+/// Accepts a magnitude within a range.
+pub(super) fn within(
+    kind: Kind,
+    (min, max): (f64, f64),
+    magnitude: f64,
+    text: &str,
+) -> Result<(), String> {
+    // Printing rounds; a slider's end that was printed and typed back must still be allowed.
+    let slack = 1e-9 * max.abs().min(1e9);
+    if magnitude >= min - slack && magnitude <= max + slack {
+        return Ok(());
+    }
+    Err(format!(
+        "expected {} to {}, found {}",
+        kind.print(min),
+        kind.print(max),
+        shorten(text)
+    ))
+}
+
+/// Formats a JSON value for display.
+pub(super) fn print(kind: Kind, value: &Value) -> String {
+    match (kind, value) {
+        (_, Value::Null) => NONE.to_owned(),
+        (_, Value::String(text)) => text.clone(),
+        (Kind::Names | Kind::Several(_), Value::Array(items)) => {
+            let names: Vec<_> = items.iter().filter_map(Value::as_str).collect();
+            if names.iter().any(|name| name.contains(',')) {
+                value.to_string()
+            } else {
+                names.join(", ")
+            }
+        }
+        (_, other) => kind
+            .magnitude(other)
+            .map_or_else(|| other.to_string(), |magnitude| kind.print(magnitude)),
+    }
+}
+
+/// A JSON value as a user would type it.
+pub(crate) fn typed(value: &Value) -> String {
+    value
+        .as_str()
+        .map_or_else(|| value.to_string(), str::to_owned)
+}

@@ -1,0 +1,126 @@
+//! Mode `leader-follower`: one replica takes all writes, see [`netsplit_machines::replication::leader_follower`].
+
+pub(super) mod observer;
+pub(crate) mod options;
+pub mod params;
+
+use std::sync::Arc;
+
+use netsplit_base::params::{Issues, Path};
+use netsplit_base::time::Span;
+use netsplit_base::topology::Auxiliaries;
+use netsplit_engine::driver::MachineSettings;
+use netsplit_engine::vocabulary::MessageKind;
+use netsplit_machines::replication::leader_follower::{self, LeaderFollowerSettings};
+use serde_json::json;
+
+use crate::node_kinds::contract::{Promise, Weakness};
+use crate::stores::ReplicaWork;
+use crate::stores::StoreMode;
+use params::{Acknowledge, LeaderFollower, Reads};
+
+impl StoreMode for LeaderFollower {
+    fn replicas(&self) -> u32 {
+        self.replicas
+    }
+
+    fn auxiliaries(&self) -> Auxiliaries {
+        Auxiliaries {
+            role: "monitor".to_owned(),
+            count: 1,
+            take_calls: false,
+        }
+    }
+
+    fn has_failover_monitor(&self) -> bool {
+        true
+    }
+
+    fn lag(&self) -> Option<Span> {
+        Some(self.lag)
+    }
+
+    fn replica_work(&self) -> ReplicaWork {
+        ReplicaWork::Apply
+    }
+
+    fn messages(&self) -> &'static [MessageKind] {
+        &[
+            MessageKind::Heartbeat,
+            MessageKind::Entries,
+            MessageKind::Acknowledge,
+            MessageKind::Mismatch,
+            MessageKind::Inquiry,
+        ]
+    }
+
+    fn spreads_reads(&self) -> bool {
+        self.reads != Reads::Leader
+    }
+
+    fn check(&self, path: &Path, issues: &mut Issues) {
+        if self.versions.is_some() && self.reads != Reads::Bounded {
+            let reads = self.reads.word();
+            let problem = format!(
+                "expected `reads` to be bounded when `versions` is set, found {reads}; set `reads` to bounded or remove `versions`"
+            );
+            issues.add(&path.child("versions"), problem);
+        }
+        let (timeout, heartbeat) = (self.timeout, self.heartbeat);
+        if timeout < heartbeat + heartbeat {
+            issues.add(
+                &path.child("timeout"),
+                format!(
+                    "expected a failover timeout of at least twice the heartbeat interval of {heartbeat}, found {timeout}"
+                ),
+            );
+        }
+    }
+
+    fn weaknesses(&self) -> Vec<Weakness> {
+        let stale = (self.reads != Reads::Leader).then(|| {
+            let why = match self.reads {
+                Reads::Leader | Reads::Any => "followers serve reads, so a read can miss an acknowledged write",
+                Reads::OwnWrites | Reads::Causal => "followers serve reads with session guarantees only, so a read can miss other users' writes",
+                Reads::Bounded => "followers serve reads that may be stale, up to the staleness bound",
+            };
+            let fix = [("replication.reads", json!("leader"))];
+            Weakness::new(Promise::Fresh, why, &fix)
+        });
+        let lossy = self.acknowledge == Acknowledge::Async || !self.fencing;
+        let lost = lossy.then(|| {
+            let why = "a failover can lose acknowledged writes that no follower had received, or that the old leader accepted during a split brain";
+            let fix = [
+                ("replication.acknowledge", json!("semi-sync")),
+                ("replication.fencing", json!(true)),
+            ];
+            Weakness::new(Promise::Kept, why, &fix)
+        });
+        stale.into_iter().chain(lost).collect()
+    }
+
+    fn machine(&self) -> Arc<dyn MachineSettings> {
+        Arc::new(LeaderFollowerSettings {
+            replicas: self.replicas,
+            acknowledge: match self.acknowledge {
+                Acknowledge::Async => leader_follower::Acknowledge::Async,
+                Acknowledge::SemiSync => leader_follower::Acknowledge::SemiSync,
+                Acknowledge::Sync => leader_follower::Acknowledge::Sync,
+            },
+            lag: self.lag,
+            reads: match self.reads {
+                Reads::Leader => leader_follower::Reads::Leader,
+                Reads::Any => leader_follower::Reads::Any,
+                Reads::OwnWrites => leader_follower::Reads::OwnWrites,
+                Reads::Causal => leader_follower::Reads::Causal,
+                Reads::Bounded => leader_follower::Reads::Bounded,
+            },
+            wait: self.wait,
+            bound: self.bound,
+            versions: self.versions,
+            heartbeat: self.heartbeat,
+            timeout: self.timeout,
+            fencing: self.fencing,
+        })
+    }
+}

@@ -1,0 +1,356 @@
+//! A table of the replicas' logs at one instant.
+//!
+//! It shows only the tail of each log, which is found by scanning the observations backwards. Keyframes therefore need no copy of the logs.
+
+use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::{Moment, NodeTable};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{Observation, Recording};
+use netsplit_engine::vocabulary::{Observed, Status};
+
+use super::LogEntry;
+use super::log_lines::term_of;
+use super::replica_log::{ReplicaLog, ReplicaLogs};
+
+/// The maximum number of indices shown.
+const COLUMNS: u32 = 14;
+
+/// The maximum number of indices shown after the highest commit index.
+const OPEN: u32 = 6;
+
+/// The replicas of a store, and where in a recording they were observed.
+#[derive(Clone, Debug)]
+pub struct Group {
+    /// The first process of the store.
+    first: u32,
+    /// The store's name for a leadership epoch: `term` or `ballot`.
+    term: &'static str,
+    /// For each replica the places of its observations.
+    places: Vec<Vec<u32>>,
+    /// Committed entries, by index from 1: the first that any replica applied there.
+    committed: Vec<Committed>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Committed {
+    at: Instant,
+    entry: LogEntry,
+}
+
+/// The end of a replica's log at a moment.
+struct Tail {
+    /// The index before the first of `entries`.
+    before: u32,
+    entries: Vec<LogEntry>,
+}
+
+/// A replica at a moment.
+#[derive(Clone, Copy)]
+struct Head {
+    /// The last index of its log.
+    last: u32,
+    /// The last applied index.
+    applied: u32,
+}
+
+/// The logs of a node, if it is a store with a leader.
+pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
+    let first = plan.shape.topology.nodes.get(node as usize)?.first;
+    let (shape, _) = plan.led_stores().find(|(group, _)| group.first == first)?;
+    let term = term_of(plan, first);
+    Some(Box::new(Group::new(
+        recording,
+        first,
+        shape.members(),
+        term,
+    )))
+}
+
+impl Group {
+    pub fn new(recording: &Recording, first: u32, replicas: u32, term: &'static str) -> Self {
+        let mut group = Self {
+            first,
+            term,
+            places: vec![Vec::new(); replicas as usize],
+            committed: Vec::new(),
+        };
+        let mut logs = ReplicaLogs::new(first, replicas);
+        for (place, observation) in recording.observations.iter().enumerate() {
+            if let Some(replica) = logs.take(observation) {
+                group.places[replica].push(place as u32);
+                group.commit(observation.at, &logs.all()[replica]);
+            }
+        }
+        group
+    }
+
+    fn commit(&mut self, at: Instant, log: &ReplicaLog) {
+        while (self.committed.len() as u32) < log.applied {
+            let Some(entry) = log.get(self.committed.len() as u32 + 1) else {
+                return;
+            };
+            self.committed.push(Committed { at, entry });
+        }
+    }
+
+    /// The entry that was committed at an index by a moment.
+    fn committed(&self, at: Instant, index: u32) -> Option<LogEntry> {
+        let committed = self.committed.get(index as usize - 1)?;
+        (committed.at <= at).then_some(committed.entry)
+    }
+
+    /// Observations of a replica up to a moment, the latest first.
+    fn backwards<'a>(
+        &'a self,
+        recording: &'a Recording,
+        replica: usize,
+        at: Instant,
+    ) -> impl Iterator<Item = &'a Observed> {
+        let observed =
+            |place: &u32| -> &'a Observation { &recording.observations[*place as usize] };
+        let places = &self.places[replica];
+        let until = places.partition_point(|place| observed(place).at <= at);
+        places[..until]
+            .iter()
+            .rev()
+            .map(move |place| &observed(place).what)
+    }
+
+    fn head(&self, recording: &Recording, replica: usize, at: Instant) -> Head {
+        let (mut last, mut applied) = (None, None);
+        for what in self.backwards(recording, replica, at) {
+            match *what {
+                Observed::Appended { index, .. } | Observed::Installed { index, .. } => {
+                    last = last.or(Some(index));
+                }
+                Observed::Truncated { after } => last = last.or(Some(after)),
+                Observed::Applied { index } => applied = applied.or(Some(index)),
+                Observed::Crashed { after } => {
+                    last = last.or(Some(after));
+                    applied = applied.or(Some(0));
+                }
+                _ => {}
+            }
+            if last.is_some() && applied.is_some() {
+                break;
+            }
+        }
+        Head {
+            last: last.unwrap_or(0),
+            applied: applied.unwrap_or(0),
+        }
+    }
+
+    /// The entries of a replica after an index, up to the last one that it has.
+    fn tail(&self, recording: &Recording, replica: usize, at: Instant, before: u32) -> Tail {
+        let last = self.head(recording, replica, at).last;
+        let mut missing = last;
+        let mut entries = Vec::new();
+        for what in self.backwards(recording, replica, at) {
+            if missing <= before {
+                break;
+            }
+            // A state stands for this entry and all before, which are committed.
+            if let Observed::Installed { index, .. } = *what
+                && index == missing
+            {
+                let committed = |index| Some(self.committed.get(index as usize)?.entry);
+                let rest = (before..missing).rev().map(committed);
+                entries.extend(rest.map(Option::unwrap_or_default));
+                missing = before;
+            }
+            // Entries that were dropped later have a higher index, or one that is found already.
+            if let Observed::Appended {
+                index,
+                term,
+                key,
+                value,
+            } = *what
+                && index == missing
+            {
+                entries.push(LogEntry { term, key, value });
+                missing -= 1;
+            }
+        }
+        entries.reverse();
+        Tail { before, entries }
+    }
+
+    /// The first index at which the log of a replica has something else than was committed there.
+    fn first_conflict(
+        &self,
+        recording: &Recording,
+        replica: usize,
+        head: Head,
+        at: Instant,
+    ) -> Option<u32> {
+        let tail = self.tail(recording, replica, at, head.applied);
+        (head.applied + 1..=head.last).find(|index| {
+            let committed = self.committed(at, *index);
+            committed.is_some() && committed != tail.get(*index)
+        })
+    }
+
+    /// The first index to show, so that the first conflict, or else the end of the log, is in view.
+    fn first_column(&self, recording: &Recording, heads: &[Head], at: Instant) -> u32 {
+        let applied = heads.iter().map(|head| head.applied).max().unwrap_or(0);
+        let last = heads.iter().map(|head| head.last).max().unwrap_or(0);
+        let first = (last.min(applied + OPEN) + 1).saturating_sub(COLUMNS);
+        let conflicts = heads.iter().enumerate();
+        let conflict = conflicts
+            .filter_map(|(replica, head)| self.first_conflict(recording, replica, *head, at))
+            .min();
+        conflict
+            .map_or(first, |index| first.min(index.saturating_sub(2)))
+            .max(1)
+    }
+}
+
+/// The visible part of each replica's log.
+#[derive(Debug)]
+pub struct VisibleLogs {
+    /// The first visible index.
+    pub first: u32,
+    /// The index to keep in view: the first conflict, or else the highest commit index.
+    pub focus: u32,
+    /// The log of each replica.
+    pub replicas: Vec<VisibleLog>,
+}
+
+/// The visible part of one replica's log.
+#[derive(Debug)]
+pub struct VisibleLog {
+    /// The term and the style of each entry.
+    pub entries: Vec<(u32, Tone)>,
+    /// The index of the last entry.
+    pub last: u32,
+    /// The commit index.
+    pub applied: u32,
+}
+
+impl Group {
+    /// The visible part of each log at an instant.
+    pub fn visible(&self, moment: &Moment<'_>) -> VisibleLogs {
+        let (recording, at) = (moment.recording, moment.at);
+        let head = |replica| self.head(recording, replica, at);
+        let heads: Vec<_> = (0..self.places.len()).map(head).collect();
+        let first = self.first_column(recording, &heads, at);
+        let mut focus = heads.iter().map(|head| head.applied).max().unwrap_or(0);
+        let mut replicas = Vec::new();
+        for (replica, head) in heads.into_iter().enumerate() {
+            let runs = moment.status(self.first + replica as u32) == Status::Up;
+            let (tail, mut entries) = (self.tail(recording, replica, at, first - 1), Vec::new());
+            for (index, entry) in (first..first + COLUMNS).zip(tail.entries) {
+                let tone = cell(self, at, index, entry, (head, runs)).tone;
+                if tone == Tone::Bad {
+                    focus = focus.min(index);
+                }
+                entries.push((entry.term, tone));
+            }
+            let (last, applied) = (head.last, head.applied);
+            replicas.push(VisibleLog {
+                entries,
+                last,
+                applied,
+            });
+        }
+        VisibleLogs {
+            first,
+            focus,
+            replicas,
+        }
+    }
+}
+
+impl Tail {
+    fn get(&self, index: u32) -> Option<LogEntry> {
+        let place = index.checked_sub(self.before + 1)?;
+        self.entries.get(place as usize).copied()
+    }
+}
+
+impl NodeTable for Group {
+    fn at(&self, moment: &Moment<'_>) -> StateTable {
+        let (recording, at) = (moment.recording, moment.at);
+        let replicas = 0..self.places.len();
+        let head = |replica| self.head(recording, replica, at);
+        let heads: Vec<_> = replicas.map(head).collect();
+        let first = self.first_column(recording, &heads, at);
+        let last = heads.iter().map(|head| head.last).max().unwrap_or(0);
+        let columns = first..=last.min(first + COLUMNS - 1);
+        let mut rows = vec![indices(columns.clone())];
+        for (replica, head) in heads.iter().enumerate() {
+            let process = self.first + replica as u32;
+            let runs = moment.status(process) == Status::Up;
+            let tail = self.tail(recording, replica, at, first - 1);
+            let cell = |index| match tail.get(index) {
+                Some(entry) => cell(self, at, index, entry, (*head, runs)),
+                None => Cell::default(),
+            };
+            rows.push(StateTableRow {
+                label: moment.name(process).to_owned(),
+                cells: columns.clone().map(cell).collect(),
+            });
+        }
+        StateTable {
+            title: "Logs".to_owned(),
+            help: "Each row is a replica's log, and each column is a log index. Each cell shows the value that a log entry writes, or a dot if the entry writes nothing. Log entries from the same leader term have the same shade. Green entries are committed, amber entries are not known to be committed, and red entries conflict with a committed entry."
+                .to_owned(),
+            rows,
+        }
+    }
+}
+
+/// The row above the logs.
+fn indices(columns: std::ops::RangeInclusive<u32>) -> StateTableRow {
+    let cell = |index: u32| Cell {
+        text: index.to_string(),
+        says: format!("index {index}"),
+        ..Cell::default()
+    };
+    StateTableRow {
+        label: "index".to_owned(),
+        cells: columns.map(cell).collect(),
+    }
+}
+
+fn cell(
+    group: &Group,
+    at: Instant,
+    index: u32,
+    entry: LogEntry,
+    (head, runs): (Head, bool),
+) -> Cell {
+    let other = group
+        .committed(at, index)
+        .filter(|committed| *committed != entry);
+    let (tone, known) = match other {
+        Some(other) => {
+            let says = format!(
+                "but conflicts with committed entry {index} of {} {}: {}",
+                group.term,
+                other.term,
+                other.says()
+            );
+            (Tone::Bad, says)
+        }
+        None if index <= head.applied => (Tone::Good, "committed".to_owned()),
+        None if runs => (Tone::Busy, "not known to be committed".to_owned()),
+        None => (Tone::Plain, "stored on disk".to_owned()),
+    };
+    Cell {
+        text: match entry.value {
+            0 => "\u{b7}".to_owned(),
+            value => value.to_string(),
+        },
+        says: format!(
+            "entry {index} of {} {}: {}, {known}",
+            group.term,
+            entry.term,
+            entry.says()
+        ),
+        group: entry.term,
+        tone,
+    }
+}

@@ -1,0 +1,91 @@
+//! Observations of stores with a leader and a log: leader changes, leaderless time and replica logs.
+//!
+//! A replica's log is rebuilt from the records that it persists, which are never sampled. The checkers therefore see what a crash lost
+//! without inspecting the state machine.
+
+mod guarantees;
+#[doc(hidden)]
+pub(crate) mod invariants;
+mod leaders;
+mod log_lines;
+#[doc(hidden)]
+pub(crate) mod logs;
+mod losses;
+mod replica_log;
+
+pub(super) use guarantees::judge;
+pub(super) use invariants::InvariantChecker;
+pub(crate) use losses::final_log;
+pub use netsplit_engine::protocols::LogEntry;
+pub use replica_log::{ReplicaLog, ReplicaLogs};
+
+use netsplit_base::summary::Better;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    LossDefinition, MetricDefinition, Observer, Shown, TimelineDefinition, no_note,
+};
+use netsplit_engine::plan::Plan;
+
+use leaders::{Leaderless, longest};
+
+/// Stores with a leader.
+pub(super) const LEADERSHIP: Observer = Observer {
+    metrics: &METRICS,
+    verdicts: &guarantees::VERDICTS,
+    timelines: &[TimelineDefinition {
+        applies: has_leader,
+        find: leaders::timelines,
+    }],
+    losses: &[LossDefinition {
+        applies: has_leader,
+        find: losses::find,
+    }],
+    tables: &[logs::of],
+    tells: &[log_lines::tell],
+    marks: &[log_lines::mark],
+    ..Observer::NONE
+};
+
+const METRICS: [MetricDefinition; 3] = [
+    MetricDefinition {
+        id: "leaderless",
+        name: "Time without a leader",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Total time in the measurement window during which a store had no working leader. A leader counts as working only while it is running and can reach a quorum. If there are several stores, the longest time without a leader is reported.",
+        applies: has_leader,
+        measure: |facts| longest(facts, Leaderless::in_all),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "first_leader",
+        name: "Time to first leader",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Time from the start of the measurement window until a store first has a leader. If the store never elects a leader, the whole length of the measurement window is reported. If there are several stores, the longest wait for a first leader is reported.",
+        applies: has_leader,
+        measure: |facts| longest(facts, Leaderless::at_first),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "terms",
+        name: "Terms",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Number of leader terms (ballots in Multi-Paxos) started during the run. A new term starts with each election attempt or leader appointment.",
+        applies: has_leader,
+        measure: leaders::terms,
+        note: no_note,
+    },
+];
+
+/// True if a replica leads any store.
+fn has_leader(plan: &Plan) -> bool {
+    plan.led_stores().next().is_some()
+}

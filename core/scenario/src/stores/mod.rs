@@ -1,0 +1,78 @@
+//! Replication modes of stores, and their parameters.
+//!
+//! Each folder holds one mode's parameters, validation and observers.
+//!
+//! A mode is registered twice: as a variant of [`Replication`], which names it in scenarios, and here. Other code
+//! calls [`of`] for a mode's capabilities, and reads [`OBSERVERS`] for its metrics and verdicts.
+
+pub mod leader_follower;
+pub mod leadership;
+pub(crate) mod mode;
+pub mod multi_leader;
+pub mod multi_paxos;
+pub mod paxos;
+pub mod quorum;
+pub mod raft;
+pub mod single;
+
+pub(crate) use leader_follower::options::{check_followers, with_min_in_sync};
+pub(crate) use mode::counted;
+pub use mode::{ReplicaWork, StoreMode};
+pub(crate) use quorum::observer::stranded_writes;
+// Durability and idempotency keys are the same in a database, whatever its replication mode.
+pub(crate) use single::keys::Keys;
+pub(crate) use single::params::{Durability, Idempotency};
+
+use netsplit_engine::observer::Observer;
+use serde_json::json;
+
+use crate::node_kinds::contract::{Promise, Weakness};
+use crate::scenario::Replication;
+
+/// The observers (metric, check and chart definitions) of all replication modes.
+pub const OBSERVERS: &[Observer] = &[
+    leadership::LEADERSHIP,
+    raft::observer::RAFT,
+    paxos::observer::PAXOS,
+    quorum::observer::QUORUM,
+    leader_follower::observer::LEADER_FOLLOWER,
+    multi_leader::observer::MULTI_LEADER,
+];
+
+/// Returns the [`StoreMode`] implementation for a store's replication settings.
+pub fn of(replication: &Replication) -> &dyn StoreMode {
+    match replication {
+        Replication::Single(mode) => mode,
+        Replication::Raft(mode) => mode,
+        Replication::MultiPaxos(mode) => mode,
+        Replication::Paxos(mode) => mode,
+        Replication::Quorum(mode) => mode,
+        Replication::LeaderFollower(mode) => mode,
+        Replication::MultiLeader(mode) => mode,
+    }
+}
+
+/// The size of a majority quorum.
+fn majority(replicas: u32) -> u32 {
+    replicas / 2 + 1
+}
+
+/// The weakness of a majority quorum with an even replica count. The fix adds a replica.
+fn even_replicas(replicas: u32) -> Option<Weakness> {
+    let fix = [("replication.replicas", json!(replicas + 1))];
+    even_majority(replicas).map(|why| Weakness::new(Promise::Spare, why, &fix))
+}
+
+/// Why an even number of replicas is of little use where a majority decides.
+fn even_majority(replicas: u32) -> Option<String> {
+    let needed = majority(replicas);
+    let spare = replicas - needed;
+    match replicas {
+        2 => Some("with two replicas, a majority needs both, so one failure stops the store and availability is lower than with a single replica".to_owned()),
+        even if even % 2 == 0 => Some(format!(
+            "{even} replicas need a majority of {needed}, so they tolerate no more failures ({spare}) than {} replicas do",
+            even - 1
+        )),
+        _ => None,
+    }
+}

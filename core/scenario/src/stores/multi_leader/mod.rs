@@ -1,0 +1,95 @@
+//! Mode `multi-leader`: every replica takes writes, see [`netsplit_machines::replication::multi_leader`].
+
+pub(super) mod observer;
+pub mod params;
+
+use std::sync::Arc;
+
+use netsplit_base::params::{Issues, Path, listed};
+use netsplit_base::time::Span;
+use netsplit_engine::driver::MachineSettings;
+use netsplit_engine::vocabulary::MessageKind;
+use netsplit_machines::replication::multi_leader::{self, MultiLeaderSettings};
+use serde_json::json;
+
+use crate::node_kinds::contract::{Promise, Weakness};
+use crate::stores::ReplicaWork;
+use crate::stores::StoreMode;
+use params::{Conflicts, Data, MultiLeader};
+
+impl StoreMode for MultiLeader {
+    fn replicas(&self) -> u32 {
+        self.replicas
+    }
+
+    fn lag(&self) -> Option<Span> {
+        Some(self.lag)
+    }
+
+    fn replica_work(&self) -> ReplicaWork {
+        ReplicaWork::Apply
+    }
+
+    fn messages(&self) -> &'static [MessageKind] {
+        &[MessageKind::Entries, MessageKind::Digest]
+    }
+
+    fn cannot_compare(&self) -> Option<&'static str> {
+        Some(
+            "multi-leader stores do not support compare-and-set, because another replica can accept a concurrent write; use mode `single`, `raft` or `leader-follower`",
+        )
+    }
+
+    fn check(&self, path: &Path, issues: &mut Issues) {
+        let allowed = self.data.resolutions();
+        if !allowed.contains(&self.conflicts) {
+            let (found, data) = (self.conflicts.word(), self.data.word());
+            let allowed = listed(allowed.map(Conflicts::word));
+            let problem = format!("expected one of {allowed} for a {data}, found {found}");
+            issues.add(&path.child("conflicts"), problem);
+        }
+    }
+
+    fn weaknesses(&self) -> Vec<Weakness> {
+        // No parameter of this mode mends the first: it is its price.
+        let odd = (self.replicas | 1).max(3);
+        let other = [("replication", json!({ "mode": "raft", "replicas": odd }))];
+        let why = "each replica serves reads locally, so a read can miss recent writes from other replicas";
+        let late = Weakness::new(Promise::Fresh, why, &other);
+        let loses = matches!(self.conflicts, Conflicts::LastWriteWins | Conflicts::Merge);
+        let lost = loses.then(|| {
+            let why = "conflict resolution can silently discard one of two concurrent writes";
+            let keeps = match self.data {
+                Data::Register => Conflicts::Siblings,
+                Data::Counter | Data::Set => Conflicts::Crdt,
+            };
+            let fix = [("replication.conflicts", json!(keeps.word()))];
+            Weakness::new(Promise::Kept, why, &fix)
+        });
+        [late].into_iter().chain(lost).collect()
+    }
+
+    fn machine(&self) -> Arc<dyn MachineSettings> {
+        Arc::new(MultiLeaderSettings {
+            replicas: self.replicas,
+            data: match self.data {
+                Data::Register => multi_leader::Data::Register,
+                Data::Counter => multi_leader::Data::Counter,
+                Data::Set => multi_leader::Data::Set,
+            },
+            conflicts: match self.conflicts {
+                Conflicts::LastWriteWins => multi_leader::Conflicts::LastWriteWins,
+                Conflicts::Siblings | Conflicts::Merge => multi_leader::Conflicts::Siblings,
+                Conflicts::Crdt => multi_leader::Conflicts::Crdt,
+                Conflicts::Union => multi_leader::Conflicts::Union,
+            },
+            hybrid_clock: self.hybrid_clock,
+            causal: self.causal,
+            sessions: self.sessions || self.dependencies,
+            dependencies: self.dependencies,
+            wait: self.wait,
+            lag: self.lag,
+            exchange: self.exchange,
+        })
+    }
+}

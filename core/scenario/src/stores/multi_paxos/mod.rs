@@ -1,0 +1,101 @@
+//! Mode `multi-paxos`: a stable leader with flexible quorums, see [`netsplit_machines::consensus::multi_paxos`].
+
+pub mod params;
+
+use std::sync::Arc;
+
+use netsplit_base::params::{Issues, Path};
+use netsplit_engine::driver::MachineSettings;
+use netsplit_engine::vocabulary::MessageKind;
+use netsplit_machines::consensus::multi_paxos::Parameters;
+use netsplit_machines::consensus::quorum::majority;
+use serde_json::json;
+
+use crate::node_kinds::contract::{Promise, Weakness};
+use crate::stores::{StoreMode, even_replicas};
+use params::{MultiPaxos, Reads};
+
+impl MultiPaxos {
+    /// Sizes of the election quorum and of the commit quorum.
+    fn quorums(&self) -> (u32, u32) {
+        let majority = majority(self.replicas.into()) as u32;
+        let commit = self.commit_quorum.unwrap_or(majority);
+        let smallest = (self.replicas + 1).saturating_sub(commit).max(1);
+        (self.election_quorum.unwrap_or(smallest), commit)
+    }
+}
+
+impl StoreMode for MultiPaxos {
+    fn replicas(&self) -> u32 {
+        self.replicas
+    }
+
+    fn messages(&self) -> &'static [MessageKind] {
+        &[
+            MessageKind::Prepare,
+            MessageKind::Promise,
+            MessageKind::Accept,
+            MessageKind::Accepted,
+            MessageKind::Heartbeat,
+            MessageKind::Mismatch,
+            MessageKind::Overtaken,
+        ]
+    }
+
+    /// Each call is a client session in the log, so its retries are deduplicated.
+    fn remembers_requests(&self) -> bool {
+        true
+    }
+
+    fn spreads_reads(&self) -> bool {
+        self.reads == Reads::Causal
+    }
+
+    /// An even replica count is not a weakness with flexible quorums.
+    fn weaknesses(&self) -> Vec<Weakness> {
+        let stale = (self.reads == Reads::Causal).then(|| {
+            let why = "causal reads reflect a client's own session, but can miss recent writes by other clients";
+            let fix = [("replication.reads", json!("leader"))];
+            Weakness::new(Promise::Fresh, why, &fix)
+        });
+        let majorities = self.commit_quorum.is_none() && self.election_quorum.is_none();
+        let even = even_replicas(self.replicas).filter(|_| majorities);
+        stale.into_iter().chain(even).collect()
+    }
+
+    /// Reports quorums that exceed the replica count or do not intersect.
+    fn check(&self, path: &Path, issues: &mut Issues) {
+        let replicas = self.replicas;
+        let (election, commit) = self.quorums();
+        for (name, found) in [("commit_quorum", commit), ("election_quorum", election)] {
+            if found > replicas {
+                let allowed =
+                    format!("expected a quorum size of 1 to {replicas} (the number of replicas)");
+                issues.add(&path.child(name), format!("{allowed}, found {found}"));
+            }
+        }
+        if election + commit <= replicas {
+            let least = replicas + 1 - commit;
+            issues.add(
+                &path.child("election_quorum"),
+                format!(
+                    "expected an election quorum of at least {least}, found {election}; every election quorum must overlap every commit quorum ({commit} of {replicas} replicas)"
+                ),
+            );
+        }
+    }
+
+    fn machine(&self) -> Arc<dyn MachineSettings> {
+        let (election_quorum, commit_quorum) = self.quorums();
+        Arc::new(Parameters {
+            replicas: self.replicas,
+            election_quorum,
+            commit_quorum,
+            election_min: self.election_timeout,
+            election_max: self.election_timeout + self.election_spread,
+            heartbeat: self.heartbeat,
+            batch: self.batch,
+            follower_reads: self.reads == Reads::Causal,
+        })
+    }
+}

@@ -1,0 +1,60 @@
+//! Mode `paxos`: leaderless consensus on each log entry, see [`netsplit_machines::consensus::paxos`].
+
+pub(crate) mod observer;
+pub mod params;
+
+use std::sync::Arc;
+
+use netsplit_base::topology::Auxiliaries;
+use netsplit_engine::driver::MachineSettings;
+use netsplit_engine::vocabulary::MessageKind;
+use netsplit_machines::consensus::paxos::Parameters;
+
+use crate::node_kinds::contract::Weakness;
+use crate::stores::{StoreMode, even_replicas};
+use params::Paxos;
+
+impl StoreMode for Paxos {
+    fn replicas(&self) -> u32 {
+        self.replicas
+    }
+
+    fn auxiliaries(&self) -> Auxiliaries {
+        Auxiliaries {
+            role: "proposer".to_owned(),
+            count: self.proposers,
+            take_calls: true,
+        }
+    }
+
+    fn messages(&self) -> &'static [MessageKind] {
+        &[
+            MessageKind::Prepare,
+            MessageKind::Promise,
+            MessageKind::Accept,
+            MessageKind::Accepted,
+            MessageKind::Overtaken,
+            MessageKind::Decided,
+            MessageKind::Inquiry,
+        ]
+    }
+
+    /// Each call is a client session in the log, so its retries are deduplicated.
+    fn remembers_requests(&self) -> bool {
+        true
+    }
+
+    fn weaknesses(&self) -> Vec<Weakness> {
+        even_replicas(self.replicas).into_iter().collect()
+    }
+
+    fn machine(&self) -> Arc<dyn MachineSettings> {
+        Arc::new(Parameters {
+            acceptors: self.replicas,
+            processes: self.replicas + self.proposers,
+            backoff: self.backoff,
+            timeout: self.timeout,
+            batch: self.batch,
+        })
+    }
+}

@@ -1,0 +1,123 @@
+//! Paxos metrics and verdicts: ballots, duelling proposers and agreement.
+
+pub(crate) mod decrees;
+mod guarantees;
+mod log_lines;
+mod table;
+
+use netsplit_base::summary::Better;
+use netsplit_base::time::Span;
+use netsplit_base::topology::NodeShape;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    Derived, Facts, MetricDefinition, Observer, Shown, VerdictDefinition, no_note, share,
+};
+use netsplit_engine::plan::Plan;
+use netsplit_machines::consensus::paxos::Parameters;
+
+use decrees::Decree;
+pub(crate) use decrees::Decrees;
+
+/// The observer of leaderless Paxos stores.
+pub(in crate::stores) const PAXOS: Observer = Observer {
+    metrics: &METRICS,
+    verdicts: &[VerdictDefinition {
+        id: "one-value",
+        name: "Paxos agreement",
+        applies: is_there,
+        check: guarantees::one_value,
+    }],
+    tables: &[table::of],
+    tells: &[log_lines::tell],
+    ..Observer::NONE
+};
+
+const METRICS: [MetricDefinition; 3] = [
+    MetricDefinition {
+        id: "ballots",
+        name: "Ballots per slot",
+        unit: Unit::Times,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Mean number of Paxos ballots needed to choose the value of a log slot, for slots started in the measurement window. Without competing proposers, each log slot needs only 1 ballot. If a log slot has no chosen value yet, the metric counts the Paxos ballots started for that slot so far.",
+        applies: is_there,
+        measure: |facts| {
+            let measured = facts.get::<All>().measured(facts);
+            let ballots = measured.iter().map(Decree::ballots).sum::<usize>();
+            share(ballots as u64, measured.len() as u64)
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "contested",
+        name: "Contested slots",
+        unit: Unit::Share,
+        better: Better::Lower,
+        shown: Shown::First,
+        line: None,
+        text: "Percentage of the Paxos log slots started in the measurement window for which two or more proposers competed.",
+        applies: is_there,
+        measure: |facts| {
+            let measured = facts.get::<All>().measured(facts);
+            let contested = measured.iter().filter(|decree| decree.is_contested());
+            share(contested.count() as u64, measured.len() as u64)
+        },
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "longest_decree",
+        name: "Longest time to decide",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Longest time from a log slot's first ballot until its value was chosen. If Paxos never chooses a value for a slot, the time to decide is measured until the run ends.",
+        applies: is_there,
+        measure: |facts| {
+            let measured = facts.get::<All>().measured(facts);
+            let times = measured
+                .iter()
+                .map(|decree| decree.takes(facts.recording.end));
+            times.max().map(Span::as_secs)
+        },
+        note: no_note,
+    },
+];
+
+fn stores(plan: &Plan) -> impl Iterator<Item = (&NodeShape, &Parameters)> {
+    plan.nodes_with::<Parameters>()
+}
+
+fn is_there(plan: &Plan) -> bool {
+    stores(plan).next().is_some()
+}
+
+/// The decrees of every such store, each with its label.
+struct All(Vec<(String, Decrees)>);
+
+impl Derived for All {
+    fn of(facts: &Facts<'_>) -> Self {
+        let stores = stores(facts.plan).map(|(store, parameters)| {
+            let mut decrees = Decrees::new(store.first, parameters.acceptors);
+            for seen in facts.observations_of(store) {
+                decrees.take(seen);
+            }
+            (store.label.clone(), decrees)
+        });
+        Self(stores.collect())
+    }
+}
+
+impl All {
+    /// Decrees whose first ballot began in the measured window.
+    fn measured(&self, facts: &Facts<'_>) -> Vec<Decree> {
+        let (from, to) = facts.window();
+        let all = self.0.iter().flat_map(|(_, store)| store.all());
+        let measured = all.filter(|decree| {
+            let begun = decree.begun();
+            begun.is_some_and(|at| (from..to).contains(&at))
+        });
+        measured.cloned().collect()
+    }
+}

@@ -1,0 +1,200 @@
+//! Mode `quorum`: replicas without a leader, see [`netsplit_machines::replication::quorum`].
+
+pub(crate) mod observer;
+pub mod params;
+
+use std::sync::Arc;
+
+use netsplit_base::internal::SortedSet;
+use netsplit_base::params::{Issues, Path, shorten};
+use netsplit_base::topology::Auxiliaries;
+use netsplit_engine::driver::MachineSettings;
+use netsplit_engine::vocabulary::MessageKind;
+use netsplit_machines::replication::quorum::{QuorumSettings, Regions};
+use serde_json::json;
+
+use crate::node_kinds::contract::{Promise, Weakness};
+use crate::stores::ReplicaWork;
+use crate::stores::{StoreMode, even_majority, majority};
+use params::Quorum;
+
+impl StoreMode for Quorum {
+    fn replicas(&self) -> u32 {
+        self.replicas
+    }
+
+    fn auxiliaries(&self) -> Auxiliaries {
+        if self.spares > 0 {
+            return Auxiliaries {
+                role: "spare".to_owned(),
+                count: self.spares,
+                take_calls: false,
+            };
+        }
+        Auxiliaries {
+            role: "coordinator".to_owned(),
+            count: self.coordinators,
+            take_calls: true,
+        }
+    }
+
+    fn replica_work(&self) -> ReplicaWork {
+        ReplicaWork::Serve
+    }
+
+    fn messages(&self) -> &'static [MessageKind] {
+        &[
+            MessageKind::Write,
+            MessageKind::Acknowledge,
+            MessageKind::Read,
+            MessageKind::Value,
+            MessageKind::Hint,
+            MessageKind::Digest,
+        ]
+    }
+
+    fn cannot_compare(&self) -> Option<&'static str> {
+        Some(
+            "quorum stores do not support compare-and-set, because ordering concurrent writes needs consensus; use mode `single` or `raft`",
+        )
+    }
+
+    /// Reports quorums that exceed the replica count.
+    fn check(&self, path: &Path, issues: &mut Issues) {
+        let replicas = self.replicas;
+        for (name, found) in [("write", self.write), ("read", self.read)] {
+            if found > replicas {
+                issues.add(
+                    &path.child(name),
+                    format!("expected a value from 1 to {replicas} (the number of replicas), found {found}"),
+                );
+            }
+        }
+        let (spares, coordinators) = (self.spares, self.coordinators);
+        if spares > 0 && coordinators > 0 {
+            issues.add(
+                &path.child("spares"),
+                format!("expected either spare nodes or dedicated coordinators, found both (`spares` is {spares}, `coordinators` is {coordinators}); set one of them to 0"),
+            );
+        }
+    }
+
+    fn weaknesses(&self) -> Vec<Weakness> {
+        [self.missed_writes(), self.races(), self.without_spare()]
+            .into_iter()
+            .flatten()
+            .collect()
+    }
+
+    /// Each region has to have quorums of its own.
+    fn check_zones(&self, zones: &[String], path: &Path, issues: &mut Issues) {
+        let regions = |processes| (0..processes).map(|process| region_of(zones, process));
+        let all: SortedSet<_> = regions(self.replicas + self.coordinators).collect();
+        for region in all.into_iter().filter(|_| self.local) {
+            let replicas = regions(self.replicas).filter(|other| *other == region);
+            let count = replicas.count() as u32;
+            for (name, found) in [("write", self.write), ("read", self.read)] {
+                if found > count {
+                    let problem = format!(
+                        "expected a local quorum of 1 to {count} (the number of replicas in {}), found {found}",
+                        shorten(region)
+                    );
+                    issues.add(&path.child(name), problem);
+                }
+            }
+        }
+    }
+
+    fn machine(&self) -> Arc<dyn MachineSettings> {
+        self.machine_in(&[])
+    }
+
+    fn machine_in(&self, zones: &[String]) -> Arc<dyn MachineSettings> {
+        let processes = self.replicas + self.spares.max(self.coordinators);
+        let regions = (0..processes).map(|process| region_of(zones, process));
+        Arc::new(QuorumSettings {
+            replicas: self.replicas,
+            write: self.write,
+            read: self.read,
+            read_repair: self.read_repair,
+            write_back: self.write_back,
+            read_before_write: self.read_before_write,
+            sessions: self.sessions || self.dependencies,
+            dependencies: self.dependencies,
+            timeout: self.timeout,
+            spares: self.spares,
+            patience: self.patience,
+            handoff: self.handoff,
+            anti_entropy: self.anti_entropy,
+            regions: Regions::of(regions.filter(|_| self.local)),
+        })
+    }
+}
+
+/// The region of a process: zones are given out in turn.
+fn region_of(zones: &[String], process: u32) -> &str {
+    let zone = zones.get(process as usize % zones.len().max(1));
+    let region = zone.and_then(|zone| zone.split_once('/'));
+    region.map_or("", |(region, _)| region)
+}
+
+impl Quorum {
+    fn missed_writes(&self) -> Option<Weakness> {
+        let (n, w, r) = (self.replicas, self.write, self.read);
+        if self.spares > 0 && w + r > n {
+            let why = "sloppy quorums count spare nodes in place of unreachable replicas, so a read quorum can miss the latest write";
+            let fix = [("replication.spares", json!(0))];
+            return Some(Weakness::new(Promise::Fresh, why, &fix));
+        }
+        if self.local {
+            let why = "a local quorum can miss writes that another region has just acknowledged";
+            let fix = [("replication.local", json!(false))];
+            return Some(Weakness::new(Promise::Fresh, why, &fix));
+        }
+        (w + r <= n).then(|| {
+            let why = format!(
+                "W + R = {} does not exceed N = {n}, so a read quorum of {r} can miss the latest write",
+                w + r
+            );
+            // Not by all of them: then one failure would stop the reads.
+            let write = w.max(majority(n));
+            let fix = [
+                ("replication.write", json!(write)),
+                ("replication.read", json!(n + 1 - write)),
+            ];
+            Weakness::new(Promise::Fresh, why, &fix)
+        })
+    }
+
+    /// Overlap is not enough while a write is in flight, or where clocks differ (Attiya, Bar-Noy and Dolev 1995).
+    fn races(&self) -> Option<Weakness> {
+        (!self.write_back || !self.read_before_write).then(|| {
+            let why = "during a write, one read can return the new value and a later read the old value; clock skew can also reorder writes";
+            let fix = [
+                ("replication.write_back", json!(true)),
+                ("replication.read_before_write", json!(true)),
+            ];
+            Weakness::new(Promise::InOrder, why, &fix)
+        })
+    }
+
+    fn without_spare(&self) -> Option<Weakness> {
+        let (n, needed) = (self.replicas, self.write.max(self.read));
+        let why = if n > 1 && needed == n {
+            Some(format!(
+                "a quorum needs {needed} of {n} replicas, so a single failure makes it unavailable"
+            ))
+        } else {
+            even_majority(n).filter(|_| needed == majority(n))
+        };
+        why.map(|why| {
+            let odd = n + 1 - n % 2;
+            let fix = [
+                ("replication.replicas", json!(odd)),
+                ("replication.write", json!(majority(odd))),
+                ("replication.read", json!(majority(odd))),
+            ];
+            Weakness::new(Promise::Spare, why, &fix)
+        })
+    }
+}

@@ -1,0 +1,153 @@
+//! Predicts the probability of a fresh read by the age of the last write, from a store's link and disk latencies.
+//!
+//! The model ignores faults, repair and overlapping writes, which explain any difference from the measured curve.
+
+use netsplit_base::luck::{Draw, DrawKey, Entity, Luck, Purpose, Sampler, Seed};
+use netsplit_base::time::Span;
+use netsplit_base::topology::NodeShape;
+use netsplit_engine::driver::Job;
+use netsplit_engine::kernel::LinkProfile;
+use netsplit_engine::observer::ExpectationDefinition;
+use netsplit_engine::plan::{NodeSettings, Op, Plan};
+use netsplit_engine::vocabulary::MessageKind;
+use netsplit_machines::replication::quorum::{QuorumSettings, Trip, fresh_after};
+
+/// Number of Monte Carlo trials, each a write followed by a read.
+const PAIRS: u64 = 1_000;
+
+/// Draws reserved per trial. It needs at most 103: two coordinators, two client latencies, and eleven for each of nine replicas.
+const DRAWS: u64 = 128;
+
+/// The entity that keys the model's random draws.
+const LUCK: Entity = Entity::named("expected");
+
+/// The model beside the curve of fresh reads, where one store has quorums.
+pub(super) const FRESHNESS: ExpectationDefinition = ExpectationDefinition {
+    curve: "freshness",
+    name: "dashed: predicted from network and disk latency",
+    says: "The dashed line is the prediction of the WARS staleness model (Bailis et al. 2012), from 1,000 samples of network, processing and disk latency. The predicted staleness ignores queueing, faults, read repair and later writes.",
+    applies: |plan| super::stores(plan).count() == 1,
+    values: |facts, ages| {
+        let model = super::stores(facts.plan)
+            .next()
+            .and_then(|(node, settings)| Model::new(facts.plan, node, *settings));
+        model.map_or_else(Vec::new, |model| model.shares(ages))
+    },
+};
+
+/// A quorum store and its routes.
+struct Model<'a> {
+    plan: &'a Plan,
+    settings: QuorumSettings,
+    /// The route between its processes, and the one that its callers take.
+    peers: usize,
+    calls: usize,
+    node: &'a NodeSettings,
+}
+
+/// Draws of one pair.
+struct Dice {
+    luck: Luck,
+    next: u64,
+}
+
+impl Dice {
+    fn draw(&mut self) -> Draw {
+        self.next += 1;
+        let key = DrawKey::ordinal(self.next);
+        self.luck.draw(LUCK, Purpose::Latency, key)
+    }
+
+    fn sample(&mut self, sampler: &Sampler) -> Span {
+        sampler.sample(self.draw())
+    }
+}
+
+impl<'a> Model<'a> {
+    fn new(plan: &'a Plan, node: &NodeShape, settings: QuorumSettings) -> Option<Self> {
+        let shape = &plan.shape;
+        let store = shape.processes[node.first as usize].node;
+        let route = |is_peer: bool| {
+            let mut routes = shape.routes.iter();
+            routes.position(|route| route.to == store && (route.from == store) == is_peer)
+        };
+        Some(Self {
+            plan,
+            settings,
+            peers: route(true)?,
+            calls: route(false)?,
+            node: &plan.settings[0].nodes[store as usize],
+        })
+    }
+
+    /// The fraction of reads that are fresh at each of these ages, in seconds.
+    fn shares(&self, ages: &[f64]) -> Vec<f64> {
+        let mut fresh: Vec<Span> = (0..PAIRS).map(|pair| self.fresh_after(pair)).collect();
+        fresh.sort_unstable();
+        let share = |age: &f64| {
+            let before = fresh.partition_point(|after| after.as_secs() <= *age);
+            before as f64 / PAIRS as f64
+        };
+        ages.iter().map(share).collect()
+    }
+
+    /// For one trial, the minimum time from the write's response to the read's request at which the read is fresh.
+    fn fresh_after(&self, pair: u64) -> Span {
+        let mut dice = Dice {
+            luck: Luck::new(Seed(1)),
+            next: pair * DRAWS,
+        };
+        let (first, last) = self.plan.shape.routes[self.calls].endpoints;
+        let mut coordinator = || first + dice.draw().below(last - first);
+        let (writer, reader) = (coordinator(), coordinator());
+        let trip = |replica| {
+            let mut way = |coordinator, kind| self.way(coordinator, replica, kind, &mut dice);
+            let (write, acknowledgement) = (
+                way(writer, MessageKind::Write),
+                way(writer, MessageKind::Acknowledge),
+            );
+            let (read, answer) = (
+                way(reader, MessageKind::Read),
+                way(reader, MessageKind::Value),
+            );
+            let fsync = self.node.fsync.as_ref();
+            let disk = fsync.map_or(Span::ZERO, |fsync| dice.sample(fsync));
+            Trip {
+                write: write + self.service_time(Job::Write, &mut dice) + disk,
+                acknowledgement,
+                read: read + self.service_time(Job::Read, &mut dice),
+                answer,
+            }
+        };
+        let mut trips: Vec<Trip> = (0..self.settings.replicas).map(trip).collect();
+        let fresh = fresh_after(&mut trips, self.settings.write, self.settings.read);
+        let caller = self.profile(self.calls, 0, reader);
+        let ways = dice.sample(&caller.latency) + dice.sample(&caller.latency);
+        Span(fresh.0.saturating_sub(ways.0))
+    }
+
+    /// The time that a replica works on a request.
+    fn service_time(&self, job: Job, dice: &mut Dice) -> Span {
+        let program = self.node.handlers.of_type(job.kind());
+        match program.and_then(|program| program.op(0)) {
+            Some(Op::Work(time)) => dice.sample(time),
+            _ => Span::ZERO,
+        }
+    }
+
+    /// Time of a message between a coordinator and a replica; none to itself.
+    fn way(&self, coordinator: u32, replica: u32, kind: MessageKind, dice: &mut Dice) -> Span {
+        if coordinator == replica {
+            return Span::ZERO;
+        }
+        let latency = dice.sample(&self.profile(self.peers, coordinator, replica).latency);
+        let longer = self.plan.settings[0].message_times[self.peers].of(kind);
+        latency + longer.map_or(Span::ZERO, |longer| dice.sample(longer))
+    }
+
+    fn profile(&self, route: usize, from: u32, to: u32) -> &LinkProfile {
+        let shape = &self.plan.shape;
+        let link = shape.routes[route].link(from, to) as usize;
+        &self.plan.settings[0].profiles[shape.link_profiles[link] as usize]
+    }
+}

@@ -1,0 +1,108 @@
+//! Quorum store observations: writes missing from replicas, and hints held by spares.
+
+mod expected;
+mod hints;
+mod losses;
+mod table;
+pub(crate) mod under_replicated;
+
+pub(crate) use losses::stranded_writes;
+
+use netsplit_base::summary::Better;
+use netsplit_base::topology::NodeShape;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{
+    ChartDefinition, LossDefinition, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
+};
+use netsplit_engine::plan::Plan;
+use netsplit_machines::replication::quorum::QuorumSettings;
+
+/// The observer of quorum stores.
+pub(in crate::stores) const QUORUM: Observer = Observer {
+    metrics: &METRICS,
+    verdicts: &[VerdictDefinition {
+        id: "complete",
+        name: "Complete replication",
+        applies: |plan| has_anti_entropy(plan) || is_there(plan) && plan.wants("complete"),
+        check: under_replicated::check,
+    }],
+    charts: &[
+        ChartDefinition {
+            id: "lacking",
+            title: "Under-replicated writes",
+            unit: Unit::Count,
+            applies: is_there,
+            lines: under_replicated::lines,
+        },
+        ChartDefinition {
+            id: "hints",
+            title: "Pending hints",
+            unit: Unit::Count,
+            applies: has_spares,
+            lines: hints::lines,
+        },
+    ],
+    losses: &[LossDefinition {
+        applies: |plan| is_there(plan) && (plan.wants("nothing-lost") || plan.wants("writes_lost")),
+        find: losses::find,
+    }],
+    expectations: &[expected::FRESHNESS],
+    tables: &[table::of],
+    ..Observer::NONE
+};
+
+const METRICS: [MetricDefinition; 3] = [
+    MetricDefinition {
+        id: "lacking",
+        name: "Under-replicated writes",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Under-replicated writes: the number of writes that are still missing from a replica of a quorum store at the end of the run. An under-replicated write is counted once for each replica that has neither that write nor a newer version of its key. Writes stored after the measurement window do not count as under-replicated.",
+        applies: is_there,
+        measure: |facts| Some(under_replicated::count(facts) as f64),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "hints",
+        name: "Peak pending hints",
+        unit: Unit::Count,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "The peak number of writes that spare nodes held for hinted handoff in the measurement window. For hinted handoff, a spare node keeps only the newest write (hint) for each combination of key and unreachable replica.",
+        applies: has_spares,
+        measure: |facts| Some(hints::most(facts) as f64),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "handed_over",
+        name: "Hinted handoff time",
+        unit: Unit::Seconds,
+        better: Better::Lower,
+        shown: Shown::Later,
+        line: None,
+        text: "Hinted handoff time (p99): how long a write stayed on a spare node before it reached its intended replica, in the measurement window. If a write never reaches its intended replica, its hinted handoff time is measured until the run ends.",
+        applies: has_spares,
+        measure: hints::p99,
+        note: no_note,
+    },
+];
+
+fn stores(plan: &Plan) -> impl Iterator<Item = (&NodeShape, &QuorumSettings)> {
+    plan.nodes_with::<QuorumSettings>()
+}
+
+fn is_there(plan: &Plan) -> bool {
+    stores(plan).next().is_some()
+}
+
+fn has_spares(plan: &Plan) -> bool {
+    stores(plan).any(|(_, settings)| settings.spares > 0)
+}
+
+/// True if a store runs anti-entropy, and so guarantees convergence.
+fn has_anti_entropy(plan: &Plan) -> bool {
+    stores(plan).any(|(_, settings)| settings.anti_entropy.is_some())
+}

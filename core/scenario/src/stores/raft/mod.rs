@@ -1,0 +1,137 @@
+//! Mode `raft`: a log that a majority agrees on, see [`netsplit_machines::consensus::raft`].
+
+mod majorities;
+pub(super) mod observer;
+pub mod params;
+
+use std::sync::Arc;
+
+use netsplit_base::params::{Issues, Path};
+use netsplit_base::topology::NodeShape;
+use netsplit_engine::driver::MachineSettings;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::protocols::RaftWithLease;
+use netsplit_engine::vocabulary::MessageKind;
+use netsplit_machines::consensus::raft::{Members, Parameters, ReadMode, Transition};
+use serde_json::json;
+
+use crate::node_kinds::contract::{Promise, Weakness};
+use crate::stores::{StoreMode, even_replicas};
+use params::{Change, Raft, Reads};
+
+impl Raft {
+    /// The members, by index.
+    fn members(&self) -> Members {
+        if self.members.is_empty() {
+            return Members::first(self.replicas);
+        }
+        self.members.iter().map(|number| *number as u32).collect()
+    }
+}
+
+impl StoreMode for Raft {
+    fn replicas(&self) -> u32 {
+        self.replicas
+    }
+
+    fn messages(&self) -> &'static [MessageKind] {
+        &[
+            MessageKind::PreVote,
+            MessageKind::Vote,
+            MessageKind::Granted,
+            MessageKind::Denied,
+            MessageKind::Heartbeat,
+            MessageKind::Entries,
+            MessageKind::Acknowledge,
+            MessageKind::Mismatch,
+            MessageKind::Snapshot,
+        ]
+    }
+
+    /// Each call is a client session in the log, so its retries are deduplicated.
+    fn remembers_requests(&self) -> bool {
+        true
+    }
+
+    fn spreads_reads(&self) -> bool {
+        matches!(self.reads, Reads::Any | Reads::Causal)
+    }
+
+    fn weaknesses(&self) -> Vec<Weakness> {
+        let why = match self.reads {
+            Reads::LeaderLocal => {
+                Some("the leader serves reads locally, so a deposed leader can return stale values")
+            }
+            Reads::ReadIndex | Reads::Lease => None,
+            Reads::Any => {
+                Some("any replica serves reads, so a lagging replica can return stale values")
+            }
+            Reads::Causal => Some(
+                "causal reads reflect a client's own session, but can miss recent writes by other clients",
+            ),
+        };
+        let local = why.map(|why| {
+            let fix = [("replication.reads", json!("read-index"))];
+            Weakness::new(Promise::Fresh, why, &fix)
+        });
+        // Where members are named, more processes are no more members.
+        let all = self.members.is_empty();
+        let even = even_replicas(self.replicas).filter(|_| all);
+        local.into_iter().chain(even).collect()
+    }
+
+    fn check(&self, path: &Path, issues: &mut Issues) {
+        let mut before = Members::default();
+        for number in &self.members {
+            let replica = *number as u32;
+            let allowed = if replica >= self.replicas {
+                format!("a replica number from 1 to {}", self.replicas)
+            } else if before.contains(replica) {
+                "each replica number only once".to_owned()
+            } else {
+                before = before.with(replica);
+                continue;
+            };
+            let problem = format!("expected {allowed}, found {}", number.word());
+            issues.add(&path.child("members"), problem);
+        }
+    }
+
+    fn machine(&self) -> Arc<dyn MachineSettings> {
+        let parameters = Parameters {
+            election_min: self.election_timeout,
+            election_max: self.election_timeout + self.election_spread,
+            heartbeat: self.heartbeat,
+            pre_vote: self.pre_vote,
+            check_quorum: self.check_quorum,
+            max_batch: self.batch,
+            in_flight: self.in_flight,
+            read_mode: match self.reads {
+                Reads::LeaderLocal => ReadMode::LeaderLocal,
+                Reads::ReadIndex | Reads::Lease => ReadMode::ReadIndex,
+                Reads::Any => ReadMode::Any,
+                Reads::Causal => ReadMode::Causal,
+            },
+            members: Some(self.members()),
+            transition: match self.transition {
+                Change::Joint => Transition::Joint,
+                Change::OneByOne => Transition::OneByOne,
+                Change::Direct => Transition::Direct,
+            },
+            own_entry_first: true,
+            learners: self.learners,
+            snapshot_after: self.snapshot_after,
+        };
+        if self.reads == Reads::Lease {
+            let duration = self.election_timeout.scaled(1.0 / self.drift_bound);
+            Arc::new(RaftWithLease::new(parameters, duration))
+        } else {
+            Arc::new(parameters)
+        }
+    }
+}
+
+/// The stores that Raft replicates.
+fn groups(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
+    plan.nodes_with::<Parameters>().map(|(node, _)| node)
+}

@@ -1,0 +1,7 @@
+//! The logic of Netsplit's page and its workers, without the browser: sessions and the diagram editor.
+
+// Determinism: no module may make an exception to `clippy.toml`.
+#![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
+
+pub mod editor;
+pub mod session;

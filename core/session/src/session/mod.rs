@@ -1,0 +1,466 @@
+//! The message protocol between the browser UI (the page) and the Web Worker that runs simulations. It depends on neither.
+//!
+//! The worker edits the scenario and the page stores it. The page sends an intention with scenario text that it does not parse, and
+//! receives a [`Design`], so a worker crash loses no undo history. The inspector, editor, comparison and studies use a second worker, so
+//! that they and the runs never block each other.
+//!
+//! A run request is served from the result cache, from a recording that is still kept, from a simulation that has already started, or
+//! from a new one. [`Session::work`] lists the order in which the session does its work.
+
+mod cache;
+mod design;
+mod documents;
+mod intention;
+mod job;
+mod outline;
+mod past;
+mod prefetch;
+mod request;
+mod settings;
+mod slow_motion;
+mod steps;
+#[cfg(test)]
+mod tests;
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+pub use design::{Design, Opened, Source, WantedLink};
+pub use documents::Documents;
+pub use intention::{Amended, Intention};
+pub use outline::{Offer, Outline};
+pub use prefetch::Hint;
+pub use request::{EarlyFrame, Reading, Request, Response};
+pub use settings::drop_defaults;
+pub use slow_motion::{MAX_SPEED, MIN_SPEED, SpeedProfile};
+#[doc(hidden)]
+pub use steps::{TrySetting, WELCOME, introduction_pages};
+
+use netsplit_analysis::experiment::Inquiry;
+use netsplit_analysis::views::{Explanation, WantedRequests};
+use netsplit_base::params::Issues;
+use netsplit_base::time::Instant;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::simulation::Progress;
+use netsplit_model::replay::Replay;
+use serde::Serialize;
+
+use cache::{Cache, RunResult, View};
+use job::{Job, RunKey};
+use past::{Past, Recordings};
+use prefetch::Prefetcher;
+
+#[doc(hidden)]
+pub use {Request as Ask, Response as Answer, netsplit_base::panel::LogLine};
+
+/// A response from the simulation worker to the UI, with bulk data that is transferred separately.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Reply {
+    /// The response message, without chart values.
+    pub answer: Response,
+    /// The chart values, to be restored with [`netsplit_base::summary::Summary::attach`]; empty if the response has no charts.
+    pub bulk: Vec<f64>,
+}
+
+impl From<Response> for Reply {
+    fn from(answer: Response) -> Self {
+        let bulk = Vec::new();
+        Self { answer, bulk }
+    }
+}
+
+/// Statistics of a session's result cache.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize)]
+#[non_exhaustive]
+pub struct Counters {
+    /// The number of run requests served from the cache.
+    pub hits: u32,
+    /// The number of valid run requests that missed the cache.
+    pub misses: u32,
+    /// The number of results that were computed and cached before being requested.
+    pub prefetched: u32,
+}
+
+/// Builds a response from a run's number and its explanation.
+type Answering = fn(u32, Explanation) -> Response;
+
+fn latency_only(run: u32, explanation: Explanation) -> Response {
+    let why = explanation.latency;
+    Response::Why { run, why }
+}
+
+fn explained(run: u32, explanation: Explanation) -> Response {
+    let explanation = Box::new(explanation);
+    Response::Explained { run, explanation }
+}
+
+/// The request handler of the Web Worker that runs simulations for the UI. It accepts requests at any time, and simulates incrementally.
+///
+/// A run is a pure function, so the session can reuse results and compute them in advance:
+///
+/// | technique | behaviour |
+/// |---|---|
+/// | result cache | Keeps the summary and the picture at the cursor of recent runs. |
+/// | prefetching | While idle, runs the changes that a [`Hint`] predicts. |
+/// | early frame | On a cache miss, sends an [`EarlyFrame`] once the simulation has passed the cursor, unless the run is nearly over. |
+/// | recordings | Keeps the last few. After a cache hit, simulates a missing recording when the slider rests or a request needs it. |
+///
+/// An early frame shows the same state as the complete run, but a figure may sample different messages to draw.
+#[derive(Default)]
+pub struct Session {
+    /// The run in progress.
+    running: Option<Running>,
+    /// The run of a scenario that was just changed. It advances while the change travels to the page and the request comes back.
+    ahead: Option<Job>,
+    /// The last run, if its result came from the cache and its recording is missing.
+    restoring: Option<Restoring>,
+    /// The rerun that traces requests for an explanation, with its run number and the function that builds the response.
+    inquiry: Option<(u32, Box<Inquiry>, Answering)>,
+    prefetcher: Prefetcher,
+    cache: Cache,
+    past: Recordings,
+    ready: VecDeque<Reply>,
+    /// The page's last known cursor and figure. The figure is sent ahead of each result, which saves a slider one round trip.
+    view: View,
+    wants_early_frame: bool,
+    expects_move: bool,
+    counters: Counters,
+    documents: Documents,
+}
+
+struct Running {
+    run: u32,
+    at: Instant,
+    job: Job,
+    owes_early_frame: bool,
+}
+
+struct Restoring {
+    run: u32,
+    key: RunKey,
+    /// Started on first use: a slider often moves on before that.
+    job: Option<Job>,
+    /// Requests that wait for the recording.
+    requests: Vec<Request>,
+}
+
+impl Session {
+    /// A session that has run nothing yet.
+    pub fn new() -> Self {
+        Self::default()
+    }
+
+    /// Submits a request. A new run request cancels any unfinished run.
+    ///
+    /// Once a run finishes with [`Response::Ran`], pending queries about older runs are dropped, and new queries about them may get no
+    /// response.
+    pub fn ask(&mut self, request: Request) {
+        if let Request::Figure { id, .. } = &request {
+            self.view.figure.clone_from(id);
+        }
+        match &mut self.restoring {
+            Some(restoring) if request.recording() == Some(restoring.run) => {
+                restoring.requests.push(request);
+            }
+            _ => self.handle(request),
+        }
+    }
+
+    /// Submits a prefetch hint about the UI's likely next requests.
+    pub fn hint(&mut self, hint: Hint) {
+        self.wants_early_frame = hint.wants_early_frame;
+        self.expects_move = hint.expects_move;
+        self.view.at = Instant::from_secs(hint.at);
+        self.prefetcher.follow(hint);
+    }
+
+    fn handle(&mut self, request: Request) {
+        match request {
+            Request::Run {
+                run,
+                scenario,
+                seed,
+                at,
+            } => self.start(run, RunKey::new(seed, scenario, &self.documents), at),
+            Request::Frames { run, at } => self.look(run, |past| {
+                let replay = past.replay();
+                let frames = at
+                    .iter()
+                    .map(|at| replay.frame(Instant::from_secs(*at)))
+                    .collect();
+                Response::Frames { run, frames }
+            }),
+            Request::Step { run, at, forward } => self.look(run, |past| {
+                let replay = past.replay();
+                let moment = replay.step(Instant::from_secs(at), forward);
+                Response::Stepped {
+                    run,
+                    frame: replay.frame(moment),
+                    says: replay.told(moment),
+                }
+            }),
+            Request::Log {
+                run,
+                at,
+                lines,
+                sought,
+            } => self.look(run, |past| {
+                let replay = past.replay();
+                let lines = replay.log_of(Instant::from_secs(at), lines as usize, &sought);
+                Response::Log { run, lines }
+            }),
+            Request::Inspect { run, at, node } => {
+                self.look(run, |past| Response::Inspected {
+                    run,
+                    node,
+                    at,
+                    state_tables: past.replay().state_tables(Instant::from_secs(at), node),
+                });
+            }
+            Request::Operations { run, wanted } => {
+                self.look(run, |Past { viewer, .. }| Response::Operations {
+                    run,
+                    operations: viewer.operations(&wanted),
+                });
+            }
+            Request::SpaceTime { run, wanted } => {
+                self.look(run, |Past { viewer, .. }| Response::SpaceTime {
+                    run,
+                    diagram: viewer.space_time(&wanted),
+                });
+            }
+            Request::Figure { run, at, id } => self.look(run, |past| past.figure(&id, at)),
+            Request::Read(reading) => self.read(&reading),
+            Request::Why { run, wanted } => self.inquire(run, wanted, latency_only),
+            Request::Explain { run, wanted } => self.inquire(run, wanted, explained),
+            Request::Write { run, format } => self.look(run, |past| Response::Written {
+                run,
+                format,
+                text: format.write(&past.whole()).map_err(|issue| issue.problem),
+            }),
+        }
+    }
+
+    /// Handles a request that needs no run, and starts the run that will follow unless another is in progress.
+    fn read(&mut self, reading: &Reading) {
+        let answer = reading.answer(&self.documents);
+        if let (Reading::Amend { scenario, seed, .. }, Response::Amended(amended)) =
+            (reading, &answer)
+            && let Some((design, other_seed)) = amended.next_run()
+            && design.text() != scenario
+            && self.running.is_none()
+        {
+            let seed = other_seed.unwrap_or(*seed);
+            let key = RunKey::new(seed, design.text().to_owned(), &self.documents);
+            let is_cached = self.cache.get(&key, &self.view).is_some();
+            self.ahead = if is_cached { None } else { self.job(key).ok() };
+        }
+        self.ready.push_back(answer.into());
+    }
+
+    /// The job for a key, with all the work that has been done for it.
+    fn job(&mut self, key: RunKey) -> Result<Job, Issues> {
+        let started = self.ahead.take_if(|job| job.key == key);
+        let started = started.or_else(|| self.prefetcher.take(&key));
+        if let Some(job) = self.past.reuse(&key).or(started) {
+            return Ok(job);
+        }
+        let plan = self.documents.plan(&key.scenario)?;
+        Ok(Job::start(key, plan))
+    }
+
+    /// Answers a run request from the cache, starts the run, or refuses it.
+    fn start(&mut self, run: u32, key: RunKey, at: f64) {
+        // A node that is moved during a run does not restart it.
+        if let Some(running) = self.running.take().filter(|running| running.job.key == key) {
+            self.ahead = Some(running.job);
+        }
+        self.view.at = Instant::from_secs(at);
+        if let Some(result) = self.cache.get(&key, &self.view).cloned() {
+            self.counters.hits += 1;
+            self.inquiry = None;
+            self.ready.extend(result.replies(run));
+            self.restoring = Some(Restoring {
+                run,
+                key,
+                job: None,
+                requests: Vec::new(),
+            });
+        } else {
+            match self.job(key) {
+                Ok(job) => {
+                    self.counters.misses += 1;
+                    self.inquiry = None;
+                    self.running = Some(Running {
+                        run,
+                        at: self.view.at,
+                        job,
+                        owes_early_frame: self.wants_early_frame,
+                    });
+                }
+                Err(issues) => self
+                    .ready
+                    .push_back(Response::Refused { run, issues }.into()),
+            }
+        }
+        self.ahead = None;
+    }
+
+    /// Answers a request about a run, unless that run is no longer kept.
+    fn look(&mut self, run: u32, answer: impl FnOnce(&mut Past) -> Response) {
+        if let Some(past) = self.past.get(run) {
+            self.ready.push_back(answer(past).into());
+        }
+    }
+
+    /// Starts to rerun a kept run, to trace the selected requests.
+    fn inquire(&mut self, run: u32, wanted: WantedRequests, answering: Answering) {
+        self.inquiry = self.past.get(run).map(|past| {
+            let inquiry = Inquiry::new(&past.plan, &past.recording, past.key.seed, wanted);
+            (run, Box::new(inquiry), answering)
+        });
+    }
+
+    /// Returns a pending reply if there is one. Otherwise simulates roughly `events` events, and returns a reply if one has become
+    /// ready.
+    ///
+    /// Work is done in this order of priority:
+    ///
+    /// 1. Simulating the next run.
+    /// 2. Rebuilding a cached run's event recording that a request is waiting for.
+    /// 3. Computing a latency or failure breakdown.
+    /// 4. Prefetching.
+    /// 5. Rebuilding a recording that no request needs yet.
+    pub fn work(&mut self, events: u32) -> Option<Reply> {
+        if let Some(reply) = self.next_reply() {
+            return Some(reply);
+        }
+        if let Some(ahead) = self.ahead.as_mut().filter(|job| !job.is_finished()) {
+            ahead.advance(events);
+        } else if let Some(running) = self.running.take() {
+            self.advance_run(running, events);
+        } else if self.awaits_recording() {
+            self.restore(events);
+        } else if self.inquiry.is_some() {
+            self.advance_inquiry(events);
+        } else if !self.prefetcher.is_idle() {
+            let (view, documents, cache) = (&self.view, &self.documents, &mut self.cache);
+            let is_cached = self.prefetcher.work(events, view, documents, cache);
+            self.counters.prefetched += u32::from(is_cached);
+        } else if !self.expects_move {
+            self.restore(events);
+        }
+        self.next_reply()
+    }
+
+    /// The next reply that is ready without further work.
+    pub fn next_reply(&mut self) -> Option<Reply> {
+        self.ready.pop_front()
+    }
+
+    fn advance_run(&mut self, mut running: Running, events: u32) {
+        if let Some(recording) = running.job.advance(events) {
+            return self.finish(running, recording);
+        }
+        if running.owes_early_frame
+            && let Some(prefix) = running.job.snapshot(running.at)
+        {
+            running.owes_early_frame = false;
+            let (plan, prefix) = (&running.job.plan, Arc::new(prefix));
+            let (frame, figure) =
+                Replay::first_frame_and_figure(plan, &prefix, running.at, &self.view.figure);
+            let early = EarlyFrame {
+                run: running.run,
+                topology: plan.shape.topology.clone(),
+                frame,
+                figure,
+            };
+            let response = Response::EarlyFrame(Box::new(early));
+            self.ready.push_back(response.into());
+        }
+        self.running = Some(running);
+    }
+
+    fn finish(&mut self, running: Running, recording: Arc<Recording>) {
+        let Running { run, at, job, .. } = running;
+        let figure = self.view.figure.clone();
+        let view = View { at, figure };
+        let result = RunResult::of(&job.plan, &recording, &view);
+        if past::is_reproducible(&recording) {
+            self.cache.insert(job.key.clone(), view, result.clone());
+        }
+        self.ready.extend(result.replies(run));
+        self.past.keep(run, job, recording);
+        self.restoring = None;
+    }
+
+    /// Advances the recording of a cached result, and answers the waiting requests once it is complete.
+    fn restore(&mut self, events: u32) {
+        let Some(mut restoring) = self.restoring.take() else {
+            return;
+        };
+        let started = restoring.job.take();
+        // The scenario has run before, so it is valid.
+        let Some(mut job) = started.or_else(|| self.job(restoring.key.clone()).ok()) else {
+            return;
+        };
+        if let Some(recording) = job.advance(events) {
+            self.past.keep(restoring.run, job, recording);
+            for request in restoring.requests {
+                self.handle(request);
+            }
+        } else {
+            restoring.job = Some(job);
+            self.restoring = Some(restoring);
+        }
+    }
+
+    fn advance_inquiry(&mut self, events: u32) {
+        let Some((run, mut inquiry, answering)) = self.inquiry.take() else {
+            return;
+        };
+        if inquiry.advance(events) == Progress::Running {
+            self.inquiry = Some((run, inquiry, answering));
+        } else {
+            self.look(run, |past| answering(run, inquiry.explain(&past.viewer)));
+        }
+    }
+
+    /// ID of the run in progress, if any.
+    pub fn running(&self) -> Option<u32> {
+        self.running.as_ref().map(|running| running.run)
+    }
+
+    /// Stops the run in progress early, so that its result is truncated. Call this to enforce a wall-clock time limit; the session has
+    /// no clock of its own.
+    pub fn cut_short(&mut self) {
+        if let Some(running) = &mut self.running {
+            running.job.cut_short();
+        }
+    }
+
+    /// The result cache's hit, miss and prefetch counts so far.
+    pub fn counters(&self) -> Counters {
+        self.counters
+    }
+
+    fn awaits_recording(&self) -> bool {
+        let restoring = self.restoring.as_ref();
+        restoring.is_some_and(|restoring| !restoring.requests.is_empty())
+    }
+
+    /// True if the UI is waiting for the pending work; false if that work is speculative or the session is idle.
+    pub fn is_awaited(&self) -> bool {
+        !self.ready.is_empty()
+            || self.ahead.as_ref().is_some_and(|job| !job.is_finished())
+            || self.running.is_some()
+            || self.awaits_recording()
+            || self.inquiry.is_some()
+    }
+
+    /// True if there is nothing to do until the next request or hint.
+    pub fn is_idle(&self) -> bool {
+        let restores = self.restoring.is_some() && !self.expects_move;
+        !self.is_awaited() && self.prefetcher.is_idle() && !restores
+    }
+}

@@ -1,0 +1,178 @@
+//! The result cache, prefetching and early frames.
+
+use netsplit_base::panel::Sought;
+use netsplit_formats::run_export::Format;
+use netsplit_model::presets;
+
+use super::*;
+
+const AT: f64 = 10.0;
+
+fn lab() -> String {
+    presets::first().document().text()
+}
+
+fn set(rate: &str) -> Intention {
+    Intention::Set("rate".to_owned(), rate.to_owned())
+}
+
+fn hint(rates: &[&str]) -> Hint {
+    Hint {
+        at: AT,
+        scenario: lab(),
+        seed: 1,
+        changes: rates.iter().copied().map(set).collect(),
+        ..Hint::default()
+    }
+}
+
+/// The replies that the page waits for.
+fn replies(session: &mut Session) -> Vec<Reply> {
+    let mut all = Vec::new();
+    while session.is_awaited() {
+        all.extend(session.work(1000));
+    }
+    all
+}
+
+/// Moves the slider and requests the run, as the page does.
+fn slide(session: &mut Session, run: u32, rate: &str) {
+    session.ask(Request::Read(Reading::Amend {
+        intention: set(rate),
+        scenario: lab(),
+        original: lab(),
+        seed: 1,
+    }));
+    let Response::Amended(Amended::Changed(design)) = answer(session) else {
+        panic!("the rate is valid");
+    };
+    session.ask(Request::Run {
+        run,
+        scenario: design.text().to_owned(),
+        seed: 1,
+        at: AT,
+    });
+}
+
+/// The result of a move and the replies to later requests, as text because charts hold NaN.
+fn transcript(session: &mut Session) -> String {
+    slide(session, 1, "20/s");
+    let mut all = replies(session);
+    let (run, at, forward) = (1, 12.0, true);
+    for request in [
+        Request::Frames { run, at: vec![at] },
+        Request::Step { run, at, forward },
+        Request::Inspect { run, at, node: 2 },
+        Request::Log {
+            run,
+            at,
+            lines: 20,
+            sought: Sought::default(),
+        },
+        Request::Figure {
+            run,
+            at,
+            id: "queue:app".to_owned(),
+        },
+        Request::Write {
+            run,
+            format: Format::Edn,
+        },
+        asked(run),
+    ] {
+        session.ask(request);
+    }
+    all.extend(replies(session));
+    assert_eq!(all.len(), 8);
+    format!("{all:?}")
+}
+
+#[test]
+fn a_prefetched_run_answers_like_a_fresh_one() {
+    let fresh = transcript(&mut Session::new());
+    let mut session = Session::new();
+    session.hint(hint(&["invalid", "20/s", "25/s", "20/s"]));
+    settle(&mut session);
+    assert_eq!(transcript(&mut session), fresh);
+    let expected = Counters {
+        hits: 1,
+        misses: 0,
+        prefetched: 2,
+    };
+    assert_eq!(session.counters(), expected);
+}
+
+#[test]
+fn a_request_takes_over_or_interrupts_prefetching() {
+    let fresh = transcript(&mut Session::new());
+    for rate in ["20/s", "25/s"] {
+        let mut session = Session::new();
+        session.hint(hint(&[rate]));
+        for _ in 0..3 {
+            session.work(100);
+        }
+        assert_eq!(transcript(&mut session), fresh);
+        assert_eq!(session.counters().prefetched, 0);
+        assert_eq!(session.is_idle(), rate == "20/s");
+    }
+}
+
+#[test]
+fn a_moving_slider_gets_recordings_only_on_request() {
+    let moving = || {
+        let mut session = Session::new();
+        session.hint(Hint {
+            expects_move: true,
+            ..hint(&["20/s"])
+        });
+        settle(&mut session);
+        session
+    };
+    assert_eq!(transcript(&mut moving()), transcript(&mut Session::new()));
+    let mut session = moving();
+    slide(&mut session, 1, "20/s");
+    replies(&mut session);
+    assert!(session.is_idle());
+    session.hint(hint(&[]));
+    assert!(!session.is_idle());
+}
+
+#[test]
+fn an_empty_hint_stops_prefetching() {
+    let mut session = Session::new();
+    session.hint(hint(&["20/s", "25/s"]));
+    session.work(100);
+    assert!(!session.is_idle() && !session.is_awaited());
+    session.hint(Hint::default());
+    assert!(session.is_idle());
+}
+
+#[test]
+fn a_run_that_the_clock_truncated_is_not_reused() {
+    let mut session = Session::new();
+    slide(&mut session, 1, "20/s");
+    session.work(100);
+    session.cut_short();
+    replies(&mut session);
+    assert_eq!(transcript(&mut session), transcript(&mut Session::new()));
+}
+
+#[test]
+fn an_early_frame_equals_the_final_frame_and_changes_no_result() {
+    let [early, plain] = [true, false].map(|wants_early_frame| {
+        let mut session = Session::new();
+        session.hint(Hint {
+            wants_early_frame,
+            ..Hint::default()
+        });
+        slide(&mut session, 1, "200/s");
+        replies(&mut session)
+    });
+    assert_eq!(format!("{:?}", &early[1..]), format!("{plain:?}"));
+    let (Response::EarlyFrame(first), Response::Ran { summary, frame, .. }) =
+        (&early[0].answer, &early[1].answer)
+    else {
+        panic!("expected an early frame and a result");
+    };
+    assert_eq!((&first.topology, &first.frame), (&summary.topology, frame));
+}

@@ -1,0 +1,114 @@
+//! Canvas layouts: positions, fitting and compact nodes.
+
+use crate::samples::system::System;
+use crate::samples::systems;
+use netsplit_picture::diagram::{self, Marks};
+use netsplit_picture::layout::{Direction, Layout};
+use netsplit_picture::svg;
+
+const SIZE: (f64, f64) = (960.0, 470.0);
+
+/// A tree in which every node calls up to `fan_out` others.
+fn tree(count: u32, fan_out: u32) -> System {
+    let node = |system: System, index| {
+        system.node(
+            &format!("shop-part{index}-service"),
+            "service",
+            "8 threads",
+            2,
+        )
+    };
+    let nodes = (0..count).fold(System::default(), node);
+    (1..count).fold(nodes, |system, to| {
+        system.call((to - 1) / fan_out, to, 10.0)
+    })
+}
+
+fn layout(system: &System, direction: Direction, positions: &[(usize, [f64; 2])]) -> Layout {
+    let named = |(node, at): &(usize, [f64; 2])| (system.topology.nodes[*node].name.clone(), *at);
+    let positions: Vec<_> = positions.iter().map(named).collect();
+    Layout::for_canvas(&system.topology, direction, SIZE, &positions)
+}
+
+fn assert_sound(system: &System, layout: &Layout) {
+    for (index, node) in layout.boxes.iter().enumerate() {
+        let rect = node.rect;
+        assert!(rect.x >= 0.0 && rect.right() <= layout.width);
+        assert!(rect.y >= 0.0 && rect.bottom() <= layout.height);
+        assert!(
+            !layout.boxes[..index]
+                .iter()
+                .any(|other| other.rect.overlaps(&rect))
+        );
+    }
+    for (route, wire) in system.topology.routes.iter().zip(&layout.wires) {
+        for (node, share) in [(route.from, 0.0), (route.to, 1.0)] {
+            let (rect, end) = (
+                layout.boxes[node as usize].rect,
+                wire.as_ref().expect("the call has a wire").at(share),
+            );
+            assert!(rect.grown(0.1).holds(end) && !rect.grown(-0.1).holds(end));
+        }
+    }
+}
+
+#[test]
+fn positions_are_exact_and_other_nodes_find_free_spots() {
+    let unconnected = tree(3, 1).node("alone", "store", "", 1);
+    for system in [unconnected, tree(14, 3), tree(40, 2), systems::fifty()] {
+        for direction in [Direction::Across, Direction::Down] {
+            for [dx, dy] in [[300.0, 0.0], [-310.0, 45.0], [0.0, 200.0], [9.0, -9000.0]] {
+                let layout = layout(
+                    &system,
+                    direction,
+                    &[(0, [-7.0, 3.0]), (2, [dx - 7.0, dy + 3.0])],
+                );
+                let [first, second] = [0, 2].map(|node| layout.boxes[node].rect.center());
+                assert!(first.shifted(dx, dy).distance(second) < 1e-9);
+                assert_sound(&system, &layout);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_wire_avoids_a_box_between_its_ends_and_has_a_tag() {
+    let row = [(0, [0.0, 0.0]), (1, [340.0, 0.0]), (2, [680.0, 0.0])];
+    let layout = layout(&tree(3, 2), Direction::Across, &row);
+    let wire = layout.wires[1].as_ref().unwrap();
+    assert!((0..100).all(|step| !layout.boxes[1].rect.holds(wire.at(f64::from(step) / 100.0))));
+    assert!(layout.wires.iter().flatten().all(|wire| wire.tag.is_some()));
+}
+
+#[test]
+fn large_systems_fit_with_text_of_eleven_pixels() {
+    for system in [
+        tree(15, 1),
+        tree(30, 1),
+        tree(30, 3),
+        tree(30, 29),
+        tree(60, 2),
+    ] {
+        let layout = layout(&system, Direction::Across, &[]);
+        let scale = (SIZE.0 / layout.width).min(SIZE.1 / layout.height);
+        assert!(
+            12.0 * scale >= 11.0,
+            "{} by {}",
+            layout.width,
+            layout.height
+        );
+        assert_sound(&system, &layout);
+    }
+}
+
+#[test]
+fn compact_nodes_keep_their_titles_and_only_trouble_has_a_tag() {
+    let mut system = tree(15, 2);
+    system.frame.routes[3].failed = 0.5;
+    let layout = layout(&system, Direction::Across, &[]);
+    let scene = diagram::draw(&system.topology, &layout, &system.frame, &Marks::default());
+    let text = svg::to_text(&scene);
+    assert!(text.contains(">part7<") && text.contains("<title>shop-part7-service"));
+    assert_eq!(text.matches("data-node=").count(), 15);
+    assert_eq!(text.matches("\"p-tag\"").count(), 1);
+}

@@ -1,0 +1,191 @@
+//! No key of a call is lost without a word: an export writes or reports it, and an import replaces it or lists it as kept.
+
+use netsplit_core::config_export::{Format, export_selected};
+use netsplit_core::config_import::{ImportOptions, detect, import_with};
+use netsplit_core::internal::{WholeCall, merge};
+use netsplit_core::params::{Field, Kind, Param};
+use netsplit_core::scenario::{self, Document, Limit};
+use serde_json::{Value, json};
+
+const CALL: &str = "calls.web->shop.";
+
+/// A call with every policy, so that every key has an owner.
+fn document(limit: &str) -> Document {
+    let mut call = json!({
+        "timeout": "1s", "deadline": "5s", "balance": "consistent-hash",
+        "retry": { "attempts": 3, "backoff": "exponential", "budget": {}, "tokens": {}, "active": {} },
+        "breaker": { "slow": "900ms", "rate": {} }, "limit": { "by": limit }, "bulkhead": { "queue": 2, "instance_permits": [4] },
+        "discovery": { "registry": "registry" },
+    });
+    for policy in [
+        "hedge",
+        "eject",
+        "connections",
+        "reconnect",
+        "dns",
+        "health_check",
+    ] {
+        call[policy] = json!({});
+    }
+    let calling = json!({ "kind": "service", "handlers": { "any": [{ "call": "shop" }] } });
+    Document::from_value(json!({
+        "v": 1,
+        "nodes": { "users": { "kind": "client" }, "web": calling, "shop": { "kind": "service", "replicas": 3 } },
+        "calls": { "web->shop": call },
+        "workload": { "users": { "loop": "open", "to": "web", "rate": "10/s" } },
+    }))
+    .unwrap()
+}
+
+/// A valid value other than the current one.
+fn other_value(param: &Param, current: &Value) -> Value {
+    match param.kind {
+        Kind::Flag => json!(*current != true),
+        Kind::Choice(words) => json!(words.iter().rev().find(|word| current != **word)),
+        Kind::Several(words) => json!(words[..1]),
+        Kind::Text => json!("other"),
+        Kind::Names | Kind::Group | Kind::Any => json!([7]),
+        Kind::Distribution => json!("7ms"),
+        kind => {
+            let now = kind.magnitude(current).unwrap_or(0.0);
+            let step = if matches!(kind, Kind::Count | Kind::Bytes) {
+                now + 2.0
+            } else {
+                now * 1.5 + 0.25
+            };
+            kind.value(if step <= param.max {
+                step.max(param.min)
+            } else {
+                now / 2.0
+            })
+        }
+    }
+}
+
+/// Each key of a call, with a document that lacks a value for it and one that has it.
+fn cases() -> Vec<(String, Document, Document)> {
+    let mut cases = Vec::new();
+    for (index, limit) in Limit::WORDS.iter().enumerate() {
+        let (before, mut params) = (document(limit), Vec::new());
+        let scenario = before.scenario().unwrap();
+        scenario.list("", &mut params);
+        let full = scenario.write();
+        for (path, param) in &params {
+            let Some(key) = path
+                .strip_prefix(CALL)
+                .filter(|key| index == 0 || key.starts_with("limit."))
+            else {
+                continue;
+            };
+            let current = full
+                .pointer(&format!("/{}", path.replace('.', "/")))
+                .unwrap_or(&Value::Null);
+            if !param.tag && !current.is_object() {
+                let mut after = before.clone();
+                after.set(path, other_value(param, current)).unwrap();
+                after
+                    .scenario()
+                    .unwrap_or_else(|issues| panic!("{key}: {issues}"));
+                cases.push((key.to_owned(), before.clone(), after));
+            }
+        }
+    }
+    cases
+}
+
+/// The paths of the leaves of an object's schema.
+fn schema_keys(schema: &Value, prefix: &str, keys: &mut Vec<String>) {
+    let variants = ["anyOf", "oneOf"]
+        .iter()
+        .filter_map(|union| schema[union].as_array())
+        .flatten();
+    variants.for_each(|variant| schema_keys(variant, prefix, keys));
+    for (key, property) in schema["properties"].as_object().into_iter().flatten() {
+        let count = keys.len();
+        schema_keys(property, &format!("{prefix}{key}."), keys);
+        if keys.len() == count && property.get("const").is_none() {
+            keys.push(format!("{prefix}{key}"));
+        }
+    }
+}
+
+/// True if a text names a key, or a policy that contains it as a whole.
+fn names(text: &str, key: &str) -> bool {
+    let words =
+        text.split(|letter: char| !letter.is_ascii_alphanumeric() && !"._".contains(letter));
+    let mut words = words.map(|word| word.trim_end_matches('.'));
+    words.any(|word| {
+        word == key || key.starts_with(&format!("{word}.")) || key.ends_with(&format!(".{word}"))
+    })
+}
+
+#[test]
+fn the_cases_cover_the_schema() {
+    let (schema, mut keys, cases) = (scenario::annotated_schema(), Vec::new(), cases());
+    schema_keys(
+        &schema["properties"]["calls"]["additionalProperties"],
+        "",
+        &mut keys,
+    );
+    assert!(keys.len() > 80, "{keys:?}");
+    keys.retain(|key| cases.iter().all(|(own, ..)| own != key));
+    assert_eq!(keys, [""; 0]);
+}
+
+#[test]
+fn every_key_is_exported_or_reported() {
+    let mut lost = Vec::new();
+    for (key, before, after) in cases() {
+        for (name, format) in Format::ALL {
+            let [before, after] = [&before, &after].map(|own| {
+                let made = export_selected(own, format, &|_| true).unwrap();
+                let is_remark = |line: &&str| line.starts_with(['#', '/']);
+                (
+                    made.text.lines().filter(is_remark).collect::<String>()
+                        + &made.notes.join("\n"),
+                    made,
+                )
+            });
+            // Sizes are no policy.
+            if before.1 == after.1 && !names(&after.0, &key) && !key.ends_with("_size") {
+                lost.push(format!("{key} in {name}"));
+            }
+        }
+    }
+    assert_eq!(lost, [""; 0]);
+}
+
+#[test]
+fn every_key_is_merged_or_listed() {
+    let files = [
+        "route: { cluster: shop, timeout: 5s, retry_policy: { retry_on: 5xx, num_retries: 2 } }",
+        "backend shop\n  timeout server 2s\n  retries 2\n  server a a:80 maxconn 5\n",
+        "resilience4j: { bulkhead: { instances: { shop: { maxConcurrentCalls: 9 } } } }",
+    ];
+    let mut lost = Vec::new();
+    for text in files {
+        let (format, import) = (
+            detect(text).unwrap(),
+            import_with(text, &ImportOptions::default()).unwrap(),
+        );
+        for (key, before, after) in cases() {
+            let [before, after] =
+                [before, after].map(|own| WholeCall::of(&own.scenario().unwrap(), "web->shop"));
+            let merged = merge(&import, format, "web->shop", &after).unwrap();
+            let set: Vec<_> = merged
+                .settings
+                .iter()
+                .map(|(path, _)| &path[CALL.len()..])
+                .collect();
+            let is_default = after
+                .write()
+                .pointer(&format!("/{}", key.replace('.', "/")))
+                .is_none();
+            assert_ne!(before, after, "{key}");
+            if !is_default && !names(&(set.join(" ") + " " + &merged.notes.join(" ")), &key) {
+                lost.push(format!("{key} from {}", format.name()));
+            }
+        }
+    }
+    assert_eq!(lost, [""; 0]);
+}

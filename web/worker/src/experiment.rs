@@ -1,0 +1,282 @@
+//! The experiment coordinator. It runs in a worker and chooses trials, which the page distributes.
+
+use netsplit_analysis::experiment::inevitable::{Extent, Inquest, Turn};
+use netsplit_analysis::experiment::optimize::DesignTrial;
+use netsplit_analysis::experiment::search::{Bounds, Finding, Search};
+use netsplit_analysis::experiment::seeds::Estimate;
+use netsplit_analysis::experiment::{Experiment, Trial, TrialNumber};
+use netsplit_base::params::Issues;
+use netsplit_base::summary::Holds;
+use netsplit_model::link::Link;
+use netsplit_session::session::{Documents, Source, WantedLink};
+use serde::{Deserialize, Serialize};
+
+use super::optimization::{Optimization, Optimum, Request};
+use super::protocol::Packed;
+
+/// Trials that the page keeps ready, so that no sampler waits while the coordinator runs one itself.
+pub const TRIAL_BACKLOG: u32 = 8;
+
+/// Limits of a failure search.
+const BOUNDS: Bounds = Bounds {
+    runs: 1000,
+    faults: (0, 3),
+    want: None,
+};
+
+/// Branch points, and seeds per point, of an inevitability analysis.
+const EXTENT: Extent = Extent {
+    moments: 12,
+    lucks: 20,
+    want: None,
+};
+
+/// The specification of an experiment.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct ExperimentSpec {
+    /// The scenario.
+    pub link: WantedLink,
+    /// Seed of the run that it starts from.
+    pub seed: u32,
+    /// The kind of experiment.
+    pub kind: ExperimentKind,
+}
+
+/// The kind of experiment.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub enum ExperimentKind {
+    /// Searches for a violation of this check; `None` for any passing check.
+    Failure(Option<String>),
+    /// Finds when a violation became inevitable, with the time range in which it arose, if known.
+    Inevitability(String, Option<[f64; 2]>),
+    /// The cheapest design that meets the SLOs.
+    Cheapest(Request),
+}
+
+/// A run that a sampler makes for an experiment.
+#[derive(Serialize, Deserialize)]
+pub(crate) enum Job {
+    Check(Trial),
+    Measure(DesignTrial),
+}
+
+impl Job {
+    pub(crate) fn run(&self) -> Packed {
+        match self {
+            Self::Check(trial) => Packed::of(&trial.evaluate()),
+            Self::Measure(trial) => Packed::of(&trial.evaluate()),
+        }
+    }
+}
+
+/// The state of an experiment.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Report {
+    /// Further trials to run.
+    pub trials: Vec<(TrialNumber, Packed)>,
+    /// A status message without the final full stop.
+    pub stage: String,
+    /// The completed and maximum numbers of steps.
+    pub steps: (u32, u32),
+    /// True once the outcome is final.
+    pub is_over: bool,
+    /// The failure that a search has found.
+    pub found: Option<Found>,
+    /// The failure probability at each branch point.
+    pub moments: Vec<(String, Estimate)>,
+    /// Why runs were inconclusive, one line for each reason.
+    pub inconclusive: Vec<String>,
+    /// The fault space of a search, in sentences.
+    pub space: Vec<String>,
+    /// The result of an optimization, once it is over.
+    pub optimum: Option<Optimum>,
+}
+
+/// A failure that a search has found.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Found {
+    /// The SLO or the verdict that is violated.
+    pub want: String,
+    /// Seed of the run.
+    pub seed: u32,
+    /// Descriptions of the faults that trigger the failure.
+    pub faults: Vec<String>,
+    /// The link to its evidence.
+    pub source: Source,
+}
+
+/// Chooses an experiment's trials and collects their results.
+pub struct Coordinator(Box<dyn Reporting>);
+
+/// An experiment as a coordinator drives it.
+pub(crate) trait Reporting {
+    /// The next run, if one can start now.
+    fn next_job(&mut self) -> Option<(TrialNumber, Job)>;
+    /// Takes the result of [`Job::run`].
+    fn accept(&mut self, number: TrialNumber, result: &Packed);
+    /// Its stage, its steps and its outcome so far.
+    fn report(&self) -> Report;
+}
+
+/// An experiment whose runs check SLOs and verdicts.
+trait Checking: Experiment {
+    fn progress(&self) -> Report;
+}
+
+impl<T: Checking> Reporting for T {
+    fn next_job(&mut self) -> Option<(TrialNumber, Job)> {
+        let (number, trial) = self.next_trial()?;
+        Some((number, Job::Check(trial)))
+    }
+
+    fn accept(&mut self, number: TrialNumber, result: &Packed) {
+        if let Some(result) = result.unpack() {
+            self.record(number, result);
+        }
+    }
+
+    fn report(&self) -> Report {
+        Report {
+            is_over: self.is_over(),
+            ..self.progress()
+        }
+    }
+}
+
+impl Coordinator {
+    /// Starts an experiment.
+    ///
+    /// # Errors
+    /// The scenario or the experiment's parameters are invalid.
+    pub fn new(spec: &ExperimentSpec) -> Result<Self, Issues> {
+        let mut link = spec.link.link(&Documents::default())?;
+        link.seed = spec.seed;
+        Ok(Self(match spec.kind.clone() {
+            ExperimentKind::Failure(want) => {
+                Box::new(Search::new(link, Bounds { want, ..BOUNDS })?)
+            }
+            ExperimentKind::Inevitability(want, shown) => Box::new(Inquest::of(
+                &link.document,
+                link.seed,
+                (want, shown),
+                EXTENT,
+            )?),
+            ExperimentKind::Cheapest(request) => Box::new(Optimization::new(&link, request)?),
+        }))
+    }
+
+    /// Records trial results, and returns a report with up to `wanted` new trials.
+    pub fn advance(&mut self, answers: Vec<(TrialNumber, Packed)>, wanted: u32) -> Box<Report> {
+        for (number, result) in answers {
+            self.0.accept(number, &result);
+        }
+        let trials = (0..wanted).map_while(|_| self.0.next_job());
+        Box::new(Report {
+            trials: trials
+                .map(|(number, trial)| (number, Packed::of(&trial)))
+                .collect(),
+            ..self.0.report()
+        })
+    }
+}
+
+impl Checking for Search {
+    fn progress(&self) -> Report {
+        let runs = self.tried();
+        let stage = if self.finding().is_some() {
+            format!("Found a failure in run {runs}")
+        } else if self.shrinks() {
+            format!(
+                "Found a failure in run {runs}; shrinking the failing scenario to a minimal reproduction"
+            )
+        } else {
+            without_finding(self)
+        };
+        Report {
+            stage,
+            steps: (runs, BOUNDS.runs),
+            found: self.finding().map(found),
+            inconclusive: self.inconclusive().lines(),
+            space: self.coverage().lines(),
+            ..Report::default()
+        }
+    }
+}
+
+/// The stage of a search that has found no violation.
+fn without_finding(search: &Search) -> String {
+    let mut sentences = Vec::new();
+    if search.outcome() == Holds::No {
+        let violated = search.violated_before().join(", ");
+        sentences.push(format!(
+            "These checks already fail without injected faults, so the search excludes them: {violated}"
+        ));
+    }
+    let (inconclusive, runs) = (search.inconclusive().runs, search.tried());
+    if inconclusive > 0 {
+        sentences.push(format!(
+            "Inconclusive: {inconclusive} of {runs} runs could not be checked"
+        ));
+    }
+    sentences.push(match search.bound() {
+        Some(bound) if search.outcome() == Holds::No => format!("Other checks fail in {bound}"),
+        Some(bound) => format!("Checks fail in {bound}"),
+        None if search.is_over() => {
+            "No run passed, so there is no confidence bound on the failure rate".to_owned()
+        }
+        None => "No run has passed yet".to_owned(),
+    });
+    sentences.join(". ")
+}
+
+fn found(finding: &Finding) -> Found {
+    let link = Link {
+        at: finding.moment(),
+        view: vec![("proof".to_owned(), finding.want.clone())],
+        ..finding.link.clone()
+    };
+    let address = link.address();
+    let (query, fragment) = Link::parts(&address);
+    Found {
+        want: finding.want.clone(),
+        seed: link.seed,
+        faults: finding.faults(),
+        source: Source::Link {
+            query: query.to_owned(),
+            fragment: fragment.to_owned(),
+            lab: Some(Ok(link.original.text())),
+        },
+    }
+}
+
+impl Checking for Inquest {
+    fn progress(&self) -> Report {
+        let known = self.turns().len();
+        let measured = self.turns().iter().filter(|turn| turn.chance().runs > 0);
+        let stage = if self.is_over() {
+            self.says().trim_end_matches('.').to_owned()
+        } else {
+            format!(
+                "Branch points (times from which the run continues with new seeds) measured so far: {known}, with {} runs each",
+                EXTENT.lucks
+            )
+        };
+        Report {
+            stage,
+            steps: (known as u32, EXTENT.moments),
+            moments: measured.map(moment).collect(),
+            inconclusive: self.inconclusive().lines(),
+            ..Report::default()
+        }
+    }
+}
+
+fn moment(turn: &Turn) -> (String, Estimate) {
+    let chance = turn.chance();
+    let ((from, to), mean, runs) = (chance.interval(), chance.share(), chance.runs);
+    let margin = Some((mean - from).max(to - mean));
+    (
+        format!("{} s", turn.at.as_secs()),
+        Estimate { mean, margin, runs },
+    )
+}

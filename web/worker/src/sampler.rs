@@ -1,0 +1,150 @@
+//! The sampler: a worker that runs designs and trials for studies, and returns only their results. It receives the
+//! designs first, then one run request at a time. It runs in the tools binary; the page uses only the message types.
+
+use netsplit_analysis::experiment::TrialNumber;
+use netsplit_analysis::experiment::seeds::{Answers, Design};
+use netsplit_model::scenario::Document;
+use serde::{Deserialize, Serialize};
+
+use super::experiment::{Coordinator, ExperimentSpec, Job, Report, TRIAL_BACKLOG};
+use super::protocol::Packed;
+use super::server;
+
+/// A scenario with some settings, each a name and a value as typed.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct DesignVariant {
+    /// The scenario, as JSON.
+    pub scenario: String,
+    /// The settings.
+    pub set: Vec<(String, String)>,
+}
+
+/// A message to a sampler.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub enum SamplerRequest {
+    /// The designs that it will run.
+    Plan(Vec<DesignVariant>),
+    /// A run of one of them. With a metric id, it computes only that metric and those of the SLOs.
+    Run(RunId, Option<String>),
+    /// A trial of an experiment.
+    Trial(TrialNumber, Packed),
+    /// Makes this sampler the coordinator of an experiment.
+    Begin(Box<ExperimentSpec>),
+    /// Trial results for the coordinator, and the number of new trials requested.
+    Advance(Vec<(TrialNumber, Packed)>, u32),
+}
+
+/// A message from a sampler.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub enum SamplerResponse {
+    /// The result of running a design.
+    Sample(Box<Sample>),
+    /// The result of a trial.
+    Trial(TrialNumber, Packed),
+    /// The experiment's progress, or the error that prevented it from starting.
+    Progress(Result<Box<Report>, String>),
+}
+
+/// Identifies a run by design and seed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct RunId {
+    /// Index of the design.
+    pub design: u32,
+    /// Seed of the run.
+    pub seed: u32,
+}
+
+/// The outcome of a run.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Sample {
+    /// The run.
+    pub run_id: RunId,
+    /// The results, or the design's validation error.
+    pub answers: Result<Answers, String>,
+}
+
+/// The entry point of the worker.
+pub fn start_sampler() {
+    let mut sampler = Sampler::default();
+    server::serve(move |request| sampler.execute(request));
+}
+
+/// The state that a sampler keeps between requests.
+#[derive(Default)]
+pub struct Sampler {
+    designs: Vec<Result<Design, String>>,
+    coordinator: Option<Coordinator>,
+}
+
+impl Sampler {
+    /// Executes a request; `None` if it has no response.
+    pub fn execute(&mut self, request: SamplerRequest) -> Option<SamplerResponse> {
+        Some(match request {
+            SamplerRequest::Plan(variants) => {
+                self.designs = variants.iter().map(planned).collect();
+                return None;
+            }
+            SamplerRequest::Run(run_id, metric) => {
+                SamplerResponse::Sample(Box::new(run(&self.designs, run_id, metric.as_deref())))
+            }
+            SamplerRequest::Trial(number, trial) => {
+                SamplerResponse::Trial(number, trial.unpack::<Job>()?.run())
+            }
+            SamplerRequest::Begin(spec) => SamplerResponse::Progress(self.begin(&spec)),
+            SamplerRequest::Advance(answers, wanted) => {
+                SamplerResponse::Progress(Ok(self.coordinator.as_mut()?.advance(answers, wanted)))
+            }
+        })
+    }
+
+    fn begin(&mut self, spec: &ExperimentSpec) -> Result<Box<Report>, String> {
+        let coordinator = Coordinator::new(spec).map_err(|issues| issues.to_string())?;
+        Ok(self
+            .coordinator
+            .insert(coordinator)
+            .advance(Vec::new(), TRIAL_BACKLOG))
+    }
+}
+
+fn planned(variant: &DesignVariant) -> Result<Design, String> {
+    let design = Document::parse(&variant.scenario);
+    let design = design.and_then(|document| Design::with(&document, &variant.set));
+    design.map_err(|issues| issues.to_string())
+}
+
+fn run(designs: &[Result<Design, String>], run_id: RunId, metric: Option<&str>) -> Sample {
+    let answers = match designs.get(run_id.design as usize) {
+        Some(Ok(design)) => Ok(match metric {
+            Some(id) => design.run_for(run_id.seed, &[id]),
+            None => design.run(run_id.seed),
+        }),
+        Some(Err(refusal)) => Err(refusal.clone()),
+        None => Err("the worker did not receive this design".to_owned()),
+    };
+    Sample { run_id, answers }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_run_returns_results_or_an_error() {
+        let variant = |value: &str| DesignVariant {
+            scenario: netsplit_model::presets::first().document().text(),
+            set: vec![("rate".to_owned(), value.to_owned())],
+        };
+        let designs: Vec<_> = [variant("200/s"), variant("fast")]
+            .iter()
+            .map(planned)
+            .collect();
+        let of = |design| run(&designs, RunId { design, seed: 1 }, None).answers;
+        assert!(
+            of(0)
+                .unwrap()
+                .value("offered")
+                .is_some_and(|rate| rate > 150.0)
+        );
+        assert!(of(1).unwrap_err().contains("fast"));
+    }
+}

@@ -1,0 +1,76 @@
+//! The top-level modules of `netsplit-scenario` follow the data flow: a module imports only from the layers below it.
+
+use super::imports::{imports, module};
+use super::{Finding, Source};
+
+/// The layers, from the bottom up.
+const LAYERS: [&[&str]; 7] = [
+    &["scenario"],
+    &["node_kinds", "stores", "policies"],
+    &["planner"],
+    &["assumptions"],
+    &["evaluation"],
+    &["runner"],
+    &["editing", "challenge"],
+];
+
+/// The layer of a path that starts with its crate. The `params` of a pattern are part of the scenario format.
+fn layer(path: &[String]) -> Option<usize> {
+    let is_declaration = path.get(3).is_some_and(|word| word == "params");
+    let own = LAYERS.iter().position(|layer| {
+        path.get(1)
+            .is_some_and(|word| layer.contains(&word.as_str()))
+    })?;
+    Some(if is_declaration { 0 } else { own })
+}
+
+pub(super) fn imports_point_down(source: &Source) -> Vec<Finding> {
+    let Some(own) = module(&source.path) else {
+        return Vec::new();
+    };
+    let Some(own_layer) = layer(&own[..2]) else {
+        return vec![source.finding(
+            1,
+            "add this module to the layers in xtask/src/tidy/layers.rs",
+        )];
+    };
+    let paths = imports(&source.tokens, &own).into_iter();
+    let above = paths.filter(|path| layer(path) > Some(own_layer));
+    let what = |path: Vec<String>| {
+        format!(
+            "`{}` must not import `{}`: see core/scenario/src/lib.rs",
+            own[1],
+            path[1..].join("::")
+        )
+    };
+    above.map(|path| source.finding(1, what(path))).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_an_import_from_a_higher_layer_is_reported() {
+        for (file, text, count) in [
+            ("scenario/node.rs", "use crate::{planner, runner};", 2),
+            (
+                "scenario/node.rs",
+                "use crate::node_kinds::cache::params::Cache;",
+                0,
+            ),
+            (
+                "scenario/node.rs",
+                "fn f() { crate::node_kinds::of(node) }",
+                1,
+            ),
+            ("stores/mod.rs", "use crate::node_kinds::contract::Site;", 0),
+            ("planner/mod.rs", "use super::runner;", 1),
+            ("runner/mod.rs", "use crate::planner;", 0),
+            ("unlisted.rs", "", 1),
+        ] {
+            let source = Source::new(&format!("core/scenario/src/{file}"), text);
+            assert_eq!(imports_point_down(&source).len(), count, "{file}: {text}");
+        }
+    }
+}
