@@ -1812,11 +1812,11 @@ export type Scenario = {
         min_requests?: number;
       } | null;
       /** Number of canary replicas: the replicas that get the new version first, so that its error rate can be checked before the rollout continues. A percentage of the replicas is rounded up. Defaults to 1. Range: 1 to 1000. */
-      canary?: number | null | string;
+      canary?: any;
       /** Maximum number of extra replicas during a rolling update or canary release (`maxSurge` in Kubernetes): a count, or a percentage of the replicas, rounded up. Defaults to 25%. Range: 0 to 1000. */
-      max_surge?: number | null | string;
+      max_surge?: any;
       /** Maximum number of replicas that may be unavailable during a rolling update or canary release (`maxUnavailable` in Kubernetes): a count, or a percentage of the replicas, rounded down. Defaults to 25%. Range: 0 to 1000. */
-      max_unavailable?: number | null | string;
+      max_unavailable?: any;
       /** Deployment strategy. Default: `"rolling"`. */
       strategy?: "rolling" | "recreate" | "blue-green" | "canary";
       /** Counts terminating replicas towards `max_surge`. With a surge of 0, a new replica then starts only after the old replica has exited, as in a Kubernetes `StatefulSet`. Default: `false`. */
@@ -3770,6 +3770,1427 @@ export type Scenario = {
     /** Read-your-writes tokens: each read carries a token that identifies the user's last acknowledged write. A projection (read model) delays a read until the projection has applied the write that the read's token identifies. Only projections honour read-your-writes tokens; all other nodes ignore them. Default: `false`. */
     tokens?: boolean;
     /** Number of concurrent users. Range: 1 to 100000. Default: `10`. */
+    users?: number;
+  }>;
+};
+
+/** The keys of a scenario with the values that `parse` returns: options have their canonical spelling. */
+export type CanonicalScenario = {
+  $schema?: string;
+  calls?: Record<string, {
+    backups?: number;
+    balance?: "random" | "round-robin" | "two-choices" | "least-outstanding" | "nearest" | "weighted" | "consistent-hash";
+    balance_factor?: number | null;
+    breaker?: {
+      counts?: "attempts" | "calls";
+      enabled?: boolean;
+      failed_probes?: number;
+      failures?: number;
+      growth?: number;
+      longest?: string;
+      open?: string;
+      probes?: number;
+      rate?: {
+        calls?: number | null;
+        failures?: string;
+        minimum?: number;
+        slow?: string | null;
+        window?: string;
+      } | null;
+      slow?: string | null;
+      successes?: number;
+    } | null;
+    bulkhead?: {
+      instance_permits?: number[];
+      permits?: number;
+      queue?: number;
+      sticky?: boolean;
+      wait?: string;
+    } | null;
+    cancel?: boolean;
+    connections?: {
+      connect_timeout?: string | null;
+      hold?: boolean;
+      idle?: string;
+      initial?: number;
+      least?: number;
+      lifetime?: string | null;
+      pause?: string;
+      per_instance?: boolean;
+      reuse?: boolean;
+      size?: number;
+      streams?: number;
+      tls?: "off" | "tls-1.2" | "tls-1.3";
+      wait?: string;
+    } | null;
+    deadline?: string | null;
+    discovery?: {
+      refresh?: string;
+      registry: string;
+    } | null;
+    dns?: {
+      ttl?: string;
+    } | null;
+    eject?: {
+      always_one?: boolean;
+      failures?: number;
+      half_open?: boolean;
+      interval?: string | null;
+      lasts?: string;
+      longest?: string;
+      most?: string;
+      on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout")[];
+      panic?: string | null;
+      retried_only?: boolean;
+      window?: string;
+    } | null;
+    fallback?: "none" | "static";
+    health_check?: {
+      check?: "tcp" | "http";
+      check_timeout?: string | null;
+      endpoint?: string | null;
+      fall?: number;
+      interval?: string;
+      panic?: string;
+      rise?: number;
+    } | null;
+    hedge?: {
+      after?: string;
+      budget?: string;
+      quantile?: string | null;
+      tied?: boolean;
+    } | null;
+    limit?: {
+      burst?: number;
+      by: "token-bucket";
+      per_user?: boolean;
+      rate?: string;
+      wait?: string;
+    } | {
+      by: "leaky-bucket";
+      queue?: number;
+      rate?: string;
+    } | {
+      by: "fixed-window";
+      limit?: number;
+      window?: string;
+    } | {
+      by: "sliding-log";
+      limit?: number;
+      window?: string;
+    } | {
+      by: "sliding-window";
+      limit?: number;
+      window?: string;
+    } | {
+      by: "aimd";
+      initial?: number;
+      max?: number;
+      min?: number;
+      slow?: string;
+    } | {
+      by: "gradient";
+      initial?: number;
+      max?: number;
+      min?: number;
+      slow?: string;
+    } | {
+      by: "throttle";
+      multiplier?: number;
+      window?: string;
+    } | null;
+    propagate?: boolean;
+    reconnect?: {
+      base?: string;
+      cap?: string;
+      factor?: number;
+      jitter?: string;
+      timeout?: string;
+    } | null;
+    request_size?: string;
+    response_size?: string;
+    retry?: {
+      active?: {
+        minimum?: number;
+        share?: string;
+      } | null;
+      after_reset?: boolean;
+      attempts?: number;
+      backoff?: "none" | "exponential";
+      backoff_on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout")[] | null;
+      base?: string;
+      budget?: {
+        minimum?: number;
+        ratio?: string;
+        window?: string;
+      } | null;
+      cap?: string;
+      factor?: number;
+      host?: "other" | "any" | "same" | "untried";
+      idempotent_only?: boolean;
+      jitter?: "none" | "full" | "equal" | "decorrelated" | "additive";
+      on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout")[];
+      redispatch?: number | null;
+      retry_after?: boolean;
+      tokens?: {
+        most?: number;
+        ratio?: number;
+      } | null;
+    };
+    timeout?: string | null;
+    weights?: number[];
+  }>;
+  challenge?: {
+    editable: {
+      max?: unknown;
+      min?: unknown;
+      path: string;
+      values?: unknown[];
+    }[];
+    explanation?: string;
+    hints?: string[];
+    seeds?: number;
+    workspace?: boolean;
+  } | null;
+  claims?: {
+    holds?: string | null;
+    improves?: string[];
+    price?: string[];
+    says: string;
+    seeds?: number;
+    set?: Record<string, unknown>;
+    share?: string;
+    than?: Record<string, unknown>;
+    violates?: string | null;
+  }[];
+  controls?: {
+    also?: string[];
+    at_most?: string | null;
+    default?: unknown;
+    from?: unknown;
+    help?: string;
+    label: string;
+    labels?: Record<string, string>;
+    name: string;
+    options?: {
+      name: string;
+      set?: Record<string, unknown>;
+    }[];
+    path?: string | null;
+    replaces?: "latency" | "loss" | "errors" | "load" | null;
+    step?: unknown;
+    template?: string | null;
+    to?: unknown;
+    when?: Record<string, unknown>;
+  }[];
+  cool_down?: string;
+  duration?: string;
+  family?: string;
+  faults?: ({
+    at: string;
+    enabled?: boolean;
+    fault: "crash";
+    lasts?: string | null;
+    name?: string | null;
+    scope?: "process" | "host";
+    target: string;
+  } | {
+    at: string;
+    boot?: string;
+    enabled?: boolean;
+    fault: "restart";
+    name?: string | null;
+    target: string;
+  } | {
+    at: string;
+    boot?: string;
+    enabled?: boolean;
+    errors?: string;
+    fault: "rollout";
+    name?: string | null;
+    serve?: number;
+    slowdown?: number;
+    target: string;
+  } | {
+    at: string;
+    enabled?: boolean;
+    fault: "flush";
+    name?: string | null;
+    target: string;
+  } | {
+    at: string;
+    enabled?: boolean;
+    fault: "outages";
+    lasts?: string | null;
+    mttf?: string;
+    mttr?: string;
+    name?: string | null;
+    scope?: "process" | "host";
+    target: string;
+  } | {
+    at: string;
+    each?: string;
+    enabled?: boolean;
+    every?: string;
+    fault: "chaos";
+    kinds?: ("crash" | "host" | "pause" | "slow" | "errors" | "latency" | "cut")[];
+    lasts?: string | null;
+    name?: string | null;
+    seed?: number;
+    targets: string[];
+  } | {
+    at: string;
+    enabled?: boolean;
+    fault: "pause";
+    lasts?: string | null;
+    name?: string | null;
+    target: string;
+  } | {
+    at: string;
+    enabled?: boolean;
+    factor?: number;
+    fault: "slow";
+    lasts?: string | null;
+    name?: string | null;
+    target: string;
+  } | {
+    at: string;
+    enabled?: boolean;
+    fault: "cut";
+    from: string[];
+    lasts?: string | null;
+    name?: string | null;
+    one_way?: boolean;
+    to?: string[] | null;
+  } | {
+    add?: string;
+    at: string;
+    enabled?: boolean;
+    fault: "latency";
+    from?: string[] | null;
+    lasts?: string | null;
+    name?: string | null;
+    to?: string[] | null;
+  } | {
+    at: string;
+    enabled?: boolean;
+    fault: "loss";
+    from?: string[] | null;
+    lasts?: string | null;
+    name?: string | null;
+    one_way?: boolean;
+    share?: string;
+    to?: string[] | null;
+  } | {
+    at: string;
+    enabled?: boolean;
+    fault: "errors";
+    lasts?: string | null;
+    name?: string | null;
+    share?: string;
+    target: string;
+  } | {
+    at: string;
+    behind?: boolean;
+    enabled?: boolean;
+    fault: "clock";
+    lasts?: string | null;
+    name?: string | null;
+    offset?: string;
+    rate?: number;
+    target: string;
+  } | {
+    at: string;
+    enabled?: boolean;
+    fault: "set";
+    name?: string | null;
+    path: string;
+    value: unknown;
+  })[];
+  global?: {
+    errors?: string;
+    latency?: string;
+    load?: number;
+    loss?: string;
+  };
+  id?: string | null;
+  network?: {
+    bandwidth?: string | null;
+    duplicate?: string;
+    latency?: string;
+    links?: Record<string, {
+      bandwidth?: string | null;
+      kinds?: Record<string, string>;
+      latency?: string | null;
+      loss?: string | null;
+      transport?: "stream" | "datagram";
+    }>;
+    loss?: string;
+    regions?: Record<string, string>;
+    reorder?: string;
+    reorder_by?: string;
+    retransmit?: string;
+    wide?: string;
+    zones?: string;
+  };
+  nodes: Record<string, {
+    kind: "client";
+    label?: string | null;
+    place?: {
+      x: number;
+      y: number;
+    } | null;
+    zone?: string;
+  } | {
+    connections?: {
+      most?: number;
+      work?: string;
+    } | null;
+    kind: "balancer";
+    label?: string | null;
+    place?: {
+      x: number;
+      y: number;
+    } | null;
+    price?: string;
+    replicas?: number;
+    to?: Record<string, number>;
+    zones?: string[];
+  } | {
+    authenticate?: {
+      work?: string;
+    } | null;
+    autoscale?: {
+      behavior?: {
+        down?: {
+          percent?: string | null;
+          period?: string;
+          pods?: number | null;
+          select?: "max" | "min" | "disabled";
+          tolerance?: string | null;
+          window?: string | null;
+        };
+        up?: {
+          percent?: string | null;
+          period?: string;
+          pods?: number | null;
+          select?: "max" | "min" | "disabled";
+          tolerance?: string | null;
+          window?: string | null;
+        };
+      } | null;
+      lag?: number | null;
+      max?: number;
+      min?: number;
+      period?: string;
+      target?: string;
+      tolerance?: string;
+    } | null;
+    concurrency?: number;
+    connections?: {
+      most?: number;
+      work?: string;
+    } | null;
+    cpu?: {
+      cores?: number | null;
+      limit?: number | null;
+      period?: string;
+      request?: number | null;
+    } | null;
+    endpoint_delay?: string;
+    handlers?: Record<string, ({
+      work: string;
+    } | {
+      call: string;
+    } | {
+      parallel: string[];
+    } | {
+      async: string[];
+    } | {
+      read: string;
+    } | {
+      compare_and_set: string;
+    } | {
+      fail: Record<string, string>;
+    } | {
+      wait: string;
+    } | {
+      branch: {
+        do: Step[];
+        weight?: number;
+      }[];
+    } | {
+      poison: string;
+    } | {
+      degraded?: boolean;
+      else?: Step[];
+      try: Step[];
+    } | {
+      cached: string;
+      load: Step[];
+      on_error?: "load" | "fail";
+      on_write?: "invalidate" | "event" | "update" | "nothing";
+    } | {
+      calls?: number;
+      fan_out: string;
+      need?: number | null;
+      within?: string | null;
+    } | {
+      do: Step[];
+      locked: string;
+    } | {
+      at: string;
+      transaction: string;
+    } | {
+      confirmed?: boolean;
+      publish: string;
+      to: string;
+      transactional?: boolean;
+    } | {
+      call: string;
+      endpoint: string;
+    } | {
+      concurrency?: number;
+      do: Step[];
+      repeat: number;
+    } | {
+      parallel: Step[][];
+    } | {
+      async: Step[][];
+    } | {
+      correlation: string;
+      work: string;
+    } | {
+      correlation: string;
+      wait: string;
+    })[]>;
+    kind: "service";
+    label?: string | null;
+    liveness?: {
+      check?: "tcp" | "http";
+      delay?: string;
+      endpoint?: string | null;
+      failures?: number;
+      period?: string;
+      successes?: number;
+      timeout?: string;
+    } | null;
+    out_of_memory?: {
+      requests?: number;
+    } | null;
+    place?: {
+      x: number;
+      y: number;
+    } | null;
+    price?: string;
+    queue?: number | null;
+    queueing?: {
+      codel?: {
+        interval?: string;
+        target?: string;
+      } | null;
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+    };
+    readiness?: {
+      check?: "tcp" | "http";
+      delay?: string;
+      endpoint?: string | null;
+      failures?: number;
+      period?: string;
+      successes?: number;
+      timeout?: string;
+    } | null;
+    registers?: {
+      at: string;
+      every?: string;
+    } | null;
+    remove_exited?: boolean;
+    replicas?: number;
+    rollout?: {
+      analysis?: {
+        checks?: number;
+        interval?: string;
+        max_error_rate?: string;
+        min_requests?: number;
+      } | null;
+      canary?: any;
+      max_surge?: any;
+      max_unavailable?: any;
+      strategy?: "rolling" | "recreate" | "blue-green" | "canary";
+      wait_for_exit?: boolean;
+    } | null;
+    shutdown?: {
+      delay?: string;
+      grace?: string;
+    } | null;
+    startup?: {
+      back_off?: string;
+      delay?: string;
+      failures?: number;
+      longest?: string;
+      period?: string;
+      probe?: boolean;
+      takes?: string;
+    } | null;
+    strain?: {
+      linear?: number;
+      quadratic?: number;
+    } | null;
+    warm_up?: {
+      factor?: number;
+      lasts?: string;
+    } | null;
+    zones?: string[];
+  } | {
+    apply?: string | null;
+    concurrency?: number;
+    connections?: {
+      most?: number;
+      work?: string;
+    } | null;
+    fsync?: string;
+    kind: "store";
+    label?: string | null;
+    place?: {
+      x: number;
+      y: number;
+    } | null;
+    price?: string;
+    queue?: number | null;
+    queueing?: {
+      codel?: {
+        interval?: string;
+        target?: string;
+      } | null;
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+    };
+    read?: string;
+    replication?: {
+      durability?: "fsync" | "memory";
+      idempotency?: {
+        answers?: boolean;
+        durable?: boolean;
+        lasts?: string;
+        overlap?: "wait" | "refuse" | "ignore";
+      } | null;
+      mode: "single";
+    } | {
+      batch?: number;
+      check_quorum?: boolean;
+      drift_bound?: number;
+      election_spread?: string;
+      election_timeout?: string;
+      heartbeat?: string;
+      in_flight?: number;
+      learners?: boolean;
+      members?: ("1" | "2" | "3" | "4" | "5" | "6" | "7" | "8" | "9")[];
+      mode: "raft";
+      pre_vote?: boolean;
+      reads?: "leader-local" | "read-index" | "any" | "causal" | "lease";
+      replicas?: number;
+      snapshot_after?: number | null;
+      transition?: "joint" | "one-by-one" | "direct";
+    } | {
+      anti_entropy?: string | null;
+      coordinators?: number;
+      dependencies?: boolean;
+      handoff?: string | null;
+      local?: boolean;
+      mode: "quorum";
+      patience?: string;
+      read?: number;
+      read_before_write?: boolean;
+      read_repair?: boolean;
+      replicas?: number;
+      sessions?: boolean;
+      spares?: number;
+      timeout?: string;
+      write?: number;
+      write_back?: boolean;
+    } | {
+      acknowledge?: "async" | "semi-sync" | "sync";
+      bound?: string;
+      fencing?: boolean;
+      heartbeat?: string;
+      lag?: string;
+      leader_reads?: boolean;
+      min_in_sync_replicas?: number;
+      mode: "leader-follower";
+      reads?: "leader" | "any" | "own-writes" | "causal" | "bounded";
+      replicas?: number;
+      timeout?: string;
+      versions?: number | null;
+      wait?: string;
+    } | {
+      causal?: boolean;
+      conflicts?: "last-write-wins" | "siblings" | "union" | "merge" | "crdt";
+      data?: "register" | "counter" | "set";
+      dependencies?: boolean;
+      exchange?: string;
+      hybrid_clock?: boolean;
+      lag?: string;
+      mode: "multi-leader";
+      replicas?: number;
+      sessions?: boolean;
+      wait?: string;
+    } | {
+      backoff?: string;
+      batch?: number;
+      mode: "paxos";
+      proposers?: number;
+      replicas?: number;
+      timeout?: string;
+    } | {
+      batch?: number;
+      commit_quorum?: number | null;
+      election_quorum?: number | null;
+      election_spread?: string;
+      election_timeout?: string;
+      heartbeat?: string;
+      mode: "multi-paxos";
+      reads?: "leader" | "causal";
+      replicas?: number;
+    };
+    write?: string;
+    zones?: string[];
+  } | {
+    active?: number | null;
+    bandwidth?: string | null;
+    borders?: number[];
+    bound?: number | null;
+    by?: "modulo" | "ring" | "range" | "region";
+    connections?: {
+      most?: number;
+      work?: string;
+    } | null;
+    distance?: number | null;
+    everywhere?: string[];
+    fsync?: string;
+    key_size?: string;
+    keys?: number;
+    kind: "router";
+    label?: string | null;
+    neighbours?: string[];
+    pace?: string;
+    pairs?: string[];
+    place?: {
+      x: number;
+      y: number;
+    } | null;
+    points?: number;
+    price?: string;
+    replicas?: number;
+    shards: string[];
+    zone?: string;
+    zones?: string[];
+  } | {
+    capacity?: number;
+    coalesce?: boolean;
+    concurrency?: number;
+    connections?: {
+      most?: number;
+      work?: string;
+    } | null;
+    delay?: string;
+    eagerness?: number;
+    in_process?: boolean;
+    jitter?: string;
+    kind: "cache";
+    label?: string | null;
+    lease?: string;
+    place?: {
+      x: number;
+      y: number;
+    } | null;
+    price?: string;
+    queue?: number | null;
+    queueing?: {
+      codel?: {
+        interval?: string;
+        target?: string;
+      } | null;
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+    };
+    replicas?: number;
+    sharded?: boolean;
+    store?: string | null;
+    ttl?: string | null;
+    warm?: boolean;
+    work?: string;
+    write?: "through" | "behind" | "around";
+    zone?: string;
+    zones?: string[];
+  } | {
+    concurrency?: number;
+    connections?: {
+      most?: number;
+      work?: string;
+    } | null;
+    fsync?: string;
+    idempotent?: boolean;
+    keeps?: "disk" | "memory";
+    kind: "broker";
+    label?: string | null;
+    place?: {
+      x: number;
+      y: number;
+    } | null;
+    price?: string;
+    queue?: number | null;
+    queueing?: {
+      codel?: {
+        interval?: string;
+        target?: string;
+      } | null;
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+    };
+    replicated?: {
+      acknowledge?: "none" | "leader" | "all";
+      heartbeat?: string;
+      lag?: string;
+      minimum?: number;
+      replicas?: number;
+      timeout?: string;
+      unclean?: boolean;
+      zones?: string[];
+    } | null;
+    topics: Record<string, {
+      acknowledge?: "before" | "after";
+      deliveries?: number | null;
+      delivery?: "log" | "queue";
+      group?: {
+        max_poll_interval?: string | null;
+        rebalance?: "all" | "moved";
+        sends?: "at once" | "when asked";
+        session?: string;
+        static_membership?: boolean;
+      } | null;
+      parallel?: number;
+      pause?: string;
+      retention?: string | null;
+      to: string[];
+    }>;
+    work?: string;
+    zone?: string;
+    zones?: string[];
+  } | {
+    concurrency?: number;
+    fsync?: string;
+    kind: "table";
+    label?: string | null;
+    outbox?: {
+      capture?: {
+        checkpoint?: number;
+      } | null;
+      poll?: string;
+      publish: string;
+      to: string;
+    } | null;
+    place?: {
+      x: number;
+      y: number;
+    } | null;
+    price?: string;
+    queue?: number | null;
+    queueing?: {
+      codel?: {
+        interval?: string;
+        target?: string;
+      } | null;
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+    };
+    read?: string;
+    write?: string;
+    zone?: string;
+    zones?: string[];
+  } | {
+    concurrency?: number;
+    confirms?: string | null;
+    connections?: {
+      most?: number;
+      work?: string;
+    } | null;
+    fsync?: string;
+    kind: "ledger";
+    label?: string | null;
+    place?: {
+      x: number;
+      y: number;
+    } | null;
+    price?: string;
+    queue?: number | null;
+    queueing?: {
+      codel?: {
+        interval?: string;
+        target?: string;
+      } | null;
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+    };
+    refuse?: string;
+    returns?: string[];
+    rule?: "trust" | "deduplicate" | "sequence" | "state" | "replay";
+    states?: string[];
+    takes?: string | null;
+    tells?: {
+      poll?: string;
+      refused?: string | null;
+      returned?: string | null;
+      taken?: string | null;
+      to: string;
+    } | null;
+    transitions?: {
+      does?: "nothing" | "take" | "return";
+      from: string[];
+      into: string;
+      on: string;
+    }[];
+    work?: string;
+    zone?: string;
+    zones?: string[];
+  } | {
+    concurrency?: number;
+    connections?: {
+      most?: number;
+      work?: string;
+    } | null;
+    kind: "limiter";
+    label?: string | null;
+    limit?: {
+      burst?: number;
+      by: "token-bucket";
+      rate?: string;
+      wait?: string;
+    } | {
+      by: "leaky-bucket";
+      queue?: number;
+      rate?: string;
+    } | {
+      by: "fixed-window";
+      limit?: number;
+      window?: string;
+    } | {
+      by: "sliding-log";
+      limit?: number;
+      window?: string;
+    } | {
+      by: "sliding-window";
+      limit?: number;
+      window?: string;
+    } | {
+      by: "aimd";
+      initial?: number;
+      max?: number;
+      min?: number;
+      slow?: string;
+    } | {
+      by: "gradient";
+      initial?: number;
+      max?: number;
+      min?: number;
+      slow?: string;
+    } | {
+      by: "throttle";
+      multiplier?: number;
+      window?: string;
+    };
+    per_key?: boolean;
+    place?: {
+      x: number;
+      y: number;
+    } | null;
+    price?: string;
+    queue?: number | null;
+    queueing?: {
+      codel?: {
+        interval?: string;
+        target?: string;
+      } | null;
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+    };
+    work?: string;
+    zone?: string;
+    zones?: string[];
+  } | {
+    amount?: number;
+    at_once?: boolean;
+    attempts?: number;
+    compensations?: number | null;
+    concurrency?: number;
+    connections?: {
+      most?: number;
+      work?: string;
+    } | null;
+    copies?: number;
+    fsync?: string;
+    kind: "orchestrator";
+    label?: string | null;
+    limit?: string | null;
+    longest?: string;
+    place?: {
+      x: number;
+      y: number;
+    } | null;
+    price?: string;
+    protocol?: "saga" | "two-phase" | "three-phase" | "cooperative";
+    queue?: number | null;
+    queueing?: {
+      codel?: {
+        interval?: string;
+        target?: string;
+      } | null;
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+    };
+    replicas?: number | null;
+    shards?: string[];
+    steps: ({
+      debit: string;
+    } | {
+      credit: string;
+    } | {
+      action: string;
+    } | {
+      call: string;
+      compensate?: string | null;
+      compensate_endpoint?: string | null;
+      endpoint?: string | null;
+      idempotent?: boolean;
+    } | {
+      at: string;
+      compensate?: string | null;
+      idempotent?: boolean;
+      transaction: string;
+    })[];
+    timeout?: string;
+    work?: string;
+    zone?: string;
+    zones?: string[];
+  } | {
+    accounts?: number;
+    balance?: number;
+    call?: string | null;
+    fsync?: string;
+    kind: "participant";
+    label?: string | null;
+    place?: {
+      x: number;
+      y: number;
+    } | null;
+    price?: string;
+    refuse?: string;
+    store?: string | null;
+    work?: string;
+    zone?: string;
+    zones?: string[];
+  } | {
+    apply?: string | null;
+    at_rest?: string[];
+    concurrency?: number;
+    connections?: {
+      most?: number;
+      work?: string;
+    } | null;
+    deadlock_timeout?: string;
+    fencing?: boolean;
+    fsync?: string;
+    idempotency?: {
+      answers?: boolean;
+      durable?: boolean;
+      lasts?: string;
+      overlap?: "wait" | "refuse" | "ignore";
+    } | null;
+    isolation?: "read-committed" | "snapshot" | "serializable" | "serializable-snapshot";
+    kind: "database";
+    label?: string | null;
+    outbox?: {
+      capture?: {
+        checkpoint?: number;
+      } | null;
+      poll?: string;
+      publish: string;
+      to: string;
+    } | null;
+    place?: {
+      x: number;
+      y: number;
+    } | null;
+    price?: string;
+    queue?: number | null;
+    queueing?: {
+      codel?: {
+        interval?: string;
+        target?: string;
+      } | null;
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+    };
+    read?: string;
+    replication?: {
+      durability?: "fsync" | "memory";
+      idempotency?: {
+        answers?: boolean;
+        durable?: boolean;
+        lasts?: string;
+        overlap?: "wait" | "refuse" | "ignore";
+      } | null;
+      mode: "single";
+    } | {
+      batch?: number;
+      check_quorum?: boolean;
+      drift_bound?: number;
+      election_spread?: string;
+      election_timeout?: string;
+      heartbeat?: string;
+      in_flight?: number;
+      learners?: boolean;
+      members?: ("1" | "2" | "3" | "4" | "5" | "6" | "7" | "8" | "9")[];
+      mode: "raft";
+      pre_vote?: boolean;
+      reads?: "leader-local" | "read-index" | "any" | "causal" | "lease";
+      replicas?: number;
+      snapshot_after?: number | null;
+      transition?: "joint" | "one-by-one" | "direct";
+    } | {
+      anti_entropy?: string | null;
+      coordinators?: number;
+      dependencies?: boolean;
+      handoff?: string | null;
+      local?: boolean;
+      mode: "quorum";
+      patience?: string;
+      read?: number;
+      read_before_write?: boolean;
+      read_repair?: boolean;
+      replicas?: number;
+      sessions?: boolean;
+      spares?: number;
+      timeout?: string;
+      write?: number;
+      write_back?: boolean;
+    } | {
+      acknowledge?: "async" | "semi-sync" | "sync";
+      bound?: string;
+      fencing?: boolean;
+      heartbeat?: string;
+      lag?: string;
+      leader_reads?: boolean;
+      min_in_sync_replicas?: number;
+      mode: "leader-follower";
+      reads?: "leader" | "any" | "own-writes" | "causal" | "bounded";
+      replicas?: number;
+      timeout?: string;
+      versions?: number | null;
+      wait?: string;
+    } | {
+      causal?: boolean;
+      conflicts?: "last-write-wins" | "siblings" | "union" | "merge" | "crdt";
+      data?: "register" | "counter" | "set";
+      dependencies?: boolean;
+      exchange?: string;
+      hybrid_clock?: boolean;
+      lag?: string;
+      mode: "multi-leader";
+      replicas?: number;
+      sessions?: boolean;
+      wait?: string;
+    } | {
+      backoff?: string;
+      batch?: number;
+      mode: "paxos";
+      proposers?: number;
+      replicas?: number;
+      timeout?: string;
+    } | {
+      batch?: number;
+      commit_quorum?: number | null;
+      election_quorum?: number | null;
+      election_spread?: string;
+      election_timeout?: string;
+      heartbeat?: string;
+      mode: "multi-paxos";
+      reads?: "leader" | "causal";
+      replicas?: number;
+    };
+    rows?: number;
+    rules?: string[];
+    statement?: string;
+    transactions?: Record<string, ({
+      read: string[];
+    } | {
+      require: string;
+    } | {
+      write: Record<string, string>;
+    } | {
+      work: string;
+    })[]>;
+    values?: Record<string, number>;
+    write?: string;
+    zone?: string;
+    zones?: string[];
+  } | {
+    concurrency?: number;
+    connections?: {
+      most?: number;
+      work?: string;
+    } | null;
+    fsync?: string;
+    kind: "locks";
+    label?: string | null;
+    lease?: string;
+    place?: {
+      x: number;
+      y: number;
+    } | null;
+    price?: string;
+    queue?: number | null;
+    queueing?: {
+      codel?: {
+        interval?: string;
+        target?: string;
+      } | null;
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+    };
+    replicas?: number;
+    work?: string;
+    zone?: string;
+    zones?: string[];
+  } | {
+    bug?: string;
+    concurrency?: number;
+    connections?: {
+      most?: number;
+      work?: string;
+    } | null;
+    fsync?: string;
+    kind: "event-store";
+    label?: string | null;
+    place?: {
+      x: number;
+      y: number;
+    } | null;
+    price?: string;
+    queue?: number | null;
+    queueing?: {
+      codel?: {
+        interval?: string;
+        target?: string;
+      } | null;
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+    };
+    read?: string;
+    replay?: string;
+    save?: string;
+    snapshots?: number | null;
+    trusts?: "same-code" | "any";
+    write?: string;
+    zone?: string;
+    zones?: string[];
+  } | {
+    apply?: string;
+    batch?: number;
+    checkpoint?: string | null;
+    concurrency?: number;
+    connections?: {
+      most?: number;
+      work?: string;
+    } | null;
+    follows: string;
+    keeps?: "disk" | "memory";
+    kind: "projection";
+    label?: string | null;
+    place?: {
+      x: number;
+      y: number;
+    } | null;
+    poll?: string;
+    price?: string;
+    queue?: number | null;
+    queueing?: {
+      codel?: {
+        interval?: string;
+        target?: string;
+      } | null;
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+    };
+    read?: string;
+    replicas?: number;
+    timeout?: string;
+    zones?: string[];
+  } | {
+    concurrency?: number;
+    connections?: {
+      most?: number;
+      work?: string;
+    } | null;
+    detector?: {
+      by: "timeout";
+      timeout?: string;
+    } | {
+      by: "phi";
+      least_deviation?: string;
+      phi?: number;
+      window?: number;
+    } | {
+      by: "probe";
+      failures?: number;
+      successes?: number;
+      timeout?: string;
+    } | {
+      by: "swim";
+      helpers?: number;
+      in_turn?: boolean;
+      timeout?: string;
+    };
+    grace?: string;
+    interval?: string;
+    kind: "cluster";
+    label?: string | null;
+    place?: {
+      x: number;
+      y: number;
+    } | null;
+    price?: string;
+    queue?: number | null;
+    queueing?: {
+      codel?: {
+        interval?: string;
+        target?: string;
+      } | null;
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+    };
+    replicas?: number;
+    together?: boolean;
+    work?: string;
+    zones?: string[];
+  } | {
+    concurrency?: number;
+    connections?: {
+      most?: number;
+      work?: string;
+    } | null;
+    kind: "registry";
+    label?: string | null;
+    place?: {
+      x: number;
+      y: number;
+    } | null;
+    price?: string;
+    queue?: number | null;
+    queueing?: {
+      codel?: {
+        interval?: string;
+        target?: string;
+      } | null;
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares";
+    };
+    ttl?: string;
+    work?: string;
+    zone?: string;
+    zones?: string[];
+  }>;
+  objectives?: {
+    want: string;
+  }[];
+  positions?: Record<string, number[]>;
+  provenance?: Record<string, "measured" | "declared" | "assumed">;
+  recorded?: {
+    assumed_counts?: Record<string, number>;
+    assumed_slos?: string[];
+    fit?: "passed" | "failed" | null;
+    rate?: string | null;
+    replicas?: Record<string, number>;
+  } | null;
+  requests?: Record<string, {
+    does?: "read" | "write";
+    forged?: boolean;
+    keys?: number;
+    priority?: number;
+    share?: number;
+    skew?: number;
+    stale_cost?: string;
+  }>;
+  story?: {
+    claim?: string;
+    cues?: {
+      at: string;
+      lasts?: string | null;
+      says: string;
+    }[];
+    embed_controls?: string[];
+    figure?: string;
+    keywords?: string[];
+    not_modelled?: string[];
+    opens_at?: string | null;
+    source?: string;
+    table?: {
+      columns: {
+        metric: string;
+        name: string;
+      }[];
+      rows: {
+        measured: string[];
+        name: string;
+        says: string[];
+        set?: Record<string, unknown>;
+      }[];
+    } | null;
+    tiles?: string[];
+    tries?: (string | {
+      answer?: string;
+      at?: string | null;
+      figure?: string | null;
+      says: string;
+      set?: Record<string, unknown>;
+      shows?: ({
+        metric: string;
+      } | {
+        verdict: string;
+      } | {
+        tab: "charts" | "latencies" | "operations" | "space-time" | "log";
+      } | {
+        select: string;
+      })[];
+    })[];
+    watch?: string;
+  };
+  title?: string;
+  v: number;
+  warm_up?: string;
+  workload: Record<string, {
+    arrivals?: "constant" | "poisson";
+    loop: "open";
+    mix?: {
+      first?: number;
+      keys?: number;
+      reads?: string;
+      requests?: string[];
+      skew?: number;
+    };
+    ramp?: {
+      at?: string;
+      over?: string;
+      to?: string;
+    } | null;
+    rate?: string;
+    spike?: {
+      at?: string;
+      lasts?: string;
+      rate?: string;
+    } | null;
+    to: string;
+    users?: number | null;
+  } | {
+    journey?: ("read" | "write")[];
+    loop: "closed";
+    mix?: {
+      first?: number;
+      keys?: number;
+      reads?: string;
+      requests?: string[];
+      skew?: number;
+    };
+    requests?: number | null;
+    think?: string;
+    to: string;
+    tokens?: boolean;
     users?: number;
   }>;
 };

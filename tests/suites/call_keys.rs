@@ -14,7 +14,7 @@ fn document(limit: &str) -> Document {
     let mut call = json!({
         "timeout": "1s", "deadline": "5s", "balance": "consistent-hash",
         "retry": { "attempts": 3, "backoff": "exponential", "budget": {}, "tokens": {}, "active": {} },
-        "breaker": { "slow": "900ms", "rate": {} }, "limit": { "by": limit }, "bulkhead": { "queue": 2, "instance_permits": [4] },
+        "breaker": { "slow": "900ms", "growth": 2.0, "rate": {} }, "limit": { "by": limit }, "bulkhead": { "queue": 2, "instance_permits": [4] },
         "discovery": { "registry": "registry" },
     });
     for policy in [
@@ -81,12 +81,19 @@ fn cases() -> Vec<(String, Document, Document)> {
                 .pointer(&format!("/{}", path.replace('.', "/")))
                 .unwrap_or(&Value::Null);
             if !param.tag && !current.is_object() {
+                let mut before = before.clone();
+                // A failure rate replaces the count of consecutive failures.
+                if key == "breaker.failures" {
+                    before
+                        .set("calls.web->shop.breaker.rate", Value::Null)
+                        .unwrap();
+                }
                 let mut after = before.clone();
                 after.set(path, other_value(param, current)).unwrap();
                 after
                     .scenario()
                     .unwrap_or_else(|issues| panic!("{key}: {issues}"));
-                cases.push((key.to_owned(), before.clone(), after));
+                cases.push((key.to_owned(), before, after));
             }
         }
     }

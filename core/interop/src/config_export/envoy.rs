@@ -131,6 +131,14 @@ fn retries_on(call: &Call, failed: Failed) -> bool {
 
 const OWN: &[Difference] = &[
     (
+        |call| {
+            call.health_check
+                .as_ref()
+                .is_some_and(|own| own.endpoint.is_some())
+        },
+        "health_check.endpoint: not exported; set the path of the health check",
+    ),
+    (
         has_two_panic_thresholds,
         "health_check.panic: health checks and outlier detection share one panic threshold; the outlier detection threshold is exported",
     ),

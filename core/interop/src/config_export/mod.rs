@@ -67,13 +67,6 @@ const BREAKERS: &[Difference] = &[
         },
         "breaker.failed_probes: not exported",
     ),
-    (
-        |call| {
-            let breaker = call.breaker.as_ref();
-            breaker.is_some_and(|own| own.counts == Counted::Calls)
-        },
-        "breaker.counts: not exported; the breaker counts each attempt",
-    ),
 ];
 
 /// No product that hedges ties attempts.
@@ -84,6 +77,13 @@ const TIED: Difference = (
 
 /// Differences of every product.
 const ALL_PRODUCTS: &[Difference] = &[
+    (
+        |call| {
+            let breaker = call.breaker.as_ref();
+            breaker.is_some_and(|own| own.counts == Counted::Calls)
+        },
+        "breaker.counts: not exported; the breaker counts each attempt",
+    ),
     (
         |call| call.discovery.is_some(),
         "discovery: no equivalent; configure service discovery separately",
@@ -99,6 +99,10 @@ const ALL_PRODUCTS: &[Difference] = &[
     (
         |call| call.balance_factor.is_some(),
         "balance_factor: not exported; set the bound where the load balancer hashes requests",
+    ),
+    (
+        |call| !call.weights.is_empty(),
+        "weights: not exported; set the weights where the endpoints are listed",
     ),
     (
         |call| call.backups > 0,

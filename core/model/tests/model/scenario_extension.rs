@@ -72,7 +72,7 @@ fn invalid_settings_are_refused() {
         (
             DELAY,
             json!("2h"),
-            "nodes.app.endpoint_delay: expected 0s to 1h, found 2h",
+            "nodes.app.endpoint_delay: expected 0s to 3600s",
         ),
         (
             TIMEOUT,
