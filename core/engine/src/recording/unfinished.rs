@@ -2,6 +2,7 @@
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::luck::Seed;
+use netsplit_base::sort;
 use netsplit_base::time::Instant;
 
 /// Queued, running and deferred work at the end of a run.
@@ -49,7 +50,7 @@ impl Unfinished {
 
     pub(crate) fn add_events(&mut self, process: u32, mut events: Vec<(u16, u32)>) {
         if !events.is_empty() {
-            events.sort_unstable();
+            sort::ascending(&mut events);
             self.events.insert(process, events);
         }
     }

@@ -1,6 +1,7 @@
 //! Selects the requests to trace.
 
 use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
@@ -43,7 +44,7 @@ impl Groups {
         let before = |moment| operations.partition_point(|one| one.arrived < moment) as u32;
         let latency = |number: &u32| operations[*number as usize].latency_until(recording.end);
         let mut requests: Vec<u32> = (before(from)..before(to)).collect();
-        requests.sort_unstable_by_key(|number| (latency(number), *number));
+        sort::by_key(&mut requests, |number| (latency(number), *number));
         let count = requests.len();
         // From the nearest rank of p99 on.
         let slow = (count / 100 + 1).min(count);
@@ -96,7 +97,7 @@ fn slowest_at(recording: &Recording, at: Instant) -> Vec<u32> {
         .filter(|(one, _)| one.completed >= at)
         .map(|(one, number)| (one.latency_until(recording.end), number))
         .collect();
-    here.sort_unstable_by(|one, other| other.cmp(one));
+    sort::by(&mut here, |one, other| other.cmp(one));
     here.truncate(SHOWN);
     here.into_iter().map(|(_, number)| number).collect()
 }

@@ -2,6 +2,7 @@
 
 use netsplit_base::internal::SortedSet;
 use netsplit_base::luck::Fortune;
+use netsplit_base::sort;
 
 use super::task::Task;
 use crate::recording::RetriedWrite;
@@ -46,7 +47,7 @@ impl Executions {
     /// The requests that submitted a write more than once.
     pub(crate) fn into_retried(self) -> Vec<RetriedWrite> {
         let mut all = self.submissions;
-        all.sort_unstable();
+        sort::ascending(&mut all);
         all.dedup_by(|one, other| one.call.is_some() && one == other);
         let groups =
             all.chunk_by(|one, other| (one.request, one.store) == (other.request, other.store));

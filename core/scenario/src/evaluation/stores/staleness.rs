@@ -7,6 +7,7 @@
 //! ```
 
 use netsplit_base::internal::SortedMap;
+use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::{Derived, Facts};
 use netsplit_engine::recording::StoreCall;
@@ -99,7 +100,7 @@ impl Derived for Reads {
             .filter(|store| facts.plan.shape.traits[*store].is_store)
             .flat_map(|store| reads(&history::of_store(facts, store)))
             .collect();
-        all.sort_by_key(|read| read.invoked);
+        sort::by_key(&mut all, |read| read.invoked);
         Self(all)
     }
 }
@@ -132,7 +133,7 @@ pub(super) fn dated_reads(
         .collect();
     // A replay is not another version.
     writes.dedup_by_key(|call| (call.invoked, call.store, call.key, call.value));
-    writes.sort_by_key(|call| call.completed);
+    sort::by_key(&mut writes, |call| call.completed);
     let mut writes = writes.into_iter().peekable();
     let mut known: SortedMap<u64, Confirmed> = SortedMap::new();
     let unwritten = Confirmed::default();
@@ -199,7 +200,9 @@ fn confirmations(calls: &[StoreCall]) -> Confirmations {
         .map(|call| (in_store(call.store, call.value), until(call)))
         .collect();
     // The last comes first, and the others go.
-    confirmed.sort_unstable_by_key(|(of, until)| (*of, std::cmp::Reverse(*until)));
+    sort::by_key(&mut confirmed, |(of, until)| {
+        (*of, std::cmp::Reverse(*until))
+    });
     confirmed.dedup_by_key(|(of, _)| *of);
     Confirmations(confirmed)
 }

@@ -6,6 +6,7 @@ pub(crate) mod pairs;
 mod table;
 
 use netsplit_base::internal::SortedSet;
+use netsplit_base::sort;
 use netsplit_base::summary::{Better, Line};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
@@ -106,7 +107,7 @@ fn shards(plan: &Plan) -> Vec<usize> {
     let mut shards: Vec<_> = all
         .map(|route| plan.shape.routes[*route as usize].to as usize)
         .collect();
-    shards.sort_unstable();
+    sort::ascending(&mut shards);
     shards.dedup();
     shards
 }
@@ -192,7 +193,7 @@ fn moved(facts: &Facts<'_>) -> Option<f64> {
                 _ => None,
             });
         let mut keys: Vec<_> = moves.collect();
-        keys.sort_unstable();
+        sort::ascending(&mut keys);
         keys.dedup();
         moved += keys.len() as u64;
         all += u64::from(own.keys);

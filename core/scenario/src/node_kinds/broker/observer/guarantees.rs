@@ -3,6 +3,7 @@
 //! Exactly-once is the first two together. The checks use the events that subscribers finished processing, never the broker's own
 //! bookkeeping.
 
+use netsplit_base::sort;
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Facts, Judgement, VerdictDefinition};
@@ -101,7 +102,9 @@ fn check_order(facts: &Facts<'_>) -> Judgement {
     let all = facts.get::<Journeys>();
     let handled = all.0.iter().filter_map(|own| Some((own, own.handled[0]?)));
     let mut handled: Vec<_> = handled.collect();
-    handled.sort_by_key(|(own, _)| (own.to, own.event.topic(), own.key, own.event));
+    sort::by_key(&mut handled, |(own, _)| {
+        (own.to, own.event.topic(), own.key, own.event)
+    });
     let of_one = |own: &Journey| (own.to, own.event.topic(), own.key);
     let neighbours = handled.windows(2).filter_map(|pair| {
         let [(before, first), (after, second)] = *pair else {

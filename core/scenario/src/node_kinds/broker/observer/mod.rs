@@ -10,6 +10,7 @@ mod replicas;
 mod transforms;
 
 use netsplit_base::internal::SortedMap;
+use netsplit_base::sort;
 use netsplit_base::summary::{Better, Line};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
@@ -198,7 +199,7 @@ fn waits(facts: &Facts<'_>) -> Vec<Span> {
 /// Moments of events, in order.
 fn sorted(moments: impl Iterator<Item = Instant>) -> Vec<Instant> {
     let mut moments: Vec<Instant> = moments.collect();
-    moments.sort_unstable();
+    sort::ascending(&mut moments);
     moments
 }
 

@@ -1,6 +1,7 @@
 //! Checks that each entity's state matches its events, and measures replay after a restart.
 
 use netsplit_base::internal::SortedMap;
+use netsplit_base::sort;
 use netsplit_base::summary::{Better, Evidence, Line};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
@@ -195,8 +196,8 @@ impl History {
             own.parted.extend(turns.clone().step_by(2));
             own.met.extend(turns.skip(1).step_by(2));
         }
-        own.parted.sort_unstable();
-        own.met.sort_unstable();
+        sort::ascending(&mut own.parted);
+        sort::ascending(&mut own.met);
         own
     }
 

@@ -1,6 +1,7 @@
 //! Sharding guarantees: each key has one owner, and data residency rules are kept.
 
 use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::sort;
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
@@ -99,7 +100,9 @@ fn turns<'a>(facts: &Facts<'a>, own: &RouterSettings) -> Vec<(Instant, u32, usiz
         turns.extend(written.map(|call| (call.invoked, call.key, shard, Turn::Written(call))));
     }
     // A key that has just arrived is written after that.
-    turns.sort_by_key(|(at, _, _, turn)| (*at, matches!(turn, Turn::Written(_))));
+    sort::by_key(&mut turns, |(at, _, _, turn)| {
+        (*at, matches!(turn, Turn::Written(_)))
+    });
     turns
 }
 

@@ -6,6 +6,7 @@ mod table;
 mod updates;
 mod writes;
 
+use netsplit_base::sort;
 use netsplit_base::summary::{Better, Line};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
@@ -252,10 +253,10 @@ fn lost(facts: &Facts<'_>, store: &Writes) -> Vec<Loss> {
         .iter()
         .filter(|call| call.kind.mutates() && call.outcome == Some(Outcome::Success));
     let mut confirmed: Vec<_> = confirmed.map(|call| call.value).collect();
-    confirmed.sort_unstable();
+    sort::ascending(&mut confirmed);
     // Attempts of one request write the same value: it is there if any of them is.
     let mut by_value: Vec<&Made> = store.durable().map(|(_, own)| own).collect();
-    by_value.sort_by_key(|own| own.value);
+    sort::by_key(&mut by_value, |own| own.value);
     let attempts = by_value.chunk_by(|one, other| one.value == other.value);
     let lost = attempts.filter_map(|attempts| {
         let gone = attempts.iter().map(|own| own.lost());

@@ -9,6 +9,7 @@
 mod account;
 
 use netsplit_base::internal::SortedMap;
+use netsplit_base::sort;
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Facts, Judgement};
@@ -98,7 +99,7 @@ fn steps(recording: &Recording) -> Vec<Step> {
             });
         }
     }
-    steps.sort_unstable_by_key(|step| step.turn);
+    sort::by_key(&mut steps, |step| step.turn);
     steps
 }
 
