@@ -17,7 +17,7 @@ use crate::{planner, runner};
 /// If there is no such control or path, or the value is invalid. The error gives the expected and found values.
 pub fn apply(document: &mut Document, name: &str, text: &str) -> Result<(), Issue> {
     let path = document.by_names(name);
-    if !(path.starts_with("objectives.") && path.ends_with(".want")) {
+    if !(path.starts_with("objectives.") && path.rsplit('.').next() == Some("want")) {
         return assign(document, name, text);
     }
     let mut changed = document.clone();

@@ -34,9 +34,12 @@ pub(crate) mod two_phase;
 pub(crate) use broker::{feeds_group, limits_poll_interval};
 pub(crate) use cache::unconfirmed_flushes;
 
+use netsplit_base::params::Issues;
 use netsplit_engine::observer::Observer;
+use netsplit_engine::plan::{LifecycleSettings, Shape};
 
 use crate::node_kinds::contract::{NodeKind, Site};
+use crate::scenario::extension::NodeKeys;
 use crate::scenario::{Kind, Node, Scenario};
 
 /// The handler names that stand for operations, not for request types, topics or endpoints.
@@ -92,4 +95,24 @@ pub fn of(node: &Node) -> &dyn NodeKind {
 /// A node in its scenario.
 pub(crate) fn site<'a>(scenario: &'a Scenario, name: &'a str) -> Site<'a> {
     Site::new(scenario, name, of)
+}
+
+/// How the instances of a node start, stop and are watched.
+pub(crate) fn lifecycle(
+    scenario: &Scenario,
+    shape: &Shape,
+    node: u16,
+    keys: &NodeKeys,
+    issues: &mut Issues,
+) -> LifecycleSettings {
+    let own = &shape.topology.nodes[usize::from(node)];
+    let declared = &scenario.nodes[&own.name];
+    if let Kind::Service(service) = &declared.kind {
+        return service::lifecycle::resolve(service, keys, (scenario, shape, node), issues);
+    }
+    let mut settings = LifecycleSettings::default();
+    if of(declared).has_failover_monitor() {
+        settings.monitor = own.processes().next_back();
+    }
+    settings
 }

@@ -1,9 +1,9 @@
-//! Resolves the times and targets of faults, and the settings after each `set`.
+//! Resolves the times and targets of faults.
 
 use std::sync::Arc;
 
 use netsplit_base::internal::SortedSet;
-use netsplit_base::params::{Field, Issue, Issues, Path, is_item_name, shorten};
+use netsplit_base::params::{Field, Issues, Path, is_item_name, shorten};
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::PlanOptions;
@@ -15,19 +15,14 @@ use netsplit_engine::plan::{
 };
 
 use super::fault_label::label;
+use super::sets::{add_sets, check_path};
 use super::target::{self, Found};
 use super::{chaos, deployments, set_ranges};
 use crate::node_kinds::contract::Tables;
-use crate::scenario::{self, Document, Fault, FaultKind, Scenario, Scope, Set};
+use crate::scenario::{self, Fault, FaultKind, Scenario, Scope};
 
 /// Maximum number of processes and links that all faults together hit: each is looked at when its fault begins and ends.
 const HITS: usize = 500_000;
-
-/// The maximum bytes that all `set` faults may parse in total. Each one resolves the whole scenario again.
-const READ_ANEW: usize = 20_000_000;
-
-/// Weight of a combination of route and distance among these bytes.
-const DISTANCE: usize = 100;
 
 /// Faults, resolved.
 #[derive(Default)]
@@ -121,19 +116,14 @@ pub(super) fn resolve(
         });
     }
     set_ranges::end_replaced(scenario, &mut resolved.faults);
-    add_sets(
-        scenario,
-        shape,
-        (settings, tables),
-        &mut resolved.changes,
-        &mut issues,
-    );
+    let changes = &mut resolved.changes;
+    add_sets(scenario, shape, (settings, tables), changes, &mut issues);
     resolved.sort_changes();
     issues.or(resolved)
 }
 
 /// True for a `set` of a service's replicas. Its deployment controller applies it, and the settings stay.
-fn scales(scenario: &Scenario, fault: &Fault) -> bool {
+pub(super) fn scales(scenario: &Scenario, fault: &Fault) -> bool {
     matches!(&fault.kind, FaultKind::Set(set) if deployments::scaled_by(scenario, set).is_some())
 }
 
@@ -198,145 +188,6 @@ fn check_names(scenario: &Scenario, issues: &mut Issues) {
     }
 }
 
-/// The `set` interventions in the order of their moments, each with its index.
-fn sets(scenario: &Scenario) -> Vec<(usize, &Fault, &Set)> {
-    let all = scenario.faults.iter().enumerate();
-    let sets = all.filter_map(|(index, fault)| match &fault.kind {
-        FaultKind::Set(set) if fault.is_enabled() && !scales(scenario, fault) => {
-            Some((index, fault, set))
-        }
-        _ => None,
-    });
-    let mut sets: Vec<_> = sets.collect();
-    sort::by_key(&mut sets, |(_, fault, _)| fault.at());
-    sets
-}
-
-/// Applies `set` interventions, if there are any.
-fn add_sets(
-    scenario: &Scenario,
-    shape: &Shape,
-    settings: (&mut Vec<Arc<Settings>>, &mut Tables),
-    changes: &mut Vec<(Instant, Change)>,
-    issues: &mut Issues,
-) {
-    let sets = sets(scenario);
-    if !sets.is_empty() {
-        add_settings(scenario, shape, sets, settings, changes, issues);
-    }
-}
-
-/// Applies `set` interventions, each on top of those before it.
-fn add_settings(
-    scenario: &Scenario,
-    shape: &Shape,
-    sets: Vec<(usize, &Fault, &Set)>,
-    (settings, tables): (&mut Vec<Arc<Settings>>, &mut Tables),
-    changes: &mut Vec<(Instant, Change)>,
-    issues: &mut Issues,
-) {
-    let mut base = Base::new(scenario);
-    if let Err(problem) = base.allows(sets.len(), shape) {
-        return issues.add(&Path::root().child("faults"), problem);
-    }
-    for (index, fault, set) in sets {
-        let path = fault.path(index);
-        match base.change(set, shape, tables) {
-            Ok(next) => {
-                settings.push(Arc::new(next));
-                let change = Change::Settings(index as u32, settings.len() as u32 - 1);
-                changes.push((Instant::ZERO + fault.at(), change));
-            }
-            Err(problems) => {
-                for issue in problems.0 {
-                    issues.add(&path.child("set"), issue.to_string());
-                }
-            }
-        }
-    }
-}
-
-/// The part of a scenario that settings are made from, as it is after some of the `set` interventions.
-struct Base(Document);
-
-impl Base {
-    /// Copies the parts of a scenario that a `set` can change.
-    fn new(scenario: &Scenario) -> Self {
-        Self(Document::of(Scenario {
-            faults: Vec::new(),
-            controls: Vec::new(),
-            objectives: Vec::new(),
-            claims: Vec::new(),
-            story: crate::scenario::defaults(),
-            ..scenario.clone()
-        }))
-    }
-
-    /// Rejects a number of `set` faults that would exceed the parsing limit.
-    fn allows(&self, sets: usize, shape: &Shape) -> Result<(), String> {
-        let each = self.0.text().len() + shape.distances.len() * DISTANCE;
-        if sets * each <= READ_ANEW {
-            return Ok(());
-        }
-        let allowed = READ_ANEW / each;
-        Err(format!(
-            "expected at most {allowed} parameter changes (`set` faults) in a scenario of this size, found {sets}"
-        ))
-    }
-
-    /// Makes one more change. One that is refused leaves everything as it was.
-    fn change(
-        &mut self,
-        set: &Set,
-        shape: &Shape,
-        tables: &mut Tables,
-    ) -> Result<Settings, Issues> {
-        let now = self.0.scenario()?;
-        check_path(&now, &set.path)?;
-        let mut changed = self.0.clone();
-        changed.set(&set.path, set.value.clone())?;
-        let next = changed.scenario()?;
-        let mut issues = Issues::default();
-        super::check::check(&next, &mut issues);
-        issues.or(())?;
-        // A handler that calls somebody else would need other links.
-        if super::calls::all(&next) != super::calls::all(&now) {
-            let problem = "calls between nodes cannot be added or removed during a run";
-            return Err(refused(&set.path, problem).into());
-        }
-        let mut workloads = now.workload.values();
-        if next.global.load != now.global.load
-            && workloads.any(|one| matches!(one, scenario::Workload::Closed(_)))
-        {
-            let problem = "the user count of a closed-loop workload cannot change during a run; change its think time instead";
-            return Err(refused(&set.path, problem).into());
-        }
-        let settings = super::settings::resolve(&next, shape, tables)?;
-        self.0 = changed;
-        Ok(settings)
-    }
-}
-
-/// Refuses a path without a parameter that may change in the middle of a run.
-fn check_path(scenario: &Scenario, path: &str) -> Result<(), Issue> {
-    let param = scenario.find(&path.split('.').collect::<Vec<_>>());
-    let part = path.split('.').next().unwrap_or_default();
-    match param {
-        None => Err(refused(
-            path,
-            &crate::scenario::unknown_path(scenario, path),
-        )),
-        Some(param)
-            if !param.live
-                || !["nodes", "calls", "network", "workload", "global"].contains(&part) =>
-        {
-            let problem = "this parameter cannot change during a run";
-            Err(refused(path, problem))
-        }
-        Some(_) => Ok(()),
-    }
-}
-
 /// The warning for the first enabled fault that targets an instance, zone or region that the scenario does not use, if any.
 #[doc(hidden)]
 pub fn missing_target(plan: &Plan) -> Option<&Notice> {
@@ -348,13 +199,6 @@ fn gone(scope: Scope) -> Effect {
     match scope {
         Scope::Process => Effect::Crash,
         Scope::Host => Effect::HostDown,
-    }
-}
-
-fn refused(path: &str, problem: &str) -> Issue {
-    Issue {
-        path: shorten(path),
-        problem: problem.to_owned(),
     }
 }
 

@@ -20,6 +20,7 @@ mod message_times;
 mod nodes;
 mod policies;
 mod set_ranges;
+mod sets;
 mod settings;
 pub(crate) mod split_pools;
 mod target;

@@ -2,13 +2,13 @@
 
 use netsplit_base::params::{Issues, Path};
 use netsplit_engine::internal::{PlanOptions, RouteOptions};
-use netsplit_engine::plan::{LifecycleSettings, Settings, Shape};
+use netsplit_engine::plan::{Settings, Shape};
 
 use super::{balancing, global, links, message_times, nodes, policies};
 use crate::node_kinds::contract::Tables;
-use crate::node_kinds::{self, service};
+use crate::node_kinds::{self};
+use crate::scenario::Scenario;
 use crate::scenario::extension::NodeKeys;
-use crate::scenario::{Kind, Scenario};
 use crate::stores;
 
 /// Resolves the values of a scenario for a shape that was made from it.
@@ -37,9 +37,13 @@ pub(super) fn resolve(
             NodeKeys::of(scenario, name),
             Path::root().child("nodes").child(name),
         );
-        options
-            .lifecycles
-            .push(lifecycle(scenario, shape, node, &keys, &mut issues));
+        options.lifecycles.push(node_kinds::lifecycle(
+            scenario,
+            shape,
+            node,
+            &keys,
+            &mut issues,
+        ));
         stores::check_followers(
             &keys,
             &settings.nodes[usize::from(node)],
@@ -68,23 +72,4 @@ pub(super) fn resolve(
     }
     options.store(&mut settings);
     issues.or(settings)
-}
-
-fn lifecycle(
-    scenario: &Scenario,
-    shape: &Shape,
-    node: u16,
-    keys: &NodeKeys,
-    issues: &mut Issues,
-) -> LifecycleSettings {
-    let own = &shape.topology.nodes[usize::from(node)];
-    let declared = &scenario.nodes[&own.name];
-    if let Kind::Service(service) = &declared.kind {
-        return service::lifecycle::resolve(service, keys, (scenario, shape, node), issues);
-    }
-    let mut settings = LifecycleSettings::default();
-    if node_kinds::of(declared).has_failover_monitor() {
-        settings.monitor = own.processes().next_back();
-    }
-    settings
 }

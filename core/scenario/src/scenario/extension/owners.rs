@@ -37,7 +37,10 @@ pub(super) fn all<'a>(groups: &[&'a Group], scenario: &Value) -> Vec<(&'a Group,
 
 fn visit(value: &Value, pattern: &[&str], path: &mut String, found: &mut dyn FnMut(&str)) {
     let Some((&first, rest)) = pattern.split_first() else {
-        return value.is_object().then(|| found(path)).unwrap_or_default();
+        if value.is_object() {
+            found(path);
+        }
+        return;
     };
     if let Some((tag, word)) = first.split_once('=') {
         if admits(tag, word, &value[tag]) {
@@ -61,7 +64,7 @@ fn visit(value: &Value, pattern: &[&str], path: &mut String, found: &mut dyn FnM
     };
     match value {
         Value::Object(map) if first.starts_with('*') => {
-            map.iter().for_each(|(key, inner)| descend(key, inner))
+            map.iter().for_each(|(key, inner)| descend(key, inner));
         }
         Value::Array(items) if first.starts_with('*') => {
             (items.iter().enumerate())

@@ -16,7 +16,7 @@ struct Timeline {
 pub struct Timelines(Vec<Timeline>);
 
 impl Timelines {
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.0.len()
     }
 
