@@ -1,5 +1,7 @@
 //! No key of a call is lost without a word: an export writes or reports it, and an import replaces it or lists it as kept.
 
+#![expect(clippy::unwrap_used, reason = "a helper fails its test")]
+
 use netsplit_core::config_export::{Format, export_selected};
 use netsplit_core::config_import::{ImportOptions, detect, import_with};
 use netsplit_core::internal::{WholeCall, merge};

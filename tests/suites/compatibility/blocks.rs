@@ -1,5 +1,7 @@
 //! The Markdown blocks of every release still resolve to the same embed.
 
+#![expect(clippy::unwrap_used, reason = "a helper fails its test")]
+
 use netsplit_core::block::{Block, Source};
 use netsplit_core::presets;
 use serde_json::{Value, json};

@@ -25,6 +25,9 @@ pub fn read(text: &str) -> Result<Vec<Value>, String> {
 
 /// Like [`read`], but pairs each document with a mask: nested maps that lead to `true` at each `!override` or `!reset` tag.
 /// The caller limits the size of the text.
+///
+/// # Errors
+/// If the text is not valid YAML.
 pub fn read_with_tags(text: &str) -> Result<Vec<(Value, Value)>, String> {
     let text = text.trim_start_matches('\u{feff}');
     let document = |node: &Node| (node.to_value(), node.replaced());

@@ -1,5 +1,7 @@
 //! The tests of `netsplit-scenario` and `netsplit-replay`. Unit tests would compile those crates a second time.
 
+#![expect(clippy::unwrap_used, reason = "a helper fails its test")]
+
 mod broker;
 mod cache;
 mod cluster;
