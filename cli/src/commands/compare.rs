@@ -1,8 +1,11 @@
 //! `compare`: two designs on the same seeds.
 
+use netsplit_core::experiment;
 use netsplit_core::experiment::seeds::{self, Answers, Compared, Design, Domain, Estimate};
+use netsplit_core::internal::{Profiler, explain_change};
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::products;
+use netsplit_core::scenario::Document;
 use netsplit_core::summary::Holds;
 use rayon::prelude::*;
 use serde::Serialize;
@@ -74,12 +77,27 @@ pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     if compare.json {
         output::print_json(&rows.iter().map(row).collect::<Vec<_>>())?;
     } else {
-        output::print(&output::harmless(&text(&rows, &a, &b)))?;
+        let why = why([&link.document, &other])?;
+        output::print(&output::harmless(&format!(
+            "{}\nWhy: {why}\n",
+            text(&rows, &a, &b)
+        )))?;
     }
     let runs = designs.iter().zip([&a, &b]);
     Ok(conclude(runs.flat_map(|(design, runs)| {
         runs.iter().map(move |run| (design, run))
     })))
+}
+
+/// The reason why the second design differs from the first, on the first seed. The first design's own tiles are explained first.
+fn why(documents: [&Document; 2]) -> Result<String, Issues> {
+    let profile = |document| {
+        let run = experiment::run(document, 1)?;
+        Ok::<_, Issues>(Profiler::new(&run.plan, &run.recording, 1).finish(run.summary))
+    };
+    let [before, after] = documents.map(profile);
+    let tiles = &documents[0].scenario()?.story.tiles;
+    Ok(explain_change(&before?, &after?, &tiles[..tiles.len().min(2)]).says)
 }
 
 fn answers(design: &Design, compare: &Compare, progress: &Progress) -> Vec<Answers> {

@@ -37,5 +37,7 @@ mod deprecated;
 
 pub mod experiment;
 pub mod guidance;
+#[doc(hidden)]
+pub mod internal;
 pub mod validation;
 pub mod views;

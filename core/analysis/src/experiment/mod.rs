@@ -47,6 +47,7 @@ pub use netsplit_model::runner::{
 pub use request_goal::RequestGoal;
 pub use trial::{Experiment, OtherLuck, Trial, TrialNumber, TrialResult};
 pub use tries::validate_tries;
+pub(crate) use why::again;
 pub use why::{Inquiry, explain, waterfall, why};
 
 #[doc(hidden)]

@@ -44,7 +44,12 @@ impl Inquiry {
 }
 
 /// A simulation that repeats a run and traces these requests.
-fn again(plan: &Arc<Plan>, recording: &Recording, seed: u32, requests: &[u32]) -> Simulation {
+pub(crate) fn again(
+    plan: &Arc<Plan>,
+    recording: &Recording,
+    seed: u32,
+    requests: &[u32],
+) -> Simulation {
     let seed = Seed(u64::from(seed));
     Simulation::at_level(Arc::clone(plan), seed, Level::Totals)
         .with_budget(recording.events)

@@ -13,7 +13,7 @@ mod space_time;
 mod stretch;
 #[cfg(test)]
 mod tests;
-mod why;
+pub(crate) mod why;
 
 use std::sync::Arc;
 

@@ -86,6 +86,15 @@ impl<'a> Followed<'a> {
         path.pieces
     }
 
+    /// The critical path of a task while it held its thread.
+    pub(super) fn thread_pieces(&self, journey: &Journey, task: &Task) -> Vec<Piece> {
+        let mut path = self.path(journey);
+        let mut task = task.clone();
+        task.entered = task.begun;
+        path.task(&task, task.left);
+        path.pieces
+    }
+
     /// The time that a process was down or paused between `from` and `to`.
     pub(super) fn downtime(&self, process: u32, from: Instant, to: Instant) -> Span {
         let outages = self.outages[process as usize].iter();

@@ -64,12 +64,12 @@ pub(super) struct FailureSample {
 
 /// Where and how a failure began.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-struct Root {
-    place: Place,
+pub(super) struct Root {
+    pub(super) place: Place,
     /// `None` if the run ended first.
-    outcome: Option<Outcome>,
+    pub(super) outcome: Option<Outcome>,
     /// For a timeout, the largest component of the attempt's latency.
-    mostly: Option<(Spent, Place)>,
+    pub(super) mostly: Option<(Spent, Place)>,
 }
 
 impl FailureSample {
@@ -176,7 +176,7 @@ impl Root {
 
 impl Followed<'_> {
     /// The root cause of a failed request.
-    fn root(&self, request: u32) -> Root {
+    pub(super) fn root(&self, request: u32) -> Root {
         let own = &self.recording.operations[request as usize];
         let whole = self
             .journey(request)

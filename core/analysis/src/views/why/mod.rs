@@ -4,6 +4,7 @@
 //! path adds up to the latency. Groups of journeys are compared, and single ones are shown as waterfalls. The same journeys explain
 //! failed requests and event delays.
 
+pub(crate) mod change;
 mod critical;
 mod deliveries;
 mod difference;
