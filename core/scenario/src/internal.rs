@@ -8,7 +8,8 @@ pub use crate::scenario::extension::field::{put, take};
 pub use crate::scenario::extension::{
     CallKeys, Group, NodeKeys, Settings as ExtensionValues, WholeCall,
 };
-pub use crate::scenario::lab::DIAGRAM;
+pub use crate::scenario::lab::{DIAGRAM, fault_starts};
+pub use crate::scenario::question::question;
 pub use crate::scenario::reserved::{RESERVED_NAMES, is_reserved};
 
 /// The index behind the log figure.

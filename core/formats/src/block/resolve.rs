@@ -27,6 +27,7 @@ pub(super) fn resolve(block: &Block, source: &str) -> Result<Resolved, Issues> {
         }
         if keys.lab.is_some() {
             // The lab's introduction leads to its own steps, and quotes its default settings.
+            document.set("question", Value::Null)?;
             document.set("story.claim", "".into())?;
         }
     }

@@ -130,15 +130,25 @@ declare! {
 
 impl Scenario {
     /// The initial playback position, in seconds: `story.opens_at` if set, else half a second after the first event in
-    /// `story.cues`, else 40 % of the run.
+    /// `story.cues` or after the first fault, else 40 % of the run.
     pub fn first_moment(&self) -> f64 {
         let duration = self.duration.as_secs();
         if let Some(at) = self.story.opens_at {
             return at.as_secs().min(duration);
         }
-        let first = self.story.cues.first();
-        first.map_or(duration * 0.4, |cue| (cue.at.as_secs() + 0.5).min(duration))
+        let cue = self.story.cues.first().map(|cue| cue.at.as_secs());
+        let first = cue.or_else(|| fault_starts(self).reduce(f64::min));
+        first.map_or(duration * 0.4, |at| (at + 0.5).min(duration))
     }
+}
+
+/// The start of each enabled fault that begins during the run, in seconds. A fault that is active from the start is no event.
+pub fn fault_starts(scenario: &Scenario) -> impl Iterator<Item = f64> {
+    let occasions = scenario.faults.iter().map(|fault| &fault.occasion);
+    let starts = occasions
+        .filter(|own| own.enabled && own.at < scenario.duration)
+        .map(|own| own.at.as_secs());
+    starts.filter(|at| *at > 0.0)
 }
 
 declare! {

@@ -29,6 +29,7 @@ mod parameter;
 pub(crate) mod pattern;
 pub(crate) mod positions;
 mod provenance;
+pub(crate) mod question;
 mod queueing;
 pub(crate) mod recorded;
 pub(crate) mod reserved;

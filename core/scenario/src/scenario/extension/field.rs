@@ -8,7 +8,9 @@ use serde_json::{Map, Value, json};
 use super::storage::{self, Settings};
 use super::{GROUPS, Group, owners};
 use crate::scenario::document::get;
-use crate::scenario::{Scenario, VERSION, challenge, pattern, positions, recorded, unknown_keys};
+use crate::scenario::{
+    Scenario, VERSION, challenge, pattern, positions, question, recorded, unknown_keys,
+};
 
 impl Scenario {
     fn released_fields(&self) -> Value {
@@ -40,6 +42,7 @@ impl Field for Scenario {
         positions::check(&mut object, &value["nodes"], path, issues);
         challenge::check(&mut object, value, scenario.as_ref(), path, issues);
         recorded::check(&mut object, issues);
+        question::check(&mut object, issues);
         object.close(issues);
         unknown_keys::explain(value, issues);
         let mut scenario = scenario?;
@@ -66,6 +69,7 @@ impl Field for Scenario {
         let mut schema = Self::declared_schema();
         positions::describe(&mut schema);
         recorded::describe(&mut schema);
+        question::describe(&mut schema);
         challenge::describe(&mut schema);
         for group in GROUPS.iter() {
             describe(group, group.owner, &mut schema);
