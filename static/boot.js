@@ -61,7 +61,7 @@
   /** Shows the lab's static picture in an embed until the simulator has drawn its own. */
   const showPoster = () => {
     const src = address(`./labs/${lab}${innerWidth < 520 ? ".narrow" : ""}.svg`);
-    const poster = Object.assign(document.createElement("img"), { src, className: "e-poster", alt: "Static preview of the lab" });
+    const poster = Object.assign(document.createElement("img"), { src, className: "c-poster", alt: "Static preview of the lab" });
     poster.onerror = () => poster.remove();
     document.getElementById("shell").append(poster);
   };

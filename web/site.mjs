@@ -33,8 +33,10 @@ export async function run(program, args, env = { ...process.env, RUSTUP_TOOLCHAI
  */
 export async function generate(site, template = path.join(site, "index.html")) {
   const { NETSPLIT_BESIDE_TESTS: besideTests, TRUNK_PROFILE: profile, CARGO_TARGET_DIR: target = "target" } = process.env;
-  // Naming a test selects the features of the test build, so that build is reused. Otherwise an unoptimised build is the quickest.
-  const [folder, ...selection] = besideTests ? ["debug", "--workspace", "--test", "suites"] : ["draft", "--profile", "draft", "-p", "netsplit-site"];
+  // Naming a test selects the features of the test build, so that build is reused. Otherwise an unoptimised build is the quickest,
+  // except for a release: it runs every position of every lab's sliders, and so needs an optimised engine.
+  const own = profile === "release" ? "serve" : "draft";
+  const [folder, ...selection] = besideTests ? ["debug", "--workspace", "--test", "suites"] : [own, "--profile", own, "-p", "netsplit-site"];
   if (!besideTests && profile !== "release") selection.push("--no-default-features");
   await run("cargo", ["build", "--quiet", ...selection, "--bin", "netsplit-site"]);
   await run(path.resolve(target, folder, "netsplit-site"), [site, template]);

@@ -1,5 +1,8 @@
 //! Items that only Netsplit's own programs need. They are no API, and any release may change them.
 
+pub use netsplit_analysis::internal::*;
 pub use netsplit_base::internal::*;
 pub use netsplit_interop::internal::*;
+pub use netsplit_model::internal::question;
 pub use netsplit_model::internal::*;
+pub use netsplit_session::internal::*;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use netsplit_core::experiment;
 use netsplit_core::figures::{DIAGRAM, Figure};
 use netsplit_core::frame::Frame;
+use netsplit_core::internal::question;
 use netsplit_core::link::DEFAULT_SEED;
 use netsplit_core::presets::{Listed, Preset};
 use netsplit_core::replay::Replay;
@@ -30,6 +31,7 @@ pub(crate) struct Lab {
     pub(crate) listed: Listed,
     /// Its scenario as JSON.
     pub(crate) text: &'static str,
+    pub(crate) question: String,
     /// Its scenario.
     pub(crate) scenario: Arc<Scenario>,
     topology: Topology,
@@ -98,6 +100,7 @@ impl Lab {
         Ok(Self {
             listed,
             text: preset.text,
+            question: question(&preset.document()).to_owned(),
             scenario: scenario.map_err(|issues| format!("{}: {issues}", preset.id))?,
             topology,
             positions: document.positions(),

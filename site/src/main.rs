@@ -18,6 +18,7 @@
 //! It also adds the navigation bar to the hand-written pages. `NETSPLIT_SITE_URL` is the public address for link previews.
 
 mod cache;
+mod curves;
 mod gallery;
 mod glossary;
 mod lab;
@@ -116,6 +117,7 @@ fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), Stri
         save(&file(".narrow.svg"), lab.picture(lab::NARROW))?;
         save(&file("/index.html"), page::of(&template, lab, site)?)?;
     }
+    curves::write(&folder)?;
     let mut revisions = Vec::new();
     for revision in presets::revisions() {
         let file = revision.file_name();

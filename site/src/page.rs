@@ -2,8 +2,6 @@
 //!
 //! Each is `index.html` as Trunk has built it, with what stands between `<!-- lab:NAME -->` and `<!-- /lab -->` replaced.
 
-use netsplit_core::link::DEFAULT_LAB;
-use netsplit_core::presets::{LEARNING_PATHS, family_title};
 use netsplit_core::scenario::{SourceColumn, SourceRow, SourceTable, Story};
 use netsplit_core::session::{WELCOME, introduction_pages};
 use netsplit_picture::layout::Direction;
@@ -14,7 +12,7 @@ use crate::markup::{escaped, list, navigation};
 use crate::preview::SiteUrl;
 
 /// The size of the figure on a wide screen.
-const PAGE: (f64, f64) = (840.0, 380.0);
+const PAGE: (f64, f64) = (1340.0, 440.0);
 
 /// The page of the site, which opens the first lab.
 ///
@@ -58,7 +56,7 @@ fn filled(
     let parts = [
         ("base", base),
         ("head", head),
-        ("intro", Some(intro(lab))),
+        ("intro", Some(intro(lab, root == "./"))),
         ("notes", Some(notes(&lab.scenario.story))),
         ("diagram", Some(diagram(lab))),
     ];
@@ -92,34 +90,27 @@ fn head(lab: &Lab) -> String {
     )
 }
 
-/// The title and the first step. The buttons are placeholders until the page has loaded.
-fn intro(lab: &Lab) -> String {
-    format!(
-        "{}
-          <h1>{}</h1>
-          <div class=\"step\">
-            <div class=\"step-bar\"><button class=\"square\" aria-label=\"Back\" disabled></button><p>Introduction</p><button class=\"onward\" disabled>Next</button></div>
-            <p class=\"step-text\">{}</p>
-          </div>",
-        kicker(lab),
-        escaped(&lab.listed.title),
-        escaped(introduction_pages(&lab.listed.claim)[0])
-    )
-}
-
-/// The line above the title: the welcome, the learning path or the lab's family.
-fn kicker(lab: &Lab) -> String {
-    let id = lab.listed.id.as_str();
-    if id == DEFAULT_LAB {
-        return format!("<p class=\"welcome\">{WELCOME}</p>");
-    }
-    match LEARNING_PATHS.iter().find(|path| path.labs.contains(&id)) {
-        Some(path) => format!("<p class=\"path\"><b>{}</b></p>", path.title),
-        None => format!(
-            "<p class=\"kicker\">{}</p>",
-            escaped(&family_title(&lab.listed.family))
+/// The title and the question, as the calm view has them.
+fn intro(lab: &Lab, is_home: bool) -> String {
+    let (title, text) = match lab.question.as_str() {
+        "" => (
+            lab.listed.title.as_str(),
+            introduction_pages(&lab.listed.claim)[0],
         ),
-    }
+        question => (
+            lab.listed.title.split(':').next().unwrap_or_default(),
+            question,
+        ),
+    };
+    let (shown, rest) = if is_home {
+        (WELCOME, "")
+    } else {
+        lab.listed.title.split_at(title.len())
+    };
+    let [shown, rest, text] = [shown, rest, text].map(escaped);
+    format!(
+        "<div class=\"step-title\"><h1>{shown}<span class=\"unseen\">{rest}</span></h1></div><p class=\"step-text\">{text}</p>"
+    )
 }
 
 /// The rest of the story, collapsed as on the page.
@@ -215,7 +206,11 @@ mod tests {
             let page = of(TEMPLATE, &lab, &SiteUrl::default()).unwrap();
             let title = escaped(&lab.listed.title);
             assert!(page.contains(&format!("<title>{title} - Netsplit</title>")));
-            assert!(page.contains(&format!("<h1>{title}</h1>")), "{}", preset.id);
+            assert!(
+                lab.question.ends_with('?') && page.contains(&escaped(&lab.question)),
+                "{}",
+                preset.id
+            );
             assert!(page.contains(&format!(
                 "<p class=\"claim\">{}</p>",
                 escaped(&lab.listed.claim)
@@ -255,6 +250,6 @@ mod tests {
         let mut lab = Lab::of(&presets::first()).unwrap();
         lab.listed.title = "<b>\"a\" & b".to_owned();
         let page = of(TEMPLATE, &lab, &SiteUrl::default()).unwrap();
-        assert!(page.contains("<h1>&lt;b&gt;&quot;a&quot; &amp; b</h1>") && !page.contains("<b>"));
+        assert!(page.contains("<h1>&lt;b&gt;&quot;a&quot; &amp; b<span") && !page.contains("<b>"));
     }
 }

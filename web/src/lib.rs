@@ -5,7 +5,7 @@
 //! | folder | contents |
 //! |---|---|
 //! | `app` | the root component, the reducer and keyboard shortcuts |
-//! | `workspace`, `share`, `embed`, `studies`, `lesson`, `evidence`, `controls`, `playback` | the features |
+//! | `workspace`, `share`, `embed`, `calm`, `studies`, `lesson`, `evidence`, `controls`, `playback` | the features |
 //! | [`store`] | the data that features share, the undo history and the actions |
 //! | [`workers`] | the worker client, and the workers that parse, edit and run scenarios |
 //! | `ui` | generic components and hooks |
@@ -17,6 +17,7 @@
 
 mod app;
 pub mod browser;
+mod calm;
 mod controls;
 mod embed;
 mod evidence;

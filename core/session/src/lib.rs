@@ -4,4 +4,6 @@
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
 pub mod editor;
+#[doc(hidden)]
+pub mod internal;
 pub mod session;

@@ -4,16 +4,18 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use netsplit_formats::run_export::Format;
+use netsplit_model::link::DEFAULT_LAB;
 use netsplit_session::editor::Edit;
 use netsplit_session::session::{Request, Response};
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
+use super::header;
 use super::shortcuts::{Command, KeyPress};
-use crate::browser;
 use crate::browser::theme::Theme;
+use crate::browser::{self, address};
 use crate::controls::field;
-use crate::embed::options::Embed;
+use crate::evidence::change::use_explanation;
 use crate::evidence::requests::{use_latency_breakdown, use_log, use_state_tables, use_time_range};
 use crate::evidence::time_range::zoom_factor;
 use crate::lesson::loading::InitialLink;
@@ -21,13 +23,13 @@ use crate::playback::player::Player;
 use crate::playback::requests::{step, use_figure, use_frames, use_playing};
 use crate::share::address_bar::use_link;
 use crate::share::files;
-use crate::store::{Action, Dialog, Dispatch, EvidenceAction, Handle, State};
+use crate::store::{Action, Dialog, Dispatch, EvidenceAction, Handle, State, Step};
 use crate::ui::listener::use_listener;
 use crate::workers::session::{Report, SessionClient};
 
 /// Subscribes to the simulation worker and installs the hooks that send it requests.
 #[hook]
-pub(crate) fn use_session(state: &Handle, client: &SessionClient) {
+pub(crate) fn use_session(state: &Handle, client: &SessionClient, is_in_sight: bool) {
     let player = use_mut_ref(|| None::<Player>);
     use_memo((), |()| {
         let (player, dispatch) = (Rc::clone(&player), state.dispatcher());
@@ -43,13 +45,15 @@ pub(crate) fn use_session(state: &Handle, client: &SessionClient) {
     use_state_tables(state, client);
     use_figure(state, client);
     use_latency_breakdown(state, client);
-    use_playing(state, client, player);
+    use_explanation(state, client);
+    use_playing(state, client, player, is_in_sight);
 }
 
 /// Routes frames to the active player, exports to a download, and all other reports to the reducer.
 fn route_report(report: Report, player: &RefCell<Option<Player>>, dispatch: &Dispatch) {
     match report {
         Report::Failed(why) => dispatch.dispatch(Action::WorkerFailed(why)),
+        Report::Update(update) => dispatch.dispatch(Action::Updated(update)),
         Report::Response(response) => match (*response, &*player.borrow()) {
             (Response::Frames { run, frames }, Some(player)) => player.load(run, frames),
             (Response::Written { format, text, .. }, _) => files::written(format, text, dispatch),
@@ -63,26 +67,30 @@ fn route_report(report: Report, player: &RefCell<Option<Player>>, dispatch: &Dis
 #[hook]
 fn use_runs(state: &Handle, client: &SessionClient) {
     let asked = use_mut_ref(|| 0);
-    if asked.replace(state.run) != state.run {
+    // A link's step changes the settings before anything is shown.
+    let is_opening = state.summary.is_none() && state.is_changing();
+    if !is_opening && asked.replace(state.runs.newest) != state.runs.newest {
         client.request(Request::Run {
-            run: state.run,
-            scenario: state.scenario_to_run(),
+            run: state.runs.newest,
+            scenario: state.design().text().to_owned(),
             seed: state.seed(),
-            at: state.cursor,
+            at: state.playback.cursor,
         });
     }
-    let intended = use_mut_ref(|| 0);
-    if intended.replace(state.amend_count) != state.amend_count
-        && let Some(request) = state.pending_request()
-    {
-        client.request(Request::Read(request));
+    let sent = use_mut_ref(|| 0);
+    if sent.replace(state.edits.sent) != state.edits.sent {
+        match (state.pending_move(), state.pending_request()) {
+            (Some(request), _) => client.make_move(request),
+            (None, Some(request)) => client.request(Request::Read(request)),
+            (None, None) => {}
+        }
     }
 }
 
 /// Requests an export of the displayed run. The file is downloaded when the response arrives.
 pub(crate) fn write(state: &State, client: &SessionClient, format: Format) {
     client.request(Request::Write {
-        run: state.shown,
+        run: state.runs.shown,
         format,
     });
 }
@@ -106,18 +114,18 @@ fn execute(command: Command, state: &Handle, client: &SessionClient) {
     let action = match command {
         Command::Event { forward } => return step(state, client, forward),
         Command::Control(number) => return field::focus(number),
-        Command::Play => Action::Play(!state.playing),
+        Command::Play => Action::Play(!state.playback.playing),
         Command::Cue { forward } => Action::Seek(state.next_mark(forward)),
         Command::Start => Action::Seek(0.0),
         Command::End => Action::Seek(state.duration()),
-        Command::Pin if state.baseline.is_some() => Action::Unpin,
+        Command::Pin if state.comparison.baseline.is_some() => Action::Unpin,
         Command::Pin => Action::Pin,
         Command::Share => Action::ShowDialog(Some(Dialog::Share)),
         Command::Labs => Action::ShowDialog(Some(Dialog::Labs)),
         Command::Help => Action::ShowDialog(Some(Dialog::Help)),
         Command::Deselect => Action::Deselect,
         Command::Remove => match &state.selection {
-            Some(selection) if state.editing.is_some() => {
+            Some(selection) if state.workspace.editing.is_some() => {
                 Action::Edit(Edit::Remove(selection.node_or_call().to_owned()))
             }
             _ => return,
@@ -138,11 +146,11 @@ fn execute(command: Command, state: &Handle, client: &SessionClient) {
 /// Exposes the page's status to style sheets and tests as attributes of the root element.
 #[hook]
 pub(crate) fn use_root(state: &Handle, drawn: bool) {
-    let status = if state.broken || state.is_stale() {
+    let status = if state.errors.broken || state.is_stale() {
         "error"
     } else if state.drawn_run() == 0 || !drawn {
         "loading"
-    } else if state.drawn_run() == state.run && !state.is_pending() {
+    } else if state.drawn_run() == state.runs.newest && !state.is_pending() {
         "ready"
     } else {
         "running"
@@ -165,24 +173,23 @@ pub(crate) fn use_root(state: &Handle, drawn: bool) {
     });
 }
 
-/// Builds the initial state from a link and its embed options.
-pub(crate) fn opened(opening: InitialLink, embed: &Embed) -> State {
+/// Builds the initial state from a link and the reader's preferences.
+pub(crate) fn opened(opening: InitialLink) -> State {
     let mut state = State::open(&opening.link);
-    state.missing = opening.missing;
-    state.theme = embed.theme.unwrap_or_else(Theme::stored);
-    if let Some(range) = embed.window {
-        state.range = range;
-        state.cursor = state
-            .cursor
-            .clamp(range.0, range.1.max(range.0))
-            .min(state.duration());
-    }
-    state.lesson.opens_views = embed.on;
+    state.errors.missing = opening.missing;
+    state.theme = state.view.options.theme.unwrap_or_else(Theme::stored);
+    state.view.prefers_calm = !header::prefers_explore();
+    state.view.prefers_stills = browser::matches_media("(prefers-reduced-motion: reduce)");
+    state.choose_view();
+    let is_home =
+        state.view.is_calm && state.lab.as_deref() == Some(DEFAULT_LAB) && address::is_home();
     if let Some(change) = state.linked_step(&opening.link) {
         state.enqueue(change);
     } else if crate::embed::skips_introduction(&state) {
         state.lesson.is_linked = true;
-        state.enqueue(state.change_for(crate::store::Step::Try(0)));
+        state.enqueue(state.change_for(Step::Try(0)));
+    } else if is_home {
+        state.enqueue(state.welcome());
     }
     state
 }

@@ -17,8 +17,8 @@ pub(crate) struct HeaderProps {
     /// True if anything differs from the original.
     pub changed: bool,
     pub theme: Theme,
-    /// True if a run is pinned to compare with.
-    pub pinned: bool,
+    /// Whether the calm view is shown; `None` where only Explore applies.
+    pub is_calm: Option<bool>,
     /// The autosave indicator.
     pub status: Html,
     pub dispatch: Dispatch,
@@ -30,6 +30,32 @@ const PAGES: [(&str, &str); 3] = [
     ("Manual", "docs/"),
     ("Validation", "validate/"),
 ];
+
+/// The local storage key of the view that the reader chose last.
+const VIEW_KEY: &str = "netsplit.view";
+
+/// True if the reader has left the page in Explore.
+pub(crate) fn prefers_explore() -> bool {
+    let stored = browser::storage().and_then(|storage| storage.get_item(VIEW_KEY).ok()?);
+    stored.as_deref() == Some("explore")
+}
+
+/// The button that leads to the other view, and remembers the choice.
+fn view_switch(is_calm: bool, dispatch: &Dispatch) -> Html {
+    let dispatch = dispatch.clone();
+    let onclick = move |_: MouseEvent| {
+        if let Some(storage) = browser::storage() {
+            let _ = storage.set_item(VIEW_KEY, if is_calm { "explore" } else { "calm" });
+        }
+        dispatch.dispatch(Action::Explore(is_calm));
+    };
+    let (label, title) = if is_calm {
+        ("Explore", "All controls, metrics and charts")
+    } else {
+        ("Simple view", "One figure and three controls")
+    };
+    html! { <button type="button" class="view-switch" {title} {onclick}>{ label }</button> }
+}
 
 #[component]
 pub(crate) fn Header(props: &HeaderProps) -> Html {
@@ -75,6 +101,7 @@ pub(crate) fn Header(props: &HeaderProps) -> Html {
             <button type="button" class="quiet optional" disabled={!props.changed} onclick={send(|| Action::Reset)}>{ "Reset" }</button>
             <span class="seed optional">{ "seed " }<b>{ props.seed }</b></span>
             { icon_button(Icon::Dice, "New seed", false, send(|| Action::Seed(browser::new_seed()))) }
+            { props.is_calm.map(|is_calm| view_switch(is_calm, &props.dispatch)).unwrap_or_default() }
             <button type="button" class="primary" aria-haspopup="dialog" onclick={send(|| Action::ShowDialog(Some(Dialog::Share)))}>
                 { Icon::Share.draw() }<span>{ "Share" }</span>
             </button>

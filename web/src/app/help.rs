@@ -35,9 +35,10 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
                 <button type="button" class="do" onclick={find_cheapest}>{ "Find the cheapest" }</button>
                 { " design that meets the SLOs, for example how many replicas you need. The optimizer, parameter sweeps and the failure search are under Compare and analyse." }
             </p>
+            { changes() }
             <h3>{ "Steps" }</h3>
             <p>
-                { "Next and Back move through a lab. Each step applies its settings to the lab's defaults and highlights the results that change. \
+                { "Each step of a lab asks a question, marks one control or process, and waits for you to change it. \
                    The last step marks the lab as completed in this browser." }
             </p>
             <h3>{ "Inject a fault" }</h3>
@@ -82,6 +83,19 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
             </p>
             { further_reading() }
         </Modal>
+    }
+}
+
+fn changes() -> Html {
+    html! {
+        <>
+            <h3>{ "See what a change did" }</h3>
+            <p>
+                { "After a change, each number shows its old and new value, one sentence says why, and the earlier run stays as a dashed line. \
+                   The curve behind a slider is the first number at each position. The track is dashed where an SLO or check fails. \
+                   Explore opens every control, chart and tool on the same run." }
+            </p>
+        </>
     }
 }
 

@@ -16,16 +16,17 @@ use std::rc::Rc;
 use netsplit_formats::run_export::Format;
 use yew::prelude::*;
 
+use crate::calm;
+use crate::calm::controls::use_default_curves;
 use crate::controls::{panel, prefetch};
-use crate::embed::options::Embed;
-use crate::embed::use_embed;
+use crate::embed::{self, use_embed};
+use crate::evidence::change;
 use crate::evidence::notices::{STALE, before_a_run, notices, preview_notice, refused};
 use crate::evidence::panel::Panel;
 use crate::evidence::pending;
 use crate::evidence::tiles::Tiles;
 use crate::evidence::verdicts::Verdicts;
-use crate::lesson::autoplay::use_autoplay;
-use crate::lesson::banner::Banner;
+use crate::lesson::banner;
 use crate::lesson::challenge;
 use crate::lesson::gallery::Gallery;
 use crate::lesson::glossary::Term;
@@ -44,6 +45,7 @@ use crate::ui::first_paint::{PaintStage, use_paint_stage};
 use crate::ui::quantize_cursor;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
+use crate::ui::visibility::use_sight;
 use crate::workspace::guidance::Guidance;
 use crate::workspace::import::System;
 use crate::workspace::{self, designs};
@@ -58,25 +60,27 @@ pub(crate) struct AppProps {
 
 #[component]
 pub(crate) fn App(props: &AppProps) -> Html {
-    let embed = use_memo((), |()| Embed::read(&props.opening.link));
-    let state = use_reducer(|| effects::opened(props.opening.clone(), &embed));
-    let client = props.opening.client.clone();
-    effects::use_session(&state, &client);
-    let paint_stage = use_paint_stage(state.summary.is_some());
-    use_address(&state, &embed);
-    designs::use_resume(&state, !embed.on);
-    effects::use_keys(&state, &client);
-    effects::use_root(&state, paint_stage == PaintStage::Complete);
-    use_drop(&state, !embed.on);
-    let glossary = use_glossary(paint_stage == PaintStage::Complete && !embed.on);
-    let (node_ref, (_, height)) = use_size();
-    use_embed(&state, &embed, &node_ref, height);
-    prefetch::use_hint(
-        &state,
-        &client,
-        &node_ref,
-        paint_stage == PaintStage::Complete,
+    let state = use_reducer(|| effects::opened(props.opening.clone()));
+    let (client, is_embed, is_calm) = (
+        props.opening.client.clone(),
+        state.view.is_embed(),
+        state.view.is_calm,
     );
+    let (node_ref, (_, height)) = use_size();
+    let paint_stage = use_paint_stage(state.summary.is_some());
+    let is_drawn = paint_stage == PaintStage::Complete;
+    let is_in_sight = use_sight(&node_ref) && is_drawn;
+    effects::use_session(&state, &client, is_in_sight);
+    use_address(&state);
+    designs::use_resume(&state, !is_embed);
+    effects::use_keys(&state, &client);
+    effects::use_root(&state, is_drawn);
+    use_drop(&state, !is_embed);
+    let glossary = use_glossary(is_drawn && !is_calm);
+    use_embed(&state, height);
+    prefetch::use_hint(&state, &client, is_in_sight);
+    use_default_curves(&state);
+    story::use_progress(&state);
     let is_outdated = pending::use_outdated(&state);
     let (outdated, label) = (
         (is_outdated || state.is_stale()).then_some("outdated"),
@@ -89,46 +93,59 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let on_step = {
         let state = state.clone();
         // A new callback would draw the timeline again.
-        use_callback((state.shown, state.cursor), move |forward, _| {
-            requests::step(&state, &client, forward);
-        })
+        use_callback(
+            (state.runs.shown, state.playback.cursor),
+            move |forward, _| {
+                requests::step(&state, &client, forward);
+            },
+        )
     };
     let sheet = sheets::use_sheet(&state);
-    use_reveal(&state, paint_stage == PaintStage::Complete && !embed.on);
-    use_autoplay(&state, paint_stage == PaintStage::Complete && !embed.on);
-    if embed.on {
-        return html! { <div class={classes!("app", "embed", outdated)} ref={node_ref}>{ label }{ crate::embed::draw(&state, &embed, paint_stage, on_step) }</div> };
+    use_reveal(&state, is_drawn && !is_calm);
+    if is_embed {
+        return html! { <div class={classes!("app", "embed", outdated)} ref={node_ref}>{ label }{ calm::draw(&state, embed::lead(&state), paint_stage) }</div> };
+    }
+    if is_calm {
+        return html! {
+            <div class={classes!("app", "page", "is-calm", outdated)} ref={node_ref}>
+                <>{ head(&state) }{ label }</>
+                <>{ calm::draw(&state, calm::step(&state), paint_stage) }</>
+                { dialog(&state, on_write) }
+            </div>
+        };
     }
     let is_selected = state.selection.is_some();
-    let is_editing = state.editing.is_some();
+    let is_editing = state.workspace.editing.is_some();
     let is_covered = !is_editing && (sheet.is_some() || is_selected);
     html! {
         <div class={classes!("app", "page", outdated, is_editing.then_some("editing"), is_covered.then_some("covered"), is_selected.then_some("inspecting"), sheets::class(&sheet))} ref={node_ref}>
-            { head(&state) }
-            { label }
-            <Banner problems={state.problems.clone()} missing={state.missing.clone()} broken={state.broken} dispatch={state.dispatcher()} />
+            <>{ head(&state) }{ label }</>
+            <>
+            { banner::draw(&state) }
             { lesson(&state, &glossary) }
             { middle(&state, paint_stage) }
             { panel::draw(&state, paint_stage) }
             if let Some(summary) = state.summary.as_ref().filter(|_| paint_stage >= PaintStage::Timeline) {
-                <Timeline summary={summary.clone()} outline={state.outline.clone()} cursor={state.cursor} event={state.event.clone()}
-                    playing={state.playing} speed={state.speed()} {on_step} dispatch={state.dispatcher()} />
+                <Timeline summary={summary.clone()} outline={state.outline.clone()} cursor={state.playback.cursor} event={state.playback.event.clone()}
+                    playing={state.playback.playing} speed={state.speed()} {on_step} dispatch={state.dispatcher()} />
             }
             { sheets::buttons(&sheet) }
+            </>
             { dialog(&state, on_write) }
         </div>
     }
 }
 
 fn lesson(state: &Handle, glossary: &Shared<Vec<Term>>) -> Html {
-    let story = || html! { if state.editing.is_none() { { story::draw(state, glossary) } } };
+    let story =
+        || html! { if state.workspace.editing.is_none() { { story::draw(state, glossary) } } };
     challenge::draw(state).unwrap_or_else(story)
 }
 
 fn head(state: &Handle) -> Html {
     html! {
         <Header title={state.outline.title.clone()} seed={state.seed()} steps={(state.can_undo(), state.can_redo())}
-            changed={state.is_changed()} theme={state.theme} pinned={state.baseline.is_some()} status={designs::autosave(state)} dispatch={state.dispatcher()} />
+            changed={state.is_changed()} theme={state.theme} is_calm={(!state.is_challenge() && state.workspace.editing.is_none()).then_some(state.view.is_calm)} status={designs::autosave(state)} dispatch={state.dispatcher()} />
     }
 }
 
@@ -136,34 +153,44 @@ fn middle(state: &Handle, paint_stage: PaintStage) -> Html {
     let Some(summary) = state.summary.clone() else {
         return html! {
             <main class="main">
-                if state.editing.is_some() { { workspace::draw(state, Html::default()) } } else { { before_a_run(state) } }
+                if state.workspace.editing.is_some() { { workspace::draw(state, Html::default()) } } else { { before_a_run(state) } }
             </main>
         };
     };
-    let cursor = quantize_cursor(state.cursor, summary.duration);
+    let cursor = quantize_cursor(state.playback.cursor, summary.duration);
     let dispatch = state.dispatcher();
-    let why = state.why.clone().filter(|(run, _)| *run == state.shown);
+    let why = state
+        .panel
+        .why
+        .clone()
+        .filter(|(run, _)| *run == state.runs.shown);
     let why = why.map(|(_, why)| why);
-    let is_guided = !state.outline.tries.is_empty() && state.editing.is_none();
+    let is_guided = !state.outline.tries.is_empty() && state.workspace.editing.is_none();
     let has_panel = paint_stage >= PaintStage::Panel;
+    let reference = state
+        .reference()
+        .filter(|before| state.comparison.baseline.is_some() || before.run != state.runs.shown)
+        .cloned();
+    let earlier = reference.as_ref().map(|before| before.summary.clone());
     let results = html! {
         <>
             { preview_notice(state) }
-            if let Some(baseline) = &state.baseline {
+            if let Some(baseline) = &state.comparison.baseline {
                 <Differences baseline={baseline.clone()} design={state.design().clone()} seed={state.seed()}
-                    names={state.names.clone()} dispatch={dispatch.clone()} />
+                    names={state.comparison.names.clone()} dispatch={dispatch.clone()} />
             }
-            <Verdicts highlighted={(*state.highlighted).clone()} is_dragging={state.is_dragging() && state.slider.is_some()}
+            <Verdicts highlighted={(*state.lesson.highlighted).clone()} is_dragging={state.is_dragging() && state.sliders.active.is_some()}
                 assumed={state.design().assumed_slos().to_vec()}
-                is_stale={state.is_stale()} summary={summary.clone()} baseline={state.baseline.clone()} proof={state.evidence_view.proof.clone()}
-                entries={state.evidence_view.proof.as_ref().filter(|_| state.original.locks().is_none()).map(|_| state.entries.clone())} dispatch={dispatch.clone()} />
-            <Tiles featured={state.outline.tiles.clone()} summary={summary.clone()} baseline={state.baseline.clone()} highlighted={state.highlighted.clone()}
-                defaults={state.default_results()} {cursor} dispatch={has_panel.then(|| dispatch.clone())} />
+                is_stale={state.is_stale()} summary={summary.clone()} baseline={state.comparison.baseline.clone()} proof={state.panel.evidence.proof.clone()}
+                entries={state.panel.evidence.proof.as_ref().filter(|_| state.original.locks().is_none()).map(|_| state.edits.entries.clone())} dispatch={dispatch.clone()} />
+            <Tiles featured={state.outline.tiles.clone()} summary={summary.clone()} baseline={state.comparison.baseline.clone()} highlighted={state.lesson.highlighted.clone()}
+                earlier={earlier.filter(|_| state.comparison.baseline.is_none())} {cursor} dispatch={has_panel.then(|| dispatch.clone())} />
+            { change::draw(state, html! { "Change a setting to see what it does, and why." }) }
         </>
     };
     html! {
-        <main class={classes!("main", is_guided.then_some("guided"), state.evidence_view.proof.is_some().then_some("with-evidence"))} aria-busy={state.is_pending().then_some("true")}>
-            if state.editing.is_some() {
+        <main class={classes!("main", is_guided.then_some("guided"), state.panel.evidence.proof.is_some().then_some("with-evidence"))} aria-busy={state.is_pending().then_some("true")}>
+            if state.workspace.editing.is_some() {
                 { workspace::draw(state, results) }
             } else {
                 { refused(state, STALE) }
@@ -175,9 +202,9 @@ fn middle(state: &Handle, paint_stage: PaintStage) -> Html {
                 <StudyCard study={study.clone()} design={state.design().clone()} baseline={state.pinned()} dispatch={dispatch.clone()} />
             }
             if has_panel {
-                <Panel {summary} baseline={state.baseline.clone()} cursor={state.cursor} tab={state.tab} log={state.log.clone()} sought={state.sought.clone()}
-                    chart={state.chart.clone().filter(|_| paint_stage == PaintStage::Complete)} evidence_view={state.evidence_view.clone()} stretch={state.time_range()} {why} requests={state.requests}
-                    is_sliding={state.is_dragging() && state.slider.is_some()} {dispatch} />
+                <Panel {summary} baseline={reference} cursor={state.playback.cursor} tab={state.panel.tab} log={state.panel.log.clone()} sought={state.panel.sought.clone()}
+                    chart={state.panel.chart.clone().filter(|_| paint_stage == PaintStage::Complete)} evidence_view={state.panel.evidence.clone()} stretch={state.time_range()} {why} requests={state.panel.requests}
+                    is_sliding={state.is_dragging() && state.sliders.active.is_some()} {dispatch} />
             }
         </main>
     }

@@ -7,6 +7,9 @@ use netsplit_base::summary::Summary;
 use netsplit_session::session::{Intention, Opened, Response};
 use yew::Reducible;
 
+use crate::store::runs::Runs;
+use crate::store::sliders::Sliders;
+use crate::store::step::Edits;
 use crate::store::{
     Action, HistoryMode, LoadError, MAX_SPEED, MIN_SPEED, PendingChange, State, Tab,
 };
@@ -18,7 +21,14 @@ impl Reducible for State {
     fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
         let mut state = (*self).clone();
         state.checkpoint_before(&action);
-        state.interrupt_autoplay(&action);
+        state.view.has_acted |= matches!(
+            action,
+            Action::Set { .. }
+                | Action::EnterSlider(_)
+                | Action::Step(_)
+                | Action::Approach(_)
+                | Action::InjectFault(_)
+        );
         match action {
             Action::Open(source, mode) => {
                 state.enqueue(PendingChange::Amend(Intention::Open(source), mode));
@@ -31,8 +41,10 @@ impl Reducible for State {
             } => state.set(name, text, dragging),
             Action::Change(settings) => state.request_change(Intention::Change(settings)),
             Action::EndGesture => state.enqueue(PendingChange::EndGesture),
-            Action::EnterSlider(slider) => state.slider = Some(Shared::new(slider)),
-            Action::LeaveSlider(name) => drop(state.slider.take_if(|slider| slider.name == name)),
+            Action::EnterSlider(slider) => state.sliders.active = Some(Shared::new(slider)),
+            Action::LeaveSlider(name) => {
+                drop(state.sliders.active.take_if(|slider| slider.name == name));
+            }
             Action::Editor(open) => state.edit_design(open),
             Action::ShowText(is_shown) => state.workspace.shows_text = is_shown,
             Action::Edit(edit) => state.request_change(Intention::Edit(edit)),
@@ -42,9 +54,10 @@ impl Reducible for State {
             }
             Action::Step(step) => state.enqueue(self.change_for(step)),
             Action::Show(shown) => state.show(&shown),
-            Action::Autoplay => state.start_autoplay(),
+            Action::Approach(step) => state.enqueue(self.approach(step)),
+            Action::Explore(opens) => state.explore(opens),
             Action::InjectFault(fault) => {
-                state.request_change(Intention::Intervene(fault, self.cursor));
+                state.request_change(Intention::Intervene(fault, self.playback.cursor));
             }
             Action::RemoveFault(index) => state.request_change(Intention::Remove(index)),
             Action::Seed(seed) => state.enqueue(PendingChange::Seed(seed)),
@@ -52,25 +65,29 @@ impl Reducible for State {
             Action::Undo => state.enqueue(PendingChange::Undo),
             Action::Redo => state.enqueue(PendingChange::Redo),
             Action::Received(answer) => state.receive(*answer),
+            Action::Updated(update) => state.update(update),
+            Action::Curves(lab, curves) => state.receive_curves(&lab, curves),
             Action::WorkerFailed(why) => state.worker_failed(why),
-            Action::Rerun => state.rerun(),
-            Action::Seek(at) => state.seek(at),
+            Action::Rerun => state.enqueue(PendingChange::Rerun),
+            Action::Seek(at) => state.scrub(at),
             Action::Tick(frame) => state.tick(frame),
             Action::Play(playing) => state.play(playing),
-            Action::Speed(speed) => state.chosen_speed = Some(speed.clamp(MIN_SPEED, MAX_SPEED)),
+            Action::Speed(speed) => {
+                state.playback.chosen_speed = Some(speed.clamp(MIN_SPEED, MAX_SPEED));
+            }
             Action::Select(selection) => state.selection = selection,
             Action::Figure(id) => state.choose_figure(id),
             Action::Tab(tab) => state.open_tab(tab),
-            Action::FilterLog(sought) => state.sought = sought,
+            Action::FilterLog(sought) => state.panel.sought = sought,
             Action::TraceRequests(requests) => {
-                state.requests = requests;
-                state.tab = Tab::Latencies;
+                state.panel.requests = requests;
+                state.panel.tab = Tab::Latencies;
             }
             Action::Evidence(view_action) => state.update_evidence(view_action),
             Action::Deselect => state.deselect(),
             Action::ShowDialog(dialog) => state.dialog = dialog,
             Action::Pin => {
-                state.chosen_figure = None;
+                state.figures.chosen = None;
                 state.pin();
             }
             Action::Unpin => state.unpin(),
@@ -78,10 +95,12 @@ impl Reducible for State {
             Action::Swap => state.enqueue(PendingChange::Swap),
             Action::Compare(a, b) => state.request_change(Intention::Compare(a, b)),
             Action::Study(topic) => state.enqueue(PendingChange::Study(topic)),
-            Action::Problem(sentence) => state.problems.change().push(sentence),
+            Action::Problem(sentence) => state.errors.problems.change().push(sentence),
             Action::Dismiss => state.dismiss(),
             Action::Theme(theme) => state.theme = theme,
         }
+        state.note_change(&self);
+        state.reveal_panel(&self);
         Rc::new(state)
     }
 }
@@ -89,29 +108,31 @@ impl Reducible for State {
 impl State {
     /// Opens another scenario, keeping the user's preferences.
     pub(crate) fn replace(&mut self, link: &Opened, mode: HistoryMode) {
-        let (before, opened) = (self.clone(), Self::open(link));
-        *self = Self {
-            run: before.run + 1,
-            first_run: before.run + 1,
-            reveal: (before.reveal.0 + 1, opened.reveal.1),
-            queue: before.queue,
-            amend_count: before.amend_count,
-            visited: (mode == HistoryMode::Push).then(|| Shared::new(link.address.clone())),
-            chosen_speed: before.chosen_speed,
-            theme: before.theme,
-            range: before.range,
-            editing: before
-                .editing
-                .filter(|_| link.lab.is_none())
-                .map(|_| Shared::default()),
-            ..opened
-        };
-        self.workspace = before.workspace;
-        self.lesson.opens_views = before.lesson.opens_views;
-        if let Some(change) = self.linked_step(link) {
-            self.queue.insert(0, Shared::new(change));
+        let before = std::mem::replace(self, Self::open(link));
+        self.runs = Runs::starting_at(before.runs.newest + 1);
+        self.lesson.reveal.0 = before.lesson.reveal.0 + 1;
+        self.sliders = Sliders::starting_at(self.runs.first);
+        (self.view.prefers_calm, self.view.prefers_stills) =
+            (before.view.prefers_calm, before.view.prefers_stills);
+        if before.view.is_embed() {
+            self.view.options = before.view.options;
         }
-        self.history.now_mut().origin.change().number = self.run;
+        self.edits = Edits {
+            entries: Shared::default(),
+            ..before.edits
+        };
+        self.address.visited =
+            (mode == HistoryMode::Push).then(|| Shared::new(link.address.clone()));
+        self.playback.chosen_speed = before.playback.chosen_speed;
+        self.theme = before.theme;
+        self.workspace = before.workspace;
+        self.workspace.editing =
+            (self.workspace.editing.is_some() && link.lab.is_none()).then(Shared::default);
+        self.choose_view();
+        if let Some(change) = self.linked_step(link) {
+            self.edits.queue.insert(0, Shared::new(change));
+        }
+        self.history.now_mut().origin.change().number = self.runs.newest;
         if mode == HistoryMode::Undoable {
             let mut history = before.history;
             history.edit(self.history.now().clone(), None);
@@ -121,13 +142,13 @@ impl State {
 
     /// Records a failed download so that it can be retried. The current lab stays open.
     pub(crate) fn load_failed(&mut self, missing: LoadError) {
-        self.missing = Some(missing);
+        self.errors.missing = Some(missing);
         self.dialog = None;
     }
 
     fn dismiss(&mut self) {
-        self.problems = Shared::default();
-        self.missing = None;
+        self.errors.problems = Shared::default();
+        self.errors.missing = None;
     }
 
     fn set(&mut self, name: String, text: String, dragging: bool) {
@@ -150,44 +171,51 @@ impl State {
             } => self.receive_run(run, *summary, frame),
             // The previous run stays on screen, and the worker can still be queried about it.
             Response::Refused { issues, .. } => {
-                self.playing = false;
-                self.issues = Shared::new(issues);
+                self.playback.playing &= self.view.is_calm;
+                self.errors.issues = Shared::new(issues);
             }
             Response::Frames { run, mut frames } => {
                 // During playback, the player schedules the frames.
-                if let Some(frame) = frames.pop().filter(|_| run == self.shown && !self.playing) {
+                if let Some(frame) = frames
+                    .pop()
+                    .filter(|_| run == self.runs.shown && !self.playback.playing)
+                {
                     self.frame = Some(Shared::new(frame));
                 }
             }
-            Response::Stepped { run, frame, says } if run == self.shown => {
-                self.event = says.map(|says| (frame.at, says));
-                self.playing = false;
-                self.cursor = frame.at;
+            Response::Stepped { run, frame, says } if run == self.runs.shown => {
+                self.playback.event = says.map(|says| (frame.at, says));
+                self.play(false);
+                self.playback.cursor = frame.at;
                 self.frame = Some(Shared::new(frame));
                 self.follow();
             }
-            Response::Log { run, lines } if run == self.shown => self.log = Shared::new(lines),
+            Response::Log { run, lines } if run == self.runs.shown => {
+                self.panel.log = Shared::new(lines);
+            }
             Response::Inspected {
                 run,
                 node,
                 state_tables,
                 ..
-            } if run == self.shown => self.state_tables = Some((node, Shared::new(state_tables))),
-            Response::Operations { run, operations } if run == self.shown => {
+            } if run == self.runs.shown => {
+                self.panel.state_tables = Some((node, Shared::new(state_tables)));
+            }
+            Response::Operations { run, operations } if run == self.runs.shown => {
                 self.receive_operations(operations);
             }
-            Response::SpaceTime { run, diagram } if run == self.shown => {
+            Response::SpaceTime { run, diagram } if run == self.runs.shown => {
                 self.receive_space_time(diagram);
             }
             Response::Explained { run, explanation } => {
-                self.why = Some((run, Shared::new(*explanation)));
+                self.panel.why = Some((run, Shared::new(*explanation)));
             }
             Response::Figure { run, names, figure } => self.receive_figure(run, names, figure),
             Response::Amended(amended) => self.amended(amended),
             Response::Linked {
                 run,
                 stem: Some(stem),
-            } => self.stem = (run, Shared::new(stem)),
+            } => self.address.stem = (run, Shared::new(stem)),
             Response::Linked { .. }
             | Response::Stepped { .. }
             | Response::Log { .. }
@@ -200,14 +228,14 @@ impl State {
     }
 
     fn receive_run(&mut self, run: u32, summary: Summary, frame: Frame) {
-        self.shown = run;
-        self.note_cost(run, summary.events);
-        self.cursor = self.cursor.min(summary.duration);
+        self.runs.show(run, summary.events);
+        self.playback.cursor = self.playback.cursor.min(summary.duration);
+        self.resume_at(frame.at);
         self.refresh_evidence(&summary);
         self.refresh_cues(&summary);
         self.summary = Some(Shared::new(summary));
         self.frame = Some(Shared::new(frame));
-        self.issues = Shared::default();
+        self.errors.issues = Shared::default();
         self.update_step_results();
         self.open_pending_verdict();
         self.find_chart();
@@ -215,10 +243,10 @@ impl State {
     }
 
     fn worker_failed(&mut self, why: String) {
-        self.broken = true;
-        self.playing = false;
-        if !self.problems.contains(&why) {
-            self.problems.change().push(why);
+        self.errors.broken = true;
+        self.playback.playing = false;
+        if !self.errors.problems.contains(&why) {
+            self.errors.problems.change().push(why);
         }
     }
 }

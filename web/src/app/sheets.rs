@@ -46,20 +46,21 @@ pub(crate) fn use_sheet(state: &Handle) -> Open {
     });
     let open = sheet.setter();
     let evidence = state
-        .evidence_view
+        .panel
+        .evidence
         .proof
         .as_ref()
         .filter(|proof| proof.evidence.is_some());
     let asked = evidence
         .map(|proof| proof.badge.clone())
-        .or(state.chart.clone());
-    use_effect_with((state.tab, asked), move |(tab, asked)| {
+        .or(state.panel.chart.clone());
+    use_effect_with((state.panel.tab, asked), move |(tab, asked)| {
         if *tab != Tab::Charts || asked.is_some() {
             open.set(Some(Sheet::Charts));
         }
     });
     let open = sheet.setter();
-    use_effect_with(state.reveal, move |reveal| match reveal {
+    use_effect_with(state.lesson.reveal, move |reveal| match reveal {
         // A step may ask again for the tab that is already chosen.
         (_, Reveal::Panel) => open.set(Some(Sheet::Charts)),
         (1.., Reveal::Results) => open.set(None),

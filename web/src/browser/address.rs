@@ -31,6 +31,11 @@ pub fn parts() -> (String, String) {
     }
 }
 
+/// True if the address names nothing, not even a lab.
+pub fn is_home() -> bool {
+    !current().contains(['?', '#']) && parts() == Default::default()
+}
+
 fn part(location: &Location, read: impl Fn(&Location) -> Result<String, JsValue>) -> String {
     // A sandboxed frame may hide its address: then the first lab is opened.
     read(location).unwrap_or_default()

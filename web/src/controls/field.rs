@@ -5,9 +5,9 @@ use netsplit_model::scenario::{ControlState, Editor};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
-use crate::store::scale::Scale;
 use crate::store::{Action, ActiveSlider, Dispatch, FieldInput};
 use crate::ui::typed;
+use netsplit_session::internal::Scale;
 
 /// Maximum number of options shown as buttons instead of a drop-down list.
 const MAX_BUTTONS: usize = 4;
@@ -26,6 +26,12 @@ pub(crate) struct ControlProps {
     /// True for the copy of a control in the step card.
     #[prop_or_default]
     pub in_step: bool,
+    /// The value that the step asks for.
+    #[prop_or_default]
+    pub target: Option<String>,
+    /// The positions of a slider in the calm view, and its curve.
+    #[prop_or_default]
+    pub curve: Option<(Scale, Html)>,
     pub dispatch: Dispatch,
 }
 
@@ -117,7 +123,11 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
             logarithmic,
             step,
         } => {
-            let scale = Scale::new(*kind, (*min, *max), *logarithmic, *step);
+            let fine = || Scale::new(*kind, (*min, *max), *logarithmic, *step);
+            let scale = props
+                .curve
+                .as_ref()
+                .map_or_else(fine, |(scale, _)| scale.clone());
             html! { <Slider scale={scale} kind={*kind} magnitude={*magnitude} control={props.clone()} /> }
         }
         Editor::Choice { options } => choice(props, options),
@@ -125,7 +135,7 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
         Editor::Flag | Editor::Text | Editor::Part => Html::default(),
     };
     html! {
-        <div class={classes!("field", changed.then_some("changed"))} data-control={(!props.in_step).then(|| control.name.clone())}
+        <div class={classes!("field", changed.then_some("changed"), props.target.is_some().then_some("wanted"))} data-control={(!props.in_step).then(|| control.name.clone())}
             data-step-control={props.in_step.then(|| control.name.clone())}>
             <div class="row">
                 <span class="label" id={props.id("label")} title={control.help.clone()}>{ &control.label }</span>
@@ -251,13 +261,28 @@ fn Slider(props: &SliderProps) -> Html {
         let dispatch = control.dispatch.clone();
         Callback::from(move |_: Event| dispatch.dispatch(Action::EndGesture))
     };
+    let target = control
+        .target
+        .as_ref()
+        .and_then(|text| Some((kind.parse(text).ok()?, control.control.label_of(text))));
+    let target = target.map(|(value, label)| {
+        let style = format!(
+            "--at:{:.4}",
+            f64::from(scale.position(value)) / f64::from(last.max(1))
+        );
+        html! { <span class="goal" {style} aria-hidden="true"><b>{ label }</b></span> }
+    });
     html! {
         <div class="slide">
+          <div class="rail">
+            { control.curve.as_ref().map(|(_, curve)| curve.clone()).unwrap_or_default() }
+            { target.unwrap_or_default() }
             <input type="range" min="0" max={last.to_string()} step="1" value={position.to_string()}
                 onpointerenter={enter.reform(|_: PointerEvent| ())} onfocus={enter.reform(|_: FocusEvent| ())}
                 onpointerleave={leave.reform(|event: PointerEvent| target_matches(&event, ":focus"))} onblur={leave.reform(|event: FocusEvent| target_matches(&event, ":hover"))}
                 {oninput} {onkeydown} onchange={end_gesture} ondblclick={control.setter(control.control.original.clone())}
                 aria-labelledby={control.id("label")} aria-valuetext={control.control.label_of(control.text()).to_owned()} />
+          </div>
             if control.control.optional {
                 { none_button(control, *kind, scale) }
             }
@@ -334,7 +359,7 @@ fn choice(props: &ControlProps, options: &[String]) -> Html {
     let button = |option: &String| {
         let on = *option == props.text();
         html! {
-            <button key={option.clone()} type="button" aria-pressed={on.to_string()} onclick={props.setter(option.clone())}>
+            <button key={option.clone()} type="button" class={(props.target.as_ref() == Some(option)).then_some("goal")} aria-pressed={on.to_string()} onclick={props.setter(option.clone())}>
                 { props.control.label_of(option) }
             </button>
         }

@@ -34,7 +34,7 @@ pub(crate) fn draw(state: &Handle, paint_stage: PaintStage) -> Html {
             }
             { lock::guard(&state.original, "faults", faults(state)) }
             if is_challenge { { lock::locked(sliders("conditions")) } }
-            <Analysis has_baseline={state.baseline.is_some()} violated={state.violated()} dispatch={state.dispatcher()} />
+            <Analysis has_baseline={state.comparison.baseline.is_some()} violated={state.violated()} dispatch={state.dispatcher()} />
         </aside>
     }
 }
@@ -64,9 +64,9 @@ fn group(
             { for controls.iter().map(|control| html! {
                 <div key={control.name.clone()}>
                     { lock::guard(&state.original, &control.name, html! {
-                        <Control control={(*control).clone()} entry={FieldInput::find(&state.entries, &control.name)} dispatch={state.dispatcher()} />
+                        <Control control={(*control).clone()} entry={FieldInput::find(&state.edits.entries, &control.name)} dispatch={state.dispatcher()} />
                     }) }
-                    if state.editing.is_some() && state.original.locks().is_none() { { definition(state, &control.name) } }
+                    if state.workspace.editing.is_some() && state.original.locks().is_none() { { definition(state, &control.name) } }
                 </div>
             }) }
         </section>
@@ -83,7 +83,7 @@ fn definition(state: &Handle, name: &str) -> Html {
         <details class="part">
             <summary>{ "Range and label" }</summary>
             <Parameters paths={vec![format!("controls.{index}")]} design={state.design().clone()} original={state.original.clone()}
-                entries={state.entries.clone()} dispatch={state.dispatcher()} />
+                entries={state.edits.entries.clone()} dispatch={state.dispatcher()} />
         </details>
     }
 }
@@ -95,7 +95,7 @@ fn faults(state: &Handle) -> Html {
     };
     html! {
         <Faults key={state.lab.clone().unwrap_or_default()} {summary} design={state.design().clone()} original={state.original.clone()}
-            entries={state.entries.clone()} dispatch={state.dispatcher()} />
+            entries={state.edits.entries.clone()} dispatch={state.dispatcher()} />
     }
 }
 
@@ -109,6 +109,7 @@ fn inspector(state: &Handle, paint_stage: PaintStage) -> Html {
         return Html::default();
     };
     let state_tables = state
+        .panel
         .state_tables
         .clone()
         .filter(|(node, _)| state.selected_node() == Some(*node));
@@ -116,7 +117,7 @@ fn inspector(state: &Handle, paint_stage: PaintStage) -> Html {
         .map(|(_, state_tables)| state_tables)
         .unwrap_or_default();
     html! {
-        <Inspector {selection} {summary} {frame} {state_tables} editing={state.editing.is_some()} design={state.design().clone()} original={state.original.clone()}
-            entries={state.entries.clone()} drawn={paint_stage == PaintStage::Complete} dispatch={state.dispatcher()} />
+        <Inspector {selection} {summary} {frame} {state_tables} editing={state.workspace.editing.is_some()} design={state.design().clone()} original={state.original.clone()}
+            entries={state.edits.entries.clone()} drawn={paint_stage == PaintStage::Complete} dispatch={state.dispatcher()} />
     }
 }

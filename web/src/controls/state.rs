@@ -1,11 +1,22 @@
 //! Chooses the slider positions that the worker runs speculatively.
 
+use netsplit_base::sort;
 use netsplit_model::scenario::{ControlState, Editor};
+use netsplit_session::internal::{Scale, coarse_scale};
 use netsplit_session::session::{Hint, Intention};
 
-use crate::store::preview::HEAVY_RUN_EVENTS;
-use crate::store::scale::Scale;
+use crate::store::runs::HEAVY_RUN_EVENTS;
+use crate::store::target::Target;
 use crate::store::{ActiveSlider, State};
+
+/// The most positions that Explore prefetches.
+const EXPLORE_POSITIONS: usize = 48;
+
+/// The most events that the curves of one change may cost.
+const CURVE_EVENTS: u64 = 3_000_000;
+
+/// A curve of fewer points would mislead.
+const MIN_POINTS: usize = 5;
 
 impl ActiveSlider {
     /// The slider of a control, at rest.
@@ -63,13 +74,21 @@ fn neighbours(position: u32, last: u32, last_move: i64) -> impl Iterator<Item = 
 }
 
 impl State {
-    /// The hint for the worker, with at most `limit` positions. Nothing is prefetched for a page that is off screen, plays, or has a heavy scenario.
+    /// The hint for the worker, with at most `limit` positions. Nothing is prefetched for a page that is off screen or has a heavy
+    /// scenario, nor while Explore plays.
     pub(crate) fn hint(&self, is_visible: bool, limit: usize) -> Hint {
         let mut hint = Hint::default();
-        hint.at = self.cursor;
-        hint.wants_early_frame = is_visible && self.summary.is_some() && !self.playing;
-        if hint.wants_early_frame && self.full_events <= HEAVY_RUN_EVENTS {
-            let changes = self.likely_changes(limit).into_iter();
+        hint.at = self.result_time();
+        hint.wants_early_frame =
+            is_visible && self.summary.is_some() && (self.view.is_calm || !self.playback.playing);
+        if hint.wants_early_frame && self.runs.full_events <= HEAVY_RUN_EVENTS {
+            let mut changes = if self.view.is_calm {
+                self.curve_changes()
+            } else {
+                self.likely_changes(limit.min(EXPLORE_POSITIONS))
+            };
+            changes.truncate(limit);
+            let changes = changes.into_iter();
             let resolved = changes.map(|change| self.resolve(&change).unwrap_or(change));
             hint.changes = resolved.collect();
             self.design().text().clone_into(&mut hint.scenario);
@@ -78,14 +97,54 @@ impl State {
         hint
     }
 
+    /// The runs that the calm view wants once the reader has acted: the next positions of the active slider, the step's target, the
+    /// missing points of all curves from coarse to fine, and the rest of the active slider.
+    fn curve_changes(&self) -> Vec<Intention> {
+        let controls = self.shown_controls();
+        let sliders = controls.iter().filter(|_| self.view.has_acted);
+        let sliders: Vec<_> = sliders
+            .filter_map(|control| Some((&control.name, coarse_scale(self.design(), control)?)))
+            .collect();
+        let metrics = self.shown_metrics();
+        let points = (CURVE_EVENTS / self.runs.full_events.max(1)) as usize / sliders.len().max(1);
+        let mut missing = Vec::new();
+        for (name, (kind, scale)) in sliders.into_iter().filter(|_| points >= MIN_POINTS) {
+            for (rank, position) in scale.coarse_first().into_iter().enumerate().take(points) {
+                let text = kind.print(scale.value(position));
+                let point = self.sliders.point(name, &text);
+                if !point.is_some_and(|point| {
+                    metrics
+                        .iter()
+                        .all(|metric| point.metric(&metric.id).is_some())
+                }) {
+                    missing.push((rank, Intention::Set(name.clone(), text)));
+                }
+            }
+        }
+        sort::by_key(&mut missing, |(rank, _)| *rank);
+        let mut near = self
+            .sliders
+            .active
+            .as_ref()
+            .map_or_else(Vec::new, |slider| slider.changes(points));
+        let far = near.split_off(near.len().min(3));
+        if let Some(Target::Control(control)) = self.target().filter(|_| self.view.has_acted) {
+            near.push(Intention::Set(control.name, control.text));
+        }
+        near.into_iter()
+            .chain(missing.into_iter().map(|(_, change)| change))
+            .chain(far)
+            .collect()
+    }
+
     /// The neighbours of the active slider. A lab that has just opened has none, so its own sliders take turns; these runs also make
     /// the browser optimise the WebAssembly code.
     fn likely_changes(&self, limit: usize) -> Vec<Intention> {
-        if let Some(slider) = &self.slider {
+        if let Some(slider) = &self.sliders.active {
             return slider.changes(limit);
         }
         // A link that compares opens with two runs.
-        if self.run > self.first_run + u32::from(self.baseline.is_some()) {
+        if self.runs.newest > self.runs.first + u32::from(self.comparison.baseline.is_some()) {
             return Vec::new();
         }
         let sliders_of = |controls: &[ControlState]| -> Vec<_> {

@@ -3,12 +3,11 @@
 use netsplit_base::summary::Summary;
 use netsplit_base::time::Span;
 use netsplit_model::link::{RESERVED_NAMES, VIEW_NAMES};
+use netsplit_session::internal::{all_controls, outcome_word};
 use serde_json::Value;
 use wasm_bindgen::prelude::Closure;
 use yew::prelude::*;
 
-use super::options::all_controls;
-use super::results::word;
 use crate::browser::host;
 use crate::browser::theme::Theme;
 use crate::store::{Action, Handle, State};
@@ -26,9 +25,9 @@ pub(super) fn use_element(state: &Handle) {
         host::call("connect", &apply.into_js_value());
     });
     let reported = use_mut_ref(|| 0);
-    let is_final = state.is_current() && !state.is_changing() && !state.is_preview();
+    let is_final = state.is_current() && !state.is_changing() && !state.runs.is_preview();
     if let Some(summary) = state.summary.as_ref().filter(|_| is_final)
-        && reported.replace(state.shown) != state.shown
+        && reported.replace(state.runs.shown) != state.runs.shown
         && host::is_present()
     {
         host::call("report", &result(state, summary).to_string().into());
@@ -68,17 +67,23 @@ fn result(state: &State, summary: &Summary) -> Value {
         entry["text"] = metric.value.map(|value| metric.unit.print(value)).into();
     }
     for verdict in &summary.verdicts {
-        result["verdicts"][verdict.id.as_str()] = word(verdict.holds).into();
+        result["verdicts"][verdict.id.as_str()] = outcome_word(verdict.holds).into();
     }
     for slo in &summary.objectives {
-        result["objectives"][slo.want.as_str()] = word(slo.holds).into();
+        result["objectives"][slo.want.as_str()] = outcome_word(slo.holds).into();
     }
     for control in all_controls(state.design()) {
         result["controls"][control.name.as_str()] = control.text.as_str().into();
     }
     result["seed"] = state.seed().into();
     result["truncated"] = summary.truncated.clone().into();
-    let missing = state.missing.iter().map(|missing| &missing.message);
-    result["problems"] = state.problems.iter().chain(missing).cloned().collect();
+    let missing = state.errors.missing.iter().map(|missing| &missing.message);
+    result["problems"] = state
+        .errors
+        .problems
+        .iter()
+        .chain(missing)
+        .cloned()
+        .collect();
     result
 }

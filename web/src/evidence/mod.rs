@@ -1,5 +1,6 @@
 //! The results of a run: verdicts, metric tiles, charts and the other tabs.
 
+pub(crate) mod change;
 pub(crate) mod charts;
 pub(crate) mod latency_breakdown;
 pub(crate) mod log;

@@ -11,8 +11,8 @@ const VISIBLE_NOTICES: usize = 3;
 
 /// The placeholder or error shown until a run has completed.
 pub(crate) fn before_a_run(state: &State) -> Html {
-    if state.issues.0.is_empty() {
-        let message = if state.broken {
+    if state.errors.issues.0.is_empty() {
+        let message = if state.errors.broken {
             "The simulation could not run in this browser."
         } else {
             "Starting the simulation\u{2026}"
@@ -39,7 +39,7 @@ pub(crate) fn refused(state: &State, what: &str) -> Html {
 /// Says that the run is shortened during a drag.
 pub(crate) fn preview_notice(state: &State) -> Html {
     html! {
-        if state.is_preview() {
+        if state.runs.is_preview() {
             <p class="caution" role="status">{ "This scenario is too slow to simulate in full while you drag, so the preview uses shorter runs. Release the slider to see the full run." }</p>
         }
     }

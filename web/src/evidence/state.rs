@@ -18,14 +18,16 @@ impl State {
                     self.set_time_range(from + by, to + by);
                 }
             }
-            EvidenceAction::FullRun => self.evidence_view.window = Window::Between(0.0, duration),
-            EvidenceAction::AtCursor => self.evidence_view.window = Window::Around(self.cursor),
-            EvidenceAction::Store(store) => self.evidence_view.store = store,
-            EvidenceAction::Key(key) => {
-                (self.evidence_view.key, self.evidence_view.key_of) = (key, None);
+            EvidenceAction::FullRun => self.panel.evidence.window = Window::Between(0.0, duration),
+            EvidenceAction::AtCursor => {
+                self.panel.evidence.window = Window::Around(self.playback.cursor);
             }
-            EvidenceAction::Request(request) => self.evidence_view.request = request,
-            EvidenceAction::Event(event) => self.evidence_view.event = event,
+            EvidenceAction::Store(store) => self.panel.evidence.store = store,
+            EvidenceAction::Key(key) => {
+                (self.panel.evidence.key, self.panel.evidence.key_of) = (key, None);
+            }
+            EvidenceAction::Request(request) => self.panel.evidence.request = request,
+            EvidenceAction::Event(event) => self.panel.evidence.event = event,
             EvidenceAction::Verdict(proof) => self.open_verdict(proof),
         }
     }
@@ -34,7 +36,7 @@ impl State {
         let Some((from, to)) = self.time_range() else {
             return;
         };
-        let at = at.unwrap_or(self.cursor);
+        let at = at.unwrap_or(self.playback.cursor);
         let at = if (from..=to).contains(&at) {
             at
         } else {
@@ -45,9 +47,9 @@ impl State {
 
     /// Opens a tab, and moves its time range to include the cursor.
     pub(crate) fn open_tab(&mut self, tab: Tab) {
-        self.tab = tab;
-        if let Window::Around(at) = &mut self.evidence_view.window {
-            *at = self.cursor;
+        self.panel.tab = tab;
+        if let Window::Around(at) = &mut self.panel.evidence.window {
+            *at = self.playback.cursor;
         } else {
             self.follow();
         }
@@ -55,27 +57,27 @@ impl State {
 
     /// Opens a verdict, seeks to its evidence and activates the matching tab. `None` closes it.
     pub(crate) fn open_verdict(&mut self, proof: Option<OpenVerdict>) {
-        (self.evidence_view.key, self.evidence_view.key_of) = (None, None);
-        self.evidence_view.request = None;
-        self.evidence_view.event = None;
+        (self.panel.evidence.key, self.panel.evidence.key_of) = (None, None);
+        self.panel.evidence.request = None;
+        self.panel.evidence.event = None;
         let Some(evidence) = proof.as_ref().and_then(|proof| proof.evidence.clone()) else {
-            self.evidence_view.proof = proof.map(Shared::new);
+            self.panel.evidence.proof = proof.map(Shared::new);
             return;
         };
-        self.evidence_view.proof = proof.map(Shared::new);
+        self.panel.evidence.proof = proof.map(Shared::new);
         self.seek(evidence.at);
         let process = evidence.processes.first();
         let shapes = self.summary.as_ref().map(|summary| &summary.topology);
         let process = process.and_then(|index| shapes?.processes.get(*index as usize));
         if !evidence.requests.is_empty() {
-            self.tab = Tab::Operations;
-            self.evidence_view.store = process.map(|process| process.node);
-            self.evidence_view.key_of = evidence.requests.first().copied();
-            self.evidence_view.window = Window::Of(evidence.requests);
+            self.panel.tab = Tab::Operations;
+            self.panel.evidence.store = process.map(|process| process.node);
+            self.panel.evidence.key_of = evidence.requests.first().copied();
+            self.panel.evidence.window = Window::Of(evidence.requests);
         } else if let Some(name) = process.map(|process| process.name.clone()) {
             self.selection = Some(Selection::Process(name));
-            self.tab = Tab::SpaceTime;
-            self.evidence_view.window = Window::Around(evidence.at);
+            self.panel.tab = Tab::SpaceTime;
+            self.panel.evidence.window = Window::Around(evidence.at);
         }
     }
 
@@ -84,7 +86,7 @@ impl State {
         let same = |old: &Shared<Summary>| old.topology == summary.topology;
         // A link may set the view before the first run.
         let stays = self.summary.as_ref().is_none_or(same);
-        let before = std::mem::take(&mut self.evidence_view);
+        let before = std::mem::take(&mut self.panel.evidence);
         let proof = before
             .proof
             .map(|proof| proof.renewed(self.summary.as_deref(), summary));
@@ -95,9 +97,9 @@ impl State {
         let window = match (before.window, requests) {
             (Window::Between(from, to), _) if stays => Window::Between(from, to),
             (Window::Of(_), Some(requests)) => Window::Of(requests),
-            _ => Window::Around(self.cursor),
+            _ => Window::Around(self.playback.cursor),
         };
-        self.evidence_view = EvidenceView {
+        self.panel.evidence = EvidenceView {
             window,
             key_of: before.key_of.and(key_of),
             proof: proof.map(Shared::new),
@@ -109,19 +111,19 @@ impl State {
     }
 
     pub(crate) fn receive_operations(&mut self, operations: Operations) {
-        self.evidence_view.operations = Some(Shared::new(operations));
+        self.panel.evidence.operations = Some(Shared::new(operations));
     }
 
     pub(crate) fn receive_space_time(&mut self, space_time: SpaceTime) {
-        self.evidence_view.space_time = Some(Shared::new(space_time));
+        self.panel.evidence.space_time = Some(Shared::new(space_time));
     }
 
     /// Clears the first of these that is set: the tab's selection, the open verdict, the inspector's selection.
     pub(crate) fn deselect(&mut self) {
-        if self.evidence_view.is_chosen() {
-            self.evidence_view.request = None;
-            self.evidence_view.event = None;
-        } else if self.evidence_view.proof.is_some() {
+        if self.panel.evidence.is_chosen() {
+            self.panel.evidence.request = None;
+            self.panel.evidence.event = None;
+        } else if self.panel.evidence.proof.is_some() {
             self.open_verdict(None);
         } else {
             self.selection = None;

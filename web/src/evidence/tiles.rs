@@ -20,15 +20,12 @@ pub(crate) struct TilesProps {
     pub highlighted: Shared<Vec<String>>,
     /// The cursor, in seconds.
     pub cursor: f64,
-    /// If set, only the metrics with these ids are shown.
-    #[prop_or_default]
-    pub only: Option<Vec<String>>,
     /// Ids of the metrics that the story shows first; empty for the default tiles.
     #[prop_or_default]
     pub featured: Vec<String>,
-    /// Results with the default settings, during a step that changes them.
+    /// The results before the last change, unless a run is pinned.
     #[prop_or_default]
-    pub defaults: Option<Shared<Summary>>,
+    pub earlier: Option<Shared<Summary>>,
     /// `None` if there is no panel for the tiles to link to.
     pub dispatch: Option<Dispatch>,
 }
@@ -43,9 +40,6 @@ const SPARKLINE_HEIGHT: f64 = 22.0;
 pub(crate) fn Tiles(props: &TilesProps) -> Html {
     let all = use_state(|| false);
     let metrics = &props.summary.metrics;
-    if let Some(only) = &props.only {
-        return chosen(only, props);
-    }
     let order = order(metrics, &props.featured, &props.highlighted);
     let more = metrics.len() - order.len();
     let mut seen = order;
@@ -100,25 +94,7 @@ fn order(metrics: &[Metric], featured: &[String], highlighted: &[String]) -> Vec
 fn tile(metric: &Metric, props: &TilesProps) -> Html {
     html! {
         <Tile key={metric.id.clone()} metric={metric.clone()} summary={props.summary.clone()} baseline={props.baseline.clone()}
-            defaults={props.defaults.clone()} highlighted={props.highlighted.contains(&metric.id)} cursor={props.cursor} dispatch={props.dispatch.clone()} />
-    }
-}
-
-/// The tiles that a link names, and an error for unknown metrics.
-fn chosen(only: &[String], props: &TilesProps) -> Html {
-    let known = |id: &String| props.summary.metric(id);
-    let missing: Vec<_> = only
-        .iter()
-        .filter(|id| known(id).is_none())
-        .cloned()
-        .collect();
-    html! {
-        <>
-            <section class="tiles some" aria-label="Metrics">{ for only.iter().filter_map(known).map(|metric| tile(metric, props)) }</section>
-            if !missing.is_empty() {
-                <p class="refused">{ format!("This run does not report these metrics: {}.", missing.join(", ")) }</p>
-            }
-        </>
+            earlier={props.earlier.clone()} highlighted={props.highlighted.contains(&metric.id)} cursor={props.cursor} dispatch={props.dispatch.clone()} />
     }
 }
 
@@ -127,7 +103,7 @@ struct TileProps {
     metric: Metric,
     summary: Shared<Summary>,
     baseline: Option<Shared<Baseline>>,
-    defaults: Option<Shared<Summary>>,
+    earlier: Option<Shared<Summary>>,
     highlighted: bool,
     cursor: f64,
     dispatch: Option<Dispatch>,
@@ -137,19 +113,14 @@ struct TileProps {
 fn Tile(props: &TileProps) -> Html {
     let (node_ref, (width, _)) = use_size();
     let metric = &props.metric;
-    let (number, unit) = match metric.value {
-        Some(value) => metric.unit.parts(value),
-        None => ("\u{2013}".to_owned(), ""),
-    };
     let id = format!("about-{}", metric.id);
     let summary = &props.summary;
     let (from, to) = summary.window;
     html! {
         <div class={classes!("tile", props.highlighted.then_some("pointed"))} data-metric={metric.id.clone()}>
             <button type="button" class="name" aria-describedby={id.clone()}>{ &metric.name }</button>
-            <p class="value"><span class="v">{ number }</span>{ " " }<small>{ unit }</small></p>
+            <p class="value">{ old_and_new(metric, props.earlier.as_deref(), metric.value) }</p>
             <div class="trend"><div class="course" ref={node_ref}>{ draw_sparkline(props, width) }</div>{ why(props) }</div>
-            { default_value(props) }
             { difference(props) }
             <div class="tip" role="tooltip" {id}>
                 <b>{ &metric.name }</b>
@@ -157,6 +128,29 @@ fn Tile(props: &TileProps) -> Html {
                 <p>{ format!("Measurement window: {from:.0} s to {to:.0} s.") }</p>
             </div>
         </div>
+    }
+}
+
+/// A metric's value `now`, after its value in the earlier run if there is one: `92.9 → 100 %`.
+pub(crate) fn old_and_new(metric: &Metric, before: Option<&Summary>, now: Option<f64>) -> Html {
+    let unit = metric.unit;
+    let before = before.map(|run| run.metric(&metric.id).and_then(|own| own.value));
+    let parts = |value: Option<f64>| {
+        value.map_or_else(|| ("\u{2013}".to_owned(), ""), |value| unit.parts(value))
+    };
+    let (number, symbol) = parts(now);
+    let before = before.map(parts).map(|(old, own)| {
+        if own == symbol || own.is_empty() {
+            old
+        } else {
+            format!("{old} {own}")
+        }
+    });
+    html! {
+        <>
+            if let Some(before) = before { <span class="was">{ before }{ " \u{2192} " }</span> }
+            <span class="v">{ number }</span>{ " " }<small>{ symbol }</small>
+        </>
     }
 }
 
@@ -201,24 +195,6 @@ fn draw_sparkline(props: &TileProps, width: f64) -> Html {
         &faults,
     );
     scene::draw(&scene, vec![("aria-hidden", "true".to_owned())])
-}
-
-/// The value with the default settings.
-fn default_value(props: &TileProps) -> Html {
-    let Some(defaults) = &props.defaults else {
-        return Html::default();
-    };
-    let metric = &props.metric;
-    let print = |value: Option<f64>| {
-        value.map_or_else(|| "no value".to_owned(), |value| metric.unit.print(value))
-    };
-    let then = print(defaults.metric(&metric.id).and_then(|metric| metric.value));
-    let text = if then == print(metric.value) {
-        "as default".to_owned()
-    } else {
-        format!("default: {then}")
-    };
-    html! { <p class="d before">{ text }</p> }
 }
 
 /// The difference from the baseline. It is not coloured, because one seed cannot show significance.

@@ -2,6 +2,7 @@
 
 use netsplit_base::summary::{Evidence, Holds, Summary};
 use netsplit_model::scenario::Editor;
+use netsplit_session::internal::{checks, outcome_word};
 use yew::prelude::*;
 
 use crate::controls::field::Control;
@@ -168,7 +169,7 @@ fn details(badge: &Badge<'_>, props: &VerdictsProps) -> Html {
     html! {
         <div class="evidence">
             <div role="status">
-                <p><b>{ &badge.name }{ ": " }{ word(badge.holds) }{ ". " }</b>{ badge.says }</p>
+                <p><b>{ &badge.name }{ ": " }{ outcome_word(badge.holds) }{ ". " }</b>{ badge.says }</p>
                 if let Some(evidence) = badge.evidence.filter(|evidence| !badge.says.contains(&evidence.says)) {
                     <p>{ &evidence.says }</p>
                 }
@@ -202,58 +203,6 @@ pub(crate) fn slo_badge_name(summary: &Summary, want: &str) -> Option<String> {
     Some(badge.name)
 }
 
-/// SLOs first, then verdicts that are not among them already.
-fn badges(summary: &Summary) -> Vec<Badge<'_>> {
-    let verdict = |id: &str| summary.verdicts.iter().find(|verdict| verdict.id == id);
-    let objectives = summary.objectives.iter().map(|objective| {
-        let verdict = verdict(&objective.want);
-        Badge {
-            key: format!("{WANTED}{}", objective.want),
-            name: verdict.map_or_else(
-                || slo_label(&objective.want, summary),
-                |verdict| verdict.name.clone(),
-            ),
-            holds: objective.holds,
-            before: None,
-            is_highlighted: false,
-            says: &objective.says,
-            evidence: verdict.and_then(|verdict| verdict.evidence.as_ref()),
-        }
-    });
-    let wanted = |id: &str| {
-        summary
-            .objectives
-            .iter()
-            .any(|objective| objective.want == id)
-    };
-    let verdicts = summary
-        .verdicts
-        .iter()
-        .filter(|verdict| !wanted(&verdict.id));
-    let verdicts = verdicts.map(|verdict| Badge {
-        key: verdict.id.clone(),
-        name: verdict.name.clone(),
-        holds: verdict.holds,
-        before: None,
-        is_highlighted: false,
-        says: &verdict.says,
-        evidence: verdict.evidence.as_ref(),
-    });
-    objectives.chain(verdicts).collect()
-}
-
-/// Formats an SLO for display: `Latency p99 ≤ 250ms`.
-fn slo_label(want: &str, summary: &Summary) -> String {
-    let sentence = want.replace(">=", "\u{2265}").replace("<=", "\u{2264}");
-    let sign = sentence.find(['\u{2264}', '\u{2265}', '<', '>', '=']);
-    let (id, bound) = sentence.split_at(sign.unwrap_or(sentence.len()));
-    let id = id.trim_end();
-    match summary.metric(id) {
-        Some(metric) => format!("{} {bound}", metric.name),
-        None => sentence,
-    }
-}
-
 fn draw(badge: &Badge<'_>, open: Option<&str>, props: &VerdictsProps) -> Html {
     let (class, icon) = match badge.holds {
         Holds::Yes => ("badge ok", Icon::Good),
@@ -277,23 +226,32 @@ fn draw(badge: &Badge<'_>, open: Option<&str>, props: &VerdictsProps) -> Html {
             <button type="button" class={classes!(class, badge.is_highlighted.then_some("pointed"))} aria-expanded={expanded.to_string()} onclick={act}>
                 { icon.draw() }
                 <span>
-                    { &badge.name }{ ": " }{ word(badge.holds) }
+                    { &badge.name }{ ": " }{ outcome_word(badge.holds) }
                     if let Some(evidence) = badge.evidence.filter(|_| badge.holds == Holds::No) {
                         { " " }<u>{ "at " }{ moment(evidence.at) }</u>
                     }
                 </span>
                 if let Some(before) = badge.before {
-                    <small>{ format!("(A: {})", word(before)) }</small>
+                    <small>{ format!("(A: {})", outcome_word(before)) }</small>
                 }
             </button>
         </li>
     }
 }
 
-fn word(holds: Holds) -> &'static str {
-    match holds {
-        Holds::Yes => "passed",
-        Holds::No => "failed",
-        Holds::Undecided => "inconclusive",
-    }
+fn badges(summary: &Summary) -> Vec<Badge<'_>> {
+    let badges = checks(summary).into_iter().map(|check| Badge {
+        key: if check.is_slo {
+            format!("{WANTED}{}", check.id)
+        } else {
+            check.id.to_owned()
+        },
+        name: check.name,
+        holds: check.holds,
+        before: None,
+        is_highlighted: false,
+        says: check.says,
+        evidence: check.evidence,
+    });
+    badges.collect()
 }

@@ -3,24 +3,24 @@
 use yew::prelude::*;
 
 use super::loading;
-use crate::store::{Action, Dispatch, HistoryMode, LoadError};
+use crate::store::{Action, Dispatch, Handle, HistoryMode, LoadError};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
 
 #[derive(Properties, PartialEq)]
-pub(crate) struct BannerProps {
+struct BannerProps {
     /// Error messages that have not been dismissed.
-    pub problems: Shared<Vec<String>>,
+    problems: Shared<Vec<String>>,
     /// The lab that could not be fetched: offer to try again.
-    pub missing: Option<LoadError>,
+    missing: Option<LoadError>,
     /// True if the simulation worker has failed.
-    pub broken: bool,
-    pub dispatch: Dispatch,
+    broken: bool,
+    dispatch: Dispatch,
 }
 
 /// Renders nothing if there are no errors.
 #[component]
-pub(crate) fn Banner(props: &BannerProps) -> Html {
+fn Banner(props: &BannerProps) -> Html {
     if props.problems.is_empty() && props.missing.is_none() && !props.broken {
         return Html::default();
     }
@@ -56,4 +56,9 @@ fn again(missing: LoadError, dispatch: &Dispatch) -> Callback<MouseEvent> {
         } = missing.clone();
         loading::visit(query, fragment, HistoryMode::Push, dispatch.clone());
     })
+}
+
+pub(crate) fn draw(state: &Handle) -> Html {
+    let errors = &state.errors;
+    html! { <Banner problems={errors.problems.clone()} missing={errors.missing.clone()} broken={errors.broken} dispatch={state.dispatcher()} /> }
 }

@@ -17,8 +17,8 @@ use crate::ui::shared::Shared;
 
 /// The panel, if the scenario is a challenge.
 pub(crate) fn draw(state: &Handle) -> Option<Html> {
-    state.original.locks().or(state.design().locks())?;
-    let link = (state.stem.0 == state.run).then(|| state.link(false, &[]));
+    state.is_challenge().then_some(())?;
+    let link = (state.address.stem.0 == state.runs.newest).then(|| state.link(false, &[]));
     Some(html! {
         <Panel key={state.history.now().origin.number} original={state.original.clone()} design={state.design().clone()}
             summary={state.summary.clone()} {link} is_start={state.lab.is_some() && !state.is_changed()} dispatch={state.dispatcher()} />

@@ -1,6 +1,5 @@
 //! Labs: the gallery, the story and its steps.
 
-pub(crate) mod autoplay;
 pub(crate) mod banner;
 pub(crate) mod challenge;
 pub(crate) mod gallery;

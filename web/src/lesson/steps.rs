@@ -2,21 +2,38 @@
 
 use netsplit_model::link::DEFAULT_SEED;
 use netsplit_model::scenario::Shown;
+use netsplit_session::internal::question;
 use netsplit_session::session::introduction_pages;
 use yew::prelude::*;
 
 use super::glossary::{Explained, Term};
-use super::step_controls;
+use super::{path, step_controls};
 use crate::store::{Action, Handle, State, Step};
 use crate::ui::icon::Icon;
 use crate::ui::shared::Shared;
 
-/// The card of the current step. `end` replaces Next on the last step, unless it is empty.
-pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>, end: Html) -> Html {
-    let pages = introduction_pages(&state.outline.claim);
+/// The pages of the introduction: the scenario's question, or else its claim.
+fn introduction(state: &State) -> Vec<&str> {
+    match question(state.design()) {
+        "" => introduction_pages(&state.outline.claim),
+        question => vec![question],
+    }
+}
+
+/// The card of the current step. `heading` stands before its number.
+pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>, heading: Html) -> Html {
+    let pages = introduction(state);
     let (first_try, tries) = (pages.len() as u32, state.outline.tries.len() as u32);
     let (index, title) = match state.position().step {
-        Step::Introduction(page) => (page, "Introduction".to_owned()),
+        Step::Introduction(page) => (
+            page,
+            if state.view.is_calm {
+                ""
+            } else {
+                "Introduction"
+            }
+            .to_owned(),
+        ),
         Step::Try(index) => (first_try + index, format!("Step {} of {tries}", index + 1)),
     };
     let step_at = |index: u32| {
@@ -25,7 +42,7 @@ pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>, end: Html) -> H
             .map_or(Step::Introduction(index), Step::Try)
     };
     // An introduction without text is worth a visit only for its settings.
-    let first = u32::from(state.outline.claim.is_empty() && !state.has_settings(0));
+    let first = u32::from(pages == [""] && !state.has_settings(0) && tries > 0);
     let back = (index > first).then(|| step_at(index - 1));
     let next = (index + 1 < first_try + tries).then(|| step_at(index + 1));
     let text = match state.current_try() {
@@ -33,74 +50,91 @@ pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>, end: Html) -> H
         None => pages.get(index as usize).copied().unwrap_or_default(),
     };
     let count = (first_try + tries - first).max(1);
-    let progress = format!("--progress:{}%", 100 * (index + 1 - first) / count);
+    let progress = format!(
+        "--progress:{}%",
+        100 * (index + 1).saturating_sub(first) / count
+    );
     let number = state.try_index().map_or(0, |index| index + 1);
     html! {
         <section class="step" aria-label="Steps" data-step={number.to_string()} style={progress}>
             <div class="step-bar">
                 <button type="button" class="square" data-go="back" aria-label="Back" title="Back"
-                    aria-disabled={back.is_none().then_some("true")} onclick={go(state, back)}>{ Icon::Earlier.draw() }</button>
-                <p>{ title }{ restore(state) }</p>
-                if next.is_some() || matches!(&end, Html::VList(list) if list.is_empty()) {
-                    <button type="button" class="onward" data-go="next" aria-disabled={next.is_none().then_some("true")} onclick={go(state, next)}>{ "Next" }</button>
-                } else {
-                    { end }
-                }
+                    aria-disabled={back.is_none().then_some("true")} onclick={go(state, back, Action::Approach)}>{ Icon::Earlier.draw() }</button>
+                <div class="step-title">{ heading }<span>{ title }</span></div>
+                { forward(state, next) }
             </div>
             <p class="step-text" aria-live="polite" aria-atomic="true"><Explained text={text.to_owned()} place="step" glossary={glossary.clone()} /></p>
-            { step_controls::draw(state) }
+            if !state.view.is_calm { { step_controls::draw(state) } }
             { details(state, number) }
         </section>
     }
 }
 
-fn go(state: &Handle, step: Option<Step>) -> Callback<MouseEvent> {
+fn go(state: &Handle, step: Option<Step>, action: fn(Step) -> Action) -> Callback<MouseEvent> {
     let dispatch = state.dispatcher();
     Callback::from(move |_| {
         if let Some(step) = step {
-            dispatch.dispatch(Action::Step(step));
+            dispatch.dispatch(action(step));
         }
     })
 }
 
-/// Says that the run is no longer the one that the text describes, and offers to return to it.
-fn restore(state: &Handle) -> Html {
-    let has_other_seed = state.lab.is_some() && state.seed() != DEFAULT_SEED;
-    if state.has_step_settings() && !has_other_seed {
-        return Html::default();
+/// Next, or the way on from a lab's last step. While a step waits, the same button makes its move instead, and so keeps the focus.
+fn forward(state: &Handle, next: Option<Step>) -> Html {
+    let is_waiting = state.is_waiting();
+    if let Some(lab) = state
+        .lab
+        .as_deref()
+        .filter(|_| next.is_none() && !is_waiting && !state.view.is_embed())
+    {
+        return path::onward(lab, &state.dispatcher());
     }
-    let (step, dispatch) = (state.position().step, state.dispatcher());
-    let onclick = move |_: MouseEvent| {
-        if has_other_seed {
-            dispatch.dispatch(Action::Seed(DEFAULT_SEED));
-        }
-        dispatch.dispatch(Action::Step(step));
+    let (name, label, onclick) = if is_waiting {
+        (
+            "do",
+            "Do it for me",
+            go(state, Some(state.position().step), Action::Step),
+        )
+    } else {
+        ("next", "Next", go(state, next, Action::Approach))
     };
-    html! {
-        <button type="button" class="link" data-go="restore" title="This text describes other settings or another seed. Restore them." {onclick}>
-            { "Changed: restore" }
-        </button>
-    }
+    html! { <button type="button" class="onward" data-go={name} aria-disabled={(next.is_none() && !is_waiting).then_some("true")} {onclick}>{ label }</button> }
 }
 
-/// The answer, and links to the views that would push the figure out of sight.
+/// The answer, and links to the views that would push the figure out of sight. An answer quotes one run, so it is offered only for that.
 fn details(state: &Handle, number: u32) -> Html {
-    let Some(one) = state.current_try() else {
-        return Html::default();
+    let (answer, shows) = match state.current_try() {
+        Some(one) => (one.answer.as_str(), &one.shows[..]),
+        None if question(state.design()).is_empty() => return Html::default(),
+        None => (state.outline.claim.as_str(), &[][..]),
     };
     let link = |shown: &Shown| {
-        let label = view_label(state, shown).filter(|_| !state.lesson.opens_views)?;
+        let label = view_label(state, shown).filter(|_| !state.view.is_embed())?;
         let (shown, dispatch) = (shown.clone(), state.dispatcher());
         let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Show(shown.clone()));
         Some(html! { <button type="button" class="link" {onclick}>{ label }</button> })
     };
+    let links: Html = shows.iter().filter_map(link).collect();
+    let is_true =
+        state.has_step_settings() && (state.lab.is_none() || state.seed() == DEFAULT_SEED);
+    let (inside, beside) = if state.view.is_calm {
+        (
+            html! { <>{ step_controls::other_settings(state, &state.shown_controls()) }{ links }</> },
+            Html::default(),
+        )
+    } else {
+        (Html::default(), links)
+    };
     // The key closes the answer when the step changes.
     html! {
         <div class="step-details" key={number}>
-            if !one.answer.is_empty() {
-                <details><summary>{ "Show the answer" }</summary><p class="answer">{ &one.answer }</p></details>
+            if !answer.is_empty() {
+                <details class={(!is_true).then_some("other-run")}>
+                    <summary>{ if state.view.is_calm { "Answer" } else { "Show the answer" } }</summary>
+                    <div class="answer">if is_true { <p>{ answer }</p>{ inside } }</div>
+                </details>
             }
-            { for one.shows.iter().filter_map(link) }
+            { beside }
         </div>
     }
 }

@@ -7,30 +7,46 @@ use yew::prelude::*;
 
 use super::glossary::{self, Explained, Term};
 use super::{path, progress, steps};
-use crate::store::{Action, Dispatch, Handle, Step};
+use crate::store::{Action, Dispatch, Handle, State, Step};
 use crate::ui::shared::Shared;
 
 pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>) -> Html {
     let (story, dispatch) = (&state.outline, state.dispatcher());
-    let is_finished = state
-        .try_index()
-        .is_some_and(|index| index as usize + 1 == story.tries.len());
-    let finished = state.lab.as_deref().filter(|_| is_finished);
-    let end = finished.map(|lab| path::onward(lab, &dispatch));
     html! {
         <aside class="story" aria-label="About this lab">
             <div class="intro">
-                <Kicker lab={state.lab.clone()} family={story.family.clone()} {is_finished} dispatch={dispatch.clone()} />
+                <Kicker lab={state.lab.clone()} family={story.family.clone()} is_finished={state.is_finished()} dispatch={dispatch.clone()} />
                 <h1>{ &story.title }</h1>
                 if story.tries.is_empty() {
                     <p class="claim"><Explained text={story.claim.clone()} place="claim" glossary={glossary.clone()} /></p>
                 } else {
-                    { steps::draw(state, glossary, end.unwrap_or_default()) }
+                    { steps::draw(state, glossary, Html::default()) }
                 }
             </div>
             <Notes outline={story.clone()} glossary={glossary.clone()} current={state.try_index()} {dispatch} />
         </aside>
     }
+}
+
+impl State {
+    /// True once the reader has done the last step.
+    fn is_finished(&self) -> bool {
+        self.try_index()
+            .is_some_and(|index| index as usize + 1 == self.outline.tries.len())
+            && !self.is_waiting()
+    }
+}
+
+/// Records a finished lab. It does so during the render, so that the learning path already shows it.
+#[hook]
+pub(crate) fn use_progress(state: &State) {
+    use_memo(
+        state
+            .lab
+            .clone()
+            .filter(|_| state.is_finished() && !state.view.is_embed()),
+        |lab| lab.as_deref().map(progress::complete),
+    );
 }
 
 #[derive(Properties, PartialEq)]
@@ -45,12 +61,6 @@ struct KickerProps {
 /// The line above the title: the welcome, the learning path or the lab's family.
 #[component]
 fn Kicker(props: &KickerProps) -> Html {
-    // Stored during the render, so that the path already shows it.
-    use_memo(props.lab.clone().filter(|_| props.is_finished), |lab| {
-        if let Some(lab) = lab {
-            progress::complete(lab);
-        }
-    });
     let lab = props.lab.as_deref();
     if lab == Some(DEFAULT_LAB) {
         return html! { <p class="welcome">{ WELCOME }</p> };

@@ -42,7 +42,7 @@ impl State {
         let mut controls = design.controls.iter().chain(&design.standard);
         let is_rewritten = design.outline.cues != self.original.outline.cues
             && controls.all(|control| !control.is_changed());
-        self.shown == self.run
+        self.runs.shown == self.runs.newest
             && self.seed() == DEFAULT_SEED
             && (!self.is_changed() || is_rewritten)
     }
@@ -77,7 +77,7 @@ mod tests {
         let mut state = State::open(&Opened::of(&link).unwrap());
         let mut run = experiment::run(&link.document, link.seed).unwrap();
         narration::add(&mut run.summary, &run.plan, &run.recording);
-        state.shown = state.run;
+        state.runs.shown = state.runs.newest;
         state.refresh_cues(&run.summary);
         narrated(&state.outline, &run.summary, cursor).unwrap().1
     }

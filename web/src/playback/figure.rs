@@ -1,13 +1,14 @@
 //! A mechanism figure, drawn for the size of its box.
 
 use netsplit_model::figures::Figure;
-use netsplit_picture::figure;
+use netsplit_picture::{figure, scene as picture};
 use web_sys::Element;
 use yew::prelude::*;
 
 use super::fault_menu::{FaultMenu, Run, Target};
 use crate::browser;
-use crate::store::{Action, Dispatch, Handle};
+use crate::store::target::Target as StepTarget;
+use crate::store::{Action, Dispatch, Handle, Step};
 use crate::ui::focus::move_focus;
 use crate::ui::scene;
 use crate::ui::shared::Shared;
@@ -20,15 +21,21 @@ pub(crate) fn interactive(state: &Handle, figure: Shared<Figure>) -> Html {
         design: state.design().clone(),
         summary,
         frame,
-        cursor: state.cursor,
+        cursor: state.playback.cursor,
     });
-    html! { <InteractiveFigure {figure} {run} playing={state.playing} at_end={state.cursor >= state.end()} dispatch={state.dispatcher()} /> }
+    let goal = match state.target() {
+        Some(StepTarget::Part(part)) => Some((part, state.position().step)),
+        _ => None,
+    };
+    html! { <InteractiveFigure {figure} {run} {goal} playing={state.playback.playing} at_end={state.playback.cursor >= state.end()} dispatch={state.dispatcher()} /> }
 }
 
 #[derive(Properties, PartialEq)]
 struct InteractiveProps {
     figure: Shared<Figure>,
     run: Option<Run>,
+    /// The part that the step asks the reader to click, and that step.
+    goal: Option<(String, Step)>,
     playing: bool,
     at_end: bool,
     dispatch: Dispatch,
@@ -39,10 +46,19 @@ struct InteractiveProps {
 fn InteractiveFigure(props: &InteractiveProps) -> Html {
     let open = use_state(|| None::<(Target, bool)>);
     let (setter, dispatch) = (open.setter(), props.dispatch.clone());
-    let on_pick = use_callback(props.playing, move |target, playing| {
-        dispatch.dispatch(Action::Play(false));
-        setter.set(Some((target, *playing)));
-    });
+    let on_pick = use_callback(
+        (props.playing, props.goal.clone()),
+        move |target: Target, (playing, goal)| {
+            if let Some((_, step)) = goal
+                .as_ref()
+                .filter(|(part, _)| is_within(&target.part, part))
+            {
+                return dispatch.dispatch(Action::Step(*step));
+            }
+            dispatch.dispatch(Action::Play(false));
+            setter.set(Some((target, *playing)));
+        },
+    );
     let menu = (*open).clone().zip(props.run.clone());
     let menu = menu.map(|((target, was_playing), run)| {
         let (dispatch, at_end) = (props.dispatch.clone(), props.at_end);
@@ -59,13 +75,15 @@ fn InteractiveFigure(props: &InteractiveProps) -> Html {
     });
     let stepper = super::request_stepper::draw(&props.figure, &props.dispatch);
     // With a varying number of children, Yew would mount the figure again and drop its focus.
-    html! { <><FigureView figure={props.figure.clone()} {on_pick} />{ stepper }{ menu.unwrap_or_default() }</> }
+    html! { <><FigureView figure={props.figure.clone()} goal={props.goal.clone().map(|(part, _)| part)} {on_pick} />{ stepper }{ menu.unwrap_or_default() }</> }
 }
 
 #[derive(Properties, PartialEq)]
 struct FigureProps {
     /// The figure at the cursor.
     figure: Shared<Figure>,
+    /// The part to mark.
+    goal: Option<String>,
     on_pick: Callback<Target>,
 }
 
@@ -73,7 +91,10 @@ struct FigureProps {
 #[component]
 fn FigureView(props: &FigureProps) -> Html {
     let (node_ref, (width, height)) = use_size();
-    let drawn = (width > 0.0).then(|| figure::draw_interactive(&props.figure, width, height));
+    let mut drawn = (width > 0.0).then(|| figure::draw_interactive(&props.figure, width, height));
+    if let Some((scene, part)) = drawn.as_mut().zip(props.goal.as_ref()) {
+        mark(&mut scene.elements, part);
+    }
     let onclick = props.on_pick.filter_reform(|event: MouseEvent| {
         let pointer = (event.client_x().into(), event.client_y().into());
         target(&event, (event.detail() > 0).then_some(pointer))
@@ -104,4 +125,24 @@ fn target(event: &Event, pointer: Option<(f64, f64)>) -> Option<Target> {
         label: button.text_content()?,
         anchor: pointer.unwrap_or((rect.x() + rect.width() / 2.0, rect.bottom())),
     })
+}
+
+/// True if `part` is `goal`, or one of its processes.
+fn is_within(part: &str, goal: &str) -> bool {
+    part == goal || !part.contains("->") && part.split('/').next() == Some(goal)
+}
+
+fn mark(elements: &mut [picture::Element], goal: &str) {
+    for element in elements {
+        if let picture::Shape::Group(group) = &mut element.shape {
+            if group
+                .data
+                .as_ref()
+                .is_some_and(|(name, part)| name.ends_with("part") && is_within(part, goal))
+            {
+                element.class = format!("{} is-goal", element.class).into();
+            }
+            mark(&mut group.children, goal);
+        }
+    }
 }

@@ -15,15 +15,15 @@ use crate::workers::session::SessionClient;
 #[hook]
 pub(crate) fn use_frames(state: &Handle, client: &SessionClient) {
     let (state, client) = (state.clone(), client.clone());
-    use_effect_with((state.moves, state.shown), move |_| {
+    use_effect_with((state.playback.seeks, state.runs.shown), move |_| {
         let here = state
             .frame
             .as_ref()
-            .is_some_and(|frame| (frame.at - state.cursor).abs() < 1e-9);
-        if state.shown > 0 && !state.playing && !here {
+            .is_some_and(|frame| (frame.at - state.playback.cursor).abs() < 1e-9);
+        if state.runs.shown > 0 && !state.playback.playing && !here {
             client.request(Request::Frames {
-                run: state.shown,
-                at: vec![state.cursor],
+                run: state.runs.shown,
+                at: vec![state.playback.cursor],
             });
         }
     });
@@ -32,9 +32,9 @@ pub(crate) fn use_frames(state: &Handle, client: &SessionClient) {
 /// The figure follows the cursor. The request is sent before the page renders, so that the worker and the page work in parallel.
 #[hook]
 pub(crate) fn use_figure(state: &Handle, client: &SessionClient) {
-    let (run, id) = (state.shown, state.wanted_figure());
+    let (run, id) = (state.runs.shown, state.wanted_figure());
     // The architecture diagram needs only the list of figures, which can wait for the end of a drag.
-    let at = (id != DIAGRAM).then_some(state.cursor);
+    let at = (id != DIAGRAM).then_some(state.playback.cursor);
     let is_due = run > 0 && (at.is_some() || !state.is_dragging());
     let sent = use_mut_ref(|| None);
     let wanted = Some((run, at, id.to_owned()));
@@ -44,25 +44,34 @@ pub(crate) fn use_figure(state: &Handle, client: &SessionClient) {
             .is_some_and(|(before, ..)| before != run);
         // A figure that is still in flight would replace the current one, so only a new run may skip the request.
         if !(is_new_run && state.has_current_figure()) {
-            let (at, id) = (state.cursor, id.to_owned());
+            let (at, id) = (state.playback.cursor, id.to_owned());
             client.request(Request::Figure { run, at, id });
         }
     }
 }
 
-/// Keeps a player during playback, and replaces it after a new run, a speed change or a seek.
+/// Keeps a player during playback, and replaces it after a new run, a speed change or a seek. Playback waits while it is out of
+/// sight. In the calm view it also waits for a result, which then gets the whole worker.
 #[hook]
 pub(crate) fn use_playing(
     state: &Handle,
     client: &SessionClient,
     player: Rc<RefCell<Option<Player>>>,
+    is_in_sight: bool,
 ) {
     let (state, client) = (state.clone(), client.clone());
-    let what = (state.playing, state.speed(), state.shown, state.moves);
+    let waits = state.view.is_calm
+        && (state.is_changing() || !state.is_current() || state.dialog.is_some());
+    let what = (
+        state.playback.playing && is_in_sight && !waits && state.runs.shown > 0,
+        state.speed(),
+        state.runs.shown,
+        state.playback.seeks,
+    );
     use_effect_with(what, move |(playing, speed, run, _)| {
         let playback = Playback {
             run: *run,
-            from: state.cursor,
+            from: state.playback.cursor,
             duration: state.duration(),
             speed: *speed,
             profile: netsplit_session::session::SpeedProfile::of(&state.outline),
@@ -75,10 +84,10 @@ pub(crate) fn use_playing(
 
 /// Steps to the next or previous event.
 pub(crate) fn step(state: &State, client: &SessionClient, forward: bool) {
-    if state.shown > 0 {
+    if state.runs.shown > 0 {
         client.request(Request::Step {
-            run: state.shown,
-            at: state.cursor,
+            run: state.runs.shown,
+            at: state.playback.cursor,
             forward,
         });
     }

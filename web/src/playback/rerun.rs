@@ -37,6 +37,7 @@ pub(crate) fn use_rerun(
     let client = use_memo((), move |()| {
         let on_report = move |report| match report {
             Report::Failed(why) => take(Err(why)),
+            Report::Update(_) => {}
             Report::Response(answer) => match *answer {
                 Response::Ran { .. } => setter.set(true),
                 Response::Frames { frames, .. } => take(Ok(frames)),

@@ -15,12 +15,12 @@ const PHONE_DIAGRAM: f64 = 264.0;
 
 pub(crate) fn draw(state: &Handle) -> Html {
     let (shows_figure, dispatch) = (state.shows_figure(), state.dispatcher());
-    let find = |id: &str| state.figures.iter().find(|name| name.matches(id));
+    let find = |id: &str| state.figures.names.iter().find(|name| name.matches(id));
     let featured = find(state.wanted_figure()).or_else(|| find(&state.outline.figure));
-    let featured = featured.or(state.figures.first()).cloned();
+    let featured = featured.or(state.figures.names.first()).cloned();
     html! {
         <section class="card diagram" aria-label="Figure and architecture diagram">
-            <Switcher figures={state.figures.clone()} {featured} {shows_figure} {dispatch} />
+            <Switcher figures={state.figures.names.clone()} {featured} {shows_figure} {dispatch} />
             if shows_figure { { figure(state) } } else { { diagrams(state) } }
         </section>
     }
@@ -67,11 +67,11 @@ fn diagrams(state: &Handle) -> Html {
     let diagram = html! {
         <Diagram key={state.lab.clone().unwrap_or_default()} {topology} {frame} {evidence} selection={selection.clone()}
             current={!state.is_stale()} positions={state.design().positions().to_vec()} narrow_height={PHONE_DIAGRAM}
-            fits_screen={!state.outline.tries.is_empty() && state.baseline.is_none()} dispatch={dispatch.clone()} />
+            fits_screen={!state.outline.tries.is_empty() && state.comparison.baseline.is_none()} dispatch={dispatch.clone()} />
     };
-    match state.baseline.clone() {
+    match state.comparison.baseline.clone() {
         Some(baseline) => {
-            html! { <SideBySide {baseline} names={state.names.clone()} cursor={state.cursor} {selection} {dispatch}>{ diagram }</SideBySide> }
+            html! { <SideBySide {baseline} names={state.comparison.names.clone()} cursor={state.playback.cursor} {selection} {dispatch}>{ diagram }</SideBySide> }
         }
         None => diagram,
     }

@@ -61,32 +61,19 @@ pub(crate) fn Timeline(props: &TimelineProps) -> Html {
             { narration(props, &profile) }
             <div class="transport">
                 { icon_button(Icon::Previous, "Previous event", false, step(false)) }
-                { play(props) }
+                { play(props.playing, &props.dispatch) }
                 { icon_button(Icon::Next, "Next event", false, step(true)) }
                 { speed(props) }
             </div>
-            <Track ..props.clone() />
+            <Track summary={props.summary.clone()} outline={props.outline.clone()} cursor={props.cursor} dispatch={props.dispatch.clone()} />
             { clock(props, &profile) }
         </section>
     }
 }
 
-/// The timeline of an embed: no speed and no stepping.
-#[component]
-pub(crate) fn CompactTimeline(props: &TimelineProps) -> Html {
-    let profile = SpeedProfile::of(&props.outline);
-    html! {
-        <section class="t-compact" aria-label="Timeline">
-            { narration(props, &profile) }
-            { play(props) }
-            <Track ..props.clone() />
-            { clock(props, &profile) }
-        </section>
-    }
-}
-
-fn play(props: &TimelineProps) -> Html {
-    let (dispatch, playing) = (props.dispatch.clone(), props.playing);
+/// The button that plays or pauses.
+pub(crate) fn play(playing: bool, dispatch: &Dispatch) -> Html {
+    let dispatch = dispatch.clone();
     let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Play(!playing));
     let (icon, name) = if playing {
         (Icon::Pause, "Pause")
@@ -148,9 +135,20 @@ fn clock(props: &TimelineProps, profile: &SpeedProfile) -> Html {
     }
 }
 
+#[derive(Clone, Properties, PartialEq)]
+pub(crate) struct TrackProps {
+    pub summary: Shared<Summary>,
+    pub outline: Shared<Outline>,
+    pub cursor: f64,
+    /// A picture to draw instead of the bar.
+    #[prop_or_default]
+    pub chart: Option<Html>,
+    pub dispatch: Dispatch,
+}
+
 /// The run as a slider.
 #[component]
-fn Track(props: &TimelineProps) -> Html {
+pub(crate) fn Track(props: &TrackProps) -> Html {
     let (node_ref, (width, height)) = use_size();
     let summary = &props.summary;
     let (cursor, duration) = (props.cursor, summary.duration);
@@ -201,7 +199,9 @@ fn Track(props: &TimelineProps) -> Html {
             aria-valuemin="0" aria-valuemax={format!("{duration}")} aria-valuenow={format!("{cursor:.6}")}
             aria-valuetext={format!("{} of {duration} s", moment(cursor))}
             {onpointerdown} {onpointermove} {onpointerup} {onkeydown}>
-            if width > 0.0 {
+            if let Some(chart) = &props.chart {
+                { chart.clone() }
+            } else if width > 0.0 {
                 { picture(props, width, height) }
             }
         </div>
@@ -241,7 +241,7 @@ impl Drag {
 }
 
 /// Seeks to the pointer, a nearby cue, or the new start of the dragged fault.
-fn seek(props: &TimelineProps, drag_state: Option<&Drag>, at: f64, width: f64) {
+fn seek(props: &TrackProps, drag_state: Option<&Drag>, at: f64, width: f64) {
     let duration = props.summary.duration;
     let (mut target, mut reach) = (round_time(at, duration), SNAP * duration / width.max(1.0));
     for (cue, _) in &props.outline.cues {
@@ -256,7 +256,7 @@ fn seek(props: &TimelineProps, drag_state: Option<&Drag>, at: f64, width: f64) {
     props.dispatch.dispatch(Action::Seek(at));
 }
 
-fn picture(props: &TimelineProps, width: f64, height: f64) -> Html {
+fn picture(props: &TrackProps, width: f64, height: f64) -> Html {
     let summary = &props.summary;
     let evidence = summary
         .verdicts

@@ -5,7 +5,6 @@ use netsplit_session::session::Request;
 use yew::prelude::*;
 
 use crate::browser::address;
-use crate::embed::options::Embed;
 use crate::lesson::loading;
 use crate::store::{DEBOUNCE_MS, Handle, HistoryMode, State};
 use crate::ui::listener::use_listener;
@@ -14,7 +13,11 @@ use crate::workers::session::SessionClient;
 /// Requests the link for the current settings. The request is debounced during a drag.
 #[hook]
 pub(crate) fn use_link(state: &Handle, client: &SessionClient) {
-    let settings = (state.run, state.baseline.clone(), state.is_dragging());
+    let settings = (
+        state.runs.newest,
+        state.comparison.baseline.clone(),
+        state.is_dragging(),
+    );
     use_memo(settings, |(.., is_dragging)| {
         let (state, client) = (state.clone(), client.clone());
         let ask = move || client.request(Request::Read(state.wanted_link()));
@@ -28,18 +31,28 @@ pub(crate) fn use_link(state: &Handle, client: &SessionClient) {
 
 /// Synchronizes the URL with the view, and handles Back and Forward.
 #[hook]
-pub(crate) fn use_address(state: &Handle, embed: &Embed) {
+pub(crate) fn use_address(state: &Handle) {
     // During the render, so that the entry exists before autosave attaches its version to it.
-    use_memo(state.visited.clone(), |visited| {
+    use_memo(state.address.visited.clone(), |visited| {
         if let Some(visited) = visited {
             address::push(visited);
         }
     });
-    // An embed has no address bar.
-    let follows = !embed.on && state.shown > 0 && state.stem.0 == state.run && !state.is_changing();
+    // An embed has no address bar, and the home page keeps its own until the reader acts.
+    let is_home =
+        state.try_index().is_none() && state.position().prepared.as_ref() == Some(state.design());
+    let follows = !state.view.is_embed()
+        && !is_home
+        && state.runs.shown > 0
+        && state.address.stem.0 == state.runs.newest
+        && !state.is_changing();
     {
         let state = state.clone();
-        let link = (state.stem.1.clone(), state.names.clone(), follows);
+        let link = (
+            state.address.stem.1.clone(),
+            state.comparison.names.clone(),
+            follows,
+        );
         use_effect_with(link, move |_| {
             if follows {
                 follow(&state);
@@ -49,17 +62,16 @@ pub(crate) fn use_address(state: &Handle, embed: &Embed) {
     {
         let state = state.clone();
         let moving = (
-            state.stem.1.clone(),
-            state.names.clone(),
-            state.moves,
+            state.address.stem.1.clone(),
+            state.comparison.names.clone(),
+            state.is_paused_by_reader().then_some(state.playback.seeks),
             state.try_index(),
-            state.playing,
+            state.playback.playing,
             state.view_params(),
             follows,
         );
         use_effect_with(moving, move |_| {
-            let later = (follows && !state.playing)
-                .then(|| Timeout::new(DEBOUNCE_MS, move || follow(&state)));
+            let later = follows.then(|| Timeout::new(DEBOUNCE_MS, move || follow(&state)));
             move || drop(later)
         });
     }
@@ -74,5 +86,5 @@ pub(crate) fn use_address(state: &Handle, embed: &Embed) {
 fn follow(state: &State) {
     let mut view = state.view_params();
     view.extend(state.step_param());
-    address::replace(&state.address(state.moves > 0, view));
+    address::replace(&state.address(true, view));
 }

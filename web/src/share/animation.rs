@@ -131,6 +131,7 @@ impl Job {
             .set_listener(Callback::from(move |report| match report {
                 Report::Failed(why) => own.status.set(ExportStatus::Failed(why)),
                 Report::Response(response) => own.receive(*response),
+                Report::Update(_) => {}
             }));
         job.client.request(Request::Run {
             run: RUN,

@@ -54,7 +54,8 @@ pub(crate) fn Share(props: &ShareProps) -> Html {
         <Modal title="Share" on_close={close}>
             <label class="check">
                 <input type="checkbox" checked={*moment} onchange={toggle} />
-                { format!("Link to the current view and time ({})", crate::ui::moment(props.state.cursor)) }
+                { "Link to the current view" }
+                if props.state.is_paused_by_reader() { { format!(" and time ({})", crate::ui::moment(props.state.playback.cursor)) } }
             </label>
             if length > TOO_LONG {
                 <p class="caution">{ "This link is too long for many browsers and chat apps. Save the scenario as a file instead." }</p>

@@ -5,8 +5,8 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 use crate::browser::address;
-use crate::embed::options::{self, Embed};
 use crate::store::State;
+use crate::store::options::Options;
 use crate::ui::chosen;
 use crate::ui::copy::Snippet;
 
@@ -49,15 +49,15 @@ struct EmbedSettings {
 impl EmbedSettings {
     /// The choices that need no link parameter.
     fn initial(state: &State) -> Self {
-        let embed = Embed::of(state.design());
-        let controls = embed.shown_controls(state.design());
+        let embed = Options::of(state.design());
+        let controls = embed.shown_controls(state.design(), Vec::new(), state.lab.is_some());
         let summary = state.summary.as_ref();
-        let metrics = summary.map(|summary| embed.shown_metrics(&state.outline, summary, &[]));
+        let metrics = summary.map(|summary| embed.shown_metrics(summary, &state.outline.tiles));
         Self {
             pictures: 0,
             theme: 0,
             height: HEIGHTS[1],
-            plays: false,
+            plays: !state.is_paused_by_reader(),
             controls: controls.iter().map(|one| one.name.clone()).collect(),
             tiles: metrics.iter().flatten().map(|one| one.id.clone()).collect(),
         }
@@ -72,7 +72,7 @@ pub(crate) fn Embedding(props: &EmbeddingProps) -> Html {
         let shows_preview = shows_preview.clone();
         move |_: MouseEvent| shows_preview.set(!*shows_preview)
     };
-    let view = view(&settings, &props.state);
+    let view = view(&settings, &props.state, props.moment);
     let link = |extra: &[(&str, String)]| {
         let view = [extra, &view].concat();
         props.state.link(props.moment, &view)
@@ -96,7 +96,7 @@ pub(crate) fn Embedding(props: &EmbeddingProps) -> Html {
 }
 
 /// The link parameters for settings that differ from the defaults.
-fn view(settings: &EmbedSettings, state: &State) -> Vec<(&'static str, String)> {
+fn view(settings: &EmbedSettings, state: &State, moment: bool) -> Vec<(&'static str, String)> {
     let mut view = Vec::new();
     if settings.pictures > 0 {
         view.push(("view", PICTURES[settings.pictures].1.to_owned()));
@@ -104,8 +104,9 @@ fn view(settings: &EmbedSettings, state: &State) -> Vec<(&'static str, String)> 
     if settings.theme > 0 {
         view.push(("theme", THEMES[settings.theme].1.to_owned()));
     }
-    if settings.plays {
-        view.push(("autoplay", "1".to_owned()));
+    // Only a link with a time is a still by default.
+    if settings.plays == (moment && state.is_paused_by_reader()) {
+        view.push(("autoplay", u8::from(settings.plays).to_string()));
     }
     let initial = EmbedSettings::initial(state);
     if settings.controls != initial.controls {
@@ -162,7 +163,7 @@ fn choices(settings: &UseStateHandle<EmbedSettings>) -> Html {
 
 /// The checkboxes that select the embed's controls.
 fn controls(state: &State, settings: &UseStateHandle<EmbedSettings>) -> Html {
-    let all = options::all_controls(state.design()).into_iter();
+    let all = netsplit_session::internal::all_controls(state.design()).into_iter();
     let all: Vec<_> = all.map(|own| (&*own.name, &*own.label)).collect();
     checkboxes("Controls", &all, settings, |settings| {
         &mut settings.controls

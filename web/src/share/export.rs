@@ -41,8 +41,12 @@ fn subjects(state: &State) -> Vec<Subject> {
     for picture in &pictures {
         all.push(subject(&picture.name, None, Some(picture.clone())));
     }
-    for name in state.figures.iter() {
-        let is_shown = state.figure.as_ref().is_some_and(|one| one.name == *name);
+    for name in state.figures.names.iter() {
+        let is_shown = state
+            .figures
+            .current
+            .as_ref()
+            .is_some_and(|one| one.name == *name);
         let index = if is_shown { 0 } else { all.len() };
         all.insert(index, subject(&name.title, Some(name.id.clone()), None));
     }
@@ -53,7 +57,7 @@ fn subjects(state: &State) -> Vec<Subject> {
 #[component]
 pub(crate) fn Export(props: &ExportProps) -> Html {
     let state = &props.state;
-    let (cursor, duration) = (state.cursor, state.duration());
+    let (cursor, duration) = (state.playback.cursor, state.duration());
     let all = use_memo((), |()| subjects(state));
     let index = use_state_eq(|| 0);
     let animation = use_state(|| None::<(u32, AnimationProps)>);

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::embed_code::EmbeddingProps;
 use crate::browser::{self, scripts};
-use crate::embed::options::all_controls;
+use netsplit_session::internal::all_controls;
 
 #[component]
 pub(super) fn HtmlFile(props: &EmbeddingProps) -> Html {

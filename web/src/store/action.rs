@@ -5,6 +5,7 @@ use netsplit_base::frame::Frame;
 use netsplit_base::panel::Sought;
 use netsplit_model::scenario::Shown;
 use netsplit_session::editor::Edit;
+use netsplit_session::internal::{DefaultCurves, Update};
 use netsplit_session::session::{Response, Source};
 
 use super::{
@@ -50,10 +51,12 @@ pub enum Action {
     SetOwnership(Ownership),
     /// Goes to a step of the story and applies its settings.
     Step(Step),
+    /// Goes to a step of the story, and leaves its target to the reader.
+    Approach(Step),
     /// Opens a view that a step refers to.
     Show(Shown),
-    /// Starts the playback of a first visit.
-    Autoplay,
+    /// Opens Explore, or returns to the calm view.
+    Explore(bool),
     /// Injects a fault at the cursor. The fault is JSON without `at`.
     InjectFault(String),
     /// Removes the fault with this index.
@@ -68,6 +71,10 @@ pub enum Action {
     Redo,
     /// Delivers a worker response.
     Received(Box<Response>),
+    /// Delivers a point of a curve, or an explanation.
+    Updated(Update),
+    /// Delivers the curves of the lab with this id.
+    Curves(String, DefaultCurves),
     /// Reports a worker failure.
     WorkerFailed(String),
     /// Runs the current settings again.

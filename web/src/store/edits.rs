@@ -27,12 +27,16 @@ impl State {
         let now = self.history.now();
         let runs = !edit.runs_as(now);
         // An author's steps must start from the edited design, or Next would discard it.
-        if self.editing.is_some()
+        if self.workspace.editing.is_some()
             && (self.lab.is_none() || edit.design.outline.tries != self.original.outline.tries)
         {
             edit.position = Position::start(&edit.design);
         }
-        if runs || edit.position.step != now.position.step || edit.source != now.source {
+        if runs
+            || edit.position.step != now.position.step
+            || edit.position.prepared.is_some() != now.position.prepared.is_some()
+            || edit.source != now.source
+        {
             self.history.edit(edit, gesture);
         }
         if runs {
@@ -49,8 +53,8 @@ impl State {
         if origin != before.origin {
             self.lab.clone_from(&origin.lab);
             self.original = origin.original.clone();
-            self.first_run = self.run;
-            (self.selection, self.study, self.chosen_figure) = (None, None, None);
+            self.runs.first = self.runs.newest;
+            (self.selection, self.study, self.figures.chosen) = (None, None, None);
             self.unpin();
         }
         self.refresh_step();
@@ -59,18 +63,18 @@ impl State {
     /// Resets the state that depends on the design, and starts a run.
     pub(crate) fn edited(&mut self) {
         self.refresh_outline();
-        self.entries = Shared::default();
-        self.pending_comparison = None;
+        self.edits.entries = Shared::default();
+        self.comparison.pending = None;
         self.refresh_step();
         self.rerun();
     }
 
     pub(crate) fn rerun(&mut self) {
-        self.run += 1;
-        if self.needs_preview() {
-            self.preview_run = self.run;
+        self.runs.newest += 1;
+        if self.is_dragging() && !self.history.is_typing() && self.preview_ratio().is_some() {
+            self.runs.preview = self.runs.newest;
         }
-        self.broken = false;
+        self.errors.broken = false;
     }
 
     /// Restores the original design, and returns to the introduction, which describes it.
@@ -87,12 +91,12 @@ impl State {
     /// Updates the highlights, and stops waiting for the evidence of earlier settings.
     pub(crate) fn refresh_step(&mut self) {
         self.update_highlights();
-        self.pending_verdict = None;
+        self.panel.pending_verdict = None;
         self.lesson.awaits_evidence = None;
     }
 
     /// Asks the page to scroll a view into view.
     pub(crate) fn reveal(&mut self, target: Reveal) {
-        self.reveal = (self.reveal.0 + 1, target);
+        self.lesson.reveal = (self.lesson.reveal.0 + 1, target);
     }
 }

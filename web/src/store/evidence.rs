@@ -1,6 +1,9 @@
 //! State of the evidence tabs: time range, filters, selection and open verdict.
 
-use netsplit_analysis::views::{Operations, SpaceTime, Stretch, WantedOperations, WantedSpaceTime};
+use netsplit_analysis::views::{
+    Explanation, Operations, SpaceTime, Stretch, WantedOperations, WantedRequests, WantedSpaceTime,
+};
+use netsplit_base::panel::{LogLine, Sought, StateTable};
 use netsplit_base::summary::{Evidence, Summary};
 
 use super::{State, Tab};
@@ -24,6 +27,44 @@ const CURSOR_MARGIN: f64 = 0.1;
 
 /// Prefix of an SLO's badge key. A verdict's key is its id.
 pub const WANTED: &str = "want ";
+
+/// The state of the tabs and of the inspector's tables.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Panel {
+    /// The active tab.
+    pub tab: Tab,
+    /// Id of the chart that the link points to.
+    pub chart: Option<String>,
+    /// Log around the cursor.
+    pub log: Shared<Vec<LogLine>>,
+    /// The log filter.
+    pub sought: Sought,
+    pub evidence: EvidenceView,
+    /// The verdict to open when the run completes.
+    pub pending_verdict: Option<String>,
+    /// The latency breakdown, with its run number.
+    pub why: Option<(u32, Shared<Explanation>)>,
+    /// Selects the requests that are shown as waterfalls.
+    pub requests: WantedRequests,
+    /// State tables of the selected node at the cursor, with the index of that node.
+    pub state_tables: Option<(u32, Shared<Vec<StateTable>>)>,
+}
+
+impl Default for Panel {
+    fn default() -> Self {
+        Self {
+            tab: Tab::Charts,
+            chart: None,
+            log: Shared::default(),
+            sought: Sought::default(),
+            evidence: EvidenceView::default(),
+            pending_verdict: None,
+            why: None,
+            requests: WantedRequests::default(),
+            state_tables: None,
+        }
+    }
+}
 
 /// View state of the Operations and Space-time tabs.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -187,8 +228,8 @@ impl EvidenceView {
 impl State {
     /// The active tab's time range in seconds, if known.
     pub fn time_range(&self) -> Option<(f64, f64)> {
-        let evidence_view = &self.evidence_view;
-        match (&evidence_view.window, self.tab) {
+        let evidence_view = &self.panel.evidence;
+        match (&evidence_view.window, self.panel.tab) {
             (Window::Between(from, to), _) => Some((*from, *to)),
             (_, Tab::Operations) => evidence_view
                 .operations
@@ -207,7 +248,7 @@ impl State {
         let duration = self.duration();
         let length = (to - from).clamp(MIN_RANGE_SECONDS.min(duration), duration);
         let from = from.clamp(0.0, duration - length);
-        self.evidence_view.window = Window::Between(from, from + length);
+        self.panel.evidence.window = Window::Between(from, from + length);
     }
 
     /// Pans the time range to keep the cursor visible.
@@ -215,8 +256,8 @@ impl State {
         let Some((from, to)) = self.time_range() else {
             return;
         };
-        let (length, cursor) = (to - from, self.cursor);
-        if self.playing && cursor > to - CURSOR_MARGIN * length && to < self.duration() {
+        let (length, cursor) = (to - from, self.playback.cursor);
+        if self.playback.playing && cursor > to - CURSOR_MARGIN * length && to < self.duration() {
             self.set_time_range(
                 cursor - CURSOR_MARGIN * length,
                 cursor + (1.0 - CURSOR_MARGIN) * length,

@@ -20,6 +20,11 @@ impl FaultList {
         }
     }
 
+    /// The node or process that the first fault strikes.
+    pub(crate) fn first_target(&self) -> Option<String> {
+        Some(self.0.first()?["target"].as_str()?.to_owned())
+    }
+
     /// False if the fault is switched off.
     pub fn is_enabled(&self, index: usize) -> bool {
         self.0

@@ -6,23 +6,36 @@ use netsplit_model::figures::{DIAGRAM, Figure, FigureName};
 use super::State;
 use crate::ui::shared::Shared;
 
+/// The figures of a run, and the one on screen.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct Figures {
+    /// The figure that the user or a link chose instead of the story's.
+    pub chosen: Option<String>,
+    /// The figures that the run offers.
+    pub names: Shared<Vec<FigureName>>,
+    /// The figure at the cursor; `None` while the architecture diagram is shown.
+    pub current: Option<Shared<Figure>>,
+    /// Number of the run that `names` and `current` belong to; 0 before the first response.
+    pub run: u32,
+}
+
 impl State {
     /// Id or family of the figure to show.
     pub fn wanted_figure(&self) -> &str {
-        if self.editing.is_some() {
+        if self.workspace.editing.is_some() {
             return DIAGRAM;
         }
         let is_offered = |id: &&str| {
-            let mut names = self.figures.iter();
-            *id == DIAGRAM || self.figure_run == 0 || names.any(|name| name.matches(id))
+            let mut names = self.figures.names.iter();
+            *id == DIAGRAM || self.figures.run == 0 || names.any(|name| name.matches(id))
         };
-        let chosen = self.chosen_figure.as_deref().filter(is_offered);
+        let chosen = self.figures.chosen.as_deref().filter(is_offered);
         chosen.unwrap_or_else(|| self.default_figure())
     }
 
     /// The story's figure, or the architecture diagram in a comparison.
     fn default_figure(&self) -> &str {
-        if self.baseline.is_some() || self.pending_comparison.is_some() {
+        if self.comparison.baseline.is_some() || self.comparison.pending.is_some() {
             DIAGRAM
         } else {
             self.story_figure()
@@ -32,9 +45,9 @@ impl State {
     /// The story's figure. If a control has replaced its mechanism, such as Raft by quorums, the most specific figure stands in.
     fn story_figure(&self) -> &str {
         let own = self.outline.figure.as_str();
-        let exists = || self.figures.iter().any(|name| name.matches(own));
-        match self.figures.first() {
-            Some(first) if own != DIAGRAM && self.figure_run > 0 && !exists() => &first.id,
+        let exists = || self.figures.names.iter().any(|name| name.matches(own));
+        match self.figures.names.first() {
+            Some(first) if own != DIAGRAM && self.figures.run > 0 && !exists() => &first.id,
             _ => own,
         }
     }
@@ -42,26 +55,26 @@ impl State {
     /// True if the wanted figure at the cursor has arrived with its run.
     pub fn has_current_figure(&self) -> bool {
         let id = self.wanted_figure();
-        let wanted = self.figures.iter().find(|name| name.matches(id));
+        let wanted = self.figures.names.iter().find(|name| name.matches(id));
         let is_current = |figure: &Shared<Figure>| {
-            wanted == Some(&figure.name) && (figure.at - self.cursor).abs() < 1e-9
+            wanted == Some(&figure.name) && (figure.at - self.playback.cursor).abs() < 1e-9
         };
-        self.figure_run == self.shown && self.figure.as_ref().is_some_and(is_current)
+        self.figures.run == self.runs.shown && self.figures.current.as_ref().is_some_and(is_current)
     }
 
     /// True if a figure takes the place of the architecture diagram, even while the figure is still in flight.
     pub fn shows_figure(&self) -> bool {
         let wanted = self.wanted_figure();
-        let exists = || self.figures.iter().any(|name| name.matches(wanted));
-        wanted != DIAGRAM && (self.figure_run == 0 || exists())
+        let exists = || self.figures.names.iter().any(|name| name.matches(wanted));
+        wanted != DIAGRAM && (self.figures.run == 0 || exists())
     }
 
     /// Number of the run that the figure or diagram on screen belongs to; 0 before the first.
     pub fn drawn_run(&self) -> u32 {
         if self.shows_figure() {
-            self.figure_run.min(self.shown)
+            self.figures.run.min(self.runs.shown)
         } else {
-            self.shown
+            self.runs.shown
         }
     }
 
@@ -79,9 +92,9 @@ impl State {
     /// Chooses a figure. Choosing the default by its full id leaves the link as short as it is.
     pub(crate) fn choose_figure(&mut self, id: String) {
         let default = self.default_figure();
-        let first = self.figures.iter().find(|name| name.matches(default));
+        let first = self.figures.names.iter().find(|name| name.matches(default));
         let is_default = first.is_some_and(|name| name.id == id);
-        self.chosen_figure = (!is_default).then_some(id);
+        self.figures.chosen = (!is_default).then_some(id);
     }
 
     /// Keeps a figure. During a drag it may arrive after the next run; dropping it would freeze the picture.
@@ -92,35 +105,36 @@ impl State {
         figure: Option<Box<Figure>>,
     ) {
         // A link that compares runs A first, but the figure that it names belongs to B.
-        let is_of_a = self.figure_run == 0 && self.baseline.is_some() && run < self.run;
+        let is_of_a =
+            self.figures.run == 0 && self.comparison.baseline.is_some() && run < self.runs.newest;
         // The worker sends the last requested figure ahead of a run; another may be wanted by now.
         let is_wanted =
-            |name: &FigureName| self.figure_run > 0 && name.matches(self.wanted_figure());
+            |name: &FigureName| self.figures.run > 0 && name.matches(self.wanted_figure());
         let is_unwanted =
-            run > self.shown && !figure.as_ref().is_some_and(|one| is_wanted(&one.name));
-        if is_of_a || is_unwanted || run < self.first_run.max(self.figure_run) {
+            run > self.runs.shown && !figure.as_ref().is_some_and(|one| is_wanted(&one.name));
+        if is_of_a || is_unwanted || run < self.runs.first.max(self.figures.run) {
             return;
         }
-        if self.figure_run == 0 {
+        if self.figures.run == 0 {
             self.check_linked_figure(&names);
         }
-        if *self.figures != names {
-            self.figures = Shared::new(names);
+        if *self.figures.names != names {
+            self.figures.names = Shared::new(names);
         }
-        self.figure_run = run;
-        self.figure = figure.map(|figure| Shared::new(*figure));
+        self.figures.run = run;
+        self.figures.current = figure.map(|figure| Shared::new(*figure));
     }
 
     /// Reports a figure that a link names and the run does not offer.
     fn check_linked_figure(&mut self, names: &[FigureName]) {
         let is_unknown =
             |id: &mut String| id != DIAGRAM && !names.iter().any(|name| name.matches(id));
-        if let Some(id) = self.chosen_figure.take_if(is_unknown) {
+        if let Some(id) = self.figures.chosen.take_if(is_unknown) {
             let mut known = vec![DIAGRAM];
             known.extend(names.iter().map(|name| name.id.as_str()));
             let (known, found) = (listed(known), shorten(&id));
             let problem = format!("figure: expected one of {known}, found \"{found}\"");
-            self.problems.change().push(problem);
+            self.errors.problems.change().push(problem);
         }
     }
 }

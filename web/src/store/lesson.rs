@@ -1,6 +1,5 @@
 //! The reader's position in a story.
 
-use netsplit_base::summary::Summary;
 use netsplit_model::scenario::Shown;
 use netsplit_session::session::{Design, Offer};
 
@@ -16,6 +15,18 @@ pub enum Step {
     Try(u32),
 }
 
+/// A view that a link or a try opens.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum Reveal {
+    /// The step, the tiles and the figure.
+    #[default]
+    Results,
+    /// The explanation of a verdict.
+    Verdict,
+    /// The tabs below the figure.
+    Panel,
+}
+
 /// The current step. It is part of the undo history.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Position {
@@ -24,6 +35,8 @@ pub(crate) struct Position {
     pub described: Shared<Design>,
     /// The design that every step starts from: the original, or the last one edited in the workspace.
     pub base: Shared<Design>,
+    /// The design that the step began with, if it left its target to the reader.
+    pub prepared: Option<Shared<Design>>,
 }
 
 impl Position {
@@ -32,6 +45,7 @@ impl Position {
             step: Step::Introduction(0),
             described: base.clone(),
             base: base.clone(),
+            prepared: None,
         }
     }
 }
@@ -41,16 +55,14 @@ impl Position {
 pub(crate) struct Lesson {
     /// The time that the introduction shows, in seconds.
     pub opens_at: f64,
-    /// The base design, seed and results of the last run without changes.
-    pub default_run: Option<(Shared<Design>, u32, Shared<Summary>)>,
-    /// The value of [`State::moves`] when a step began, until the cursor has moved to the step's evidence.
+    /// Ids of the metrics and verdicts that the current step highlights.
+    pub highlighted: Shared<Vec<String>>,
+    /// The view to scroll into view, and a counter that increases with each request to do so.
+    pub reveal: (u32, Reveal),
+    /// The value of `Playback::seeks` when a step began, until the cursor has moved to the step's evidence.
     pub awaits_evidence: Option<u32>,
     /// True while the try that a link names is pending.
     pub is_linked: bool,
-    /// True if a step opens its tabs and evidence at once, as in an embed. The page offers them as links.
-    pub opens_views: bool,
-    /// True during the playback of a first visit.
-    pub is_autoplaying: bool,
 }
 
 impl State {
@@ -78,7 +90,7 @@ impl State {
     /// The link parameter that reopens a lab at the current try. It is omitted if applying the try would discard a change.
     pub(crate) fn step_param(&self) -> Option<(String, String)> {
         let index = self.try_index()?;
-        (self.lab.is_some() && self.baseline.is_none() && self.has_step_settings())
+        (self.lab.is_some() && self.comparison.baseline.is_none() && self.has_step_settings())
             .then(|| ("step".to_owned(), (index + 1).to_string()))
     }
 
@@ -90,17 +102,8 @@ impl State {
                 ids.push(id.clone());
             }
         }
-        if *self.highlighted != ids {
-            self.highlighted = Shared::new(ids);
+        if *self.lesson.highlighted != ids {
+            self.lesson.highlighted = Shared::new(ids);
         }
-    }
-
-    /// The results with the default settings and the current seed, while a try changes those settings.
-    pub(crate) fn default_results(&self) -> Option<Shared<Summary>> {
-        let (design, seed, summary) = self.lesson.default_run.as_ref()?;
-        let Position {
-            base, described, ..
-        } = self.position();
-        (design == base && *seed == self.seed() && described != base).then(|| summary.clone())
     }
 }

@@ -2,11 +2,22 @@
 
 use netsplit_base::time::Span;
 use netsplit_model::figures::DIAGRAM;
+use netsplit_model::link::Stem;
 use netsplit_session::session::{Design, Reading, WantedLink};
 
 use super::evidence::Window;
 use super::{Reveal, Selection, State, Tab};
 use crate::browser::address;
+use crate::ui::shared::Shared;
+
+/// The link to the current settings.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct Address {
+    /// The link to the settings, with the number of their run.
+    pub stem: (u32, Shared<Stem>),
+    /// The address that goes into the browser history, if the scenario was opened from within the page.
+    pub visited: Option<Shared<String>>,
+}
 
 impl State {
     /// Applies a link's view parameters. A verdict opens when the run completes.
@@ -17,25 +28,25 @@ impl State {
     ) {
         for (name, value) in view {
             match name.as_str() {
-                "tab" => self.tab = Tab::named(value).unwrap_or(self.tab),
+                "tab" => self.panel.tab = Tab::named(value).unwrap_or(self.panel.tab),
                 "select" => self.selection = Some(Selection::named(value)),
                 "name-a" => self.name(0, value),
                 "name-b" => self.name(1, value),
-                "proof" => self.pending_verdict = Some(value.clone()),
-                "chart" => self.chart = Some(value.clone()),
-                "figure" => self.chosen_figure = Some(value.clone()),
+                "proof" => self.panel.pending_verdict = Some(value.clone()),
+                "chart" => self.panel.chart = Some(value.clone()),
+                "figure" => self.figures.chosen = Some(value.clone()),
                 _ => {}
             }
         }
-        if self.selection.is_some() && self.chosen_figure.is_none() {
-            self.chosen_figure = Some(DIAGRAM.to_owned());
+        if self.selection.is_some() && self.figures.chosen.is_none() {
+            self.figures.chosen = Some(DIAGRAM.to_owned());
         }
         // A chart scrolls itself into view.
-        if self.tab != Tab::Charts {
+        if self.panel.tab != Tab::Charts {
             self.reveal(Reveal::Panel);
         }
         if let Some((from, to)) = stretch {
-            self.evidence_view.window = Window::Between(from, to);
+            self.panel.evidence.window = Window::Between(from, to);
         }
     }
 
@@ -53,23 +64,24 @@ impl State {
         address::absolute(&self.address(at, view.chain(seen).collect()))
     }
 
-    /// The relative URL of the current settings and baseline. If `at` is true, it includes the cursor.
+    /// The relative URL of the current settings and baseline. If `at` is true, it includes the time at which the reader has paused.
     pub fn address(&self, at: bool, mut view: Vec<(String, String)>) -> String {
         // Round up, so that the link includes the event at the cursor.
-        let at = at.then(|| (self.cursor * 1e6 - 1e-4).ceil() / 1e6);
+        let at = (at && self.is_paused_by_reader())
+            .then(|| (self.playback.cursor * 1e6 - 1e-4).ceil() / 1e6);
         view.extend(self.named());
-        self.stem.1.address(self.seed(), at, &view)
+        self.address.stem.1.address(self.seed(), at, &view)
     }
 
     /// The worker request that encodes the current settings as a link.
     pub fn wanted_link(&self) -> Reading {
-        let baseline = self.baseline.as_ref();
+        let baseline = self.comparison.baseline.as_ref();
         let wanted = WantedLink {
             baseline: baseline.map(|baseline| (baseline.design.text().to_owned(), baseline.seed)),
             ..self.link_to(self.design())
         };
         Reading::Link {
-            run: self.run,
+            run: self.runs.newest,
             wanted,
         }
     }
@@ -86,20 +98,25 @@ impl State {
 
     /// The current view as link parameters, omitting defaults.
     pub fn view_params(&self) -> Vec<(String, String)> {
-        let tab = (self.tab != Tab::Charts).then(|| ("tab", self.tab.word().to_owned()));
+        let tab =
+            (self.panel.tab != Tab::Charts).then(|| ("tab", self.panel.tab.word().to_owned()));
         let selection = self.selection.as_ref();
         let selection = selection.map(|selection| ("select", selection.name().to_owned()));
-        let proof = self.evidence_view.proof.as_ref();
+        let proof = self.panel.evidence.proof.as_ref();
         let proof = proof.map(|proof| ("proof", proof.id().to_owned()));
         // Evidence determines its own time range.
-        let stretch = match &self.evidence_view.window {
+        let stretch = match &self.panel.evidence.window {
             Window::Between(from, to) if proof.is_none() => {
                 let [from, to] = [*from, *to].map(Span::from_secs);
                 Some(("stretch", format!("{from}-{to}")))
             }
             _ => None,
         };
-        let chart = self.chart.clone().filter(|_| self.tab == Tab::Charts);
+        let chart = self
+            .panel
+            .chart
+            .clone()
+            .filter(|_| self.panel.tab == Tab::Charts);
         let chart = chart.map(|chart| ("chart", chart));
         let figure = self.linked_figure().map(|id| ("figure", id));
         let all = [tab, selection, proof, stretch, chart, figure]

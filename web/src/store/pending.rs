@@ -19,7 +19,7 @@ pub(crate) struct EarlyPicture {
 
 impl State {
     pub(crate) fn receive_early_frame(&mut self, early: EarlyFrame) {
-        self.early = Some(Shared::new(EarlyPicture {
+        self.runs.early = Some(Shared::new(EarlyPicture {
             run: early.run,
             topology: early.topology,
             frame: Shared::new(early.frame),
@@ -29,13 +29,13 @@ impl State {
 
     /// The early picture, if it is newer than the results and shows the wanted figure at the cursor.
     fn early(&self) -> Option<&EarlyPicture> {
-        let early = self.early.as_deref()?;
+        let early = self.runs.early.as_deref()?;
         let is_wanted = |figure: &Shared<Figure>| figure.name.matches(self.wanted_figure());
         let is_usable = self.is_pending()
-            && early.run > self.shown
-            && early.run >= self.first_run
-            && !self.playing
-            && (early.frame.at - self.cursor).abs() < 1e-9
+            && early.run > self.runs.shown
+            && early.run >= self.runs.first
+            && (self.view.is_calm || !self.playback.playing)
+            && (early.frame.at - self.result_time()).abs() < 1e-9
             && (!self.shows_figure() || early.figure.as_ref().is_some_and(is_wanted));
         is_usable.then_some(early)
     }
@@ -57,7 +57,7 @@ impl State {
     pub fn drawn_figure(&self) -> Option<Shared<Figure>> {
         match self.early().filter(|_| self.shows_figure()) {
             Some(early) => early.figure.clone(),
-            None => self.figure.clone(),
+            None => self.figures.current.clone(),
         }
     }
 
@@ -68,12 +68,15 @@ impl State {
 
     /// True if the page shows results that a response in flight will replace.
     pub fn is_pending(&self) -> bool {
-        let shows_details = matches!(self.tab, Tab::Log | Tab::Operations | Tab::SpaceTime)
+        let shows_details = matches!(self.panel.tab, Tab::Log | Tab::Operations | Tab::SpaceTime)
             || self.selected_node().is_some();
         let is_behind = self.is_changing()
-            || self.shown != self.run
-            || shows_details && self.details_run != self.shown;
-        is_behind && self.summary.is_some() && self.issues.0.is_empty() && !self.broken
+            || self.runs.shown != self.runs.newest
+            || shows_details && self.runs.details != self.runs.shown;
+        is_behind
+            && self.summary.is_some()
+            && self.errors.issues.0.is_empty()
+            && !self.errors.broken
     }
 
     /// Details follow a cached result only after its recording has been simulated again.
@@ -83,7 +86,7 @@ impl State {
         | Response::Operations { run, .. }
         | Response::SpaceTime { run, .. } = response
         {
-            self.details_run = *run;
+            self.runs.details = *run;
         }
     }
 }

@@ -44,10 +44,15 @@ impl Ownership {
 impl State {
     /// The last typed text, and whether it is a draft: invalid, or not checked yet.
     pub(crate) fn source(&self) -> Option<(&str, bool)> {
-        let unchecked = self.queue.iter().rev().find_map(|step| match &**step {
-            PendingChange::Write(text, _) => Some((text.as_str(), true)),
-            _ => None,
-        });
+        let unchecked = self
+            .edits
+            .queue
+            .iter()
+            .rev()
+            .find_map(|step| match &**step {
+                PendingChange::Write(text, _) => Some((text.as_str(), true)),
+                _ => None,
+            });
         let checked = self.history.now().source.as_ref();
         unchecked.or_else(|| Some((checked?.text.as_str(), self.invalid_draft().is_some())))
     }
@@ -72,7 +77,7 @@ impl State {
     /// The errors of the draft, or else those of the settings.
     pub(crate) fn errors(&self) -> &Issues {
         self.invalid_draft()
-            .map_or(&self.issues, |draft| &draft.issues)
+            .map_or(&self.errors.issues, |draft| &draft.issues)
     }
 
     /// True if the results belong to an earlier design, because the current text or settings are invalid.

@@ -1,9 +1,21 @@
 //! Changes that wait for the worker.
 
-use netsplit_session::session::{Intention, Reading};
+use netsplit_session::session::{Design, Intention, Reading};
 
 use super::faults::{FaultList, PartSlider};
-use super::{Ownership, State, Step, Topic};
+use super::{FieldInput, Ownership, State, Step, Topic};
+use crate::ui::shared::Shared;
+
+/// The changes that the worker has not applied yet.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct Edits {
+    /// Queued changes. The first is in flight.
+    pub queue: Vec<Shared<PendingChange>>,
+    /// Number of changes sent to the worker.
+    pub sent: u32,
+    /// Field values that are pending or were rejected.
+    pub entries: Shared<Vec<FieldInput>>,
+}
 
 /// A queued change to the settings.
 #[derive(Debug)]
@@ -19,6 +31,11 @@ pub(crate) enum PendingChange {
     Reset,
     /// A step of the story that has no settings.
     Step(Step),
+    /// Looks up the design that the try with this index describes, without running it.
+    Approach(u32),
+    /// Enters a step that describes this design, with an edit of the base design that leaves the step's target to the reader.
+    Prepare(Step, Shared<Design>, Intention),
+    Rerun,
     Undo,
     Redo,
     Swap,
@@ -44,6 +61,14 @@ impl PendingChange {
         )
     }
 
+    /// The control and the value that this change sets.
+    pub(crate) fn setting(&self) -> Option<(&str, &str)> {
+        match self {
+            Self::Amend(Intention::Set(name, text), _) => Some((name, text)),
+            _ => None,
+        }
+    }
+
     /// Name of the gesture that this change belongs to.
     pub(crate) fn gesture(&self) -> Option<&str> {
         match self {
@@ -58,22 +83,26 @@ impl PendingChange {
 pub(crate) const TYPING_GESTURE: &str = "";
 
 impl State {
-    /// The worker request for the first queued change. It must be sent whenever [`Self::amend_count`] increases.
+    /// The worker request for the first queued change. It must be sent whenever `Edits::sent` increases.
     pub fn pending_request(&self) -> Option<Reading> {
-        let intention = match &**self.queue.first()? {
+        let intention = match &**self.edits.queue.first()? {
             PendingChange::Amend(intention, _) => {
                 self.resolve(intention).unwrap_or_else(|| intention.clone())
             }
             PendingChange::Write(_, Ok(json)) => Intention::Write(json.clone()),
+            PendingChange::Approach(index) => Intention::Try(*index),
+            PendingChange::Prepare(_, _, intention) => intention.clone(),
             _ => return None,
         };
-        let original = match intention {
-            Intention::Try(_) => &self.position().base,
-            _ => &self.original,
+        let base = &self.position().base;
+        let (scenario, original) = match (&*self.edits.queue[0], &intention) {
+            (PendingChange::Prepare(..), _) => (base, base),
+            (_, Intention::Try(_)) => (self.design(), base),
+            _ => (self.design(), &self.original),
         };
         Some(Reading::Amend {
             intention,
-            scenario: self.design().text().to_owned(),
+            scenario: scenario.text().to_owned(),
             original: original.text().to_owned(),
             seed: self.seed(),
         })
@@ -88,8 +117,22 @@ impl State {
         Some(slider.intention(part, text, &FaultList::of(self.design())))
     }
 
+    /// The control and its last value, if all queued changes set that control.
+    pub(crate) fn queued_value(&self) -> Option<(&str, &str)> {
+        let changes = self
+            .edits
+            .queue
+            .iter()
+            .filter(|change| !matches!(***change, PendingChange::EndGesture));
+        let mut settings = changes.map(|change| change.setting());
+        let last = settings.next_back()??;
+        settings
+            .all(|other| other.is_some_and(|(name, _)| name == last.0))
+            .then_some(last)
+    }
+
     /// True while any change is queued.
     pub fn is_changing(&self) -> bool {
-        !self.queue.is_empty()
+        !self.edits.queue.is_empty()
     }
 }

@@ -68,14 +68,15 @@ impl State {
     /// An SLO or a verdict that the run violates: the one that is open, or the first.
     pub fn violated(&self) -> Option<String> {
         let violated: Vec<_> = self.summary.as_ref()?.violated().collect();
-        let open = self.evidence_view.proof.as_ref().map(|proof| proof.id());
+        let open = self.panel.evidence.proof.as_ref().map(|proof| proof.id());
         let open = open.filter(|open| violated.contains(open));
         open.or(violated.first().copied()).map(str::to_owned)
     }
 
     /// The scenario of A.
     pub fn pinned(&self) -> Option<Shared<Design>> {
-        self.baseline
+        self.comparison
+            .baseline
             .as_ref()
             .map(|baseline| baseline.design.clone())
     }

@@ -4,12 +4,12 @@ use netsplit_analysis::experiment::RequestGoal;
 use netsplit_model::scenario::{ControlState, Editor};
 use netsplit_session::session::{Design, WantedLink};
 
-use crate::store::scale::Scale;
 use crate::store::{Range, State, Study, Topic};
 use crate::ui::shared::Shared;
 use crate::workers::experiment::{ExperimentKind, ExperimentSpec};
 use crate::workers::reader::queries::{Addresses, EqualExcept};
 use crate::workers::sampler::DesignVariant;
+use netsplit_session::internal::Scale;
 
 const MAX_SWEEP_VALUES: u32 = 11;
 
@@ -43,7 +43,7 @@ impl State {
     /// The time range of a request, or from the start of the run to a verdict's evidence.
     fn shown(&self, want: &str) -> Option<[f64; 2]> {
         if let Some(Ok(goal)) = RequestGoal::parse(want) {
-            let (_, why) = self.why.as_ref()?;
+            let (_, why) = self.panel.why.as_ref()?;
             let own = why
                 .latency
                 .shown

@@ -6,7 +6,9 @@ use wasm_bindgen::JsCast;
 use web_sys::{IntersectionObserver, IntersectionObserverEntry};
 use yew::prelude::*;
 
+use super::listener::use_listener;
 use super::observer::{Observer, use_observer};
+use crate::browser;
 
 /// Milliseconds without a change before off-screen content is rendered.
 const IDLE_MS: u32 = 200;
@@ -50,4 +52,16 @@ pub(crate) fn use_visibility(node_ref: &NodeRef) -> bool {
         })
     });
     *is_visible
+}
+
+/// True while any part of the element is in view, and its tab is in front.
+#[hook]
+pub(crate) fn use_sight(node_ref: &NodeRef) -> bool {
+    let is_in_viewport = use_visibility(node_ref);
+    let is_hidden = use_state_eq(|| browser::document().hidden());
+    let set_hidden = is_hidden.setter();
+    use_listener("visibilitychange", move |_: &Event| {
+        set_hidden.set(browser::document().hidden());
+    });
+    is_in_viewport && !*is_hidden
 }

@@ -21,12 +21,12 @@ pub(crate) fn autosave(state: &State) -> Html {
     let origin = &state.history.now().origin;
     // A design is complete only after all steps that open it. A comparison shows its baseline first.
     let is_open =
-        !state.queue.iter().any(|step| step.opens()) && state.pending_comparison.is_none();
+        !state.edits.queue.iter().any(|step| step.opens()) && state.comparison.pending.is_none();
     let design = (is_open && state.is_own_design()).then(|| {
         let (version, checkpoints) = (origin.version.borrow().clone(), state.workspace.checkpoints);
-        json!({ "opening": origin.number, "version": version, "checkpoints": checkpoints, "isEditing": state.editing.is_some(), "content": state.content() }).to_string()
+        json!({ "opening": origin.number, "version": version, "checkpoints": checkpoints, "isEditing": state.workspace.editing.is_some(), "content": state.content() }).to_string()
     });
-    html! { if design.is_some() || state.editing.is_some() { <Autosave {design} /> } }
+    html! { if design.is_some() || state.workspace.editing.is_some() { <Autosave {design} /> } }
 }
 
 #[derive(Properties, PartialEq)]
@@ -72,7 +72,7 @@ pub(crate) fn use_resume(state: &Handle, is_enabled: bool) {
                 && !state.is_own_design()
                 && !state.is_changing();
             if let Some(saved) = saved.filter(|_| is_untouched) {
-                let compared = state.pending_comparison.as_ref().map(|(design, _)| design);
+                let compared = state.comparison.pending.as_ref().map(|(design, _)| design);
                 let is_linked = compared.unwrap_or(state.design()).text() == saved.scenario;
                 saved.open(
                     (!is_linked).then_some(HistoryMode::Replace),

@@ -23,12 +23,16 @@ use palette::Palette;
 /// The workspace, with the SLOs and metrics in `results` below its canvas.
 pub(crate) fn draw(state: &Handle, results: Html) -> Html {
     let dispatch = state.dispatcher();
-    let failed_fields = state.entries.iter().filter(|entry| {
+    let failed_fields = state.edits.entries.iter().filter(|entry| {
         ["title", "claim", "label", "positions"]
             .iter()
             .any(|key| entry.name.ends_with(key))
     });
-    let messages = state.editing.iter().flat_map(|messages| messages.iter());
+    let messages = state
+        .workspace
+        .editing
+        .iter()
+        .flat_map(|messages| messages.iter());
     let messages: Vec<_> = messages
         .chain(failed_fields.filter_map(|entry| entry.problem.as_ref()))
         .collect();

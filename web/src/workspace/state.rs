@@ -14,8 +14,8 @@ const DRAFT_FIRST: &str =
 impl State {
     /// Opens or closes the editor.
     pub(crate) fn edit_design(&mut self, open: bool) {
-        self.editing = open.then(Shared::default);
-        self.chosen_figure = Some(DIAGRAM.to_owned());
+        self.workspace.editing = open.then(Shared::default);
+        self.figures.chosen = Some(DIAGRAM.to_owned());
     }
 
     /// Selects the added node, and reports any dependent items that were removed.
@@ -37,7 +37,7 @@ impl State {
             )
         };
         let message = (!dropped.is_empty()).then(message);
-        if let Some(editing) = &mut self.editing {
+        if let Some(editing) = &mut self.workspace.editing {
             *editing = Shared::new(message.into_iter().collect());
         }
     }
@@ -72,7 +72,8 @@ impl State {
         self.workspace.shows_text = true;
         self.take(edit, Some(TYPING_GESTURE));
         if is_valid {
-            self.problems
+            self.errors
+                .problems
                 .change()
                 .retain(|problem| problem != DRAFT_FIRST);
         }
@@ -81,7 +82,11 @@ impl State {
     pub(crate) fn checkpoint_before(&mut self, action: &Action) {
         let replaces_design = matches!(
             action,
-            Action::Reset | Action::Step(_) | Action::Swap | Action::Compare(..)
+            Action::Reset
+                | Action::Step(_)
+                | Action::Approach(_)
+                | Action::Swap
+                | Action::Compare(..)
         );
         let is_first_undo = matches!(action, Action::Undo) && !self.can_redo();
         self.workspace.checkpoints += u32::from(replaces_design || is_first_undo);
@@ -91,8 +96,13 @@ impl State {
     pub(crate) fn protect_draft(&mut self) {
         (self.dialog, self.workspace.shows_text) = (None, true);
         self.edit_design(true);
-        if !self.problems.iter().any(|problem| problem == DRAFT_FIRST) {
-            self.problems.change().push(DRAFT_FIRST.to_owned());
+        if !self
+            .errors
+            .problems
+            .iter()
+            .any(|problem| problem == DRAFT_FIRST)
+        {
+            self.errors.problems.change().push(DRAFT_FIRST.to_owned());
         }
     }
 

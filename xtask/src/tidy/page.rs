@@ -33,11 +33,12 @@ pub(super) fn reads_no_scenario(source: &Source) -> Vec<Finding> {
 }
 
 /// The folders of `web/src`, from the top layer down.
-const LAYERS: [&str; 13] = [
+const LAYERS: [&str; 14] = [
     "app",
     "workspace",
     "share",
     "embed",
+    "calm",
     "studies",
     "lesson",
     "evidence",

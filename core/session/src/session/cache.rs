@@ -3,7 +3,7 @@
 //! The cache holds what the page draws first, which takes tens of kilobytes, and not the recording, which takes megabytes. Runs are pure,
 //! so the session can simulate the recording again when a request needs it.
 //!
-//! An entry holds the summary and the picture at the cursor, keyed by scenario text, seed, cursor and figure. The least recently used
+//! An entry holds the summary and the picture at the cursor, keyed by scenario text and seed. The least recently used
 //! entries are evicted beyond [`CAPACITY`]. A run that the wall-clock limit truncated is not reproducible, and is never cached.
 
 use std::collections::VecDeque;
@@ -23,7 +23,7 @@ use super::job::RunKey;
 use super::{Reply, Response};
 
 /// The estimated bytes of all entries together.
-const CAPACITY: usize = 8_000_000;
+const CAPACITY: usize = 16_000_000;
 
 /// Estimated bytes of an entry's metrics, verdicts and figure.
 const ENTRY_BYTES: usize = 32_000;
@@ -39,10 +39,20 @@ pub(super) struct View {
     pub(super) figure: String,
 }
 
+/// The cached results that can serve a request.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Match {
+    /// Only those with the picture that the page shows.
+    SameView,
+    /// Those with any picture: the numbers do not depend on it.
+    AnyView,
+}
+
 /// The response to a run request, without the run's number.
 #[derive(Clone, Debug, Default)]
 pub(super) struct RunResult {
-    summary: Summary,
+    pub(super) summary: Summary,
+    view: View,
     /// The values of the summary's charts.
     bulk: Vec<f64>,
     frame: Frame,
@@ -60,19 +70,23 @@ impl RunResult {
         Self {
             bulk: summary.detach(),
             summary,
+            view: view.clone(),
             frame,
             figure,
             names: figures::names(plan),
         }
     }
 
-    /// The figure, if there is one, and then the summary.
-    pub(super) fn replies(self, run: u32) -> impl Iterator<Item = Reply> {
-        let figure = self.figure.map(|figure| Response::Figure {
-            run,
-            names: self.names,
-            figure: Some(Box::new(figure)),
-        });
+    /// The figure, if the page shows it, and then the summary.
+    pub(super) fn replies(self, run: u32, view: &View) -> impl Iterator<Item = Reply> + use<> {
+        let figure = self
+            .figure
+            .filter(|_| self.view.figure == view.figure)
+            .map(|figure| Response::Figure {
+                run,
+                names: self.names,
+                figure: Some(Box::new(figure)),
+            });
         let ran = Reply {
             answer: Response::Ran {
                 run,
@@ -113,7 +127,6 @@ fn add_inapplicable_verdicts(summary: &mut Summary) {
 
 struct Entry {
     key: RunKey,
-    view: View,
     result: RunResult,
     bytes: usize,
 }
@@ -124,8 +137,10 @@ pub(super) struct Cache(VecDeque<Entry>);
 
 impl Cache {
     /// Looks a result up and marks it as recently used.
-    pub(super) fn get(&mut self, key: &RunKey, view: &View) -> Option<&RunResult> {
-        let matches = |entry: &Entry| entry.view == *view && entry.key == *key;
+    pub(super) fn get(&mut self, key: &RunKey, view: &View, wanted: Match) -> Option<&RunResult> {
+        let matches = |entry: &Entry| {
+            (wanted == Match::AnyView || entry.result.view == *view) && entry.key == *key
+        };
         let index = self.0.iter().position(matches)?;
         let entry = self.0.remove(index)?;
         self.0.push_back(entry);
@@ -133,18 +148,13 @@ impl Cache {
     }
 
     /// Stores a result in place of the same run's result for another view, and evicts entries beyond the capacity.
-    pub(super) fn insert(&mut self, key: RunKey, view: View, result: RunResult) {
+    pub(super) fn insert(&mut self, key: RunKey, result: RunResult) {
         let bytes = key.bytes() + result.bytes();
         if bytes > CAPACITY {
             return;
         }
         self.0.retain(|entry| entry.key != key);
-        self.0.push_back(Entry {
-            key,
-            view,
-            result,
-            bytes,
-        });
+        self.0.push_back(Entry { key, result, bytes });
         while self.0.iter().map(|entry| entry.bytes).sum::<usize>() > CAPACITY {
             self.0.pop_front();
         }
@@ -165,7 +175,7 @@ mod tests {
             bulk: vec![0.0; bytes / 8],
             ..RunResult::default()
         };
-        cache.insert(key(seed), View::default(), result);
+        cache.insert(key(seed), result);
     }
 
     fn seeds(cache: &Cache) -> Vec<u32> {
@@ -178,7 +188,11 @@ mod tests {
         for seed in 1..=3 {
             insert(&mut cache, seed, CAPACITY / 4);
         }
-        assert!(cache.get(&key(1), &View::default()).is_some());
+        assert!(
+            cache
+                .get(&key(1), &View::default(), Match::SameView)
+                .is_some()
+        );
         insert(&mut cache, 4, CAPACITY / 4);
         assert_eq!(seeds(&cache), [3, 1, 4]);
         insert(&mut cache, 5, CAPACITY);
@@ -194,10 +208,20 @@ mod tests {
             figure: figure.to_owned(),
         };
         let edited = RunKey::new(1, "{\"v\":1}".to_owned(), &Documents::default());
-        assert!(cache.get(&edited, &view(0, "")).is_none());
-        assert!(cache.get(&key(2), &view(0, "")).is_none());
-        assert!(cache.get(&key(1), &view(1, "")).is_none());
-        assert!(cache.get(&key(1), &view(0, "queue")).is_none());
-        assert!(cache.get(&key(1), &view(0, "")).is_some());
+        assert!(cache.get(&edited, &view(0, ""), Match::SameView).is_none());
+        assert!(cache.get(&key(2), &view(0, ""), Match::SameView).is_none());
+        assert!(cache.get(&key(1), &view(1, ""), Match::SameView).is_none());
+        assert!(
+            cache
+                .get(&key(1), &view(0, "queue"), Match::SameView)
+                .is_none()
+        );
+        assert!(cache.get(&key(1), &view(0, ""), Match::SameView).is_some());
+        assert!(
+            cache
+                .get(&key(1), &view(1, "queue"), Match::AnyView)
+                .is_some()
+        );
+        assert!(cache.get(&key(2), &view(0, ""), Match::AnyView).is_none());
     }
 }

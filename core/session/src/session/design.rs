@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use netsplit_analysis::experiment;
 use netsplit_base::params::Issues;
+use netsplit_model::internal::{fault_starts, question};
 use netsplit_model::link::Link;
 use netsplit_model::scenario::{
     ControlState, Document, Locks, controls, global_controls, located, standard_among,
@@ -39,6 +40,8 @@ pub struct Design {
     positions: Vec<(String, [f64; 2])>,
     locks: Option<Locks>,
     assumed_slos: Vec<String>,
+    pub(super) question: String,
+    pub(super) fault_starts: Vec<f64>,
 }
 
 impl PartialEq for Design {
@@ -83,6 +86,8 @@ impl Design {
             positions,
             locks: Locks::of(document),
             assumed_slos: document.assumed_slos(),
+            question: question(document).to_owned(),
+            fault_starts: fault_starts(&scenario).collect(),
         }))
     }
 

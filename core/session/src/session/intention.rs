@@ -164,6 +164,12 @@ fn try_out(document: &mut Document, original: &Document, place: u32) -> Result<(
     if !one.set.is_empty() {
         let positions = document.get(POSITIONS).and_then(Value::as_object).cloned();
         *document = changed(original, &one.set)?;
+        // The same settings, made by hand, give the same text.
+        settings::drop_defaults(
+            original,
+            document,
+            &one.set.keys().map(String::as_str).collect::<Vec<_>>(),
+        );
         if let Some(mut positions) = positions {
             positions.retain(|name, _| document.value()["nodes"].get(name).is_some());
             document.set(POSITIONS, positions.into())?;

@@ -8,14 +8,20 @@
 //! from a new one. [`Session::work`] lists the order in which the session does its work.
 
 mod cache;
+pub(crate) mod calm;
+pub(crate) mod checks;
+pub(crate) mod curves;
 mod design;
 mod documents;
+pub(crate) mod explainer;
 mod intention;
 mod job;
+pub(crate) mod moves;
 mod outline;
 mod past;
 mod prefetch;
 mod request;
+pub(crate) mod scale;
 mod settings;
 mod slow_motion;
 mod steps;
@@ -45,8 +51,10 @@ use netsplit_engine::simulation::Progress;
 use netsplit_model::replay::Replay;
 use serde::Serialize;
 
-use cache::{Cache, RunResult, View};
+use cache::{Cache, Match, RunResult, View};
+use explainer::Explainer;
 use job::{Job, RunKey};
+use moves::Update;
 use past::{Past, Recordings};
 use prefetch::Prefetcher;
 
@@ -116,10 +124,12 @@ pub struct Session {
     restoring: Option<Restoring>,
     /// The rerun that traces requests for an explanation, with its run number and the function that builds the response.
     inquiry: Option<(u32, Box<Inquiry>, Answering)>,
+    explainer: Explainer,
     prefetcher: Prefetcher,
     cache: Cache,
     past: Recordings,
     ready: VecDeque<Reply>,
+    updates: VecDeque<Update>,
     /// The page's last known cursor and figure. The figure is sent ahead of each result, which saves a slider one round trip.
     view: View,
     wants_early_frame: bool,
@@ -133,6 +143,8 @@ struct Running {
     at: Instant,
     job: Job,
     owes_early_frame: bool,
+    /// The response to the edit that started the run, if it waits for the result.
+    held: Option<Response>,
 }
 
 struct Restoring {
@@ -181,7 +193,12 @@ impl Session {
                 scenario,
                 seed,
                 at,
-            } => self.start(run, RunKey::new(seed, scenario, &self.documents), at),
+            } => self.start(
+                run,
+                RunKey::new(seed, scenario, &self.documents),
+                at,
+                Match::SameView,
+            ),
             Request::Frames { run, at } => self.look(run, |past| {
                 let replay = past.replay();
                 let frames = at
@@ -230,7 +247,9 @@ impl Session {
                 });
             }
             Request::Figure { run, at, id } => self.look(run, |past| past.figure(&id, at)),
-            Request::Read(reading) => self.read(&reading),
+            Request::Read(reading) => {
+                self.prepare_next_run(&reading, reading.answer(&self.documents));
+            }
             Request::Why { run, wanted } => self.inquire(run, wanted, latency_only),
             Request::Explain { run, wanted } => self.inquire(run, wanted, explained),
             Request::Write { run, format } => self.look(run, |past| Response::Written {
@@ -241,9 +260,8 @@ impl Session {
         }
     }
 
-    /// Handles a request that needs no run, and starts the run that will follow unless another is in progress.
-    fn read(&mut self, reading: &Reading) {
-        let answer = reading.answer(&self.documents);
+    /// Sends the answer to a request that needs no run, and starts the run that will follow unless another is in progress.
+    fn prepare_next_run(&mut self, reading: &Reading, answer: Response) {
         if let (Reading::Amend { scenario, seed, .. }, Response::Amended(amended)) =
             (reading, &answer)
             && let Some((design, other_seed)) = amended.next_run()
@@ -252,7 +270,7 @@ impl Session {
         {
             let seed = other_seed.unwrap_or(*seed);
             let key = RunKey::new(seed, design.text().to_owned(), &self.documents);
-            let is_cached = self.cache.get(&key, &self.view).is_some();
+            let is_cached = self.cache.get(&key, &self.view, Match::SameView).is_some();
             self.ahead = if is_cached { None } else { self.job(key).ok() };
         }
         self.ready.push_back(answer.into());
@@ -270,16 +288,22 @@ impl Session {
     }
 
     /// Answers a run request from the cache, starts the run, or refuses it.
-    fn start(&mut self, run: u32, key: RunKey, at: f64) {
+    fn start(&mut self, run: u32, key: RunKey, at: f64, wanted: Match) {
+        let held = self
+            .running
+            .as_mut()
+            .and_then(|running| running.held.take());
+        self.ready.extend(held.map(Reply::from));
+        self.explainer.cancel();
         // A node that is moved during a run does not restart it.
         if let Some(running) = self.running.take().filter(|running| running.job.key == key) {
             self.ahead = Some(running.job);
         }
         self.view.at = Instant::from_secs(at);
-        if let Some(result) = self.cache.get(&key, &self.view).cloned() {
+        if let Some(result) = self.cache.get(&key, &self.view, wanted).cloned() {
             self.counters.hits += 1;
             self.inquiry = None;
-            self.ready.extend(result.replies(run));
+            self.ready.extend(result.replies(run, &self.view));
             self.restoring = Some(Restoring {
                 run,
                 key,
@@ -296,6 +320,7 @@ impl Session {
                         at: self.view.at,
                         job,
                         owes_early_frame: self.wants_early_frame,
+                        held: None,
                     });
                 }
                 Err(issues) => self
@@ -328,7 +353,7 @@ impl Session {
     ///
     /// 1. Simulating the next run.
     /// 2. Rebuilding a cached run's event recording that a request is waiting for.
-    /// 3. Computing a latency or failure breakdown.
+    /// 3. Computing a latency or failure breakdown, or the explanation of a change.
     /// 4. Prefetching.
     /// 5. Rebuilding a recording that no request needs yet.
     pub fn work(&mut self, events: u32) -> Option<Reply> {
@@ -343,9 +368,14 @@ impl Session {
             self.restore(events);
         } else if self.inquiry.is_some() {
             self.advance_inquiry(events);
+        } else if !self.explainer.is_idle() {
+            self.updates
+                .extend(self.explainer.work(events, &self.past, &self.documents));
         } else if !self.prefetcher.is_idle() {
             let (view, documents, cache) = (&self.view, &self.documents, &mut self.cache);
-            let is_cached = self.prefetcher.work(events, view, documents, cache);
+            let is_cached = self
+                .prefetcher
+                .work(events, view, documents, cache, &mut self.updates);
             self.counters.prefetched += u32::from(is_cached);
         } else if !self.expects_move {
             self.restore(events);
@@ -382,14 +412,17 @@ impl Session {
     }
 
     fn finish(&mut self, running: Running, recording: Arc<Recording>) {
-        let Running { run, at, job, .. } = running;
+        let Running {
+            run, at, job, held, ..
+        } = running;
         let figure = self.view.figure.clone();
         let view = View { at, figure };
         let result = RunResult::of(&job.plan, &recording, &view);
         if past::is_reproducible(&recording) {
-            self.cache.insert(job.key.clone(), view, result.clone());
+            self.cache.insert(job.key.clone(), result.clone());
         }
-        self.ready.extend(result.replies(run));
+        self.ready.extend(held.map(Reply::from));
+        self.ready.extend(result.replies(run, &view));
         self.past.keep(run, job, recording);
         self.restoring = None;
     }
@@ -461,6 +494,6 @@ impl Session {
     /// True if there is nothing to do until the next request or hint.
     pub fn is_idle(&self) -> bool {
         let restores = self.restoring.is_some() && !self.expects_move;
-        !self.is_awaited() && self.prefetcher.is_idle() && !restores
+        !self.is_awaited() && self.explainer.is_idle() && self.prefetcher.is_idle() && !restores
     }
 }

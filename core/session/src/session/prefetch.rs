@@ -1,17 +1,20 @@
 //! Speculative runs: while no request waits, the session fills its cache with the changes that the page expects next.
 //!
-//! The page hints at the positions around the slider that is hovered, focused or dragged, in the drag's direction first. In a lab that has
-//! just opened, the sliders take turns. Prefetching advances in short slices, so any request takes priority, and a request for the position
+//! The page hints at the positions around the slider that is hovered, focused or dragged, in the drag's direction first. The calm view
+//! then asks for the missing points of its curves, and gets each as an update. Prefetching advances in short slices, so any request takes priority, and a request for the position
 //! being prefetched continues that simulation.
 
 use std::collections::VecDeque;
 
 use netsplit_analysis::experiment;
+use netsplit_base::summary::Summary;
 use netsplit_model::scenario::Document;
 use serde::{Deserialize, Serialize};
 
-use super::cache::{Cache, RunResult, View};
+use super::cache::{Cache, Match, RunResult, View};
+use super::curves::Point;
 use super::job::{Job, RunKey};
+use super::moves::Update;
 use super::{Documents, Intention};
 
 /// The most events that one hint may cause.
@@ -43,6 +46,10 @@ pub(super) struct Prefetcher {
     hint: Hint,
     /// Events simulated for this hint.
     events: u64,
+    /// The run that points are reported for; `None` if the page draws no curves.
+    curves_of: Option<u32>,
+    /// The change that is being looked up or run.
+    change: Option<Intention>,
     job: Option<Job>,
     /// The unfinished job of an earlier hint. A drag usually wants it again.
     paused: Option<Job>,
@@ -56,6 +63,11 @@ impl Prefetcher {
             hint,
             ..Self::default()
         };
+    }
+
+    /// Reports a point for each change of the current hint.
+    pub(super) fn report_points(&mut self, run: u32) {
+        self.curves_of = Some(run);
     }
 
     pub(super) fn is_idle(&self) -> bool {
@@ -75,19 +87,28 @@ impl Prefetcher {
         view: &View,
         documents: &Documents,
         cache: &mut Cache,
+        updates: &mut VecDeque<Update>,
     ) -> bool {
         let Some(mut job) = self.job.take() else {
-            let key = self.next_key(documents);
-            let missing = key.filter(|key| cache.get(key, view).is_none());
-            self.job = missing.and_then(|key| self.start(key));
+            let wanted = self.curves_of.map_or(Match::SameView, |_| Match::AnyView);
+            if let Some(key) = self.next_key(documents) {
+                match cache.get(&key, view, wanted) {
+                    Some(result) => updates.extend(self.point(&result.summary)),
+                    None => self.job = self.start(key),
+                }
+            }
             return false;
         };
         self.events += u64::from(events);
-        if job.events > EVENTS_PER_RUN || self.events > EVENTS_PER_HINT {
+        if self.events > EVENTS_PER_HINT || job.events > EVENTS_PER_RUN && self.curves_of.is_none()
+        {
             self.follow(Hint::default());
+        } else if job.events > EVENTS_PER_RUN {
+            // The rest of a curve may be lighter.
         } else if let Some(recording) = job.advance(events) {
             let result = RunResult::of(&job.plan, &recording, view);
-            cache.insert(job.key, view.clone(), result);
+            updates.extend(self.point(&result.summary));
+            cache.insert(job.key, result);
             return true;
         } else {
             self.job = Some(job);
@@ -95,9 +116,21 @@ impl Prefetcher {
         false
     }
 
+    fn point(&mut self, summary: &Summary) -> Option<Update> {
+        let (run, Intention::Set(control, text)) = (self.curves_of?, self.change.take()?) else {
+            return None;
+        };
+        Some(Update::Point {
+            run,
+            control,
+            text,
+            point: Point::of(summary),
+        })
+    }
+
     /// The run after the next change; `None` if the change is invalid.
     fn next_key(&mut self, documents: &Documents) -> Option<RunKey> {
-        let change = self.hint.changes.pop_front()?;
+        let change = self.change.insert(self.hint.changes.pop_front()?);
         let before = documents.read(&self.hint.scenario).ok()?;
         Some(RunKey::of(self.hint.seed, &change.apply_to(&before).ok()?))
     }

@@ -15,6 +15,7 @@ use netsplit_session::session::{Design, Documents, Opened, Response, Source};
 use serde_json::json;
 use yew::Reducible;
 
+use crate::store::view::View;
 use crate::store::{
     Action, EvidenceAction, FieldInput, HistoryMode, OpenVerdict, Range, Selection, State, Step,
     Tab, Topic, Window,
@@ -114,24 +115,24 @@ fn a_drag_is_one_step_of_undo() {
 #[test]
 fn every_edit_is_a_new_run_and_the_same_value_is_none() {
     let state = opened();
-    let first = state.run;
+    let first = state.runs.newest;
     let state = state.after(set("rate", "200/s", false));
-    assert_eq!(state.run, first + 1);
+    assert_eq!(state.runs.newest, first + 1);
     let state = state.after(set("rate", "200/s", false));
-    assert_eq!(state.run, first + 1);
+    assert_eq!(state.runs.newest, first + 1);
     let state = state.after(Action::Seed(9));
-    assert_eq!((state.run, state.seed()), (first + 2, 9));
+    assert_eq!((state.runs.newest, state.seed()), (first + 2, 9));
 }
 
 #[test]
 fn a_refused_value_changes_nothing_and_is_explained() {
     let state = opened().after(set("rate", "fast", false));
     assert_eq!(value(&state, "rate"), "150/s");
-    let refusal = FieldInput::find(&state.entries, "rate").expect("it is refused");
+    let refusal = FieldInput::find(&state.edits.entries, "rate").expect("it is refused");
     assert_eq!(refusal.text, "fast");
     assert!(refusal.problem.unwrap().contains("a rate"));
     let state = state.after(set("rate", "200/s", false));
-    assert!(state.entries.is_empty());
+    assert!(state.edits.entries.is_empty());
 }
 
 #[test]
@@ -189,7 +190,7 @@ fn invalid_settings_keep_the_previous_results() {
     };
     let state = state.after(Action::Received(Box::new(refused)));
     assert!(state.summary.is_some() && !state.is_current());
-    assert_eq!(state.shown, 1, "of the other one there are no frames");
+    assert_eq!(state.runs.shown, 1, "of the other one there are no frames");
     let state = state.after(ran(1, 2.0));
     assert!(state.is_current());
 }
@@ -202,9 +203,9 @@ fn playing_ends_at_the_end_and_starts_again_from_the_start() {
         ..Frame::default()
     };
     let state = state.after(Action::Tick(crate::ui::shared::Shared::new(last)));
-    assert!(!state.playing);
+    assert!(!state.playback.playing);
     let state = state.after(Action::Play(true));
-    assert_eq!((state.playing, state.cursor), (true, 0.0));
+    assert_eq!((state.playback.playing, state.playback.cursor), (true, 0.0));
 }
 
 #[test]
@@ -213,7 +214,7 @@ fn swap_exchanges_the_baseline_and_the_current_run() {
     let state = state.after(set("rate", "200/s", false)).after(ran(2, 2.0));
     let state = state.after(Action::Swap);
     assert_eq!(value(&state, "rate"), "150/s");
-    assert!(state.baseline.is_some());
+    assert!(state.comparison.baseline.is_some());
 }
 
 #[test]
@@ -227,7 +228,7 @@ fn a_link_restores_the_scenario_and_cursor() {
         read(again.design()).scenario(),
         read(state.design()).scenario()
     );
-    assert_eq!(again.cursor, 4.5);
+    assert_eq!(again.playback.cursor, 4.5);
 }
 
 #[test]
@@ -239,7 +240,12 @@ fn a_link_restores_the_view() {
         .after(Action::Evidence(EvidenceAction::Between(3.0, 3.5)));
     let link = address(&state, true, state.view_params());
     let again = Rc::new(open(&Link::open(&link, ""))).after(ran(1, 2.0));
-    assert_eq!(again.problems.len(), 0, "{:?}", again.problems);
+    assert_eq!(
+        again.errors.problems.len(),
+        0,
+        "{:?}",
+        again.errors.problems
+    );
     assert_eq!(again.view_params(), state.view_params());
     let names: Vec<_> = state
         .view_params()
@@ -259,8 +265,15 @@ fn a_link_restores_the_baseline() {
     assert_eq!(value(&first, "rate"), "150/s");
     let before = read(first.design());
     let second = first.after(ran(1, 2.0));
-    assert_eq!((second.run, value(&second, "rate").as_str()), (2, "200/s"));
-    let pinned = second.baseline.clone().expect("the first run is pinned");
+    assert_eq!(
+        (second.runs.newest, value(&second, "rate").as_str()),
+        (2, "200/s")
+    );
+    let pinned = second
+        .comparison
+        .baseline
+        .clone()
+        .expect("the first run is pinned");
     assert_eq!(read(&pinned.design), before);
 }
 
@@ -271,11 +284,11 @@ fn names_of_compared_runs_travel_in_the_link_and_change_places_with_them() {
     let state = state.after(Action::Name(0, " Quiet ".to_owned()));
     let address = address(&state, false, Vec::new());
     let again = open(&Link::open(&address, ""));
-    assert_eq!(*again.names, ["Quiet".to_owned(), String::new()]);
+    assert_eq!(*again.comparison.names, ["Quiet".to_owned(), String::new()]);
     let state = state.after(Action::Swap);
-    assert_eq!(*state.names, [String::new(), "Quiet".to_owned()]);
+    assert_eq!(*state.comparison.names, [String::new(), "Quiet".to_owned()]);
     let state = state.after(Action::Unpin);
-    assert_eq!(*state.names, [String::new(), String::new()]);
+    assert_eq!(*state.comparison.names, [String::new(), String::new()]);
 }
 
 #[test]
@@ -288,7 +301,7 @@ fn opening_a_lab_keeps_user_preferences() {
     };
     let state = state.after(Action::Open(other, HistoryMode::Push));
     assert_eq!(state.lab.as_deref(), Some("load-balancing"));
-    assert_eq!((state.speed(), state.run), (2.0, 2));
+    assert_eq!((state.speed(), state.runs.newest), (2.0, 2));
 }
 
 #[test]
@@ -307,19 +320,19 @@ fn a_try_is_applied_and_undone_as_one_step() {
     let state = opened().after(set("rate", "300/s", false));
     let tried = state.after(Action::Step(Step::Try(0)));
     assert_eq!(
-        (value(&tried, "attempts"), tried.cursor),
+        (value(&tried, "attempts"), tried.playback.cursor),
         ("2".to_owned(), 15.0)
     );
     assert_eq!(value(&tried, "rate"), "150/s", "it begins from the lab");
     assert_eq!(tried.try_index(), Some(0));
-    assert_eq!(*tried.highlighted, ["availability"]);
+    assert_eq!(*tried.lesson.highlighted, ["availability"]);
     let undone = tried.after(Action::Undo);
     assert_eq!(
         (value(&undone, "attempts"), value(&undone, "rate")),
         ("1".to_owned(), "300/s".to_owned())
     );
     assert_eq!(undone.try_index(), None);
-    assert!(undone.highlighted.is_empty());
+    assert!(undone.lesson.highlighted.is_empty());
     assert_eq!(undone.after(Action::Redo).try_index(), Some(0));
 }
 
@@ -340,20 +353,20 @@ fn with_other_tries() -> Rc<State> {
 #[test]
 fn a_try_that_only_looks_runs_nothing() {
     let state = with_other_tries();
-    let run = state.run;
+    let run = state.runs.newest;
     let state = state.after(Action::Step(Step::Try(0)));
-    assert_eq!((state.run, state.cursor), (run, 6.0));
+    assert_eq!((state.runs.newest, state.playback.cursor), (run, 6.0));
     assert!(state.try_index() == Some(0) && state.can_undo());
     let state = state.after(Action::Undo);
-    assert!(state.try_index().is_none() && state.run == run);
+    assert!(state.try_index().is_none() && state.runs.newest == run);
 }
 
 #[test]
 fn an_embed_opens_the_verdict_of_a_try_when_its_run_arrives() {
     let mut embedded = (*with_other_tries()).clone();
-    embedded.lesson.opens_views = true;
+    embedded.view = View::of(&Opened::of(&Link::open("embed=1&view=both", "")).unwrap());
     let state = Rc::new(embedded).after(Action::Step(Step::Try(1)));
-    assert!(state.evidence_view.proof.is_none());
+    assert!(state.panel.evidence.proof.is_none());
     let verdict = Verdict {
         id: "conservation".to_owned(),
         name: String::new(),
@@ -376,9 +389,13 @@ fn an_embed_opens_the_verdict_of_a_try_when_its_run_arrives() {
         summary: Box::new(summary),
         frame: Frame::default(),
     })));
-    assert_eq!((state.tab, state.cursor), (Tab::Operations, 5.5));
+    assert_eq!(
+        (state.panel.tab, state.playback.cursor),
+        (Tab::Operations, 5.5)
+    );
     let badge = state
-        .evidence_view
+        .panel
+        .evidence
         .proof
         .as_ref()
         .map(|proof| proof.badge.as_str());
@@ -388,7 +405,7 @@ fn an_embed_opens_the_verdict_of_a_try_when_its_run_arrives() {
 #[test]
 fn a_link_may_open_a_tab_and_select() {
     let state = open(&Link::open("lab=start&tab=log&select=lb->app", ""));
-    assert_eq!(state.tab, Tab::Log);
+    assert_eq!(state.panel.tab, Tab::Log);
     assert_eq!(state.selection, Some(Selection::Call("lb->app".to_owned())));
 }
 
@@ -405,7 +422,7 @@ fn seen(from: f64, to: f64) -> Action {
 fn with_operations() -> Rc<State> {
     let state = opened().after(ran(1, 10.0)).after(Action::Seek(10.0));
     let state = state.after(Action::Tab(Tab::Operations));
-    assert_eq!(state.evidence_view.window, Window::Around(10.0));
+    assert_eq!(state.panel.evidence.window, Window::Around(10.0));
     state.after(seen(9.5, 10.5))
 }
 
@@ -446,16 +463,22 @@ fn evidence_moves_the_cursor_and_opens_the_view_that_shows_it() {
             .after(Action::Evidence(EvidenceAction::Verdict(Some(proof))))
     };
     let state = open(evidence(&[3, 4], &[]));
-    assert_eq!((state.cursor, state.tab), (12.0, Tab::Operations));
-    assert_eq!(state.evidence_view.window, Window::Of(vec![3, 4]));
-    assert_eq!(state.evidence_view.wanted_operations().marked, [3, 4]);
+    assert_eq!(
+        (state.playback.cursor, state.panel.tab),
+        (12.0, Tab::Operations)
+    );
+    assert_eq!(state.panel.evidence.window, Window::Of(vec![3, 4]));
+    assert_eq!(state.panel.evidence.wanted_operations().marked, [3, 4]);
     let state = state.after(Action::Evidence(EvidenceAction::Request(Some(3))));
     let state = state.after(Action::Deselect);
-    assert!(state.evidence_view.request.is_none() && state.evidence_view.proof.is_some());
+    assert!(state.panel.evidence.request.is_none() && state.panel.evidence.proof.is_some());
     let state = state.after(Action::Deselect);
-    assert!(state.evidence_view.proof.is_none());
+    assert!(state.panel.evidence.proof.is_none());
     let state = open(evidence(&[], &[]));
-    assert_eq!((state.cursor, state.tab), (12.0, Tab::Charts));
+    assert_eq!(
+        (state.playback.cursor, state.panel.tab),
+        (12.0, Tab::Charts)
+    );
 }
 
 #[test]
@@ -466,17 +489,30 @@ fn of_two_scenarios_the_first_becomes_the_baseline_of_the_second() {
     troubled.set("workload.users.rate", json!("200/s")).unwrap();
     after.set("workload.users.rate", json!("300/s")).unwrap();
     let compare = |first: &Document| Action::Compare(first.text(), after.text());
-    let run = state.run;
+    let run = state.runs.newest;
     let state = state.after(ran(run, 0.0));
     let at_once = Rc::clone(&state).after(compare(&before));
-    assert_eq!((at_once.run, &read(at_once.design())), (run + 1, &after));
-    assert!(at_once.baseline.is_some());
+    assert_eq!(
+        (at_once.runs.newest, &read(at_once.design())),
+        (run + 1, &after)
+    );
+    assert!(at_once.comparison.baseline.is_some());
     let waits = state.after(compare(&troubled));
-    assert_eq!((waits.run, &read(waits.design())), (run + 1, &troubled));
-    assert!(waits.baseline.is_none());
+    assert_eq!(
+        (waits.runs.newest, &read(waits.design())),
+        (run + 1, &troubled)
+    );
+    assert!(waits.comparison.baseline.is_none());
     let shown = waits.after(ran(run + 1, 0.0));
-    assert_eq!((shown.run, &read(shown.design())), (run + 2, &after));
-    let pinned = shown.baseline.clone().expect("the first run is pinned");
+    assert_eq!(
+        (shown.runs.newest, &read(shown.design())),
+        (run + 2, &after)
+    );
+    let pinned = shown
+        .comparison
+        .baseline
+        .clone()
+        .expect("the first run is pinned");
     assert_eq!(read(&pinned.design), troubled);
 }
 
@@ -564,10 +600,19 @@ fn diagram_edits_can_be_undone() {
     let before = opened().after(Action::Editor(true));
     let after = Rc::clone(&before).after(add("store", "app"));
     assert_eq!(after.selection, Some(Selection::Node("store".to_owned())));
-    assert!(read(after.design()).get("nodes.store").is_some() && after.run > before.run);
+    assert!(
+        read(after.design()).get("nodes.store").is_some() && after.runs.newest > before.runs.newest
+    );
     let refused = after.after(add("nothing", "app"));
-    assert!(refused.editing.as_ref().unwrap()[0].contains("expected a node kind (client"));
+    assert!(
+        refused.workspace.editing.as_ref().unwrap()[0].contains("expected a node kind (client")
+    );
     let back = refused.after(Action::Undo);
     assert_eq!(back.design().text(), before.design().text());
-    assert!(back.after(Action::Editor(false)).editing.is_none());
+    assert!(
+        back.after(Action::Editor(false))
+            .workspace
+            .editing
+            .is_none()
+    );
 }

@@ -57,7 +57,7 @@ fn a_link_names_the_figure_only_if_nothing_else_implies_it() {
 fn an_unknown_figure_in_a_link_is_reported() {
     let state = with_figure("figure=ring").after(ran(1, 0.0));
     let state = state.after(figures(1));
-    assert!(state.problems[0].contains("found \"ring\""));
+    assert!(state.errors.problems[0].contains("found \"ring\""));
     assert_eq!(state.wanted_figure(), "queue");
 }
 
@@ -75,20 +75,10 @@ fn a_step_shows_its_own_figure_or_that_of_the_story() {
     for (index, figure) in (0..).zip(["queue", "queue:db", "queue"]) {
         state = state.after(Action::Step(Step::Try(index)));
         assert_eq!(
-            (state.wanted_figure(), state.reveal.1),
+            (state.wanted_figure(), state.lesson.reveal.1),
             (figure, Reveal::Results)
         );
     }
-}
-
-#[test]
-fn steps_compare_with_the_default_run_of_the_same_seed() {
-    let state = opened().after(ran(1, 0.0));
-    let defaults = state.summary.clone();
-    let state = state.after(Action::Step(Step::Try(0))).after(ran(2, 0.0));
-    let state = state.after(Action::Step(Step::Try(1))).after(ran(3, 0.0));
-    assert_eq!(state.default_results(), defaults);
-    assert!(state.after(Action::Seed(5)).default_results().is_none());
 }
 
 #[test]
@@ -125,7 +115,7 @@ fn the_slider_of_a_part_adds_edits_and_removes_one_fault() {
         }
         assert!(!state.is_changed());
         let refused = state.after(set(&name, "much", false));
-        let entry = FieldInput::find(&refused.entries, &name).unwrap();
+        let entry = FieldInput::find(&refused.edits.entries, &name).unwrap();
         assert!(entry.problem.unwrap().contains("much"));
     }
 }
@@ -158,14 +148,14 @@ fn an_slo_stays_open_when_edited_and_an_invalid_one_changes_nothing() {
     let state = opened().after(judged(1, "p99 <= 1s"));
     let state = state.after(Action::Evidence(EvidenceAction::Verdict(Some(proof))));
     let state = state.after(set(PATH, "happiness >= 3", false));
-    let entry = FieldInput::find(&state.entries, PATH).unwrap();
+    let entry = FieldInput::find(&state.edits.entries, PATH).unwrap();
     assert!(entry.problem.unwrap().contains("happiness"));
     assert!(!state.is_changed());
     let state = state.after(set(PATH, "p99 <= 2s", false));
     assert_eq!(read(state.design()).get(PATH).unwrap(), "p99 <= 2s");
     let state = state.after(judged(2, "p99 <= 2s"));
     assert_eq!(
-        state.evidence_view.proof.as_ref().unwrap().id(),
+        state.panel.evidence.proof.as_ref().unwrap().id(),
         "p99 <= 2s"
     );
 }
@@ -181,9 +171,9 @@ fn early_frame(run: u32, at: f64) -> Action {
 fn an_early_frame_is_drawn_at_its_cursor_while_the_results_are_pending() {
     let state = with_figure("figure=diagram").after(ran(1, 0.0));
     assert!(!state.is_pending());
-    let at = state.cursor;
+    let at = state.playback.cursor;
     let state = state.after(Action::Rerun).after(early_frame(2, at));
-    assert_eq!((state.pictured_run(), state.shown), (2, 1));
+    assert_eq!((state.pictured_run(), state.runs.shown), (2, 1));
     assert!(state.is_pending() && !state.is_current());
     for action in [Action::Seek(at + 1.0), Action::Play(true)] {
         assert_eq!(state.clone().after(action).pictured_run(), 1);
@@ -213,4 +203,18 @@ fn a_short_hint_is_the_start_of_a_long_one() {
     assert!((4..=48).contains(&long.changes.len()));
     long.changes.truncate(3);
     assert_eq!(state.hint(true, 3), long);
+}
+
+#[test]
+fn a_change_is_compared_with_the_run_before_its_gesture() {
+    let earlier = |state: &State| state.comparison.earlier.as_ref().map(|before| before.run);
+    let state = opened().after(ran(1, 0.0));
+    assert_eq!(earlier(&state), None);
+    let state = state.after(set("rate", "200/s", true)).after(ran(2, 0.0));
+    let state = state.after(set("rate", "300/s", true)).after(ran(3, 0.0));
+    assert_eq!(earlier(&state), Some(1));
+    let state = state
+        .after(Action::EndGesture)
+        .after(set("rate", "400/s", true));
+    assert_eq!(earlier(&state), Some(3));
 }

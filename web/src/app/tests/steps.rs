@@ -1,6 +1,7 @@
 //! Tests of the change queue with a slow worker.
 
 use super::*;
+use crate::store::target::Target;
 
 #[test]
 fn steps_keep_their_order_while_the_worker_is_busy() {
@@ -23,7 +24,10 @@ fn steps_keep_their_order_while_the_worker_is_busy() {
         (slow.design().text(), slow.seed()),
         (quick.design().text(), 4)
     );
-    assert_eq!((&*slow.entries, slow.entries.len()), (&*quick.entries, 1));
+    assert_eq!(
+        (&*slow.edits.entries, slow.edits.entries.len()),
+        (&*quick.edits.entries, 1)
+    );
     assert_eq!(
         [value(&slow, "rate"), value(&slow, "attempts")],
         ["200/s", "1"]
@@ -41,15 +45,15 @@ fn a_slider_that_is_faster_than_the_worker_shows_its_last_value_and_skips_others
     let state = state.reduce(Action::Received(Box::new(first)));
     assert_eq!(value(&state, "rate"), "200/s");
     assert_eq!(
-        FieldInput::find(&state.entries, "rate").unwrap().text,
+        FieldInput::find(&state.edits.entries, "rate").unwrap().text,
         "500/s"
     );
     let state = state.served();
     assert_eq!(
-        (value(&state, "rate").as_str(), state.amend_count),
+        (value(&state, "rate").as_str(), state.edits.sent),
         ("500/s", 2)
     );
-    assert!(state.entries.is_empty());
+    assert!(state.edits.entries.is_empty());
 }
 
 #[test]
@@ -74,14 +78,14 @@ fn an_imported_model_opens_as_one_step_of_undo() {
 #[test]
 fn a_heavy_scenario_runs_shortened_until_the_drag_ends() {
     let mut heavy = (*opened()).clone();
-    (heavy.lab, heavy.full_events) = (None, 1_000_000);
+    (heavy.lab, heavy.runs.full_events) = (None, 1_000_000);
     let dragged = Rc::new(heavy).after(set("rate", "200/s", true));
-    assert!(dragged.is_preview());
-    assert_ne!(dragged.scenario_to_run(), dragged.design().text());
+    assert!(dragged.runs.is_preview());
+    assert_eq!(dragged.preview_ratio(), Some(0.1));
     let released = Rc::clone(&dragged).after(Action::EndGesture);
-    assert_eq!(released.run, dragged.run + 1);
-    assert_eq!(released.scenario_to_run(), released.design().text());
-    assert!(!opened().after(set("rate", "200/s", true)).is_preview());
+    assert_eq!(released.runs.newest, dragged.runs.newest + 1);
+    assert!(!released.runs.is_preview());
+    assert!(!opened().after(set("rate", "200/s", true)).runs.is_preview());
 }
 
 #[test]
@@ -91,11 +95,11 @@ fn a_file_opens_or_says_why_not() {
         opened().after(Action::Open(Source::File { name, text }, HistoryMode::Push))
     };
     let text = netsplit_model::presets::first().text;
-    assert!(file(text).lab.is_none() && file(text).visited.is_some());
+    assert!(file(text).lab.is_none() && file(text).address.visited.is_some());
     let nowhere = text.replace("\"db\": {", "\"other\": {");
     for wrong in ["{}", r#"{"v":1,"nodes":5}"#, &nowhere] {
         let state = file(wrong);
-        assert!(state.lab.is_some() && state.problems[0].starts_with("mine.json: "));
+        assert!(state.lab.is_some() && state.errors.problems[0].starts_with("mine.json: "));
     }
 }
 
@@ -108,4 +112,36 @@ fn every_lab_reaches_the_page_as_the_worker_has_read_it() {
         assert_eq!(came.original.outline, sent.original.outline);
         assert_eq!(read(&came.original), preset.document());
     }
+}
+
+#[test]
+fn a_step_waits_for_the_reader_to_reach_its_design() {
+    let (mut steps, mut waiting) = (0, 0);
+    for preset in netsplit_model::presets::all() {
+        let lab = Rc::new(open(&Link::open(&format!("lab={}", preset.id), "")));
+        for step in (0..lab.outline.tries.len() as u32).map(Step::Try) {
+            let done = Rc::clone(&lab).after(Action::Step(step));
+            let state = Rc::clone(&lab).after(Action::Approach(step));
+            let place = format!("{} {step:?}", preset.id);
+            assert!(
+                state.errors.problems.is_empty() && !done.is_waiting(),
+                "{place}: {:?}",
+                state.errors
+            );
+            steps += 1;
+            waiting += usize::from(state.is_waiting());
+            let state = match state.target() {
+                Some(Target::Control(own)) => state.after(set(&own.name, &own.text, false)),
+                Some(Target::Part(_)) => continue,
+                None => state,
+            };
+            assert!(state.target().is_none(), "{place}");
+            assert_eq!(
+                read(state.design()).scenario(),
+                read(done.design()).scenario(),
+                "{place}"
+            );
+        }
+    }
+    assert!(waiting * 4 > steps * 3, "{waiting} of {steps} steps wait");
 }

@@ -1,50 +1,67 @@
 //! Encodes the messages of the simulation worker. Chart values travel beside their response, without packing.
 
 use js_sys::{Array, Float64Array};
+use netsplit_session::internal::{Comparison, Move, Update};
 use netsplit_session::session::{Hint, Reply, Request, Response};
 use wasm_bindgen::{JsCast, JsValue};
 
+use super::Report;
 use crate::workers::client::Service;
 use crate::workers::{program, protocol};
 
 pub(super) struct Simulator;
 
-pub(super) enum Input {
-    Request(Request),
-    /// It has no response, and may be lost.
-    Hint(Hint),
+/// A message to the worker.
+pub(super) enum Input<'a> {
+    Request(&'a Request),
+    Move(&'a Move),
+    Hint(&'a Hint, Option<u32>),
+    Compare(&'a Comparison),
+}
+
+impl Input<'_> {
+    pub(super) fn encode(&self) -> JsValue {
+        match self {
+            Self::Request(request) => protocol::request(request),
+            Self::Move(request) => protocol::message("move", &protocol::pack(request)),
+            Self::Hint(hint, curves_of) => {
+                protocol::message("hint", &protocol::pack(&(hint, curves_of)))
+            }
+            Self::Compare(comparison) => protocol::message("compare", &protocol::pack(comparison)),
+        }
+    }
 }
 
 impl Service for Simulator {
-    type Request = Input;
-    type Response = Vec<Response>;
+    type Request = JsValue;
+    type Response = Vec<Report>;
 
     fn program() -> JsValue {
         program::program("startWorker")
     }
 
-    fn encode(input: &Input) -> JsValue {
-        match input {
-            Input::Request(request) => protocol::request(request),
-            Input::Hint(hint) => protocol::message("hint", &protocol::pack(hint)),
-        }
+    fn encode(input: &JsValue) -> JsValue {
+        input.clone()
     }
 
-    fn decode(batch: &JsValue) -> Option<Vec<Response>> {
-        let response = |pair: &[JsValue]| {
+    fn decode(batch: &JsValue) -> Option<Vec<Report>> {
+        let report = |pair: &[JsValue]| {
+            let Some(bulk) = pair[1].dyn_ref::<Float64Array>() else {
+                return protocol::unpack(&pair[0]).map(Report::Update);
+            };
             let mut response = protocol::unpack(&pair[0])?;
             if let Response::Ran { summary, .. } = &mut response {
-                summary.attach(&pair[1].dyn_ref::<Float64Array>()?.to_vec());
+                summary.attach(&bulk.to_vec());
             }
-            Some(response)
+            Some(Report::Response(Box::new(response)))
         };
         let parts = batch.dyn_ref::<Array>()?.to_vec();
-        parts.chunks_exact(2).map(response).collect()
+        parts.chunks_exact(2).map(report).collect()
     }
 }
 
-/// Replies as one batch, and the buffers to transfer.
-pub(super) fn batch(replies: &[Reply]) -> (Array, Array) {
+/// Replies and updates as one batch, and the buffers to transfer.
+pub(super) fn batch(replies: &[Reply], updates: &[Update]) -> (Array, Array) {
     let (batch, buffers) = (Array::new(), Array::new());
     for reply in replies {
         let response = protocol::pack(&reply.answer);
@@ -53,6 +70,10 @@ pub(super) fn batch(replies: &[Reply]) -> (Array, Array) {
         buffers.push(&bulk.buffer());
         batch.push(&response);
         batch.push(&bulk);
+    }
+    for update in updates {
+        batch.push(&protocol::pack(update));
+        batch.push(&JsValue::NULL);
     }
     (batch, buffers)
 }

@@ -1,42 +1,29 @@
-//! The client of the simulation worker, which it restarts after a failure. Each kind of request has a lane with at most
-//! one request in flight and only the newest waiting, so a fast drag skips intermediate runs. Without a worker, scenario
-//! changes are applied on the main thread so that none is lost.
+//! The client of the simulation worker, which it restarts after a failure. A run cancels the one before it; all other requests take
+//! turns in their [`Lane`]. Without a worker, scenario changes are applied on the main thread so that none is lost.
 
 mod codec;
-mod pacing;
+mod lane;
 pub mod server;
 
 use std::cell::RefCell;
-use std::rc::{Rc, Weak};
+use std::rc::Rc;
 
-use gloo_timers::callback::Interval;
-use netsplit_session::session::{Documents, Hint, Reading, Request, Response};
+use netsplit_session::internal::{Comparison, Move, Update};
+use netsplit_session::session::{Documents, Hint, Request, Response};
 use web_sys::Worker;
 use yew::Callback;
 
 use super::client::{Client, Event, Failure};
-use crate::browser::now;
 use codec::{Input, Simulator};
-use pacing::RunPacing;
-
-/// Interval between checks for a run that should be replaced, in milliseconds.
-const CHECK_INTERVAL: u32 = 1000;
-
-/// One lane per kind of request; see [`lane_of`].
-const LANES: usize = 12;
-
-const RUN_LANE: usize = 0;
-
-/// All lanes below this index refer to a run.
-const LINK_LANE: usize = 10;
-
-const AMEND_LANE: usize = 11;
+use lane::{Lane, Traffic};
 
 /// An event that the client reports to the page.
 #[derive(Debug)]
 pub enum Report {
     /// A response from the worker.
     Response(Box<Response>),
+    /// A result of its background work.
+    Update(Update),
     /// The worker has failed, with this message. It is replaced automatically.
     Failed(String),
 }
@@ -47,19 +34,14 @@ pub struct SessionClient(Rc<RefCell<SessionState>>);
 
 struct SessionState {
     client: Option<Client<Simulator>>,
-    lanes: [Lane; LANES],
+    lanes: [Traffic; Lane::COUNT],
+    /// The move whose edit is in flight.
+    moving: Option<Move>,
+    /// The last run that a move has started in this worker.
+    started: Option<u32>,
     /// The last run that this worker has completed. It may have dropped the recordings of all others.
     completed: Option<u32>,
-    pacing: RunPacing,
     on_report: Callback<Report>,
-    _timer: Interval,
-}
-
-/// The in-flight and waiting requests of one kind.
-#[derive(Default)]
-struct Lane {
-    in_flight: Option<Request>,
-    next: Option<Request>,
 }
 
 impl PartialEq for SessionClient {
@@ -71,21 +53,14 @@ impl PartialEq for SessionClient {
 impl SessionClient {
     /// Connects to `worker`, or starts a new one.
     pub fn start(worker: Option<Worker>, on_report: Callback<Report>) -> Self {
-        let client = Self(Rc::new_cyclic(|weak: &Weak<RefCell<SessionState>>| {
-            let weak = weak.clone();
-            let replace_slow_run = move || {
-                weak.upgrade()
-                    .inspect(|state| state.borrow_mut().send_waiting());
-            };
-            RefCell::new(SessionState {
-                client: None,
-                lanes: Default::default(),
-                completed: None,
-                pacing: RunPacing::default(),
-                on_report,
-                _timer: Interval::new(CHECK_INTERVAL, replace_slow_run),
-            })
-        }));
+        let client = Self(Rc::new(RefCell::new(SessionState {
+            client: None,
+            lanes: Default::default(),
+            moving: None,
+            started: None,
+            completed: None,
+            on_report,
+        })));
         client.connect(worker);
         client
     }
@@ -98,16 +73,20 @@ impl SessionClient {
             }
         });
         let mut state = self.0.borrow_mut();
-        (state.client, state.completed) = (Some(client), None);
+        state.client = Some(client);
+        (state.moving, state.started, state.completed) = (None, None, None);
     }
 
-    fn receive(&self, event: Event<Vec<Response>>) {
+    fn receive(&self, event: Event<Vec<Report>>) {
         match event {
             Event::Ready => {}
-            Event::Progress(responses) | Event::Response(responses) => {
-                for response in responses {
-                    let on_report = self.0.borrow_mut().record_response(&response);
-                    on_report.emit(Report::Response(Box::new(response)));
+            Event::Progress(reports) | Event::Response(reports) => {
+                for report in reports {
+                    if let Report::Response(response) = &report {
+                        self.0.borrow_mut().record_response(response);
+                    }
+                    let on_report = self.0.borrow().on_report.clone();
+                    on_report.emit(report);
                 }
             }
             Event::Failed(failure) => self.recover(&failure),
@@ -148,12 +127,27 @@ impl SessionClient {
         }
     }
 
-    /// Tells the worker what to expect. A worker that is not listening yet misses the hint.
-    pub fn hint(&self, hint: &Hint) {
-        let state = self.0.borrow();
-        if let Some(client) = state.client.as_ref().filter(|client| client.is_ready()) {
-            client.request(&Input::Hint(hint.clone()));
+    /// Sends an edit and its run. The page may then request that run, which has no effect.
+    pub fn make_move(&self, request: Move) {
+        let (mut state, edit) = (self.0.borrow_mut(), Request::Read(request.edit.clone()));
+        if state.client.is_none() {
+            drop(state);
+            return self.handle_locally(&edit);
         }
+        state.send(&Input::Move(&request));
+        state.lanes[Lane::Edit as usize].in_flight = Some(edit);
+        state.moving = Some(request);
+        state.watch();
+    }
+
+    /// Tells the worker what to expect. With the number of a run, each change in the hint yields a point of a curve.
+    pub fn hint(&self, hint: &Hint, curves_of: Option<u32>) {
+        self.0.borrow().send(&Input::Hint(hint, curves_of));
+    }
+
+    /// Asks why two runs differ.
+    pub fn compare(&self, comparison: &Comparison) {
+        self.0.borrow().send(&Input::Compare(comparison));
     }
 
     /// Replaces the callback that receives reports.
@@ -173,117 +167,81 @@ impl SessionClient {
 }
 
 impl SessionState {
-    fn request(&mut self, request: Request) {
-        // A view may still show an earlier run. Its request could remain unanswered, and would then block its lane.
-        if request.recording().is_some() && request.recording() != self.completed {
-            return;
-        }
-        let lane = lane_of(&request);
-        if self.is_free(lane) {
-            self.send(request);
-        } else {
-            self.lanes[lane].next = Some(request);
-        }
-    }
-
-    /// True if a request may be sent on this lane now.
-    fn is_free(&self, lane: usize) -> bool {
-        self.lanes[lane].in_flight.is_none()
-            || lane == RUN_LANE && self.pacing.is_replaceable(now())
-    }
-
-    fn send(&mut self, request: Request) {
-        if lane_of(&request) == RUN_LANE {
-            self.pacing = match self.lanes[RUN_LANE].in_flight {
-                Some(_) => self.pacing.replaced(now()),
-                None => RunPacing::start(now()),
-            };
-        }
+    fn send(&self, input: &Input<'_>) {
         if let Some(client) = &self.client {
-            client.request(&Input::Request(request.clone()));
-            client.watch(true);
-        }
-        let lane = &mut self.lanes[lane_of(&request)];
-        lane.next = None;
-        lane.in_flight = Some(request);
-    }
-
-    fn send_waiting(&mut self) {
-        for lane in 0..LANES {
-            if self.is_free(lane)
-                && let Some(request) = self.lanes[lane].next.take()
-            {
-                self.send(request);
-            }
+            client.request(&input.encode());
         }
     }
 
-    /// Frees the response's lane and sends waiting requests.
-    fn record_response(&mut self, response: &Response) -> Callback<Report> {
-        let (lane, run) = match response {
-            Response::Ran { run, .. } | Response::Refused { run, .. } => (RUN_LANE, *run),
-            Response::EarlyFrame(early) => (RUN_LANE, early.run),
-            Response::Frames { run, .. } => (1, *run),
-            Response::Stepped { run, .. } => (2, *run),
-            Response::Log { run, .. } => (3, *run),
-            Response::Inspected { run, .. } => (4, *run),
-            Response::Operations { run, .. } => (5, *run),
-            Response::SpaceTime { run, .. } => (6, *run),
-            Response::Why { run, .. } | Response::Explained { run, .. } => (7, *run),
-            Response::Written { run, .. } => (8, *run),
-            Response::Figure { run, .. } => (9, *run),
-            Response::Linked { run, .. } => (LINK_LANE, *run),
-            Response::Amended(_) => (AMEND_LANE, 0),
-        };
-        if matches!(response, Response::Ran { .. }) {
-            self.completed = Some(run);
-        }
-        let is_early = matches!(response, Response::EarlyFrame(_));
-        if lane == RUN_LANE && !is_early {
-            // The worker will not respond to requests about the previous run.
-            self.lanes[1..LINK_LANE]
-                .iter_mut()
-                .for_each(|lane| *lane = Lane::default());
-        }
-        let in_flight = &mut self.lanes[lane].in_flight;
-        if in_flight
-            .as_ref()
-            .is_some_and(|request| run_of(request) == run)
-        {
-            if is_early {
-                self.pacing.note_early_frame(now());
-            } else {
-                *in_flight = None;
-            }
-        }
-        self.send_waiting();
+    /// Makes a silent worker time out while any response is due.
+    fn watch(&self) {
         if let Some(client) = &self.client {
             client.watch(self.lanes.iter().any(|lane| lane.in_flight.is_some()));
         }
-        self.on_report.clone()
     }
-}
 
-fn lane_of(request: &Request) -> usize {
-    match request {
-        Request::Run { .. } => RUN_LANE,
-        Request::Frames { .. } => 1,
-        Request::Step { .. } => 2,
-        Request::Log { .. } => 3,
-        Request::Inspect { .. } => 4,
-        Request::Operations { .. } => 5,
-        Request::SpaceTime { .. } => 6,
-        Request::Why { .. } | Request::Explain { .. } => 7,
-        Request::Write { .. } => 8,
-        Request::Figure { .. } => 9,
-        Request::Read(Reading::Link { .. }) => LINK_LANE,
-        Request::Read(Reading::Amend { .. }) => AMEND_LANE,
+    fn request(&mut self, request: Request) {
+        let (lane, run) = Lane::of_request(&request);
+        // A view may still show an earlier run. Its request could remain unanswered, and would then block its lane.
+        let is_outdated = request.recording().is_some() && Some(run) != self.completed;
+        if is_outdated || lane == Lane::Run && Some(run) == self.started {
+            return;
+        }
+        if lane == Lane::Run || self.lanes[lane as usize].in_flight.is_none() {
+            self.send(&Input::Request(&request));
+            self.lanes[lane as usize].in_flight = Some(request);
+            self.watch();
+        } else {
+            self.lanes[lane as usize].next = Some(request);
+        }
     }
-}
 
-fn run_of(request: &Request) -> u32 {
-    match request {
-        Request::Run { run, .. } | Request::Read(Reading::Link { run, .. }) => *run,
-        _ => request.recording().unwrap_or(0),
+    /// Frees the response's lane and sends its waiting request.
+    fn record_response(&mut self, response: &Response) {
+        let Some((lane, run)) = Lane::of_response(response) else {
+            return;
+        };
+        match response {
+            Response::Ran { .. } => {
+                self.completed = Some(run);
+                // The worker will not respond to requests about the previous run.
+                let reads_recording = |own: &&mut Traffic| {
+                    own.in_flight
+                        .as_ref()
+                        .and_then(Request::recording)
+                        .is_some()
+                };
+                self.lanes
+                    .iter_mut()
+                    .filter(reads_recording)
+                    .for_each(|own| *own = Traffic::default());
+            }
+            Response::Amended(amended) => {
+                if let Some(Move { run, at, .. }) = self
+                    .moving
+                    .take()
+                    .filter(|own| own.design_to_run(amended).is_some())
+                {
+                    self.started = Some(run);
+                    self.lanes[Lane::Run as usize].in_flight = Some(Request::Run {
+                        run,
+                        scenario: String::new(),
+                        seed: 0,
+                        at,
+                    });
+                }
+            }
+            _ => {}
+        }
+        let traffic = &mut self.lanes[lane as usize];
+        if traffic
+            .in_flight
+            .take_if(|request| Lane::of_request(request).1 == run)
+            .is_some()
+            && let Some(next) = traffic.next.take()
+        {
+            self.request(next);
+        }
+        self.watch();
     }
 }

@@ -4,6 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use js_sys::Reflect;
+use netsplit_session::internal::PageSession;
 use netsplit_session::session::{Reply, Response, Session};
 use wasm_bindgen::prelude::Closure;
 use wasm_bindgen::{JsCast, JsValue};
@@ -63,9 +64,18 @@ impl Server {
     fn receive(&mut self, message: &JsValue) {
         if let Some(request) = protocol::read(message, "request") {
             self.session.ask(request);
-        } else if let Some(hint) = protocol::read(message, "hint") {
-            self.session.hint(hint);
+        } else if let Some(request) = protocol::read(message, "move") {
+            self.session.make_move(&request);
+        } else if let Some(comparison) = protocol::read(message, "compare") {
+            self.session.compare(comparison);
+        } else if let Some((hint, curves_of)) = protocol::read(message, "hint") {
+            match curves_of {
+                Some(run) => self.session.hint_curves(hint, run),
+                None => self.session.hint(hint),
+            }
         }
+        // A cached result leaves at once.
+        self.send(None);
         if !self.awake {
             self.schedule_slice();
         }
@@ -89,14 +99,13 @@ impl Server {
 
     fn slice(&mut self) {
         let began = now();
-        while !self.session.is_idle() && now() - began < self.slice_length() {
-            if let Some(reply) = self.session.work(EVENTS_PER_CLOCK_CHECK) {
-                self.send(reply);
-                // The page often reacts to a reply with a newer request.
-                break;
-            }
+        let mut reply = None;
+        // The page often reacts to a reply with a newer request.
+        while reply.is_none() && !self.session.is_idle() && now() - began < self.slice_length() {
+            reply = self.session.work(EVENTS_PER_CLOCK_CHECK);
         }
         self.limit(now() - began);
+        self.send(reply);
         self.schedule_slice();
     }
 
@@ -120,22 +129,27 @@ impl Server {
         }
         self.spent.total += cost;
         self.spent.longest_slice = self.spent.longest_slice.max(cost);
+        self.session.pace(self.spent.total);
         if self.spent.total - self.spent.longest_slice > RUN_TIME_LIMIT {
             self.session.cut_short();
         }
     }
 
-    /// Sends a reply and all others that are ready in one message, so that the page renders once.
-    fn send(&mut self, first: Reply) {
+    /// Sends everything that is ready in one message, so that the page renders once.
+    fn send(&mut self, first: Option<Reply>) {
         let others = std::iter::from_fn(|| self.session.next_reply());
-        let replies: Vec<_> = [first].into_iter().chain(others).collect();
+        let replies: Vec<_> = first.into_iter().chain(others).collect();
+        let updates: Vec<_> = std::iter::from_fn(|| self.session.next_update()).collect();
+        if replies.is_empty() && updates.is_empty() {
+            return;
+        }
         let is_early = |reply: &Reply| matches!(reply.answer, Response::EarlyFrame(_));
         let kind = if replies.iter().all(is_early) {
             "progress"
         } else {
             "response"
         };
-        let (batch, buffers) = codec::batch(&replies);
+        let (batch, buffers) = codec::batch(&replies, &updates);
         server::post(kind, &batch, &buffers);
     }
 }

@@ -43,15 +43,15 @@ pub(super) fn draw(state: &Handle) -> Html {
     };
     let positions = pending_positions(state).unwrap_or_else(|| state.design().positions().to_vec());
     html! {
-        <Canvas key={state.first_run} {topology} {frame} {positions} can_tidy={state.design().has_places}
+        <Canvas key={state.runs.first} {topology} {frame} {positions} can_tidy={state.design().has_places}
             selection={state.selection.clone()} is_stale={state.is_stale()} dispatch={state.dispatcher()} />
     }
 }
 
 /// The positions that the worker has not applied yet. Without them, a dropped node would jump back for a moment.
 fn pending_positions(state: &Handle) -> Option<Positions> {
-    let entry =
-        FieldInput::find(&state.entries, POSITIONS).filter(|entry| entry.problem.is_none())?;
+    let entry = FieldInput::find(&state.edits.entries, POSITIONS)
+        .filter(|entry| entry.problem.is_none())?;
     let positions = read_json(entry.text.as_bytes()).ok()?;
     let positions = positions.as_object()?.iter();
     positions

@@ -1,4 +1,4 @@
-//! The pictures of an embed. Each is drawn for the box that the layout leaves to it.
+//! The pictures of the calm view. Each is drawn for the box that the layout leaves to it.
 
 use netsplit_base::frame::Frame;
 use netsplit_base::summary::{Chart, Summary};
@@ -8,11 +8,11 @@ use netsplit_picture::diagram::{self, Marks};
 use netsplit_picture::layout::{Direction, Layout};
 use yew::prelude::*;
 
-use super::options::{Embed, Pictures};
 use crate::browser::host;
 use crate::evidence::panel::Panel;
 use crate::playback::diagram::{MAX_DETAILED_NODES, Positions, layout, mark};
 use crate::playback::figure::interactive;
+use crate::store::options::Pictures;
 use crate::store::{Baseline, Handle, Selection, Tab};
 use crate::ui::first_paint::PaintStage;
 use crate::ui::shared::Shared;
@@ -22,30 +22,33 @@ use crate::ui::{choice, quantize_cursor, scene};
 /// The largest scale of the architecture diagram.
 const MAX_SCALE: f64 = 1.15;
 
-pub(crate) fn draw(state: &Handle, embed: &Embed, paint_stage: PaintStage) -> Html {
+pub(super) fn draw(state: &Handle, paint_stage: PaintStage) -> Html {
     let Some((summary, (topology, frame))) = state.summary.clone().zip(state.drawn_frame()) else {
-        return html! { <div class="e-stage" /> };
+        return html! { <div class="c-stage" /> };
     };
-    let is_asked = state.tab != Tab::Charts || state.chart.is_some();
-    let has_detail = match embed.pictures {
+    let is_asked = state.panel.tab != Tab::Charts || state.panel.chart.is_some();
+    let has_detail = match state.view.options.pictures {
         Pictures::Figure => is_asked,
         Pictures::Diagram => false,
         Pictures::Both | Pictures::Charts => true,
     };
     html! {
-        <div class={classes!("e-stage", (!state.issues.0.is_empty()).then_some("e-stale"))}>
-            if embed.pictures != Pictures::Charts {
-                <div class="e-pane">{ picture(state, embed, topology, frame) }</div>
+        <div class={classes!("c-stage", (!state.errors.issues.0.is_empty()).then_some("c-stale"))}>
+            if state.view.options.pictures != Pictures::Charts {
+                <div class="c-pane">{ picture(state, topology, frame) }</div>
             }
             if has_detail && paint_stage >= PaintStage::Panel {
-                <div class="e-pane e-detail">{ detail(state, summary) }</div>
+                <div class="c-pane c-detail">{ detail(state, summary) }</div>
             }
         </div>
     }
 }
 
-fn picture(state: &Handle, embed: &Embed, topology: Topology, frame: Shared<Frame>) -> Html {
-    match state.drawn_figure().filter(|_| embed.allows_figure()) {
+fn picture(state: &Handle, topology: Topology, frame: Shared<Frame>) -> Html {
+    match state
+        .drawn_figure()
+        .filter(|_| state.view.options.allows_figure())
+    {
         Some(figure) => interactive(state, figure),
         None => {
             html! { <FittedDiagram positions={state.design().positions().to_vec()} {topology} {frame} selection={state.selection.clone()} /> }
@@ -55,17 +58,21 @@ fn picture(state: &Handle, embed: &Embed, topology: Topology, frame: Shared<Fram
 
 /// One chart, or the tab that the link or its try opens.
 fn detail(state: &Handle, summary: Shared<Summary>) -> Html {
-    let baseline = state.baseline.clone();
-    if state.tab == Tab::Charts {
-        let cursor = quantize_cursor(state.cursor, summary.duration);
-        return html! { <FittedChart {summary} {baseline} {cursor} wanted={state.chart.clone()} /> };
+    let baseline = state.reference().cloned();
+    if state.panel.tab == Tab::Charts {
+        let cursor = quantize_cursor(state.playback.cursor, summary.duration);
+        return html! { <FittedChart {summary} {baseline} {cursor} wanted={state.panel.chart.clone()} /> };
     }
-    let why = state.why.clone().filter(|(run, _)| *run == state.shown);
+    let why = state
+        .panel
+        .why
+        .clone()
+        .filter(|(run, _)| *run == state.runs.shown);
     html! {
-        <div class="e-scroll" tabindex="0">
-            <Panel {summary} {baseline} cursor={state.cursor} tab={state.tab} log={state.log.clone()} sought={state.sought.clone()}
-                chart={None::<String>} evidence_view={state.evidence_view.clone()} stretch={state.time_range()} why={why.map(|(_, why)| why)}
-                requests={state.requests} dispatch={state.dispatcher()} />
+        <div class="c-scroll" tabindex="0">
+            <Panel {summary} {baseline} cursor={state.playback.cursor} tab={state.panel.tab} log={state.panel.log.clone()} sought={state.panel.sought.clone()}
+                chart={None::<String>} evidence_view={state.panel.evidence.clone()} stretch={state.time_range()} why={why.map(|(_, why)| why)}
+                requests={state.panel.requests} dispatch={state.dispatcher()} />
         </div>
     }
 }
@@ -128,7 +135,7 @@ fn FittedDiagram(props: &FittedDiagramProps) -> Html {
         ("height", pixels(drawn.height)),
     ];
     html! {
-        <div class="e-diagram" {tabindex} ref={node_ref}>{ scene::draw(&drawn, attributes) }</div>
+        <div class="c-diagram" {tabindex} ref={node_ref}>{ scene::draw(&drawn, attributes) }</div>
     }
 }
 
@@ -172,7 +179,7 @@ fn FittedChart(props: &FittedChartProps) -> Html {
     let charts: Vec<_> = summary.charts.iter().filter(has_values).collect();
     let chosen = charts.iter().find(|one| Some(&one.id) == wanted.as_ref());
     let Some(&shown) = chosen.or(charts.first()) else {
-        return html! { <p class="e-chart" ref={node_ref}>{ "This run has no charts." }</p> };
+        return html! { <p class="c-chart" ref={node_ref}>{ "This run has no charts." }</p> };
     };
     let mut others = props.baseline.iter().flat_map(|one| &one.summary.charts);
     let options = ChartOptions {
@@ -187,14 +194,14 @@ fn FittedChart(props: &FittedChartProps) -> Html {
     };
     let names = charts.iter().map(|one| (one.id.clone(), one.title.clone()));
     html! {
-        <div class="e-chart" data-chart={shown.id.clone()}>
-            <div class="e-legend">
+        <div class="c-chart" data-chart={shown.id.clone()}>
+            <div class="c-chart-legend">
                 { choice("Chart", &shown.id, names.collect(), &Callback::from(move |id| wanted.set(Some(id)))) }
                 { for shown.lines.iter().enumerate().map(|(index, line)| html! {
                     <span><i class={format!("swatch s{}", index % 6 + 1)} />{ &line.name }</span>
                 }) }
             </div>
-            <div class="e-plot" ref={node_ref}>
+            <div class="c-chart-plot" ref={node_ref}>
                 if width > 0.0 { { scene::draw(&chart::draw(shown, &options), Vec::new()) } }
             </div>
         </div>

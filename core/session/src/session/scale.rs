@@ -1,11 +1,17 @@
 //! Maps slider positions to round values on a linear or logarithmic scale.
 
+use std::collections::VecDeque;
+
 use netsplit_base::params::Kind;
+use netsplit_base::sort;
 
 /// A linear slider has between about 1 and 2.5 times this many steps.
 const EQUAL_STEPS: f64 = 100.0;
 
 const MAX_STEPS: f64 = 1000.0;
+
+/// The steps of a slider whose positions are all simulated.
+const COARSE_STEPS: u32 = 23;
 
 /// A slider's values in ascending order.
 #[derive(Clone, PartialEq, Debug)]
@@ -39,6 +45,73 @@ impl Scale {
         }
     }
 
+    /// About two dozen of the positions: both ends, the roundest value near each even step, and `anchors` in place of their neighbours.
+    #[must_use]
+    pub fn coarse(&self, anchors: &[f64]) -> Self {
+        let (last, ends) = (self.last(), [self.value(0), self.value(self.last())]);
+        let anchors = anchors
+            .iter()
+            .filter(|value| (ends[0]..=ends[1]).contains(value));
+        let mut values: Vec<f64> = anchors.chain(&ends).copied().collect();
+        let fixed: Vec<_> = values
+            .iter()
+            .map(|value| f64::from(self.position(*value)))
+            .collect();
+        // Equal steps of a linear scale stay equal, and its own are round already.
+        let strides = [1, 2, 4, 5, 10, 20, 40, 50].into_iter();
+        let stride = strides
+            .min_by_key(|stride| (last / stride).abs_diff(COARSE_STEPS))
+            .unwrap_or(1);
+        let is_even = !self.logarithmic || last <= COARSE_STEPS + COARSE_STEPS / 4;
+        let stride = if is_even {
+            f64::from(stride)
+        } else {
+            f64::from(last) / f64::from(COARSE_STEPS)
+        };
+        let mut from = 0;
+        for step in 0..=(f64::from(last) / stride) as u32 {
+            let to = (((f64::from(step) + 0.5) * stride).ceil() as u32).min(last);
+            let roundest = (from..to)
+                .min_by_key(|position| roughness(self.value(*position), self.round_unit(stride)));
+            let is_free = |position: &u32| {
+                fixed
+                    .iter()
+                    .all(|other| (other - f64::from(*position)).abs() >= stride / 2.0)
+            };
+            values.extend(
+                roundest
+                    .filter(is_free)
+                    .map(|position| self.value(position)),
+            );
+            from = to;
+        }
+        sort::by(&mut values, f64::total_cmp);
+        values.dedup();
+        Self {
+            values,
+            logarithmic: self.logarithmic,
+        }
+    }
+
+    /// The distance between the values of a linear scale that are `stride` positions apart.
+    fn round_unit(&self, stride: f64) -> Option<f64> {
+        (!self.logarithmic && self.last() > 2).then(|| (self.value(2) - self.value(1)) * stride)
+    }
+
+    /// All positions, so that each prefix covers the range evenly: the ends, the middle, the quarters, and so on.
+    pub fn coarse_first(&self) -> Vec<u32> {
+        let mut order = vec![0, self.last()];
+        let mut gaps = VecDeque::from([(0, self.last())]);
+        while let Some((low, high)) = gaps.pop_front() {
+            if high - low > 1 {
+                let middle = u32::midpoint(low, high);
+                order.push(middle);
+                gaps.extend([(low, middle), (middle, high)]);
+            }
+        }
+        order
+    }
+
     /// Position of the largest value; the smallest is at 0.
     pub fn last(&self) -> u32 {
         self.values.len() as u32 - 1
@@ -63,6 +136,23 @@ impl Scale {
     pub fn value(&self, position: u32) -> f64 {
         self.values[position.min(self.last()) as usize]
     }
+}
+
+/// Orders values by how round they look: multiples of `unit` first, then those with fewer digits.
+fn roughness(value: f64, unit: Option<f64>) -> usize {
+    let is_multiple = |unit: f64| (value / unit - (value / unit).round()).abs() < 1e-6;
+    let decade = libm::exp10(libm::log10(value.max(1e-12)).floor());
+    let units = [
+        unit.unwrap_or(10.0 * decade),
+        5.0 * decade,
+        decade,
+        decade / 2.0,
+        decade / 5.0,
+    ];
+    units
+        .into_iter()
+        .take_while(|unit| !is_multiple(*unit))
+        .count()
 }
 
 /// Multiples of a round step.
@@ -155,6 +245,39 @@ mod tests {
         assert_eq!(scale.value(scale.last()), 0.2);
         assert_eq!(scale.value(scale.position(0.02)), 0.02);
         assert!(scale.last() > 100 && scale.last() < 150);
+    }
+
+    fn values(scale: &Scale) -> Vec<f64> {
+        (0..=scale.last())
+            .map(|position| scale.value(position))
+            .collect()
+    }
+
+    #[test]
+    fn a_coarse_scale_has_about_two_dozen_round_values_and_its_anchors() {
+        let loss = Scale::new(Kind::Share, (0.0, 0.5), false, None).coarse(&[0.03]);
+        assert_eq!(values(&loss)[..5], [0.0, 0.02, 0.03, 0.04, 0.06]);
+        let attempts = Scale::new(Kind::Count, (1.0, 5.0), false, None).coarse(&[2.0, 9.0]);
+        assert_eq!(values(&attempts), [1.0, 2.0, 3.0, 4.0, 5.0]);
+        for (range, is_logarithmic, anchor) in [
+            ((0.0001, 0.035), true, 0.001),
+            ((10.0, 600.0), false, 137.0),
+            ((0.001, 3600.0), true, 0.25),
+        ] {
+            let all =
+                values(&Scale::new(Kind::Time, range, is_logarithmic, None).coarse(&[anchor]));
+            assert!(
+                (18..=32).contains(&all.len()) && all.contains(&anchor),
+                "{all:?}"
+            );
+            assert_eq!((all[0], all[all.len() - 1]), range);
+        }
+    }
+
+    #[test]
+    fn coarse_positions_come_first() {
+        let scale = Scale::new(Kind::Count, (1.0, 9.0), false, None);
+        assert_eq!(scale.coarse_first(), [0, 8, 4, 2, 6, 1, 3, 5, 7]);
     }
 
     #[test]

@@ -1,0 +1,11 @@
+//! Items that only other Netsplit crates need. They are no API, and any release may change them.
+
+pub use crate::session::calm::{
+    all_controls, default_controls, default_metrics, is_slider, named_controls, opening_controls,
+    question, scene_range,
+};
+pub use crate::session::checks::{Check, checks, outcome_word};
+pub use crate::session::curves::{Curve, DefaultCurves, Point, coarse_scale};
+pub use crate::session::explainer::Comparison;
+pub use crate::session::moves::{Move, PageSession, Update};
+pub use crate::session::scale::Scale;

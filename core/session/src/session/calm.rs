@@ -1,0 +1,137 @@
+//! What the calm view shows of a design, unless its link decides: the controls, the metrics and the time range that loops.
+
+use netsplit_base::summary::{Metric, Summary};
+use netsplit_model::scenario::{ControlState, Editor, StandardSlider};
+
+use super::{Design, SpeedProfile};
+
+/// The sliders for latency and failures fill the list of controls up to this length.
+const CONTROLS: usize = 3;
+
+const METRICS: usize = 2;
+
+/// Seconds of playback before the cause and after the consequence.
+const MARGINS: (f64, f64) = (1.0, 4.0);
+
+/// A cause or consequence is at most this fraction of the run away from the key moment.
+const REACH: f64 = 0.3;
+
+/// The scenario's `question`; empty if it has none.
+pub fn question(design: &Design) -> &str {
+    &design.question
+}
+
+/// True for a control that is edited with a slider.
+pub fn is_slider(control: &ControlState) -> bool {
+    matches!(control.editor, Editor::Slider { .. })
+}
+
+/// The scenario's controls, then the standard sliders that none of them replaces.
+pub fn all_controls(design: &Design) -> Vec<&ControlState> {
+    let mut all: Vec<_> = design.controls.iter().collect();
+    for control in &design.standard {
+        if all.iter().all(|one| one.name != control.name) {
+            all.push(control);
+        }
+    }
+    all
+}
+
+/// Controls by name, each once. `global.latency` names the scenario's own slider where that replaces the standard one.
+pub fn named_controls<'a>(design: &'a Design, names: &[String]) -> Vec<&'a ControlState> {
+    let mut found = Vec::new();
+    for name in names {
+        let slot = name.strip_prefix("global.");
+        let is_named = |one: &&ControlState| {
+            one.name == *name || one.standard.is_some_and(|own| Some(own.word()) == slot)
+        };
+        let control = all_controls(design).into_iter().find(is_named);
+        found.extend(control.filter(|one| !found.contains(one)));
+    }
+    found
+}
+
+/// The controls that the story names, or else the scenario's first `count`.
+pub fn opening_controls(design: &Design, count: usize) -> Vec<&ControlState> {
+    let named = named_controls(design, &design.outline.embed_controls);
+    if named.is_empty() {
+        design.controls.iter().take(count).collect()
+    } else {
+        named
+    }
+}
+
+/// Adds the sliders for latency and packet loss to fewer than three controls. The error rate stands in for one that is there already.
+pub fn default_controls<'a>(
+    design: &'a Design,
+    mut own: Vec<&'a ControlState>,
+) -> Vec<&'a ControlState> {
+    if own.len() >= CONTROLS {
+        return own;
+    }
+    for slot in [
+        StandardSlider::Latency,
+        StandardSlider::Loss,
+        StandardSlider::Errors,
+    ] {
+        let has_room = slot != StandardSlider::Errors || own.len() < CONTROLS;
+        let slider = design
+            .standard
+            .iter()
+            .find(|one| one.standard == Some(slot));
+        let slider =
+            slider.filter(|slider| has_room && own.iter().all(|one| one.name != slider.name));
+        own.extend(slider);
+    }
+    own
+}
+
+/// Two metrics: those of `preferred` that the run has, then any with a value.
+pub fn default_metrics<'a>(summary: &'a Summary, preferred: &[String]) -> Vec<&'a Metric> {
+    let preferred = preferred
+        .iter()
+        .map(String::as_str)
+        .chain(["availability", "p99"]);
+    let measured = summary.metrics.iter().filter(|one| one.value.is_some());
+    let mut shown: Vec<&Metric> = Vec::new();
+    for metric in preferred
+        .filter_map(|id| summary.metric(id))
+        .chain(measured)
+    {
+        if shown.len() < METRICS && shown.iter().all(|one| one.id != metric.id) {
+            shown.push(metric);
+        }
+    }
+    shown
+}
+
+/// The time range that shows the moment `key` from just before its cause to its consequence, in seconds.
+///
+/// Causes and consequences are the story's cues and the starts of faults, so the range does not depend on the results.
+pub fn scene_range(design: &Design, key: f64) -> (f64, f64) {
+    let (outline, profile) = (&design.outline, SpeedProfile::of(&design.outline));
+    let speed = SpeedProfile::default_speed(outline.duration);
+    let events = || {
+        let all = outline
+            .cues
+            .iter()
+            .map(|(at, _)| at)
+            .chain(&design.fault_starts)
+            .copied();
+        all.filter(|at| (at - key).abs() <= REACH * outline.duration)
+    };
+    let cause = events()
+        .filter(|at| *at <= key)
+        .reduce(f64::max)
+        .unwrap_or(key);
+    let consequence = events().filter(|at| *at > key).reduce(f64::min);
+    let to = match consequence {
+        Some(at) => profile.advance(at, MARGINS.1 / 2.0 * speed),
+        None => key,
+    };
+    let to = to
+        .max(profile.advance(key, MARGINS.1 * speed))
+        .min(outline.duration);
+    let from = cause.min(to - MARGINS.1 * speed) - MARGINS.0 * speed;
+    (from.max(0.0), to)
+}

@@ -1,0 +1,86 @@
+//! The SLOs and verdicts of a run in one list, with the names that readers see.
+
+use netsplit_base::summary::{Evidence, Holds, Summary};
+
+/// Verdicts that test the simulator, not the design.
+const SELF_CHECKS: [&str; 2] = ["conservation", "littles-law"];
+
+/// An SLO or a verdict.
+#[derive(Clone, Debug)]
+pub struct Check<'a> {
+    /// The text of the SLO, or the id of the verdict.
+    pub id: &'a str,
+    /// True if the scenario lists it as an SLO.
+    pub is_slo: bool,
+    /// The name of its verdict, or its bound: `Latency p99 ≤ 250ms`.
+    pub name: String,
+    /// The outcome.
+    pub holds: Holds,
+    /// The reason for the outcome.
+    pub says: &'a str,
+    /// The violation, if the verdict has found one.
+    pub evidence: Option<&'a Evidence>,
+}
+
+/// The SLOs, then the other verdicts. A self-check is listed only if it fails, or leaves an SLO inconclusive.
+pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
+    let mut all = Vec::new();
+    for slo in &summary.objectives {
+        let verdict = summary.verdict(&slo.want);
+        all.push(Check {
+            id: &slo.want,
+            is_slo: true,
+            name: verdict.map_or_else(|| bound_name(&slo.want, summary), |own| own.name.clone()),
+            holds: slo.holds,
+            says: &slo.says,
+            evidence: verdict.and_then(|own| own.evidence.as_ref()),
+        });
+    }
+    for verdict in &summary.verdicts {
+        if all.iter().all(|slo| slo.id != verdict.id) {
+            all.push(Check {
+                id: &verdict.id,
+                is_slo: false,
+                name: verdict.name.clone(),
+                holds: verdict.holds,
+                says: &verdict.says,
+                evidence: verdict.evidence.as_ref(),
+            });
+        }
+    }
+    all.retain(|check| {
+        !SELF_CHECKS.contains(&check.id)
+            || check.holds == Holds::No
+            || check.is_slo && check.holds == Holds::Undecided
+    });
+    all
+}
+
+impl Check<'_> {
+    /// The id of the metric that an SLO bounds; the id of a verdict.
+    pub fn subject(&self) -> &str {
+        split(self.id).0
+    }
+}
+
+/// The metric and the bound of an SLO.
+fn split(want: &str) -> (&str, &str) {
+    let (id, bound) = want.split_at(want.find(['<', '>', '=']).unwrap_or(want.len()));
+    (id.trim(), bound)
+}
+
+fn bound_name(want: &str, summary: &Summary) -> String {
+    let (id, bound) = split(want);
+    let name = summary.metric(id).map_or(id, |metric| &metric.name);
+    let bound = bound.replace(">=", "\u{2265}").replace("<=", "\u{2264}");
+    format!("{name} {bound}").trim_end().to_owned()
+}
+
+/// The word for an outcome.
+pub fn outcome_word(holds: Holds) -> &'static str {
+    match holds {
+        Holds::Yes => "passed",
+        Holds::No => "failed",
+        Holds::Undecided => "inconclusive",
+    }
+}

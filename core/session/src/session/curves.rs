@@ -1,0 +1,143 @@
+//! The results along a slider: one run for each of about two dozen positions.
+
+use netsplit_analysis::experiment;
+use netsplit_base::params::{Issues, Kind};
+use netsplit_base::summary::{Holds, Summary};
+use netsplit_model::link::DEFAULT_SEED;
+use netsplit_model::scenario::{ControlState, Document, Editor};
+use serde::{Deserialize, Serialize};
+
+use super::calm::{default_controls, default_metrics, opening_controls};
+use super::checks::checks;
+use super::scale::Scale;
+use super::{Design, Intention};
+
+/// The results of the run at one position.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Point {
+    /// The values by metric id. A metric that was not kept is missing, and one that the run could not measure is `None`.
+    pub metrics: Vec<(String, Option<f64>)>,
+    /// The names of the checks that fail.
+    pub failed: Vec<String>,
+    /// True if the run has checks, and all of them pass.
+    pub passes: bool,
+}
+
+impl Point {
+    /// Reduces the results of a run.
+    pub fn of(summary: &Summary) -> Self {
+        let checks = checks(summary);
+        let failed = checks.iter().filter(|check| check.holds == Holds::No);
+        Self {
+            metrics: summary
+                .metrics
+                .iter()
+                .map(|metric| (metric.id.clone(), metric.value))
+                .collect(),
+            failed: failed.map(|check| check.name.clone()).collect(),
+            passes: summary.truncated.is_none()
+                && !checks.is_empty()
+                && checks.iter().all(|check| check.holds == Holds::Yes),
+        }
+    }
+
+    /// The entry of a metric.
+    pub fn metric(&self, id: &str) -> Option<&Option<f64>> {
+        self.metrics
+            .iter()
+            .find(|(own, _)| own == id)
+            .map(|(_, value)| value)
+    }
+}
+
+/// The known points of one slider, with all other settings fixed.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Curve {
+    /// The name of the control.
+    pub control: String,
+    /// The points by the text of their value, in no order.
+    pub points: Vec<(String, Point)>,
+}
+
+impl Curve {
+    /// The point for a value.
+    pub fn at(&self, text: &str) -> Option<&Point> {
+        self.points
+            .iter()
+            .find(|(own, _)| own == text)
+            .map(|(_, point)| point)
+    }
+}
+
+/// The kind and the positions of a slider in the calm view. They include its default and the values that steps ask for.
+pub fn coarse_scale(design: &Design, control: &ControlState) -> Option<(Kind, Scale)> {
+    let Editor::Slider {
+        kind,
+        min,
+        max,
+        logarithmic,
+        step,
+        ..
+    } = control.editor
+    else {
+        return None;
+    };
+    let asked = design
+        .try_settings()
+        .iter()
+        .filter(|setting| setting.name == control.name);
+    let texts = asked
+        .map(|setting| &setting.value)
+        .chain([&control.original]);
+    let anchors: Vec<_> = texts.filter_map(|text| kind.parse(text).ok()).collect();
+    Some((
+        kind,
+        Scale::new(kind, (min, max), logarithmic, step).coarse(&anchors),
+    ))
+}
+
+/// The curves that a lab opens with. They are computed when the site is built.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct DefaultCurves {
+    /// The number of events of the default run. The page compares it with its own, in case a cache has served another release.
+    pub events: u64,
+    /// One curve for each slider.
+    pub curves: Vec<Curve>,
+}
+
+impl DefaultCurves {
+    /// Runs every position of the lab's opening sliders, and keeps the metrics that its opening shows.
+    ///
+    /// # Errors
+    /// If the lab is invalid. A position that is invalid has no point.
+    pub fn of(document: &Document) -> Result<Self, Issues> {
+        let design = Design::of(document, document.text(), document)?;
+        let summary = experiment::run(document, DEFAULT_SEED)?.summary;
+        let shown = default_metrics(&summary, &design.outline.tiles);
+        let point = |name: &String, text: String| {
+            let changed = Intention::Set(name.clone(), text.clone())
+                .apply_to(document)
+                .ok()?;
+            let mut point = Point::of(&experiment::run(&changed, DEFAULT_SEED).ok()?.summary);
+            point
+                .metrics
+                .retain(|(id, _)| shown.iter().any(|metric| metric.id == *id));
+            Some((text, point))
+        };
+        let curve = |control: &ControlState| {
+            let (kind, scale) = coarse_scale(&design, control)?;
+            let texts = (0..=scale.last()).map(|position| kind.print(scale.value(position)));
+            Some(Curve {
+                control: control.name.clone(),
+                points: texts
+                    .filter_map(|text| point(&control.name, text))
+                    .collect(),
+            })
+        };
+        let controls = default_controls(&design, opening_controls(&design, 1));
+        Ok(Self {
+            events: summary.events,
+            curves: controls.into_iter().filter_map(curve).collect(),
+        })
+    }
+}

@@ -1,0 +1,176 @@
+//! The part of the protocol that only Netsplit's own page uses: moves, points of curves and explanations of changes.
+
+use netsplit_analysis::internal::Change;
+use netsplit_base::time::Span;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::cache::Match;
+use super::curves::Point;
+use super::explainer::Comparison;
+use super::job::RunKey;
+use super::{Amended, Design, Hint, Intention, Reading, Response, Session};
+
+/// Milliseconds of work on a slider's run after which the page may move on: with a picture of that run, and without one.
+const PATIENCE: (f64, f64) = (500.0, 1000.0);
+
+/// An edit and its run in one request.
+///
+/// The page sends one move at a time, and the next when it has the edited scenario. For a slider, that scenario arrives together with
+/// the result, so a fast drag skips positions instead of cancelling every run.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Move {
+    /// The edit, a [`Reading::Amend`].
+    pub edit: Reading,
+    /// The text of the page's scenario. An edit that results in it starts no run.
+    pub current: String,
+    /// The number of the new run.
+    pub run: u32,
+    /// The time of the picture that comes with the result, in seconds.
+    pub at: f64,
+    /// True if a cached result may come with the picture of another time or figure.
+    pub takes_any_picture: bool,
+    /// The ratio of the measurement window to run, for a scenario that is too heavy to follow a drag.
+    pub preview: Option<f64>,
+}
+
+impl Move {
+    /// The scenario that this move runs, given the result of its edit.
+    pub fn design_to_run<'a>(&self, amended: &'a Amended) -> Option<&'a Design> {
+        match amended {
+            Amended::Changed(design) | Amended::Edited { design, .. }
+                if design.text() != self.current =>
+            {
+                Some(design)
+            }
+            _ => None,
+        }
+    }
+}
+
+/// A message that the worker sends when its background work has a result.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub enum Update {
+    /// The results at a slider position.
+    Point {
+        /// The run whose hint has asked for it.
+        run: u32,
+        /// The name of the control.
+        control: String,
+        /// The value of the control.
+        text: String,
+        /// The results.
+        point: Point,
+    },
+    /// The answer to the [`Comparison`] with this id.
+    Explained((u32, u32), Change),
+}
+
+/// The methods of a session that are no API.
+pub trait PageSession {
+    /// Applies an edit and starts its run.
+    fn make_move(&mut self, request: &Move);
+    /// Lets the page move on if a slider's run has taken `elapsed` milliseconds, and that is too long.
+    fn pace(&mut self, elapsed: f64);
+    /// Like [`Session::hint`]. Each change also yields an [`Update::Point`] that names this run.
+    fn hint_curves(&mut self, hint: Hint, run: u32);
+    /// Starts to explain a change.
+    fn compare(&mut self, comparison: Comparison);
+    /// The next update that is ready.
+    fn next_update(&mut self) -> Option<Update>;
+}
+
+impl PageSession for Session {
+    fn make_move(&mut self, request: &Move) {
+        let answer = request.edit.answer(&self.documents);
+        let (
+            Reading::Amend {
+                intention, seed, ..
+            },
+            Response::Amended(amended),
+        ) = (&request.edit, &answer)
+        else {
+            return self.ready.push_back(answer.into());
+        };
+        let Some(design) = request.design_to_run(amended) else {
+            return self.prepare_next_run(&request.edit, answer);
+        };
+        let preview = request
+            .preview
+            .and_then(|ratio| shortened(design.text(), design.outline.duration, ratio));
+        let key = RunKey::new(
+            *seed,
+            preview.unwrap_or_else(|| design.text().to_owned()),
+            &self.documents,
+        );
+        let sent = self.ready.len();
+        self.start(
+            request.run,
+            key,
+            request.at,
+            if request.takes_any_picture {
+                Match::AnyView
+            } else {
+                Match::SameView
+            },
+        );
+        match self
+            .running
+            .as_mut()
+            .filter(|running| running.run == request.run && matches!(intention, Intention::Set(..)))
+        {
+            Some(running) => running.held = Some(answer),
+            None => self.ready.insert(sent, answer.into()),
+        }
+    }
+
+    fn pace(&mut self, elapsed: f64) {
+        if let Some(running) = &mut self.running
+            && elapsed
+                > if running.owes_early_frame {
+                    PATIENCE.1
+                } else {
+                    PATIENCE.0
+                }
+        {
+            self.ready.extend(running.held.take().map(Into::into));
+        }
+    }
+
+    fn hint_curves(&mut self, hint: Hint, run: u32) {
+        self.hint(hint);
+        self.prefetcher.report_points(run);
+    }
+
+    fn compare(&mut self, comparison: Comparison) {
+        self.explainer.ask(comparison, &self.documents);
+    }
+
+    fn next_update(&mut self) -> Option<Update> {
+        self.updates.pop_front()
+    }
+}
+
+/// The scenario with `ratio` of its measurement window.
+fn shortened(text: &str, duration: f64, ratio: f64) -> Option<String> {
+    let mut scenario: Value = serde_json::from_str(text).ok()?;
+    let seconds = |key: &str, default: f64| match scenario.get(key) {
+        Some(value) => Some(value.as_str()?.parse::<Span>().ok()?.as_secs()),
+        None => Some(default),
+    };
+    let unmeasured = seconds("warm_up", 0.0)? + seconds("cool_down", 1.0)?;
+    let duration = unmeasured + (duration - unmeasured) * ratio;
+    scenario["duration"] = format!("{}ms", (duration * 1e3).ceil()).into();
+    Some(scenario.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_measurement_window_shrinks() {
+        let preview = shortened(r#"{"duration":"43s","warm_up":"2s"}"#, 43.0, 0.25).unwrap();
+        assert!(preview.contains(r#""duration":"13000ms""#), "{preview}");
+    }
+}

@@ -1,0 +1,41 @@
+//! The curves that each lab opens with.
+
+use std::path::Path;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::{env, thread};
+
+use netsplit_core::internal::DefaultCurves;
+use netsplit_core::presets::{self, Preset};
+
+/// Writes `ID.curves.json` for each lab. They take 5,000 runs, so other builds than the release compute only those of the first lab.
+pub(crate) fn write(folder: &Path) -> Result<(), String> {
+    let is_release = env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
+    let write_one = |index: usize, lab: &Preset| {
+        let curves = if is_release || index == 0 {
+            DefaultCurves::of(&lab.document())
+        } else {
+            Ok(DefaultCurves::default())
+        };
+        let curves = curves.map_err(|issues| format!("{}: {issues}", lab.id))?;
+        crate::save(
+            &folder.join(format!("{}.curves.json", lab.id)),
+            crate::json(&curves)?,
+        )
+    };
+    let (labs, next) = (presets::all(), AtomicUsize::new(0));
+    let work = || {
+        let indices = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
+        indices
+            .map_while(|index| Some((index, labs.get(index)?)))
+            .try_for_each(|(index, lab)| write_one(index, lab))
+    };
+    thread::scope(|scope| {
+        let threads: Vec<_> = (0..thread::available_parallelism().map_or(1, usize::from))
+            .map(|_| scope.spawn(work))
+            .collect();
+        threads.into_iter().try_for_each(|own| {
+            own.join()
+                .map_err(|_| "a run of a curve panicked".to_owned())?
+        })
+    })
+}

@@ -1,0 +1,89 @@
+//! The controls of the calm view, and the curves that a lab brings along.
+
+use js_sys::futures::spawn_local;
+use netsplit_base::summary::Metric;
+use netsplit_model::scenario::{ControlState, Editor};
+use netsplit_session::internal::{Curve, coarse_scale};
+use netsplit_session::session::Design;
+use yew::prelude::*;
+
+use super::curve::{self, Samples};
+use crate::browser::address;
+use crate::controls::field::Control;
+use crate::lesson::loading;
+use crate::store::target::Target;
+use crate::store::{Action, Dispatch, FieldInput, Handle};
+use crate::ui::lock;
+use crate::ui::shared::Shared;
+
+pub(super) fn draw(state: &Handle) -> Html {
+    html! {
+        <Controls controls={state.shown_controls()} original={state.original.clone()} entries={state.edits.entries.clone()} target={state.target()}
+            curves={[state.sliders.curves.clone(), state.sliders.ghosts.clone()]} metric={state.shown_metrics().first().copied().cloned()}
+            dispatch={state.dispatcher()} />
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct ControlsProps {
+    controls: Vec<ControlState>,
+    original: Shared<Design>,
+    entries: Shared<Vec<FieldInput>>,
+    target: Option<Target>,
+    /// The current curves and their ghosts.
+    curves: [Shared<Vec<Curve>>; 2],
+    /// The headline metric.
+    metric: Option<Metric>,
+    dispatch: Dispatch,
+}
+
+#[component]
+fn Controls(props: &ControlsProps) -> Html {
+    let mut is_first = true;
+    let fields = props.controls.iter().map(|control| {
+        let curve = coarse_scale(&props.original, control).map(|(kind, scale)| {
+            let samples = |curves: &'_ [Curve]| curves.iter().position(|curve| curve.control == control.name);
+            let [now, ghost] = props.curves.each_ref().map(|curves| Samples::of(samples(curves).map(|index| &curves[index]), kind, &scale));
+            let position = match control.editor {
+                Editor::Slider { magnitude: Some(value), .. } => scale.position(value),
+                _ => scale.last(),
+            };
+            let drawn = curve::draw(&now, &ghost, props.metric.as_ref(), position, std::mem::take(&mut is_first));
+            (scale, drawn)
+        });
+        let target = props.target.as_ref().and_then(|target| target.value_of(control));
+        let field = html! {
+            <Control control={control.clone()} entry={FieldInput::find(&props.entries, &control.name)} {target} {curve} dispatch={props.dispatch.clone()} />
+        };
+        html! { <div key={control.name.clone()}>{ lock::guard(&props.original, &control.name, field) }</div> }
+    });
+    let fields: Vec<_> = fields.collect();
+    html! { if !fields.is_empty() { <section class="controls c-controls" aria-label="Controls">{ for fields }</section> } }
+}
+
+/// Fetches the curves of a lab whenever its default run is shown. Without them, the worker computes the curves after the first action.
+#[hook]
+pub(crate) fn use_default_curves(state: &Handle) {
+    let (lab, dispatch) = (
+        state.unchanged_lab().filter(|_| state.view.is_calm),
+        state.dispatcher(),
+    );
+    use_effect_with(lab.map(str::to_owned), move |lab| {
+        // A downloaded file has no site.
+        if let Some((lab, home)) = lab
+            .clone()
+            .zip(Some(address::base()).filter(|home| !home.is_empty()))
+        {
+            spawn_local(async move {
+                let text = loading::read(&format!("{home}labs/{lab}.curves.json")).await;
+                if let Some(curves) = text
+                    .ok()
+                    .flatten()
+                    .and_then(|text| serde_json::from_str(&text).ok())
+                {
+                    dispatch.dispatch(Action::Curves(lab, curves));
+                }
+            });
+        }
+    });
+}

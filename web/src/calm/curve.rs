@@ -1,0 +1,238 @@
+//! The curve behind a slider: the headline metric at each position, and where a check fails.
+
+use netsplit_base::params::Kind;
+use netsplit_base::summary::Metric;
+use netsplit_session::internal::{Curve, Point, Scale};
+use yew::prelude::*;
+
+use super::plot::{self, Range, Series};
+
+/// The positions of a slider that have been run, in ascending order.
+pub(super) struct Samples<'a> {
+    points: Vec<(u32, &'a str, &'a Point)>,
+    last: u32,
+}
+
+/// A place where a check begins or ceases to fail.
+#[derive(PartialEq, Debug)]
+struct Cliff<'a> {
+    check: &'a str,
+    /// The failing position beside it, and its value.
+    position: u32,
+    text: &'a str,
+    /// `from`, `up to` or `at`: the first two only if the check fails at every position beyond.
+    extent: &'static str,
+}
+
+impl<'a> Samples<'a> {
+    pub(super) fn of(curve: Option<&'a Curve>, kind: Kind, scale: &Scale) -> Self {
+        let point = |position| {
+            let text = kind.print(scale.value(position));
+            let (text, point) = curve?.points.iter().find(|(own, _)| *own == text)?;
+            Some((position, text.as_str(), point))
+        };
+        Self {
+            points: (0..=scale.last()).filter_map(point).collect(),
+            last: scale.last(),
+        }
+    }
+
+    fn x(&self, position: f64) -> f64 {
+        position / f64::from(self.last.max(1))
+    }
+
+    fn series(&self, metric: &Metric) -> Series {
+        let values = self.points.iter().filter_map(|(position, _, point)| {
+            Some((
+                self.x((*position).into()),
+                point.metric(&metric.id)?.unwrap_or(f64::NAN),
+            ))
+        });
+        values.collect()
+    }
+
+    fn cliffs(&self) -> Vec<Cliff<'a>> {
+        let mut all = Vec::new();
+        for (index, &(position, text, point)) in self.points.iter().enumerate() {
+            let (below, above) = (&self.points[..index], &self.points[index + 1..]);
+            for check in &point.failed {
+                let fails = |other: &(u32, &str, &Point)| other.2.failed.contains(check);
+                let sides = [
+                    (below.last(), above, "from"),
+                    (above.first(), below, "up to"),
+                ];
+                for (_, beyond, extent) in sides
+                    .into_iter()
+                    .filter(|(neighbour, ..)| neighbour.is_some_and(|other| !fails(other)))
+                {
+                    let is_lasting = !beyond.is_empty() && beyond.iter().all(fails);
+                    all.push(Cliff {
+                        check,
+                        position,
+                        text,
+                        extent: if is_lasting { extent } else { "at" },
+                    });
+                }
+            }
+        }
+        all
+    }
+
+    /// The stretches of the track on which all checks pass, or one fails. Positions without a result stay neutral.
+    fn track(&self) -> Html {
+        let tone = |point: &Point| {
+            if point.passes {
+                "c-passes"
+            } else if point.failed.is_empty() {
+                ""
+            } else {
+                "c-fails"
+            }
+        };
+        let stretches = self
+            .points
+            .chunk_by(|one, next| one.0 + 1 == next.0 && tone(one.2) == tone(next.2));
+        let stretch = |own: &[(u32, &str, &Point)]| {
+            let (from, to) = (
+                f64::from(own[0].0) - 0.5,
+                f64::from(own[own.len() - 1].0) + 0.5,
+            );
+            html! { <i class={tone(own[0].2)} style={plot::between(self.x(from), self.x(to))} /> }
+        };
+        stretches.map(stretch).collect()
+    }
+
+    /// The values at both ends and in the middle, as a sentence.
+    fn describe(&self, metric: &Metric) -> String {
+        let count = self.points.len();
+        let chosen = self
+            .points
+            .iter()
+            .enumerate()
+            .filter(|(index, _)| [0, count / 2, count - 1].contains(index));
+        let values = chosen.filter_map(|(_, (_, text, point))| {
+            Some(format!(
+                "{} at {text}",
+                metric.unit.print((*point.metric(&metric.id)?)?)
+            ))
+        });
+        let values: Vec<_> = values.collect();
+        if values.is_empty() {
+            String::new()
+        } else {
+            format!("{}: {}.", metric.name, values.join(", "))
+        }
+    }
+}
+
+/// The note on the cliff nearest to `position`, and its place on the track.
+fn note(now: &Samples<'_>, ghost: &Samples<'_>, position: u32) -> Option<(String, Option<f64>)> {
+    let Some(cliff) = now
+        .cliffs()
+        .into_iter()
+        .min_by_key(|cliff| cliff.position.abs_diff(position))
+    else {
+        let always_fails = now.points.len() > now.last as usize
+            && now
+                .points
+                .iter()
+                .all(|(.., point)| !point.failed.is_empty());
+        return always_fails.then(|| ("Fails at every value".to_owned(), None));
+    };
+    let mut before = ghost.cliffs().into_iter();
+    let before = before.find(|other| {
+        other.check == cliff.check && other.extent == cliff.extent && cliff.extent != "at"
+    });
+    let was = before
+        .filter(|other| other.text != cliff.text)
+        .map_or_else(String::new, |other| format!(" (was {})", other.text));
+    Some((
+        format!("{} fails {} {}{was}", cliff.check, cliff.extent, cliff.text),
+        Some(now.x(cliff.position.into())),
+    ))
+}
+
+/// The plot, the track and the note of a slider at `position`. `is_named` labels the plot with its metric.
+pub(super) fn draw(
+    now: &Samples<'_>,
+    ghost: &Samples<'_>,
+    metric: Option<&Metric>,
+    position: u32,
+    is_named: bool,
+) -> Html {
+    let plot = metric.map(|metric| {
+        let (own, earlier) = (now.series(metric), ghost.series(metric));
+        let range = Range::over(metric.unit, metric.better, [&own, &earlier]);
+        html! {
+            <>
+                { plot::draw(&own, &earlier, range) }
+                if is_named && !own.is_empty() { <span class="c-legend" aria-hidden="true">{ &metric.name }</span> }
+                <span class="unseen">{ now.describe(metric) }</span>
+            </>
+        }
+    });
+    let note = note(now, ghost, position);
+    html! {
+        <div class="c-curve" data-points={now.points.len().to_string()}>
+            { plot.unwrap_or_default() }
+            <div class="c-track">
+                { now.track() }
+                if let Some((_, Some(at))) = note { <b style={format!("--at:{at:.4}")} /> }
+            </div>
+            if let Some((text, _)) = note { <p class="c-note" title={text.clone()}>{ text }</p> }
+        </div>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A curve over the values from 1, which fails where the pattern has an `x` and is unknown where it has a `?`.
+    fn curve(pattern: &str) -> Curve {
+        let point = |(index, letter): (usize, char)| {
+            let failed = (letter == 'x')
+                .then(|| "SLO".to_owned())
+                .into_iter()
+                .collect();
+            (letter != '?').then(|| {
+                (
+                    (index + 1).to_string(),
+                    Point {
+                        failed,
+                        ..Point::default()
+                    },
+                )
+            })
+        };
+        Curve {
+            control: String::new(),
+            points: pattern.chars().enumerate().filter_map(point).collect(),
+        }
+    }
+
+    fn noted(now: &str, ghost: &str, position: u32) -> Option<String> {
+        let scale = Scale::new(Kind::Count, (1.0, 5.0), false, None);
+        let curves = [now, ghost].map(curve);
+        let [now, ghost] = curves
+            .each_ref()
+            .map(|curve| Samples::of(Some(curve), Kind::Count, &scale));
+        note(&now, &ghost, position).map(|(text, _)| text)
+    }
+
+    #[test]
+    fn a_note_claims_only_what_has_been_run() {
+        assert_eq!(
+            noted("..xxx", "...xx", 0).unwrap(),
+            "SLO fails from 3 (was 4)"
+        );
+        assert_eq!(noted("xx...", "", 4).unwrap(), "SLO fails up to 2");
+        assert_eq!(noted(".x.xx", "", 0).unwrap(), "SLO fails at 2");
+        assert_eq!(noted(".x.xx", "", 4).unwrap(), "SLO fails from 4");
+        assert_eq!(noted("xxxxx", "", 0).unwrap(), "Fails at every value");
+        assert_eq!(
+            [noted("x?x?x", "", 0), noted(".....", "..xxx", 0)],
+            [None, None]
+        );
+    }
+}

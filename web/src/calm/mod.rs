@@ -1,0 +1,98 @@
+//! The calm view, in which labs, shared links and embeds open: a step, the figure, two numbers, one sentence, a timeline and about
+//! three controls.
+
+pub(crate) mod controls;
+mod curve;
+mod plot;
+mod results;
+mod stage;
+mod state;
+mod timeline;
+
+use netsplit_session::internal::question;
+use netsplit_session::session::WELCOME;
+use yew::prelude::*;
+
+use crate::evidence::notices::{STALE, preview_notice};
+use crate::lesson::banner;
+use crate::lesson::steps;
+use crate::playback::comparison::Differences;
+use crate::store::{Handle, State};
+use crate::ui::first_paint::PaintStage;
+use crate::ui::shared::Shared;
+
+/// The view below `lead`, which is the step, or what an embed has in its place.
+pub(crate) fn draw(state: &Handle, lead: Html, paint_stage: PaintStage) -> Html {
+    html! {
+        <main class="calm" aria-busy={state.is_pending().then_some("true")}>
+            { lead }
+            <div class="c-card">
+                { results::draw(state) }
+                <div class="c-alerts">{ banner::draw(state) }{ errors(state) }{ preview_notice(state) }</div>
+                { stage::draw(state, paint_stage) }
+                { timeline::draw(state) }
+            </div>
+            if let Some(baseline) = &state.comparison.baseline {
+                <Differences baseline={baseline.clone()} design={state.design().clone()} seed={state.seed()}
+                    names={state.comparison.names.clone()} dispatch={state.dispatcher()} />
+            }
+            { controls::draw(state) }
+        </main>
+    }
+}
+
+/// The step of the page, with the title above it. A question says what the second half of a lab's title would.
+pub(crate) fn step(state: &Handle) -> Html {
+    let title = state.outline.title.as_str();
+    let is_welcome = state.try_index().is_none() && state.position().prepared.is_some();
+    let cut = title
+        .find(':')
+        .filter(|_| !question(state.design()).is_empty())
+        .unwrap_or(title.len());
+    let heading = if is_welcome {
+        html! { <h1>{ WELCOME }</h1> }
+    } else {
+        html! { <h1>{ &title[..cut] }<span class="unseen">{ &title[cut..] }</span></h1> }
+    };
+    steps::draw(state, &Shared::default(), heading)
+}
+
+/// Invalid settings, a truncated run, and unknown metrics in the link.
+fn errors(state: &State) -> Html {
+    let mut lines: Vec<_> = state
+        .errors
+        .issues
+        .0
+        .iter()
+        .map(ToString::to_string)
+        .collect();
+    if !lines.is_empty() {
+        let heading = match state.summary {
+            Some(_) => STALE,
+            None => "This scenario is invalid.",
+        };
+        lines.insert(0, heading.to_owned());
+    }
+    // An attribute can set a control that is not shown.
+    let shown = state.shown_controls();
+    for entry in state.edits.entries.iter() {
+        if let Some(problem) = &entry.problem
+            && shown.iter().all(|control| control.name != entry.name)
+        {
+            lines.push(format!("{}: {problem}", entry.name));
+        }
+    }
+    if let Some(summary) = &state.summary {
+        lines.extend(summary.truncated.clone());
+        for id in state.view.options.tiles.iter().flatten() {
+            if summary.metric(id).is_none() {
+                lines.push(format!("This run has no metric \"{id}\"."));
+            }
+        }
+    }
+    html! {
+        if !lines.is_empty() {
+            <div class="c-errors" role="alert">{ for lines.iter().map(|line| html! { <p>{ line }</p> }) }</div>
+        }
+    }
+}

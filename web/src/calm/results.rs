@@ -1,0 +1,171 @@
+//! The numbers of the calm view, its sentence, and the outcome of all checks in one line.
+
+use netsplit_base::summary::{Holds, Summary};
+use netsplit_base::time::Span;
+use netsplit_model::scenario::Editor;
+use netsplit_session::internal::{Check, Point, checks, outcome_word};
+use yew::prelude::*;
+
+use crate::evidence::change;
+use crate::evidence::tiles::old_and_new;
+use crate::store::target::Target;
+use crate::store::{State, Tab};
+use crate::ui::icon::Icon;
+
+pub(super) fn draw(state: &State) -> Html {
+    let Some(summary) = &state.summary else {
+        return html! { <section class="c-results" /> };
+    };
+    let baseline = state
+        .comparison
+        .baseline
+        .as_ref()
+        .map(|baseline| &*baseline.summary);
+    // A verdict whose evidence has no tab of its own is explained in the list.
+    let is_open = state.panel.evidence.proof.is_some()
+        && state.panel.tab == Tab::Charts
+        && state.view.options.tried.is_none();
+    html! {
+        <section class="c-results" aria-label="Results">
+            { numbers(state, summary) }
+            { change::draw(state, prompt(state)) }
+            { outcome(summary, baseline, is_open) }
+        </section>
+    }
+}
+
+/// The point of the value that a slider has just got, while its run is still on the way.
+fn point_ahead(state: &State) -> Option<&Point> {
+    let (control, text) = if state.is_changing() {
+        state.queued_value()?
+    } else {
+        let control = state
+            .sliders
+            .moved()
+            .filter(|_| state.runs.shown != state.runs.newest && !state.is_stale())?;
+        (control, state.design().control(control)?.text.as_str())
+    };
+    state.sliders.point(control, text)
+}
+
+fn numbers(state: &State, summary: &Summary) -> Html {
+    let (metrics, checks) = (state.shown_metrics(), checks(summary));
+    let ahead = point_ahead(state).filter(|point| {
+        metrics
+            .iter()
+            .all(|metric| point.metric(&metric.id).is_some())
+    });
+    let begins_gesture = ahead.is_some()
+        && state.is_current()
+        && !state.is_dragging()
+        && state.comparison.baseline.is_none();
+    let reference = state
+        .reference()
+        .filter(|before| ahead.is_some() || before.run != state.runs.shown);
+    let before = if begins_gesture {
+        Some(summary)
+    } else {
+        reference.map(|before| &*before.summary)
+    };
+    let numbers = metrics.iter().map(|metric| {
+        let value = ahead.and_then(|point| point.metric(&metric.id)).map_or(metric.value, |value| *value);
+        let fails = |check: &Check<'_>| ahead.map_or(check.holds == Holds::No, |point| point.failed.contains(&check.name));
+        let is_failing = checks.iter().any(|check| check.subject() == metric.id && fails(check));
+        html! {
+            <p class={classes!("c-number", is_failing.then_some("is-failing"))} data-metric={metric.id.clone()} title={format!("{}: {}", metric.name, metric.definition)}>
+                <span>{ &metric.name }</span><b>{ old_and_new(metric, before, value) }</b>
+            </p>
+        }
+    });
+    html! { <div class={classes!("c-numbers", state.view.options.tiles.is_none().then_some("is-default"), ahead.is_some().then_some("is-ahead"))}>{ for numbers }</div> }
+}
+
+/// The sentence before any change: what the step asks for, else the story's cue for this scene, else an invitation.
+fn prompt(state: &State) -> Html {
+    match state.target() {
+        Some(Target::Control(control)) => {
+            let (label, value) = (&control.label, control.label_of(&control.text));
+            match control.editor {
+                Editor::Flag => {
+                    html! { <>{ "Your turn: switch " }<b>{ label }</b>{ if control.text == "true" { " on." } else { " off." } }</> }
+                }
+                Editor::Slider { .. } if control.text != "none" => {
+                    html! { <>{ "Your turn: drag " }<b>{ label }</b>{ " to " }{ value }{ "." }</> }
+                }
+                _ => {
+                    html! { <>{ "Your turn: set " }<b>{ label }</b>{ format!(" to \u{201c}{value}\u{201d}.") }</> }
+                }
+            }
+        }
+        Some(Target::Part(part)) => {
+            let (node, instance) = part.split_once('/').unwrap_or((&part, ""));
+            let label = state
+                .design()
+                .nodes
+                .iter()
+                .find(|(name, _)| name == node)
+                .map_or(node, |(_, label)| label);
+            html! { <>{ "Your turn: click " }<b>{ format!("{label} {instance}").trim_end() }</b>{ " to make it fail." }</> }
+        }
+        None => {
+            let cues = state
+                .outline
+                .cues
+                .iter()
+                .filter(|_| state.outline.cues == state.design().outline.cues);
+            let cue = cues
+                .filter(|(at, _)| *at <= state.playback.key_moment)
+                .max_by(|one, other| one.0.total_cmp(&other.0));
+            match cue {
+                Some((at, says)) => {
+                    html! { <><time>{ Span::from_secs(*at).to_string() }</time>{ " " }{ says }</> }
+                }
+                None if state.shown_controls().is_empty() => Html::default(),
+                None => html! { "Change a setting to see what it does, and why." },
+            }
+        }
+    }
+}
+
+/// The worst outcome. It opens the list of all checks and notices.
+fn outcome(summary: &Summary, baseline: Option<&Summary>, is_open: bool) -> Html {
+    let (all, before) = (checks(summary), baseline.map(checks).unwrap_or_default());
+    let notices = &summary.notices;
+    let first = |holds| all.iter().find(|check| check.holds == holds);
+    let worst = first(Holds::No).or_else(|| first(Holds::Undecided));
+    let (class, icon) = match worst.map(|check| check.holds) {
+        Some(Holds::No) => ("c-failed", Icon::Bad),
+        None if !all.is_empty() => ("c-passed", Icon::Good),
+        None if notices.is_empty() => return Html::default(),
+        _ => ("c-inconclusive", Icon::Unknown),
+    };
+    let (name, mut status) = match worst {
+        Some(worst) => {
+            let alike = all.iter().filter(|check| check.holds == worst.holds);
+            let status = match (alike.count() - 1, outcome_word(worst.holds)) {
+                (0, word) => format!(": {word}"),
+                (more, word) => format!(" and {more} more: {word}"),
+            };
+            (worst.name.as_str(), status)
+        }
+        None if all.is_empty() => ("No checks", String::new()),
+        None => ("All checks", " passed".to_owned()),
+    };
+    if !notices.is_empty() {
+        status.push_str(", see notes");
+    }
+    let line = |check: &Check<'_>| {
+        let before = before.iter().find(|other| other.name == check.name);
+        let before = before.map(|other| format!(" (A: {})", outcome_word(other.holds)));
+        html! { <li><b>{ format!("{}: {}", check.name, outcome_word(check.holds)) }{ before }</b>{ check.says }</li> }
+    };
+    html! {
+        <details class="c-checks" open={is_open}>
+            <summary {class}>{ icon.draw() }<span>{ name }<b>{ status }</b></span></summary>
+            <ul tabindex="0" aria-label="Checks and notes">
+                { for all.iter().map(line) }
+                { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ crate::ui::notice(notice) }</li> }) }
+            </ul>
+        </details>
+    }
+}

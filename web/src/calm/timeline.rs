@@ -1,0 +1,110 @@
+//! The timeline of the calm view: the chart of the headline metric, with the faults and the earlier run.
+
+use netsplit_base::summary::{Chart, FaultSpan, Line, Metric, Summary};
+use netsplit_picture::number::trimmed;
+use yew::prelude::*;
+
+use super::plot::{self, Range, Series};
+use crate::playback::timeline::{Track, play};
+use crate::store::Handle;
+use crate::ui::shared::Shared;
+
+/// The most faults that are shaded.
+const MAX_FAULTS: usize = 60;
+
+/// The first of the metrics that has a line over time, or else the availability.
+fn charted<'a>(
+    summary: &'a Summary,
+    metrics: &[&'a Metric],
+) -> Option<(&'a Metric, &'a Chart, &'a Line)> {
+    let mut all = metrics
+        .iter()
+        .copied()
+        .chain(summary.metric("availability"));
+    all.find_map(|metric| {
+        let (chart, line) = summary.line_of(metric)?;
+        line.values
+            .iter()
+            .any(|value| !value.is_nan())
+            .then_some((metric, chart, line))
+    })
+}
+
+pub(super) fn draw(state: &Handle) -> Html {
+    let Some(summary) = &state.summary else {
+        return html! { <section class="c-time" /> };
+    };
+    let (cursor, duration) = (state.playback.cursor, summary.duration);
+    let metric = charted(summary, &state.shown_metrics()).map(|(metric, ..)| metric);
+    let earlier = state
+        .reference()
+        .filter(|before| before.run != state.runs.shown)
+        .map(|before| before.summary.clone());
+    // The name of one fault fits: the nearest to the key moment.
+    let key = state.playback.key_moment;
+    let faults = summary.faults.iter().filter(|fault| fault.is_ever_active());
+    let distance = |fault: &&FaultSpan| {
+        (key - key.max(fault.from).min(fault.to)).abs() + (fault.to - fault.from) * 1e-3
+    };
+    let fault = faults.min_by(|one, other| distance(one).total_cmp(&distance(other)));
+    let chart = html! {
+        <>
+            <div class="c-course">
+                <Course summary={summary.clone()} {earlier} metric={metric.cloned()} />
+                <i class="c-cursor" style={format!("--at:{:.4}", cursor / duration)} />
+            </div>
+            <div class="c-axis">
+                <span>{ metric.map_or("", |metric| metric.name.as_str()) }</span>
+                <span class="c-fault">{ for fault.map(|fault| html! { <><i />{ &fault.label }</> }) }</span>
+                <span><b>{ format!("{cursor:.*}", if duration < 10.0 { 2 } else { 1 }) }</b>{ " / " }{ trimmed(&format!("{duration:.3}")).to_owned() }{ " s" }</span>
+            </div>
+        </>
+    };
+    html! {
+        <section class="c-time" aria-label="Timeline">
+            { play(state.playback.playing, &state.dispatcher()) }
+            <Track summary={summary.clone()} outline={state.outline.clone()} {cursor} chart={Some(chart)} dispatch={state.dispatcher()} />
+        </section>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct CourseProps {
+    summary: Shared<Summary>,
+    earlier: Option<Shared<Summary>>,
+    metric: Option<Metric>,
+}
+
+/// The part of the timeline that does not move.
+#[component]
+fn Course(props: &CourseProps) -> Html {
+    let duration = props.summary.duration;
+    let lines = props.metric.as_ref().map(|metric| {
+        let series = |summary: &Summary| {
+            let (chart, line) = summary.line_of(metric)?;
+            let points = (0u32..)
+                .zip(&line.values)
+                .map(|(bin, value)| (f64::from(bin) * chart.bin / duration, *value));
+            Some(points.filter(|(x, _)| *x <= 1.0).collect::<Series>())
+        };
+        let [now, ghost] = [Some(&props.summary), props.earlier.as_ref()]
+            .map(|run| run.and_then(|run| series(run)).unwrap_or_default());
+        plot::draw(
+            &now,
+            &ghost,
+            Range::over(metric.unit, metric.better, [&now, &ghost]),
+        )
+    });
+    let faults = props
+        .summary
+        .faults
+        .iter()
+        .filter(|fault| fault.is_ever_active())
+        .take(MAX_FAULTS);
+    html! {
+        <>
+            <>{ for faults.map(|fault| html! { <i class="c-span" title={fault.label.clone()} style={plot::between(fault.from / duration, fault.to / duration)} /> }) }</>
+            { lines.unwrap_or_default() }
+        </>
+    }
+}

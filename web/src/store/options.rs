@@ -1,0 +1,218 @@
+//! The options of the calm view that a link or a block sets.
+
+use netsplit_base::summary::{Metric, Summary};
+use netsplit_model::scenario::ControlState;
+use netsplit_session::internal::{
+    all_controls, default_controls, default_metrics, is_slider, named_controls, opening_controls,
+};
+use netsplit_session::session::{Design, Opened};
+
+use crate::browser::theme::Theme;
+
+/// The most controls of a scenario that an embed shows, unless its link lists them.
+const OWN_CONTROLS: usize = 3;
+
+/// The view options of a link.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct Options {
+    /// True in an embed, which has no header and no Explore.
+    pub is_embed: bool,
+    /// Pictures that are shown.
+    pub pictures: Pictures,
+    /// Ids of the metrics to show; `None` for the defaults.
+    pub tiles: Option<Vec<String>>,
+    /// Index of the try to apply on load.
+    pub tried: Option<u32>,
+    /// Names of the controls to show; `None` for the defaults.
+    pub controls: Option<Vec<String>>,
+    /// Overrides the stored theme.
+    pub theme: Option<Theme>,
+    /// Whether playback starts by itself; `None` if the link does not say.
+    pub autoplay: Option<bool>,
+    /// The part of the run that is played, in seconds.
+    pub window: Option<(f64, f64)>,
+    /// Names of the controls that the link sets.
+    changed: Vec<String>,
+    /// True if the link has a `figure`.
+    names_figure: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) enum Pictures {
+    /// The figure, or the diagram where the scenario has none.
+    #[default]
+    Figure,
+    /// The figure and a chart.
+    Both,
+    Diagram,
+    Charts,
+}
+
+impl Options {
+    /// Reads the options from a link's view parameters.
+    pub(crate) fn read(link: &Opened) -> Self {
+        let value = |name: &str| {
+            let found = link.view.iter().find(|(key, _)| key == name);
+            found.map(|(_, value)| value.as_str())
+        };
+        let list = |names: &str| {
+            let names = names.split(',').filter(|name| !name.is_empty());
+            names.map(ToOwned::to_owned).collect()
+        };
+        Self {
+            is_embed: value("embed") == Some("1"),
+            pictures: match value("view") {
+                Some("diagram") => Pictures::Diagram,
+                Some("charts") => Pictures::Charts,
+                Some("both") => Pictures::Both,
+                _ => Pictures::Figure,
+            },
+            tiles: value("tiles").map(list),
+            tried: value("step").and_then(|number| number.parse::<u32>().ok()?.checked_sub(1)),
+            controls: value("controls").map(list),
+            theme: value("theme").and_then(Theme::named),
+            autoplay: value("autoplay").map(|word| word == "1"),
+            window: link.window,
+            changed: changed_controls(&link.second.as_ref().unwrap_or(&link.first).0),
+            names_figure: value("figure").is_some(),
+        }
+    }
+
+    /// The embed of a design whose link has no view settings.
+    pub(crate) fn of(design: &Design) -> Self {
+        Self {
+            is_embed: true,
+            changed: changed_controls(design),
+            ..Self::default()
+        }
+    }
+
+    /// True if the link sets no control and no step, so that the scenario's question applies.
+    pub(crate) fn is_unchanged(&self) -> bool {
+        self.changed.is_empty() && self.tried.is_none()
+    }
+
+    /// False if the link asks for the architecture diagram.
+    pub(crate) fn allows_figure(&self) -> bool {
+        self.pictures != Pictures::Diagram || self.names_figure
+    }
+
+    /// The controls of a step, then those that the link lists. Without a list, the link's own settings and the default sliders follow.
+    pub(crate) fn shown_controls<'a>(
+        &self,
+        design: &'a Design,
+        mut shown: Vec<&'a ControlState>,
+        is_lab: bool,
+    ) -> Vec<&'a ControlState> {
+        let extend = |shown: &mut Vec<&'a ControlState>, others: Vec<&'a ControlState>, limit| {
+            for control in others {
+                if shown.len() < limit && shown.iter().all(|one| one.name != control.name) {
+                    shown.push(control);
+                }
+            }
+        };
+        if let Some(names) = &self.controls {
+            extend(&mut shown, named_controls(design, names), usize::MAX);
+            return shown;
+        }
+        // The author of an embedded design has written its controls for the reader.
+        let is_authored = self.is_embed && !is_lab;
+        if shown.is_empty() || is_authored {
+            let changed = named_controls(design, &self.changed);
+            let mut own = opening_controls(design, if is_authored { OWN_CONTROLS } else { 1 });
+            own.retain(|control| !changed.contains(control));
+            own.truncate(OWN_CONTROLS.saturating_sub(changed.len()));
+            // The default sliders keep their places.
+            let defaults = default_controls(design, Vec::new());
+            own.extend(
+                changed
+                    .into_iter()
+                    .filter(|one| is_authored || !defaults[..defaults.len().min(2)].contains(one)),
+            );
+            extend(&mut shown, own, OWN_CONTROLS);
+        }
+        // There is always a slider to drag.
+        if !shown.iter().any(|one| is_slider(one)) {
+            shown.truncate(OWN_CONTROLS - 1);
+        }
+        default_controls(design, shown)
+    }
+
+    /// The metrics that the link lists, or else two, beginning with `preferred`.
+    pub(crate) fn shown_metrics<'a>(
+        &self,
+        summary: &'a Summary,
+        preferred: &[String],
+    ) -> Vec<&'a Metric> {
+        match &self.tiles {
+            Some(ids) => ids.iter().filter_map(|id| summary.metric(id)).collect(),
+            None => default_metrics(summary, preferred),
+        }
+    }
+}
+
+fn changed_controls(design: &Design) -> Vec<String> {
+    let mut all = all_controls(design);
+    all.retain(|control| control.is_changed());
+    all.iter().map(|control| control.name.clone()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use netsplit_model::link::Link;
+
+    fn shown_controls(query: &str) -> Vec<String> {
+        let link = Opened::of(&Link::open(&format!("lab=start&{query}"), "")).unwrap();
+        let shown = Options::read(&link).shown_controls(&link.first.0, Vec::new(), true);
+        shown.iter().map(|one| one.name.clone()).collect()
+    }
+
+    #[test]
+    fn a_control_that_the_link_sets_is_among_at_most_four() {
+        for (name, value) in [("attempts", "2"), ("global.errors", "5%25")] {
+            let shown = shown_controls(&format!("{name}={value}"));
+            assert!(
+                shown.len() <= 4 && shown.contains(&name.to_owned()),
+                "{shown:?}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_lab_opens_with_its_own_control_then_latency_and_packet_loss() {
+        assert_eq!(shown_controls(""), ["attempts", "latency", "global.loss"]);
+        assert_eq!(
+            shown_controls("global.loss=5%25"),
+            ["attempts", "latency", "global.loss"]
+        );
+    }
+
+    #[test]
+    fn a_list_of_controls_is_shown_as_given() {
+        assert_eq!(
+            shown_controls("controls=attempts,rate,attempts&global.errors=5%25"),
+            ["attempts", "rate"]
+        );
+        assert!(shown_controls("controls=").is_empty());
+    }
+
+    #[test]
+    fn embed_options_are_read_from_the_link() {
+        let link = Link::open(
+            "lab=start&embed=1&view=charts&controls=rate,latency&theme=dark&from=10s&tiles=p99&step=2",
+            "",
+        );
+        let embed = Options::read(&Opened::of(&link).unwrap());
+        assert!(embed.is_embed && embed.autoplay.is_none());
+        assert_eq!(embed.pictures, Pictures::Charts);
+        assert_eq!(embed.theme, Some(Theme::Dark));
+        assert_eq!(embed.window, Some((10.0, f64::INFINITY)));
+        assert_eq!(
+            (embed.tiles, embed.tried),
+            (Some(vec!["p99".to_owned()]), Some(1))
+        );
+        let names = embed.controls.unwrap_or_default();
+        assert_eq!(names, ["rate", "latency"]);
+    }
+}

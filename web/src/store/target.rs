@@ -1,0 +1,156 @@
+//! The controls of a step, and the one setting that it leaves to the reader.
+
+use netsplit_model::scenario::{ControlState, Editor};
+use netsplit_session::session::{Design, Intention, TrySetting};
+
+use super::{FaultList, State, Step};
+
+/// The action that a step asks for.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) enum Target {
+    /// Give a control the value of this one.
+    Control(Box<ControlState>),
+    /// Click this process or node, to start a fault there.
+    Part(String),
+}
+
+impl Target {
+    /// The value that this control should get, if it is the target.
+    pub(crate) fn value_of(&self, control: &ControlState) -> Option<String> {
+        match self {
+            Self::Control(own) if own.name == control.name => Some(own.text.clone()),
+            _ => None,
+        }
+    }
+}
+
+/// A control by its name, or a parameter that a try has changed by its path.
+pub(crate) fn find<'a>(design: &'a Design, name: &str) -> Option<&'a ControlState> {
+    let setting = || design.try_settings().iter().find(|one| one.name == name);
+    let control = design
+        .control(name)
+        .or_else(|| setting()?.parameter.as_ref());
+    control.filter(|control| control.editor != Editor::Part)
+}
+
+pub(crate) fn settings(design: &Design, step: Step) -> impl Iterator<Item = &TrySetting> {
+    design
+        .try_settings()
+        .iter()
+        .filter(move |setting| Step::Try(setting.index) == step)
+}
+
+/// The setting that a step is about: one that differs from the default, if possible a control, and new in this step.
+fn target_setting(described: &Design, step: Step) -> Option<(&TrySetting, Target)> {
+    let candidates = settings(described, step).filter_map(|setting| {
+        let target = if setting.name.starts_with("faults.") && setting.name.ends_with(".target") {
+            Target::Part(setting.value.clone())
+        } else {
+            let control = find(described, &setting.name).filter(|control| control.is_changed())?;
+            Target::Control(Box::new(control.clone()))
+        };
+        Some((setting, target))
+    });
+    candidates.min_by_key(|(setting, _)| {
+        let mut earlier = described
+            .try_settings()
+            .iter()
+            .filter(|other| other.index < setting.index);
+        let is_known =
+            earlier.any(|other| other.name == setting.name && other.value == setting.value);
+        (
+            setting.is_kept,
+            described.control(&setting.name).is_none(),
+            is_known,
+        )
+    })
+}
+
+/// The edit of the base design that makes a step's settings, except for its target. `None` if the step leaves nothing to do.
+pub(crate) fn preparation(described: &Design, step: Step) -> Option<Intention> {
+    let (target, _) = target_setting(described, step)?;
+    let others = settings(described, step).filter(|setting| setting.name != target.name);
+    Some(Intention::Change(
+        others
+            .map(|setting| (setting.name.clone(), setting.value.clone()))
+            .collect(),
+    ))
+}
+
+/// A control with the value that it has in `design`, which omits the parameters that have their original value.
+fn valued(design: &Design, control: &ControlState) -> ControlState {
+    find(design, &control.name).cloned().unwrap_or_else(|| {
+        let mut control = control.clone();
+        control.text.clone_from(&control.original);
+        if let Editor::Slider {
+            kind, magnitude, ..
+        } = &mut control.editor
+        {
+            *magnitude = kind.parse(&control.text).ok();
+        }
+        control
+    })
+}
+
+impl State {
+    /// The target of the current step. On the home page, it is the lab's first fault.
+    fn step_target(&self) -> Option<Target> {
+        let position = self.position();
+        match position.step {
+            Step::Try(_) => Some(target_setting(&position.described, position.step)?.1),
+            Step::Introduction(_) => position.prepared.as_ref().and(
+                FaultList::of(&position.described)
+                    .first_target()
+                    .map(Target::Part),
+            ),
+        }
+    }
+
+    /// True if the target has the same value in both designs.
+    fn agrees(&self, target: &Target, other: &Design) -> bool {
+        match target {
+            Target::Control(control) => {
+                valued(self.design(), control).text == valued(other, control).text
+            }
+            Target::Part(_) => self.design().fault_list == other.fault_list,
+        }
+    }
+
+    /// The target to mark, until the reader has reached it. An embed's steps ask for nothing.
+    pub(crate) fn target(&self) -> Option<Target> {
+        let is_open = |target: &Target| {
+            !self.view.is_embed() && !self.agrees(target, &self.position().described)
+        };
+        self.step_target().filter(is_open)
+    }
+
+    /// True until the reader has changed the target of a prepared step.
+    pub(crate) fn is_waiting(&self) -> bool {
+        let prepared = self.position().prepared.as_ref();
+        prepared.is_some_and(|prepared| {
+            self.target()
+                .is_some_and(|target| self.agrees(&target, prepared))
+        })
+    }
+
+    /// Up to `count` controls that the step changes, with their current values. Its target comes first.
+    pub(crate) fn step_controls(&self, count: usize) -> Vec<ControlState> {
+        let (design, step) = (&self.position().described, self.position().step);
+        let target = target_setting(design, step).map(|(setting, _)| setting);
+        let keeps_all = settings(design, step).all(|setting| setting.is_kept);
+        let others = settings(design, step)
+            .filter(|setting| Some(*setting) != target && (keeps_all || !setting.is_kept));
+        let controls = target
+            .into_iter()
+            .chain(others)
+            .filter_map(|setting| find(design, &setting.name));
+        // A process is chosen in the figure.
+        let controls = controls.filter(|control| {
+            !control.name.ends_with(".target") || self.view.is_embed() || !self.view.is_calm
+        });
+        controls
+            .take(count)
+            .map(|control| valued(self.design(), control))
+            .collect()
+    }
+}

@@ -1,0 +1,68 @@
+//! The lanes of the simulation worker. Each has at most one request in flight, and only the newest one waits.
+
+use netsplit_session::session::{Reading, Request, Response};
+
+/// A kind of request.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Lane {
+    Run,
+    Edit,
+    Link,
+    Frames,
+    Step,
+    Log,
+    Inspect,
+    Operations,
+    SpaceTime,
+    Breakdown,
+    Export,
+    Figure,
+}
+
+impl Lane {
+    pub(super) const COUNT: usize = Self::Figure as usize + 1;
+
+    /// The lane of a request, and the run that it names.
+    pub(super) fn of_request(request: &Request) -> (Self, u32) {
+        match request {
+            Request::Run { run, .. } => (Self::Run, *run),
+            Request::Read(Reading::Amend { .. }) => (Self::Edit, 0),
+            Request::Read(Reading::Link { run, .. }) => (Self::Link, *run),
+            Request::Frames { run, .. } => (Self::Frames, *run),
+            Request::Step { run, .. } => (Self::Step, *run),
+            Request::Log { run, .. } => (Self::Log, *run),
+            Request::Inspect { run, .. } => (Self::Inspect, *run),
+            Request::Operations { run, .. } => (Self::Operations, *run),
+            Request::SpaceTime { run, .. } => (Self::SpaceTime, *run),
+            Request::Why { run, .. } | Request::Explain { run, .. } => (Self::Breakdown, *run),
+            Request::Write { run, .. } => (Self::Export, *run),
+            Request::Figure { run, .. } => (Self::Figure, *run),
+        }
+    }
+
+    /// The lane that a response frees, and the run that it names. An early frame frees none.
+    pub(super) fn of_response(response: &Response) -> Option<(Self, u32)> {
+        Some(match response {
+            Response::EarlyFrame(_) => return None,
+            Response::Ran { run, .. } | Response::Refused { run, .. } => (Self::Run, *run),
+            Response::Amended(_) => (Self::Edit, 0),
+            Response::Linked { run, .. } => (Self::Link, *run),
+            Response::Frames { run, .. } => (Self::Frames, *run),
+            Response::Stepped { run, .. } => (Self::Step, *run),
+            Response::Log { run, .. } => (Self::Log, *run),
+            Response::Inspected { run, .. } => (Self::Inspect, *run),
+            Response::Operations { run, .. } => (Self::Operations, *run),
+            Response::SpaceTime { run, .. } => (Self::SpaceTime, *run),
+            Response::Why { run, .. } | Response::Explained { run, .. } => (Self::Breakdown, *run),
+            Response::Written { run, .. } => (Self::Export, *run),
+            Response::Figure { run, .. } => (Self::Figure, *run),
+        })
+    }
+}
+
+/// The requests of one lane.
+#[derive(Default)]
+pub(super) struct Traffic {
+    pub(super) in_flight: Option<Request>,
+    pub(super) next: Option<Request>,
+}
