@@ -163,6 +163,11 @@ function dropHints() {
   };
 }
 
+/** Chooses Explore, as a returning reader may have. An embed stores nothing. */
+function chooseExplore() {
+  if (self === top && location.pathname.startsWith("/netsplit/") && !location.search.includes("embed=1")) localStorage.setItem("netsplit.view", "explore");
+}
+
 /** A new browser context. */
 export async function newProfile(browser, options = {}) {
   const context = await browser.newContext({ ...PERMISSIONS, ...MOTION, ...options });
@@ -188,6 +193,8 @@ export class World {
     this.prefetches = true;
     /** True if the pages animate even without `--full`. */
     this.moves = false;
+    /** False if pages should open as they do for a newcomer, in the calm view. */
+    this.explores = true;
     /** A route turns off Firefox's HTTP cache. If this is true, requests to other hosts fail the test, but no route blocks them. */
     this.needsHttpCache = false;
     /** An empty `WarmProfile`, which the first page takes unless it needs other options than a viewport and a theme. */
@@ -216,6 +223,7 @@ export class World {
     if (warm && colorScheme) await page.emulateMedia({ colorScheme });
     if (this.moves && MOTION.reducedMotion && !options.reducedMotion) await page.emulateMedia({ reducedMotion: "no-preference" });
     if (!this.prefetches) await page.addInitScript(dropHints);
+    if (this.explores) await page.addInitScript(chooseExplore);
     await this.#watch(context, page);
     this.pages.push(page);
     return page;

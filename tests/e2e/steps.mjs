@@ -3,19 +3,20 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { SITE } from "./harness.mjs";
-import { settled } from "./page.mjs";
+import { afterRun, settled } from "./page.mjs";
 
 export const SCREENS = {
   laptop: { viewport: { width: 1280, height: 720 } },
   phone: { viewport: { width: 390, height: 844 }, ...(process.env.FIREFOX ? {} : { hasTouch: true }) },
 };
 
-/** Presses `next` or `back`, and waits for the step and its run. It does not scroll, which is the page's job. */
+/** Presses `next` or `back`, lets the step make its move, and waits for its run. It does not scroll, which is the page's job. */
 export async function go(page, direction) {
   const before = await page.locator(".step").getAttribute("style");
   await page.locator(`[data-go=${direction}]`).dispatchEvent("click");
   await page.waitForFunction((progress) => document.querySelector(".step").getAttribute("style") !== progress, before);
   await settled(page);
+  if (await page.locator("[data-go=do]").count()) await afterRun(page, () => page.locator("[data-go=do]").dispatchEvent("click"));
 }
 
 /** The selectors of all that a step must show. `one` is its try in the lab file, and `previous` the try before it. */

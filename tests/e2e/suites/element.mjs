@@ -100,13 +100,13 @@ async function illegible(root) {
   for (let frame = 0; frame < 10; frame += 1) await new Promise(requestAnimationFrame);
   const hasText = (element) => element.checkVisibility() && [...element.childNodes].some((node) => node.data?.trim());
   const size = (element) => parseFloat(getComputedStyle(element).fontSize) * (element.getScreenCTM?.().a ?? 1);
-  const tiny = [...root.querySelectorAll(".e-frame *")].filter((element) => hasText(element) && size(element) < 10.99);
+  const tiny = [...root.querySelectorAll(".calm *")].filter((element) => hasText(element) && size(element) < 10.99);
   const isCut = (svg) => svg.getBoundingClientRect().height > svg.parentElement.clientHeight + 1;
-  const pane = root.querySelector(".e-pane > *");
+  const pane = root.querySelector(".c-pane > *");
   return [
     ...tiny.map((element) => `"${element.textContent}" has ${size(element)} px`),
     (root.scrollHeight > innerHeight + 1 || root.scrollWidth > innerWidth) && `the content is ${root.scrollWidth}x${root.scrollHeight}`,
-    [...root.querySelectorAll(".e-pane svg.p-scene")].some(isCut) && "a picture is cut off",
+    [...root.querySelectorAll(".c-pane svg.p-scene")].some(isCut) && "a picture is cut off",
     pane.scrollWidth > pane.clientWidth + 1 && `the picture is ${pane.scrollWidth} px wide`,
   ].filter(Boolean);
 }

@@ -9,7 +9,7 @@ import { FULL, RELEASE, SITE, host } from "../harness.mjs";
 import { BUTTON, CONTROL, LAB, button, cursor, diagram, metrics, small, state, violations } from "../page.mjs";
 
 /** The figure of an embed, or its architecture diagram. */
-const PICTURE = ".e-pane svg.p-scene";
+const PICTURE = ".c-pane svg.p-scene";
 
 /** Frame sizes at which every lab must fit. */
 const SIZES = [[700, 420], [700, 560], [360, 560]];
@@ -95,13 +95,13 @@ async function misfits(picture) {
   for (let frame = 0; frame < 3; frame += 1) await new Promise(requestAnimationFrame);
   const all = (selector) => [...document.querySelectorAll(selector)];
   const { scrollWidth, scrollHeight } = document.scrollingElement;
-  const pane = document.querySelector(".e-pane").getBoundingClientRect();
+  const pane = document.querySelector(".c-pane").getBoundingClientRect();
   const drawn = document.querySelector(picture).getBoundingClientRect();
   const isOutside = (element) => {
     const { left, right, bottom, width } = element.getBoundingClientRect();
     return width === 0 || left < 0 || right > innerWidth || bottom > innerHeight;
   };
-  const parts = all(".e-head > *, .play, [data-timeline], .t-narration, [data-control] :is(input, select, button), [data-metric], summary b");
+  const parts = all(".c-head > *, .play, [data-timeline], .t-narration, [data-control] :is(input, select, button), [data-metric], summary b");
   const [controls, sliders, numbers] = ["[data-control]", "[data-control] [type=range]", "[data-metric]"].map((one) => all(one).length);
   return [
     (scrollWidth > innerWidth || scrollHeight > innerHeight) && `the content is ${scrollWidth}x${scrollHeight}`,
@@ -156,7 +156,7 @@ export const tests = {
 
   "a failed check says so, and opens its explanation": async (world) => {
     const page = await world.open("?lab=start&embed=1", SMALL);
-    const outcome = page.locator(".e-checks summary");
+    const outcome = page.locator(".c-checks summary");
     assert.match(await outcome.innerText(), /: failed/);
     await outcome.click();
     await page.getByRole("listitem").filter({ hasText: ": failed" }).first().waitFor();

@@ -9,13 +9,13 @@ export const tests = {
     assert.equal(await page.evaluate(() => matchMedia("(prefers-reduced-motion: reduce)").matches), false);
     const before = await metrics(page);
 
-    const rate = slider(page, "rate");
+    const rate = slider(page, "latency");
     await rate.scrollIntoViewIfNeeded();
     const { x, y, width, height } = await rate.boundingBox();
     await afterRun(page, async () => {
       await page.mouse.move(x + width / 2, y + height / 2);
       await page.mouse.down();
-      await page.mouse.move(x, y + height / 2, { steps: 10 });
+      await page.mouse.move(x + width, y + height / 2, { steps: 10 });
       await page.mouse.up();
     });
     const link = await shared(page);

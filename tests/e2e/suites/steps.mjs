@@ -1,9 +1,9 @@
-// A lab's steps, the first visit and the tutorial.
+// A lab's steps and the tutorial.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { FULL, firefoxCannot } from "../harness.mjs";
-import { BUTTON, LAB, afterRun, button, cursor, dialog, goToTry, inspector, labs, metrics, openGallery, settled, shows, slider, tab, typed, view, violations } from "../page.mjs";
+import { FULL } from "../harness.mjs";
+import { BUTTON, LAB, afterRun, button, cursor, goToTry, inspector, labs, metrics, settled, shows, slider, tab, typed, view } from "../page.mjs";
 import { SCREENS, go, walk } from "../steps.mjs";
 import { replaceText, write } from "../workspace.mjs";
 
@@ -26,15 +26,6 @@ function inSight(screen, sample) {
   return Object.assign(test, FULL ? { minutes: 15 } : {});
 }
 
-async function firstVisit(world, reducedMotion) {
-  const page = await world.fresh();
-  if (!process.env.FIREFOX) await page.emulateMedia({ reducedMotion });
-  await page.goto(world.address());
-  await settled(page);
-  await shows(page.locator(".welcome"), /Netsplit simulates/);
-  return page;
-}
-
 export const tests = {
   "a story narrates only its own seed": async (world) => {
     const narration = async (seed) => (await world.open(`?lab=raft-election&t=5.16s&seed=${seed}`)).locator(".t-narration");
@@ -45,35 +36,7 @@ export const tests = {
   "figure, control and number are in sight on a laptop (one lab; all with --full)": inSight(SCREENS.laptop, "partitioning"),
   "figure, control and number are in sight on a phone (one lab; all with --full)": inSight(SCREENS.phone, "quorum"),
 
-  "a first visit plays, leads into a learning path and is remembered": async (world) => {
-    const page = await firstVisit(world, "no-preference");
-    await button(page, BUTTON.pause).waitFor();
-    await page.locator("[data-go=next]").press("Enter");
-    for (const number of [1, 2, 3]) {
-      await afterRun(page, () => page.keyboard.press("Enter"));
-      await atStep(page, number);
-    }
-    assert.deepEqual(await violations(page, ".story"), []);
-    await page.keyboard.press("Enter");
-    await shows(page.getByRole("navigation", { name: "Learning path" }), /Resilience/);
-    await page.goto(world.address());
-    await settled(page);
-    assert.equal(await cursor(page), 15);
-    await openGallery(page);
-    const completed = dialog(page).locator("a", { has: page.getByRole("img", { name: "completed" }) });
-    assert.equal(await completed.getAttribute("href"), "?lab=start");
-  },
-
-  "a first visit is paused if motion is reduced, and an embed stores nothing": async (world) => {
-    firefoxCannot("reduce motion");
-    const page = await firstVisit(world, "reduce");
-    assert.equal(await cursor(page), 15);
-    await page.goto(world.address("?lab=start&step=3&embed=1"));
-    await settled(page);
-    assert.equal(await page.evaluate(() => localStorage.length), 0);
-  },
-
-  "links, Undo and Restore return to a step's run": async (world) => {
+  "links and Undo return to a step's run": async (world) => {
     const page = await world.open(`?lab=${LAB}&step=2`);
     await atStep(page, 2);
     const second = await metrics(page);
@@ -82,8 +45,9 @@ export const tests = {
     assert.deepEqual([await typed(page, "timeout").inputValue(), await cursor(page)], ["100ms", 12]);
     assert.notEqual(third.p99, second.p99);
     await page.waitForURL(/step=3/);
-    const copied = page.url().replace("t=12s", "t=13s");
-    await afterRun(page, () => button(page, BUTTON.undo).click());
+    const copied = `${page.url()}&t=13s`;
+    // One undoes the step's move, and one the step.
+    for (const _ of [1, 2]) await button(page, BUTTON.undo).click().then(() => settled(page));
     await atStep(page, 2);
     assert.deepEqual(await metrics(page), second);
     await page.goto(copied);
@@ -92,7 +56,7 @@ export const tests = {
     assert.deepEqual([await metrics(page), await cursor(page)], [third, 13]);
     await afterRun(page, () => page.locator("[data-step-control=timeout] [type=range]").press("PageUp"));
     await page.waitForURL((url) => !url.searchParams.has("step"));
-    await afterRun(page, () => page.locator("[data-go=restore]").click());
+    await afterRun(page, () => button(page, BUTTON.undo).click());
     assert.deepEqual(await metrics(page), third);
   },
 
@@ -126,7 +90,7 @@ export const tests = {
     const [healthy, broken, fixed] = [...tutorial.matchAll(/```json\n(.*?)```/gs)].map(([, text]) => text);
     const page = await write(await world.open(), healthy);
     const isQuoted = async (metric) => {
-      const value = await page.locator(`[data-metric=${metric}] .value`).textContent();
+      const value = await page.locator(`[data-metric=${metric}] .value`).textContent().then((text) => text.split("→ ").at(-1));
       assert.ok(tutorial.includes(`is ${value}`), value);
     };
     await isQuoted("p99");

@@ -1,0 +1,122 @@
+// The calm view, as a newcomer meets it.
+
+import assert from "node:assert/strict";
+import { firefoxCannot } from "../harness.mjs";
+import { BUTTON, afterRun, button, control, cursor, dialog, metrics, openGallery, settled, shared, shows, slider, typed, violations } from "../page.mjs";
+import { SCREENS } from "../steps.mjs";
+
+const sentence = (page) => page.locator(".because");
+const number = (page, id) => page.locator(`[data-metric=${id}] b`);
+const explained = (page) => page.locator(".because.is-explained").innerText();
+const boxes = (page) => page.$$eval(".c-stage, .c-time, [type=range]", (all) => all.map((one) => one.getBoundingClientRect().toJSON()));
+
+async function home(world) {
+  const page = await world.fresh();
+  await page.goto(world.address());
+  await shows(sentence(page), /click App 2/);
+  await settled(page);
+  return page;
+}
+
+async function enter(page, name, value) {
+  await typed(page, name).fill(value);
+  await afterRun(page, () => typed(page, name).press("Enter"));
+}
+
+export const tests = {
+  "the home page asks for a crash, and the keyboard completes its lab": async (world) => {
+    const page = await home(world);
+    await button(page, BUTTON.pause).waitFor();
+    assert.equal(await page.locator(".c-failed, .is-failing").count(), 0);
+    await afterRun(page, () => page.locator("[data-go=do]").press("Enter"));
+    assert.match(await number(page, "availability").innerText(), /^100 → 9\d/);
+    assert.match(await explained(page), /refused by App 2/);
+    for (const step of [1, 2, 3]) {
+      await page.keyboard.press("Enter");
+      await page.locator(`.step[data-step="${step}"] [data-go=do]`).waitFor();
+      await settled(page);
+      await afterRun(page, () => page.keyboard.press("Enter"));
+    }
+    await openGallery(page);
+    const completed = dialog(page).locator("a", { has: page.getByRole("img", { name: "completed" }) });
+    assert.equal(await completed.getAttribute("href"), "?lab=start");
+  },
+
+  "a click on the marked process crashes it": async (world) => {
+    const page = await home(world);
+    await afterRun(page, () => page.locator(".is-goal").first().click({ force: true }));
+    await page.locator(".c-failed").waitFor();
+    assert.match(await explained(page), /App 2/);
+  },
+
+  "a step waits for the reader's drag, which shifts nothing": async (world) => {
+    const page = await world.open("?lab=start");
+    await page.locator("[data-go=next]").click();
+    await shows(sentence(page), /drag Attempts to 2/);
+    await settled(page);
+    assert.equal(await typed(page, "attempts").inputValue(), "1");
+    const before = await boxes(page);
+    await afterRun(page, () => slider(page, "attempts").press("ArrowRight"));
+    assert.match(await number(page, "availability").innerText(), /^9\d\.\d+ → 100/);
+    assert.match(await explained(page), /succeed on another replica/);
+    assert.deepEqual(await boxes(page), before);
+    await page.locator(".c-time .c-ghost").waitFor({ state: "attached" });
+    await page.locator("[data-go=next]").waitFor();
+    assert.deepEqual(await violations(page), []);
+  },
+
+  "the sentence explains the difference, not the largest problem": async (world) => {
+    const page = await world.open("?lab=start&t=15s");
+    await enter(page, "global.loss", "15%");
+    assert.match(await explained(page), /^Lost packets hold App's threads longer, so requests now time out in its queue/);
+  },
+
+  "a lab brings its curves, and a change keeps them as ghosts": async (world) => {
+    const page = await world.open("?lab=start&t=15s");
+    const latency = control(page, "latency");
+    await latency.locator(".c-line").waitFor({ state: "attached" });
+    assert.equal(await latency.locator(".c-passes").count(), 0, "the crash fails the SLO at every latency");
+    await afterRun(page, () => slider(page, "attempts").press("ArrowRight"));
+    for (const part of [".c-ghost", ".c-passes", ".c-fails"]) await latency.locator(part).first().waitFor({ state: "attached" });
+  },
+
+  "only a pause puts the time into a link, which then gives a still": async (world) => {
+    const page = await world.open("?lab=start");
+    assert.doesNotMatch(await shared(page), /[?&]t=/);
+    await button(page, BUTTON.pause).click();
+    const link = await shared(page);
+    assert.match(link, /[?&]t=/);
+    await page.goto(link);
+    await button(page, BUTTON.play).waitFor();
+  },
+
+  "reduced motion gives a still, and an embed stores nothing": async (world) => {
+    firefoxCannot("reduce motion");
+    const page = await world.open("?lab=start", { reducedMotion: "reduce" });
+    assert.equal(await cursor(page), 15);
+    await page.goto(world.address("?lab=start&step=3&embed=1"));
+    await settled(page);
+    assert.equal(await page.evaluate(() => localStorage.length), 0);
+  },
+
+  "Explore shows the same run and is remembered, and some links open there": async (world) => {
+    const page = await world.open("?lab=start&tab=log");
+    assert.equal(await page.locator(".calm").count(), 0);
+    await page.goto(world.address("?lab=start&t=15s"));
+    await settled(page);
+    const calm = await metrics(page);
+    await button(page, "Explore").click();
+    await page.locator(".tiles").waitFor();
+    const all = await metrics(page);
+    for (const id of ["availability", "p99"]) assert.equal(all[id], calm[id]);
+    await page.goto(world.address("?lab=quorum"));
+    await page.locator(".tiles").waitFor();
+  },
+
+  "a phone shows the figure, the number and the controls together": async (world) => {
+    const page = await world.open("?lab=quorum&t=5s", { ...SCREENS.phone, colorScheme: "dark" });
+    const all = await boxes(page);
+    assert.ok(all.length >= 4 && all.every(({ bottom, right }) => bottom <= 844 && right <= 390), JSON.stringify(all));
+    assert.deepEqual(await violations(page), []);
+  },
+};
