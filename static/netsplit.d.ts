@@ -3571,6 +3571,8 @@ export type Scenario = {
   positions?: Record<string, number[]>;
   /** A map from parameter path to the origin of each imported value: `measured`, `declared` or `assumed`. An entry for a path, such as `nodes.app`, also covers every value that the scenario sets under that path. A parameter that keeps its default value is always marked `assumed`. */
   provenance?: Record<string, "measured" | "declared" | "assumed">;
+  /** The question that the page asks above the figure, such as "The server is back. Why is the site still down?". `story.claim` is its answer. Default: `""`. */
+  question?: string;
   /** The conditions under which an imported system was recorded. Well above the recorded load, an SLO that passes on assumed capacity is inconclusive. */
   recorded?: {
     /** The thread, core and replica counts that the importer assumed, keyed by parameter path. Any other count is no longer assumed. */
@@ -5091,6 +5093,7 @@ export type CanonicalScenario = {
   }[];
   positions?: Record<string, number[]>;
   provenance?: Record<string, "measured" | "declared" | "assumed">;
+  question?: string;
   recorded?: {
     assumed_counts?: Record<string, number>;
     assumed_slos?: string[];

@@ -12,7 +12,7 @@ declare! {
     pub(super) struct Opening {
         /// The question that the page asks above the figure, such as "The server is back. Why is the site still down?".
         /// `story.claim` is its answer.
-        question: Option<String> = None, @fixed;
+        question: String = String::new(), @fixed;
     }
 }
 
