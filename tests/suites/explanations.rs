@@ -1,5 +1,6 @@
 //! `search`, `inevitable` and `why` on designs whose answers are known.
 
+mod change;
 mod search;
 mod why;
 

@@ -6,7 +6,7 @@ use super::profile::{Profile, largest_growth};
 use super::{Pair, Spent, inflect};
 
 /// The smallest factor that counts as a cause.
-const FACTOR: f64 = 1.08;
+pub(super) const FACTOR: f64 = 1.08;
 
 fn direction(is_worse: bool) -> (f64, f64) {
     if is_worse { (1.0, 2.0) } else { (2.0, 1.0) }
@@ -86,7 +86,10 @@ pub(super) fn retries(pair: Pair<'_>, is_worse: bool) -> Option<String> {
     };
     let (low, high) = (rates(good), rates(bad));
     let (route, low, high) = largest_growth(&low, &high)?;
-    let phrase = inflect("^ retries {more|fewer} calls to @", direction(is_worse));
+    let phrase = inflect(
+        "{more|fewer} calls from ^ to @ are retried",
+        direction(is_worse),
+    );
     (high > low * FACTOR + 1e-3).then(|| bad.locate(&phrase, route))
 }
 
@@ -154,7 +157,7 @@ fn holder(pair: Pair<'_>, (spent, place): (Spent, &str), node: &str, is_worse: b
     match spent {
         Spent::Travel | Spent::InVain | Spent::Inside if loses_packets(pair, is_worse) => "{lost packets hold|with fewer lost packets, requests hold} @'s threads {longer|for less time}".to_owned(),
         Spent::Travel => "{network round trips hold|with shorter round trips, requests hold} @'s threads {longer|for less time}".to_owned(),
-        Spent::Work if place == node => "each request takes {longer|less time} to process at @".to_owned(),
+        Spent::Work if place == node => "the average request takes {longer|less time} to process at @".to_owned(),
         Spent::Inside if place == node => "@'s threads wait {longer|less} for disks, replicas or locks".to_owned(),
         Spent::Backoff => format!("@'s threads wait {{longer|less}} between retries of calls to {other}"),
         _ => format!("@'s threads wait {{longer|less}} for {other}"),

@@ -30,6 +30,13 @@ impl<'a> Band<'a> {
         })
     }
 
+    fn mean(self) -> Self {
+        Self {
+            statistic: "mean",
+            ..self
+        }
+    }
+
     /// The traces that stand for the metric, whose value is `latency`.
     fn traces(self, run: &Profile, latency: f64) -> Vec<&Trace> {
         let is_mean = self.statistic == "mean";
@@ -73,6 +80,29 @@ fn calls(run: &Profile, traces: &[&Trace], route: &str) -> f64 {
         / traces.len().max(1) as f64
 }
 
+/// True if the slower run's average request spends more time being processed at a node.
+fn has_more_work(pair: Pair<'_>, band: Band<'_>, at: &str, is_worse: bool) -> bool {
+    let work = |run| {
+        let parts = mean_parts(&band.mean().traces(run, 0.0));
+        parts
+            .get(&(Spent::Work, at.to_owned()))
+            .copied()
+            .unwrap_or_default()
+    };
+    let (good, bad) = pair.ordered(is_worse);
+    work(bad) > work(good) * causes::FACTOR
+}
+
+/// The sentence for the mean latency, if it has moved in this direction.
+fn of_mean(pair: Pair<'_>, band: Band<'_>, is_worse: bool) -> Option<String> {
+    let [before, after] = [pair.before, pair.after].map(|run| {
+        mean_parts(&band.mean().traces(run, 0.0))
+            .values()
+            .sum::<f64>()
+    });
+    ((after > before) == is_worse).then(|| sentence(pair, band.mean(), (before, after)))?
+}
+
 pub(super) fn sentence(pair: Pair<'_>, band: Band<'_>, values: (f64, f64)) -> Option<String> {
     let is_worse = values.1 > values.0;
     let (good, bad) = pair.ordered(is_worse);
@@ -101,24 +131,19 @@ pub(super) fn sentence(pair: Pair<'_>, band: Band<'_>, values: (f64, f64)) -> Op
             values,
         )
     });
+    let phrase = activity(*spent).to_owned();
     let (cause, effect) = match spent {
         _ if on_network > 2.1 * growth || *spent != Spent::Travel && on_network > growth => (
             resent,
             "spend {longer|less time} on the network, on each call that they make".to_owned(),
         ),
         _ if growth < total / 4.0 => return None,
-        Spent::Queue => (
-            causes::saturation(pair, at, is_worse),
-            "wait {longer|less} in @'s queue".to_owned(),
-        ),
-        Spent::Work => (
-            None,
-            "spend {longer|less time} being processed at @".to_owned(),
-        ),
-        Spent::Inside => (
-            causes::network(pair, is_worse),
-            "wait {longer|less} for disks, replicas or locks at @".to_owned(),
-        ),
+        // When other requests move into the tail, the median falls on one with more work, although no work has changed.
+        Spent::Work if band.statistic == "p50" && !has_more_work(pair, band, at, is_worse) => {
+            return of_mean(pair, band, is_worse);
+        }
+        Spent::Queue => (causes::saturation(pair, at, is_worse), phrase),
+        Spent::Inside => (causes::network(pair, is_worse), phrase),
         Spent::Travel => {
             let [few, many] = [calls(good, &fast, at), calls(bad, &slow, at)].map(f64::round);
             let (old, new) = if is_worse { (few, many) } else { (many, few) };
@@ -127,43 +152,43 @@ pub(super) fn sentence(pair: Pair<'_>, band: Band<'_>, values: (f64, f64)) -> Op
                 (false, true) => format!(", which each crosses in {new} calls"),
                 _ => String::new(),
             };
-            (
-                resent,
-                format!("spend {{longer|less time}} on the network between ^ and @{detail}"),
-            )
+            (resent, phrase + &detail)
         }
-        Spent::Gate => (
-            None,
-            "wait {longer|less} for a permit or a connection to call @".to_owned(),
-        ),
-        Spent::Backoff => (
-            None,
-            "wait {longer|less} between retries of calls to @".to_owned(),
-        ),
-        Spent::InVain => (
-            resent,
-            "lose {more|less} time on attempts that @ fails or does not answer".to_owned(),
-        ),
-        Spent::Standstill | Spent::Rest => (
-            None,
-            "wait {longer|less} for @ while it is down or paused".to_owned(),
-        ),
+        Spent::InVain => (resent, phrase),
+        _ => (None, phrase),
     };
+    Some(join(cause, &inflect(&effect, values), band, (bad, at)))
+}
+
+/// Completes a sentence about a place.
+fn join(
+    cause: Option<String>,
+    effect: &str,
+    band: Band<'_>,
+    (run, at): (&Profile, &str),
+) -> String {
     let is_named = cause
         .as_ref()
-        .is_some_and(|cause| cause.contains(bad.label(at)));
-    let effect = if is_named {
-        effect.replace("@'s", "its")
-    } else {
-        effect
-    };
+        .is_some_and(|cause| cause.contains(run.label(at)));
+    let effect = effect.replace("@'s", if is_named { "its" } else { "@'s" });
     let subject = if matches!(band.statistic, "mean" | "p50") {
         "requests"
     } else {
         "the slowest requests"
     };
-    Some(because(
-        cause,
-        format!("{subject} {}", bad.locate(&inflect(&effect, values), at)),
-    ))
+    because(cause, format!("{subject} {}", run.locate(&effect, at)))
+}
+
+/// What requests do during a part of their latency.
+fn activity(spent: Spent) -> &'static str {
+    match spent {
+        Spent::Queue => "wait {longer|less} in @'s queue",
+        Spent::Work => "spend {longer|less time} being processed at @",
+        Spent::Inside => "wait {longer|less} for disks, replicas or locks at @",
+        Spent::Travel => "spend {longer|less time} on the network between ^ and @",
+        Spent::Gate => "wait {longer|less} for a permit or a connection to call @",
+        Spent::Backoff => "wait {longer|less} between retries of calls to @",
+        Spent::InVain => "lose {more|less} time on attempts that @ fails or does not answer",
+        Spent::Standstill | Spent::Rest => "wait {longer|less} for @ while it is down or paused",
+    }
 }

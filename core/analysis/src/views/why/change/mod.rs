@@ -142,8 +142,9 @@ fn verdict(pair: Pair<'_>) -> Option<Change> {
             "now passes. Before:"
         };
         let says = format!(
-            "The check \u{201c}{}\u{201d} {state} {evidence}",
-            failed.name
+            "The check \u{201c}{}\u{201d} {state} {}",
+            failed.name,
+            capital(evidence)
         );
         Some(Change {
             says,
