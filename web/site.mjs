@@ -2,7 +2,7 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
+import { copyFileSync, readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { brotliCompressSync, constants } from "node:zlib";
 
@@ -40,6 +40,8 @@ export async function generate(site, template = path.join(site, "index.html")) {
   if (!besideTests && profile !== "release") selection.push("--no-default-features");
   await run("cargo", ["build", "--quiet", ...selection, "--bin", "netsplit-site"]);
   await run(path.resolve(target, folder, "netsplit-site"), [site, template]);
+  const curves = readdirSync(path.join(site, "labs")).filter((name) => name.endsWith(".curves.json"));
+  for (const name of curves) copyFileSync(path.join(site, "labs", name), path.join(site, "runtime", "labs", name));
   const needed = filesIn(site).filter((name) => !/^runtime\/|^labs\/.*\.png$|\.br$|\.d\.ts$/.test(name));
   writeFileSync(path.join(site, "files.json"), JSON.stringify(needed.map((name) => `./${name.replace(/index\.html$/, "")}`)));
 }

@@ -46,6 +46,7 @@ use crate::ui::quantize_cursor;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use crate::ui::visibility::use_sight;
+use crate::workers::session::SessionClient;
 use crate::workspace::guidance::Guidance;
 use crate::workspace::import::System;
 use crate::workspace::{self, designs};
@@ -90,16 +91,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
         let (state, client) = (state.clone(), client.clone());
         Callback::from(move |format| effects::write(&state, &client, format))
     };
-    let on_step = {
-        let state = state.clone();
-        // A new callback would draw the timeline again.
-        use_callback(
-            (state.runs.shown, state.playback.cursor),
-            move |forward, _| {
-                requests::step(&state, &client, forward);
-            },
-        )
-    };
+    let on_step = use_step(&state, client);
     let sheet = sheets::use_sheet(&state);
     use_reveal(&state, is_drawn && !is_calm);
     if is_embed {
@@ -134,6 +126,15 @@ pub(crate) fn App(props: &AppProps) -> Html {
             { dialog(&state, on_write) }
         </div>
     }
+}
+
+/// A callback that goes to the next or the previous event. It is memoised, because a new one would draw the timeline again.
+#[hook]
+fn use_step(state: &Handle, client: SessionClient) -> Callback<bool> {
+    let (moment, state) = ((state.runs.shown, state.playback.cursor), state.clone());
+    use_callback(moment, move |forward, _| {
+        requests::step(&state, &client, forward)
+    })
 }
 
 fn lesson(state: &Handle, glossary: &Shared<Vec<Term>>) -> Html {

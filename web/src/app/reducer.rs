@@ -29,76 +29,7 @@ impl Reducible for State {
                 | Action::Approach(_)
                 | Action::InjectFault(_)
         );
-        match action {
-            Action::Open(source, mode) => {
-                state.enqueue(PendingChange::Amend(Intention::Open(source), mode));
-            }
-            Action::LoadFailed(missing) => state.load_failed(missing),
-            Action::Set {
-                name,
-                text,
-                dragging,
-            } => state.set(name, text, dragging),
-            Action::Change(settings) => state.request_change(Intention::Change(settings)),
-            Action::EndGesture => state.enqueue(PendingChange::EndGesture),
-            Action::EnterSlider(slider) => state.sliders.active = Some(Shared::new(slider)),
-            Action::LeaveSlider(name) => {
-                drop(state.sliders.active.take_if(|slider| slider.name == name));
-            }
-            Action::Editor(open) => state.edit_design(open),
-            Action::ShowText(is_shown) => state.workspace.shows_text = is_shown,
-            Action::Edit(edit) => state.request_change(Intention::Edit(edit)),
-            Action::Write(text, json) => state.enqueue(PendingChange::Write(text, json)),
-            Action::SetOwnership(ownership) => {
-                state.enqueue(PendingChange::SetOwnership(ownership));
-            }
-            Action::Step(step) => state.enqueue(self.change_for(step)),
-            Action::Show(shown) => state.show(&shown),
-            Action::Approach(step) => state.enqueue(self.approach(step)),
-            Action::Explore(opens) => state.explore(opens),
-            Action::InjectFault(fault) => {
-                state.request_change(Intention::Intervene(fault, self.playback.cursor));
-            }
-            Action::RemoveFault(index) => state.request_change(Intention::Remove(index)),
-            Action::Seed(seed) => state.enqueue(PendingChange::Seed(seed)),
-            Action::Reset => state.enqueue(PendingChange::Reset),
-            Action::Undo => state.enqueue(PendingChange::Undo),
-            Action::Redo => state.enqueue(PendingChange::Redo),
-            Action::Received(answer) => state.receive(*answer),
-            Action::Updated(update) => state.update(update),
-            Action::Curves(lab, curves) => state.receive_curves(&lab, curves),
-            Action::WorkerFailed(why) => state.worker_failed(why),
-            Action::Rerun => state.enqueue(PendingChange::Rerun),
-            Action::Seek(at) => state.scrub(at),
-            Action::Tick(frame) => state.tick(frame),
-            Action::Play(playing) => state.play(playing),
-            Action::Speed(speed) => {
-                state.playback.chosen_speed = Some(speed.clamp(MIN_SPEED, MAX_SPEED));
-            }
-            Action::Select(selection) => state.selection = selection,
-            Action::Figure(id) => state.choose_figure(id),
-            Action::Tab(tab) => state.open_tab(tab),
-            Action::FilterLog(sought) => state.panel.sought = sought,
-            Action::TraceRequests(requests) => {
-                state.panel.requests = requests;
-                state.panel.tab = Tab::Latencies;
-            }
-            Action::Evidence(view_action) => state.update_evidence(view_action),
-            Action::Deselect => state.deselect(),
-            Action::ShowDialog(dialog) => state.dialog = dialog,
-            Action::Pin => {
-                state.figures.chosen = None;
-                state.pin();
-            }
-            Action::Unpin => state.unpin(),
-            Action::Name(run, name) => state.name(run, &name),
-            Action::Swap => state.enqueue(PendingChange::Swap),
-            Action::Compare(a, b) => state.request_change(Intention::Compare(a, b)),
-            Action::Study(topic) => state.enqueue(PendingChange::Study(topic)),
-            Action::Problem(sentence) => state.errors.problems.change().push(sentence),
-            Action::Dismiss => state.dismiss(),
-            Action::Theme(theme) => state.theme = theme,
-        }
+        state.perform(action);
         state.note_change(&self);
         state.reveal_panel(&self);
         Rc::new(state)
@@ -106,6 +37,79 @@ impl Reducible for State {
 }
 
 impl State {
+    fn perform(&mut self, action: Action) {
+        match action {
+            Action::Open(source, mode) => {
+                self.enqueue(PendingChange::Amend(Intention::Open(source), mode));
+            }
+            Action::LoadFailed(missing) => self.load_failed(missing),
+            Action::Set {
+                name,
+                text,
+                dragging,
+            } => self.set(name, text, dragging),
+            Action::Change(settings) => self.request_change(Intention::Change(settings)),
+            Action::EndGesture => self.enqueue(PendingChange::EndGesture),
+            Action::EnterSlider(slider) => self.sliders.active = Some(Shared::new(slider)),
+            Action::LeaveSlider(name) => {
+                drop(self.sliders.active.take_if(|slider| slider.name == name));
+            }
+            Action::Editor(open) => self.edit_design(open),
+            Action::ShowText(is_shown) => self.workspace.shows_text = is_shown,
+            Action::Edit(edit) => self.request_change(Intention::Edit(edit)),
+            Action::Write(text, json) => self.enqueue(PendingChange::Write(text, json)),
+            Action::SetOwnership(own) => self.enqueue(PendingChange::SetOwnership(own)),
+            Action::Step(step) => self.enqueue(self.change_for(step)),
+            Action::Show(shown) => self.show(&shown),
+            Action::Approach(step) => self.enqueue(self.approach(step)),
+            Action::Explore(opens) => self.explore(opens),
+            Action::InjectFault(fault) => {
+                self.request_change(Intention::Intervene(fault, self.playback.cursor));
+            }
+            Action::RemoveFault(index) => self.request_change(Intention::Remove(index)),
+            Action::Seed(seed) => self.enqueue(PendingChange::Seed(seed)),
+            Action::Reset => self.enqueue(PendingChange::Reset),
+            Action::Undo => self.enqueue(PendingChange::Undo),
+            Action::Redo => self.enqueue(PendingChange::Redo),
+            Action::Received(answer) => self.receive(*answer),
+            Action::Updated(update) => self.update(update),
+            Action::Curves(lab, curves) => self.receive_curves(&lab, curves),
+            Action::WorkerFailed(why) => self.worker_failed(why),
+            Action::Rerun => self.enqueue(PendingChange::Rerun),
+            Action::Seek(at) => self.scrub(at),
+            Action::Tick(frame) => self.tick(frame),
+            Action::Play(playing) => self.play(playing),
+            Action::Speed(speed) => self.choose_speed(speed),
+            Action::Select(selection) => self.selection = selection,
+            Action::Figure(id) => self.choose_figure(id),
+            Action::Tab(tab) => self.open_tab(tab),
+            Action::FilterLog(sought) => self.panel.sought = sought,
+            Action::TraceRequests(requests) => {
+                self.panel.requests = requests;
+                self.panel.tab = Tab::Latencies;
+            }
+            Action::Evidence(view_action) => self.update_evidence(view_action),
+            Action::Deselect => self.deselect(),
+            Action::ShowDialog(dialog) => self.dialog = dialog,
+            Action::Pin => {
+                self.figures.chosen = None;
+                self.pin();
+            }
+            Action::Unpin => self.unpin(),
+            Action::Name(run, name) => self.name(run, &name),
+            Action::Swap => self.enqueue(PendingChange::Swap),
+            Action::Compare(a, b) => self.request_change(Intention::Compare(a, b)),
+            Action::Study(topic) => self.enqueue(PendingChange::Study(topic)),
+            Action::Problem(sentence) => self.errors.problems.change().push(sentence),
+            Action::Dismiss => self.dismiss(),
+            Action::Theme(theme) => self.theme = theme,
+        }
+    }
+
+    fn choose_speed(&mut self, speed: f64) {
+        self.playback.chosen_speed = Some(speed.clamp(MIN_SPEED, MAX_SPEED));
+    }
+
     /// Opens another scenario, keeping the user's preferences.
     pub(crate) fn replace(&mut self, link: &Opened, mode: HistoryMode) {
         let before = std::mem::replace(self, Self::open(link));

@@ -33,7 +33,7 @@ pub fn parts() -> (String, String) {
 
 /// True if the address names nothing, not even a lab.
 pub fn is_home() -> bool {
-    !current().contains(['?', '#']) && parts() == Default::default()
+    current().trim_end_matches("index.html") == base()
 }
 
 fn part(location: &Location, read: impl Fn(&Location) -> Result<String, JsValue>) -> String {

@@ -261,22 +261,11 @@ fn Slider(props: &SliderProps) -> Html {
         let dispatch = control.dispatch.clone();
         Callback::from(move |_: Event| dispatch.dispatch(Action::EndGesture))
     };
-    let target = control
-        .target
-        .as_ref()
-        .and_then(|text| Some((kind.parse(text).ok()?, control.control.label_of(text))));
-    let target = target.map(|(value, label)| {
-        let style = format!(
-            "--at:{:.4}",
-            f64::from(scale.position(value)) / f64::from(last.max(1))
-        );
-        html! { <span class="goal" {style} aria-hidden="true"><b>{ label }</b></span> }
-    });
     html! {
         <div class="slide">
           <div class="rail">
             { control.curve.as_ref().map(|(_, curve)| curve.clone()).unwrap_or_default() }
-            { target.unwrap_or_default() }
+            { target_mark(control, *kind, scale) }
             <input type="range" min="0" max={last.to_string()} step="1" value={position.to_string()}
                 onpointerenter={enter.reform(|_: PointerEvent| ())} onfocus={enter.reform(|_: FocusEvent| ())}
                 onpointerleave={leave.reform(|event: PointerEvent| target_matches(&event, ":focus"))} onblur={leave.reform(|event: FocusEvent| target_matches(&event, ":hover"))}
@@ -288,6 +277,19 @@ fn Slider(props: &SliderProps) -> Html {
             }
         </div>
     }
+}
+
+/// The mark on a slider at the value that a step asks for.
+fn target_mark(control: &ControlProps, kind: Kind, scale: &Scale) -> Html {
+    let Some((text, value)) = control
+        .target
+        .as_ref()
+        .and_then(|text| Some((text, kind.parse(text).ok()?)))
+    else {
+        return Html::default();
+    };
+    let at = f64::from(scale.position(value)) / f64::from(scale.last().max(1));
+    html! { <span class="goal" style={format!("--at:{at:.4}")} aria-hidden="true"><b>{ control.control.label_of(text) }</b></span> }
 }
 
 /// A callback that ends the use of a slider, unless it gets `true` because the slider is still hovered or focused. Removing the slider

@@ -193,18 +193,14 @@ impl Session {
                 scenario,
                 seed,
                 at,
-            } => self.start(
-                run,
-                RunKey::new(seed, scenario, &self.documents),
-                at,
-                Match::SameView,
-            ),
+            } => {
+                let key = RunKey::new(seed, scenario, &self.documents);
+                self.start(run, key, at, Match::SameView);
+            }
             Request::Frames { run, at } => self.look(run, |past| {
                 let replay = past.replay();
-                let frames = at
-                    .iter()
-                    .map(|at| replay.frame(Instant::from_secs(*at)))
-                    .collect();
+                let frame = |at: &f64| replay.frame(Instant::from_secs(*at));
+                let frames = at.iter().map(frame).collect();
                 Response::Frames { run, frames }
             }),
             Request::Step { run, at, forward } => self.look(run, |past| {

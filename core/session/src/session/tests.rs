@@ -1,5 +1,6 @@
 mod caching;
 mod editing;
+mod moves;
 
 use super::past::{KEPT, MEMORY};
 use super::*;

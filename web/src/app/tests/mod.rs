@@ -1,6 +1,7 @@
 mod playground;
 mod source;
 mod steps;
+mod studies;
 
 use std::rc::Rc;
 
@@ -514,81 +515,6 @@ fn of_two_scenarios_the_first_becomes_the_baseline_of_the_second() {
         .clone()
         .expect("the first run is pinned");
     assert_eq!(read(&pinned.design), troubled);
-}
-
-#[test]
-fn a_check_is_current_until_either_design_changes() {
-    let state = opened().after(ran(1, 0.0)).after(Action::Pin);
-    let state = state.after(set("rate", "300/s", false));
-    let state = state.after(Action::Study(Some(Topic::Check)));
-    let study = state.study.clone().unwrap();
-    let is_of = |state: &State| study.is_of(state.design(), state.pinned().as_ref());
-    let designs = study.designs();
-    assert_eq!(designs.len(), 2);
-    assert!(designs[1].scenario.contains("300/s") && !designs[0].scenario.contains("300/s"));
-    let links = study.addresses().answer(&Documents::default()).unwrap();
-    assert!(links[1].contains("rate=300/s"), "{links:?}");
-    let compares = links.iter().any(|link| link.contains("baseline"));
-    assert!(!compares, "each link is of one design: {links:?}");
-    assert!(is_of(&state));
-    let state = state.after(set("rate", "200/s", false));
-    assert!(!is_of(&state));
-    let state = state.after(Action::Undo);
-    assert!(is_of(&state), "it is what it was");
-    let state = state.after(Action::Unpin);
-    assert!(!is_of(&state));
-    let state = state.after(Action::Study(Some(Topic::Check)));
-    let again = state.study.as_ref().unwrap();
-    assert_eq!((again.designs().len(), again.number), (1, study.number + 1));
-    assert!(state.after(Action::Study(None)).study.is_none());
-}
-
-#[test]
-fn a_sweep_stays_true_while_only_its_control_moves() {
-    let state = opened().after(Action::Study(Some(Topic::Sweep(Range::default()))));
-    let of = |name: &str| Range {
-        control: Some(name.to_owned()),
-        ..Range::default()
-    };
-    let sweep = Sweep::new(state.design(), &of("rate")).unwrap();
-    let is_alike = |state: &State| {
-        let query = state.study.as_ref().unwrap().equal_except(
-            state.design(),
-            vec![(sweep.control.name.clone(), sweep.values[0].clone())],
-        );
-        query.answer(&Documents::default()).unwrap()
-    };
-    let ends = [&sweep.values[0], &sweep.values[sweep.values.len() - 1]];
-    let Editor::Slider { kind, min, max, .. } = sweep.control.editor else {
-        panic!("a rate has a slider");
-    };
-    assert_eq!(ends, [&kind.print(min), &kind.print(max)]);
-    assert_eq!(sweep.designs(state.design())[2].set[0].1, sweep.values[2]);
-    let state = state.after(set("rate", &sweep.values[2], false));
-    assert!(is_alike(&state));
-    assert_eq!(sweep.place(state.design()), Some(2.0));
-    let other = state
-        .design()
-        .controls
-        .iter()
-        .find(|control| control.name != "rate");
-    let path = "nodes.app.replicas";
-    assert!(other.is_some() && read(state.design()).get("nodes.app").is_some());
-    let state = state.after(set(path, "7", false));
-    assert!(!is_alike(&state));
-    assert_eq!(Sweep::new(state.design(), &of("nope")), None);
-    assert!(Sweep::new(state.design(), &of("global.errors")).is_some());
-    let part = Range {
-        ends: [Some("100/s".to_owned()), Some("200/s".to_owned())],
-        ..of("rate")
-    };
-    let part = Sweep::new(state.design(), &part).unwrap();
-    assert_eq!(
-        (&*part.values[0], &*part.values[part.values.len() - 1]),
-        ("100/s", "200/s")
-    );
-    assert!(part.check("150/s").is_ok());
-    assert!(part.check("1ms").is_err() && part.check("9000000/s").is_err());
 }
 
 #[test]

@@ -1,0 +1,98 @@
+//! Moves, points of curves and explanations.
+
+use netsplit_analysis::experiment;
+use netsplit_model::presets;
+use netsplit_model::scenario::Document;
+
+use super::*;
+use crate::internal::{Comparison, Move, PageSession, Point, Update};
+
+fn set(rate: &str) -> Intention {
+    Intention::Set("rate".to_owned(), rate.to_owned())
+}
+
+fn lab(rate: &str) -> Document {
+    set(rate).apply_to(&presets::first().document()).unwrap()
+}
+
+fn slide(session: &mut Session, from: &str, to: &str) {
+    session.make_move(&Move {
+        edit: Reading::Amend {
+            intention: set(to),
+            scenario: lab(from).text(),
+            original: lab(from).text(),
+            seed: 1,
+        },
+        current: lab(from).text(),
+        run: 2,
+        at: 10.0,
+        takes_any_picture: false,
+        preview: None,
+    });
+}
+
+fn updates(session: &mut Session) -> Vec<Update> {
+    settle(session);
+    std::iter::from_fn(|| session.next_update()).collect()
+}
+
+#[test]
+fn a_move_answers_with_its_design_and_its_result_together() {
+    let mut session = Session::new();
+    slide(&mut session, "20/s", "30/s");
+    assert!(session.ready.is_empty());
+    assert!(matches!(answer(&mut session), Response::Amended(_)));
+    let Some(Response::Ran {
+        run: 2, summary, ..
+    }) = session.work(0).map(|reply| reply.answer)
+    else {
+        panic!("the result needs no more work");
+    };
+    let fresh = experiment::run(&lab("30/s"), 1).unwrap().summary;
+    assert_eq!(summary.metrics, fresh.metrics);
+}
+
+#[test]
+fn a_move_to_the_same_value_starts_no_run() {
+    let mut session = Session::new();
+    slide(&mut session, "20/s", "20/s");
+    assert!(matches!(answer(&mut session), Response::Amended(_)));
+    assert!(!session.is_awaited());
+}
+
+#[test]
+fn each_point_of_a_curve_is_the_result_of_a_run() {
+    let rates = ["10/s", "30/s"];
+    let mut session = Session::new();
+    // The second round comes from the cache.
+    for run in [1, 2] {
+        let hint = Hint {
+            scenario: lab("20/s").text(),
+            seed: 7,
+            changes: rates.map(set).into(),
+            ..Hint::default()
+        };
+        session.hint_curves(hint, run);
+        let expected = rates.map(|rate| Update::Point {
+            run,
+            control: "rate".to_owned(),
+            text: rate.to_owned(),
+            point: Point::of(&experiment::run(&lab(rate), 7).unwrap().summary),
+        });
+        assert_eq!(updates(&mut session), expected);
+    }
+}
+
+#[test]
+fn equal_runs_are_explained_as_unchanged() {
+    let mut session = Session::new();
+    session.compare(Comparison {
+        id: (1, 2),
+        runs: [(lab("20/s").text(), 1), (lab("20/s").text(), 1)],
+        focus: Vec::new(),
+    });
+    let [Update::Explained((1, 2), change)] = &updates(&mut session)[..] else {
+        panic!("expected one explanation");
+    };
+    assert!(change.says.starts_with("Nothing changes:"), "{change:?}");
+}
