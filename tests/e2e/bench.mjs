@@ -86,6 +86,7 @@ async function fastDrag(slider, moves) {
   const write = Object.getOwnPropertyDescriptor(HTMLInputElement.prototype, "value").set;
   const { dataset } = document.documentElement;
   const [pictures, results] = [new Set(), new Set()];
+  let [numbers, shown] = [0, ""];
   const start = performance.now();
   for (let move = 0; move < moves; move += 1) {
     // It turns round at each end.
@@ -95,8 +96,10 @@ async function fastDrag(slider, moves) {
     await new Promise(requestAnimationFrame);
     pictures.add(dataset.picture ?? dataset.run);
     results.add(dataset.run);
+    const now = [...document.querySelectorAll("[data-metric] .v")].map((one) => one.textContent).join();
+    [numbers, shown] = [numbers + Number(now !== shown), now];
   }
-  return [pictures, results].map((drawn) => ((1000 * (drawn.size - 1)) / (performance.now() - start)).toFixed(0)).join(", ");
+  return [pictures.size, numbers, results.size].map((drawn) => ((1000 * (drawn - 1)) / (performance.now() - start)).toFixed(0)).join(", ");
 }
 
 const percentiles = (times) => [0.5, 0.95].map((share) => milliseconds(quantile(times, share))).join(", ");
@@ -109,21 +112,22 @@ async function timed(page, act) {
   return percentiles(times);
 }
 
-/** The name of the first slider that the lab itself defines: the same in every build, wherever the page places it. Else the standard latency slider. */
+/** The name of the lab's latency slider, which every build shows, or else of the first that it defines. */
 async function firstLabSlider(page, lab) {
   const { controls } = JSON.parse(readFileSync(path.join(SITE, "labs", `${lab}.json`), "utf8"));
-  for (const name of [...controls.map((one) => one.name), "global.latency"]) if (await slider(page, name).count()) return name;
+  for (const name of ["global.latency", ...[controls.filter((one) => one.replaces === "latency"), controls].flat().map((one) => one.name)]) if (await slider(page, name).count()) return name;
   throw new Error(`the lab ${lab} has no slider`);
 }
 
 /** One row of a lab: adjacent moves around its own value, jumps over all values, and a fast drag on a page that has just opened. */
 async function measureLab(world, lab) {
+  world.explores = false;
   const page = await world.open(`?lab=${lab}`);
   const name = await firstLabSlider(page, lab);
   await delay(PAUSE);
   const drags = [await drag(page, name, MOVES, 0.1), await drag(page, name, MOVES, 1)];
   await page.context().close();
-  const cells = drags.flatMap((moves) => ["picture", "complete"].map((stage) => percentiles(moves.map((move) => move[stage]))));
+  const cells = drags.flatMap((moves) => ["picture", "numbers", "complete"].map((stage) => percentiles(moves.map((move) => move[stage]))));
   const cold = await world.open(`?lab=${lab}`);
   const rates = await slider(cold, name).evaluate(fastDrag, FAST_MOVES);
   await cold.context().close();
@@ -144,8 +148,8 @@ async function main() {
   console.log(`| edit to picture at 60 nodes, p50 and p95 | ${await timed(await editing(world, 60), (page) => edit(page, MOVES))} |`);
   console.log(`| slider to complete result with A pinned, p50 and p95 | ${await timed(await world.open("?lab=start&baseline=attempts%3D2"), async (page) => (await drag(page, "rate", MOVES, 0.1)).map((move) => move.complete))} |`);
   console.log(`| first page, raw | ${(raw / 1024).toFixed(0)} KB |\n| first page, gzip | ${(gzip / 1024).toFixed(0)} KB |`);
-  const stages = ["adjacent moves", "jumps"].flatMap((moves) => [`${moves}: first picture, p50 and p95`, `${moves}: complete result`]);
-  const columns = ["lab", "slider", ...stages, "fast drag: pictures and results per second"];
+  const stages = ["adjacent moves", "jumps"].flatMap((moves) => [`${moves}: first picture, p50 and p95`, `${moves}: numbers`, `${moves}: complete result`]);
+  const columns = ["lab", "slider", ...stages, "fast drag: pictures, numbers and results per second"];
   console.log(`\n| ${columns.join(" | ")} |\n|${"---|".repeat(columns.length)}`);
   const named = process.argv.slice(2);
   for (const lab of named.length ? named : await labs(await world.open())) console.log(await measureLab(world, lab));

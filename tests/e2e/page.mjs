@@ -108,7 +108,7 @@ export const typed = (page, name) => control(page, name).locator("input:not([typ
 
 /**
  * Moves a control's slider up and down again, each time when the run before is seen, over a part of its range around its own value.
- * Returns the milliseconds from each move to its first `picture` and to its `complete` result, measured in the page.
+ * Returns the milliseconds from each move to its first `picture`, its `numbers` and its `complete` result, measured in the page.
  * `data-picture` is the run of the figure or diagram on screen; `data-run` follows when the numbers have arrived too.
  */
 export const drag = (page, name, moves, part) => slider(page, name).evaluate(moveSlider, [moves, part]);
@@ -141,10 +141,15 @@ async function moveSlider(slider, [moves, part]) {
     const start = performance.now();
     // Earlier releases draw no picture before the result.
     const both = [root.dataset.picture ? "data-picture" : "data-run", "data-run"].map((name) => painted(name, start));
+    const read = () => [...document.querySelectorAll("[data-metric] .v")].map((one) => one.textContent).join();
+    const before = read();
     write.call(slider, value);
     slider.dispatchEvent(new Event("input", { bubbles: true }));
+    // A curve has the numbers before the run does.
+    await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+    const early = read() === before ? Infinity : performance.now() - start;
     const [picture, complete] = await Promise.all(both);
-    return { picture, complete };
+    return { picture, numbers: Math.min(early, complete), complete };
   };
 
   const times = [];

@@ -7,7 +7,7 @@ import { SCREENS } from "../steps.mjs";
 
 const sentence = (page) => page.locator(".because");
 const number = (page, id) => page.locator(`[data-metric=${id}] b`);
-const explained = (page) => page.locator(".because.is-explained").innerText();
+const explained = (page) => page.locator(".because:not(.is-idle, .is-pending)").innerText();
 const boxes = (page) => page.$$eval(".c-stage, .c-time, [type=range]", (all) => all.map((one) => one.getBoundingClientRect().toJSON()));
 
 async function home(world) {

@@ -9,7 +9,7 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { deflateRawSync } from "node:zlib";
 import { FULL, PREFIX, RELEASE, SITE } from "../harness.mjs";
-import { BUTTON, button, cursor, metrics, small, violations } from "../page.mjs";
+import { BUTTON, button, cursor, cursor, metrics, small, violations } from "../page.mjs";
 
 /** @typedef {import("../harness.mjs").World} World */
 /** @typedef {import("playwright-core").Page} Page */
@@ -242,15 +242,19 @@ export const tests = {
   ),
 
   "the theme follows the page, and playback stops off screen": onPost(
-    { body: `${block("", 'lab="start" autoplay="1" t="0s"')}<p style="margin-top:3000px">End</p>`, options: { colorScheme: "dark" } },
+    { body: `${block("", 'lab="start" autoplay="1" t="0s"')}<p style="margin-top:3000px">End</p>`, options: { colorScheme: "dark", reducedMotion: "no-preference" } },
     async (page) => {
       const frame = inside(lab(page));
       await started(lab(page));
       assert.equal(await frame.locator("html").getAttribute("data-theme"), "light");
       await button(frame, BUTTON.pause).waitFor();
       await reveal(page.getByText("End"));
-      await button(frame, BUTTON.play).waitFor();
+      await page.waitForTimeout(1000);
+      const stopped = await cursor(frame);
+      await page.waitForTimeout(1000);
+      assert.equal(await cursor(frame), stopped);
       await reveal(lab(page));
+      await frame.locator(`[data-timeline=""]:not([aria-valuenow="${stopped}"])`).waitFor();
       await button(frame, BUTTON.pause).click();
       await page.evaluate(() => (document.body.style.background = "oklch(0.2 0.02 250)"));
       await frame.locator("html[data-theme=dark]").waitFor();

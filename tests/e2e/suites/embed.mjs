@@ -4,9 +4,8 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { deflateRawSync } from "node:zlib";
 import { FULL, RELEASE, SITE, host } from "../harness.mjs";
-import { BUTTON, CONTROL, LAB, button, cursor, diagram, metrics, small, state, violations } from "../page.mjs";
+import { BUTTON, CONTROL, LAB, button, diagram, metrics, state, violations } from "../page.mjs";
 
 /** The figure of an embed, or its architecture diagram. */
 const PICTURE = ".c-pane svg.p-scene";
@@ -101,7 +100,7 @@ async function misfits(picture) {
     const { left, right, bottom, width } = element.getBoundingClientRect();
     return width === 0 || left < 0 || right > innerWidth || bottom > innerHeight;
   };
-  const parts = all(".c-head > *, .play, [data-timeline], .t-narration, [data-control] :is(input, select, button), [data-metric], summary b");
+  const parts = all(".c-head > *, .play, [data-timeline], .because, [data-control] :is(input, select, button), [data-metric]:first-child, summary b");
   const [controls, sliders, numbers] = ["[data-control]", "[data-control] [type=range]", "[data-metric]"].map((one) => all(one).length);
   return [
     (scrollWidth > innerWidth || scrollHeight > innerHeight) && `the content is ${scrollWidth}x${scrollHeight}`,
@@ -171,24 +170,11 @@ export const tests = {
     assert.equal(await page.locator(PICTURE).count(), 2);
     assert.deepEqual(await page.locator("[data-control]").evaluateAll((all) => all.map((one) => one.dataset.control)), ["rate"]);
     assert.deepEqual(Object.keys(await metrics(page)), ["p99"]);
-    await page.locator("[data-metric]").getByText("(A: ").waitFor();
+    await page.locator("[data-metric]").getByText("→").waitFor();
     await page.getByRole("alert").getByText('no metric "nonsense"').waitFor();
     await page.goto(world.address(`${link}&view=diagram`));
     await diagram(page).waitFor();
     assert.equal(await page.locator("[data-chart]").count(), 0);
-  },
-
-  "a short event can be jumped to, scrubbed and played in slow motion": async (world) => {
-    const cues = [{ at: "1s", lasts: "5ms", says: "An election" }];
-    const page = await world.open(`?embed=1&t=0s#s1=${deflateRawSync(JSON.stringify({ ...small(), story: { cues } })).toString("base64url")}`, SMALL);
-    await button(page, "Next cue").click();
-    await page.getByText("An election").first().waitFor();
-    assert.equal(await cursor(page), 1);
-    await page.getByRole("slider", { name: "Time within this event" }).press("ArrowRight");
-    const scrubbed = await cursor(page);
-    assert.ok(scrubbed > 1 && scrubbed < 1.0002, `scrubbed to ${scrubbed} s`);
-    await button(page, BUTTON.play).click();
-    await page.getByText("Slow motion").waitFor();
   },
 
   "released attributes become link parameters, except those of the element itself": async (world) => {
@@ -219,17 +205,17 @@ export const tests = {
 
   "an element in a blog of another origin shows the run, as high as it says": async (world) => {
     // A chart fits this height. The lab's diagram would make the element grow.
-    const page = await posted(world, { lab: LAB, [CONTROL.name]: CONTROL.high, view: "charts", height: 420, title: "A lab" });
+    const page = await posted(world, { lab: LAB, [CONTROL.name]: CONTROL.high, view: "charts", height: 520, title: "A lab" });
     await frameOf(page).waitFor();
     await page.waitForTimeout(500);
-    assert.equal(await height(page), 420);
+    assert.equal(await height(page), 520);
     const frame = page.locator("netsplit-lab iframe");
-    assert.equal(Math.round((await frame.boundingBox()).height), 420);
+    assert.equal(Math.round((await frame.boundingBox()).height), 520);
     assert.match(await frame.getAttribute("src"), new RegExp(`${CONTROL.name}=${CONTROL.high}.*embed=1`));
   },
 
   "an element without a height is 560 pixels high, and the frame asks for that": async (world) => {
-    const page = await posted(world, { link: `?lab=${LAB}` });
+    const page = await posted(world, { link: `?lab=${LAB}&view=charts` });
     await frameOf(page).waitFor();
     assert.equal(await height(page), 560);
     await page.locator("netsplit-lab").evaluate((element) => element.setAttribute("height", "650"));

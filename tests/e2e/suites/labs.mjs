@@ -21,10 +21,10 @@ async function read(world) {
   const page = await world.fresh({ javaScriptEnabled: false });
   for (const id of ids) {
     await page.goto(world.address(`labs/${id}/`));
-    const named = await page.locator("#shell h1").innerText();
+    const named = await page.locator("#shell h1").textContent();
     assert.equal(await page.title(), `${named} - Netsplit`);
-    assert.ok((await page.locator("#shell .step-text").innerText()).length > 20, "the claim is there");
-    const box = await page.locator("#shell .stage .at-wide svg").boundingBox();
+    assert.ok((await page.locator("#shell .step-text").innerText()).length > 20, "the question is there");
+    const box = await page.locator("#shell .c-pane .at-wide svg").boundingBox();
     assert.ok(box.width > 200 && box.height > 80, `the diagram is ${box.width} x ${box.height}`);
     const meta = (name) => page.locator(`meta[property="og:${name}"]`).getAttribute("content");
     assert.equal(await meta("title"), named);
@@ -105,8 +105,8 @@ export const tests = {
     });
     await page.goto(world.address(`labs/${LAB}/`));
     const shell = page.locator("#shell");
-    const told = await shell.locator("h1").innerText();
-    assert.ok(await shell.locator(".stage .at-wide svg").isVisible(), "the diagram is painted");
+    const told = await shell.locator("h1").textContent();
+    assert.ok(await shell.locator(".c-pane .at-wide svg").isVisible(), "the diagram is painted");
     go();
     await settled(page);
     assert.equal(await page.locator("#shell").count(), 0);
@@ -119,7 +119,7 @@ export const tests = {
     await page.route("**/*.wasm", () => {});
     await page.goto(world.address(`?lab=${LAB}`));
     await page.waitForFunction((lab) => document.querySelector("#shell h1")?.checkVisibility({ visibilityProperty: true }) && lab, LAB);
-    assert.ok(await page.locator("#shell .stage .at-wide svg").isVisible(), "with its diagram");
+    assert.ok(await page.locator("#shell .c-pane .at-wide svg").isVisible(), "with its diagram");
     const own = await world.fresh({ javaScriptEnabled: false });
     await own.goto(world.address(`labs/${LAB}/`));
     assert.equal(await page.locator("#shell h1").innerText(), await own.locator("#shell h1").innerText());

@@ -26,7 +26,7 @@ export const tests = {
   "A stands beside B, at the same moment": async (world) => {
     const page = await world.open(`?lab=${LAB}`, WIDE);
     await analyse(page, /^Pin this run/);
-    await page.getByText("Change a setting").waitFor();
+    await page.getByText("This run is pinned").waitFor();
     await afterRun(page, () => slider(page, CONTROL.name).press("Home"));
     await page.locator(".between").getByText(CONTROL.low, { exact: false }).first().waitFor();
     await settled(page);
@@ -90,7 +90,7 @@ export const tests = {
     const page = await world.open(`?lab=${LAB}`);
     await share(page);
     await dialog(page).getByRole("combobox", { name: "View" }).selectOption({ label: "Diagram" });
-    await dialog(page).getByRole("group", { name: "Controls" }).getByLabel("App timeout").uncheck();
+    for (const name of ["Network latency", "Packet loss", "Error rate"]) await dialog(page).getByRole("group", { name: "Controls" }).getByLabel(name).uncheck();
     await dialog(page).getByRole("group", { name: "Controls" }).getByLabel("App servers").check();
     await dialog(page).getByRole("group", { name: "Metrics" }).getByLabel("p99 latency", { exact: true }).uncheck();
     const text = await dialog(page).getByLabel("iframe", { exact: true }).inputValue();
@@ -99,7 +99,7 @@ export const tests = {
     await dialog(page).getByRole("button", { name: "Preview" }).click();
     const frame = page.frameLocator("iframe[title=Preview]");
     await frame.locator('html[data-state="ready"] [data-diagram]').waitFor();
-    assert.deepEqual(Object.keys(await metrics(page.frames()[1])), ["availability", "worst_second"], "one tile is left out");
+    assert.deepEqual(Object.keys(await metrics(page.frames()[1])), ["availability"], "one tile is left out");
     assert.equal(await frame.locator(".panel, [data-chart]").count(), 0, "there are no charts");
     assert.deepEqual(await frame.locator("[data-control]").evaluateAll((all) => all.map((one) => one.dataset.control)), ["dies", CONTROL.name]);
     assert.deepEqual(await violations(page), []);

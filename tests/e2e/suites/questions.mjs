@@ -65,7 +65,7 @@ const QUESTIONS = {
     const frame = await dialog(page).getByLabel("iframe", { exact: true }).inputValue();
     const [, address] = frame.match(/src="([^"]+)"/);
     const embedded = await world.open(address.replaceAll("&amp;", "&"), options);
-    assert.deepEqual(Object.entries(await metrics(embedded)), Object.entries(await metrics(page)).slice(0, 3));
+    assert.deepEqual(Object.entries(await metrics(embedded)), Object.entries(await metrics(page)).slice(0, 2));
   },
 
   "how do I show this very moment?": async (world, { press, open, options }) => {

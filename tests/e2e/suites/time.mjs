@@ -1,7 +1,8 @@
 // The timeline: playing, stepping, scrubbing.
 
 import assert from "node:assert/strict";
-import { BUTTON, LAB, button, cursor, end, runs, timeline } from "../page.mjs";
+import { deflateRawSync } from "node:zlib";
+import { BUTTON, LAB, button, cursor, end, runs, small, timeline } from "../page.mjs";
 
 const moved = (page, from) =>
   page.waitForFunction(
@@ -10,6 +11,19 @@ const moved = (page, from) =>
   );
 
 export const tests = {
+  "a short event can be jumped to, scrubbed and played in slow motion": async (world) => {
+    const cues = [{ at: "1s", lasts: "5ms", says: "An election" }];
+    const page = await world.open(`?t=0s#s1=${deflateRawSync(JSON.stringify({ ...small(), story: { cues } })).toString("base64url")}`);
+    await button(page, "Next cue").click();
+    await page.locator(".t-narration").getByText("An election").waitFor();
+    assert.equal(await cursor(page), 1);
+    await page.getByRole("slider", { name: "Time within this event" }).press("ArrowRight");
+    const scrubbed = await cursor(page);
+    assert.ok(scrubbed > 1 && scrubbed < 1.0002, `scrubbed to ${scrubbed} s`);
+    await button(page, BUTTON.play).click();
+    await page.getByText("Slow motion").waitFor();
+  },
+
   "plays and pauses": async (world) => {
     const page = await world.open(`?lab=${LAB}&t=0s`);
     const start = await cursor(page);

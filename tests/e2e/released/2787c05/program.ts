@@ -5,7 +5,7 @@ const design: Scenario = {
   v: 1,
   nodes: {
     users: { kind: "client" },
-    app: { kind: "service", threads: 8, zones: "eu/a", rollout: { max_surge: "25%" } },
+    app: { kind: "service", threads: 8, zones: ["eu/a"], rollout: { max_surge: "25%" } },
     cache: { kind: "cache", write: "write-through" },
   },
   workload: { users: { loop: "open", to: "app", rate: "50/s" } },
