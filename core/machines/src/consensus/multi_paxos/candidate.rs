@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use netsplit_base::machine::Output;
 
-use super::super::StateMachine;
 use super::super::paxos::{Ballot, highest};
+use super::super::{Payload, StateMachine};
 use super::{Effects, Entry, Index, MultiPaxos, MultiPaxosMessage, Record, Role, Slot};
 
 impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
@@ -64,6 +64,9 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     }
 
     /// The entries to propose again: for each index after the chosen prefix, the value accepted in the highest ballot.
+    ///
+    /// An entry that follows one of a later leader becomes a no-op. That leader's election quorum did not have it, so it was never
+    /// chosen, and applying it would put a deposed leader's command after its successor's.
     fn take_over(&mut self) -> Arc<[Entry<C>]> {
         let mut promises = std::mem::take(&mut self.promises);
         // Include the local log even if the quorum was reached without this replica's promise.
@@ -74,6 +77,17 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             let accepted = promises.values().filter_map(move |all| all.get(place));
             highest(accepted).cloned()
         };
-        (0..length.unwrap_or(0)).filter_map(at).collect()
+        let ballot = self.promised();
+        let last = self.log()[..self.applied_to as usize].last();
+        let mut newest = last.map(|slot| slot.value.proposed);
+        let in_order = |mut entry: Entry<C>| {
+            if Some(entry.proposed) < newest {
+                (entry.proposed, entry.payload) = (ballot, Payload::Noop);
+            }
+            newest = Some(entry.proposed);
+            entry
+        };
+        let adopted = (0..length.unwrap_or(0)).filter_map(at);
+        adopted.map(in_order).collect()
     }
 }

@@ -18,7 +18,8 @@
 //! can commit with two if they elect with four: writes are faster, and elections need more replicas.
 //!
 //! Safety: **agreement** (no two replicas apply different entries at one index), **completeness** (a leader has every entry
-//! chosen in lower ballots), and exactly-once semantics for stamped commands. Liveness, while an election quorum
+//! chosen in lower ballots), **primary order** (as in Zab, no command of a leader is applied after one of a later leader),
+//! and exactly-once semantics for stamped commands. Liveness, while an election quorum
 //! is up and connected: a leader emerges, and commands are committed.
 //!
 //! An acceptor takes a leader's entries in order, from the first that it does not know to be chosen. This is simpler than independent

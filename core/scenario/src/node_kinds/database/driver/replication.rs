@@ -7,7 +7,8 @@
 //! ```
 //!
 //! Each record is one entry of the store's log, so lag, failover and lost writes are the store's. The barrier makes the store apply all
-//! entries of earlier leaders, so the read that follows returns the last record that survived.
+//! entries of earlier leaders, so the read that follows returns the last record that survived. Every mode keeps primary order: no
+//! entry of an earlier leader is applied after the barrier, where it would move the head back to a timeline that has ended.
 
 use std::collections::VecDeque;
 
