@@ -2,3 +2,5 @@
 
 pub use crate::plan::assumptions::Assumptions;
 pub use crate::plan::options::{PlanOptions, RouteOptions};
+pub use crate::recording::saga_writes::transaction_index;
+pub use crate::recording::unfinished::stored_commits;

@@ -221,6 +221,13 @@ pub trait Driver {
         Vec::new()
     }
 
+    /// For a replicated database that has had a failover: the commits in the log of its newest primary, each as its key, its value and
+    /// its commit number.
+    #[doc(hidden)]
+    fn stored_commits(&self) -> Option<Vec<(u32, u32, u32)>> {
+        None
+    }
+
     /// For a broker: the number of events that the subscriber on a route (caller-to-callee edge) has yet to process.
     #[doc(hidden)]
     fn consumer_lag(&self, _route: u16) -> Option<u64> {

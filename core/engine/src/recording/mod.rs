@@ -12,10 +12,10 @@ mod messages;
 mod observation;
 mod pairs;
 mod recorder;
-mod saga_writes;
+pub(crate) mod saga_writes;
 mod series;
 mod steps;
-mod unfinished;
+pub(crate) mod unfinished;
 mod unsampled;
 
 #[doc(hidden)]

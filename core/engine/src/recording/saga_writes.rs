@@ -19,6 +19,11 @@ pub struct SagaWrite {
     pub commits: Vec<(u16, u32)>,
 }
 
+/// The index of a step's transaction among those that its database declares.
+pub fn transaction_index(write: &SagaWrite) -> u32 {
+    write.procedure.index
+}
+
 impl Recording {
     /// The transactions of all saga steps, ordered by step.
     #[doc(hidden)]

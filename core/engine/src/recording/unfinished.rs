@@ -22,6 +22,13 @@ pub struct Unfinished {
     /// The events in the storage of each process, sorted.
     events: SortedMap<u32, Vec<(u16, u32)>>,
     pub(crate) retried_writes: Vec<RetriedWrite>,
+    /// See [`stored_commits`].
+    pub(crate) commits: SortedMap<u16, Vec<(u32, u32, u32)>>,
+}
+
+/// The final [`Driver::stored_commits`](crate::driver::Driver::stored_commits) of a node.
+pub fn stored_commits(recording: &super::Recording, node: u16) -> Option<&[(u32, u32, u32)]> {
+    recording.unfinished.commits.get(&node).map(Vec::as_slice)
 }
 
 /// A client request that retried a write to a replicated store, so the write may have been applied more than once.

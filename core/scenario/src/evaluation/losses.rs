@@ -2,6 +2,7 @@
 
 use netsplit_base::sort;
 use netsplit_base::summary::{Better, Evidence};
+use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
     Derived, Facts, Judgement, Loss, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
@@ -55,14 +56,28 @@ impl Derived for All {
     }
 }
 
+/// The stores and databases that have one process, each with its index.
+fn unreplicated(plan: &Plan) -> impl Iterator<Item = (usize, &NodeShape)> {
+    let nodes = plan.shape.topology.nodes.iter().enumerate();
+    nodes.filter(|(index, node)| {
+        let traits = &plan.shape.traits[*index];
+        traits.keeps_writes && !traits.is_cache && node.processes().len() == 1
+    })
+}
+
+/// The number of acknowledged writes to unreplicated stores that are down at the end of the run.
+fn on_lost_hosts(facts: &Facts<'_>) -> usize {
+    let stores = unreplicated(facts.plan);
+    let down = stores.filter(|(_, node)| facts.recording.unfinished.is_unready(node.first));
+    let calls = down.flat_map(|(index, _)| facts.calls_of(index));
+    calls
+        .filter(|call| call.kind.mutates() && call.outcome == Some(Outcome::Success))
+        .count()
+}
+
 /// Writes that an unreplicated store or database acknowledged before the fsync, and lost in a crash.
 fn unsynced(facts: &Facts<'_>) -> Vec<Loss> {
-    let shape = &facts.plan.shape;
-    let nodes = shape.topology.nodes.iter().zip(&shape.traits);
-    let stores = nodes.filter(|(node, traits)| {
-        traits.keeps_writes && !traits.is_cache && node.processes().len() == 1
-    });
-    let seen = stores.flat_map(|(node, _)| facts.observations_of(node));
+    let seen = unreplicated(facts.plan).flat_map(|(_, node)| facts.observations_of(node));
     let losses = seen.filter_map(|seen| {
         let (key, value) = match seen.what {
             Observed::Lost { key, value } => (key, value),
@@ -98,10 +113,10 @@ fn confirmed_writes(facts: &Facts<'_>) -> usize {
 fn check(facts: &Facts<'_>) -> Judgement {
     let losses = facts.get::<All>();
     let Some(first) = losses.0.first() else {
-        let stranded = stranded_writes(facts);
+        let stranded = stranded_writes(facts) + on_lost_hosts(facts);
         if stranded > 0 {
             return Judgement::inconclusive(format!(
-                "Some acknowledged writes exist only on replicas that are down at the end of the run (keys: {stranded}). The writes are lost unless those replicas restart."
+                "Some acknowledged writes exist only on replicas that are down or unreachable at the end of the run (writes: {stranded}). The writes are lost unless those replicas return."
             ));
         }
         let says = "No acknowledged write was lost.";

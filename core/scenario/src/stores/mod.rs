@@ -18,12 +18,11 @@ pub mod single;
 pub(crate) use leader_follower::options::{check_followers, with_min_in_sync};
 pub(crate) use mode::counted;
 pub use mode::{ReplicaWork, StoreMode};
-pub(crate) use quorum::observer::stranded_writes;
 // Durability and idempotency keys are the same in a database, whatever its replication mode.
 pub(crate) use single::keys::Keys;
 pub(crate) use single::params::{Durability, Idempotency};
 
-use netsplit_engine::observer::Observer;
+use netsplit_engine::observer::{Facts, Observer};
 use serde_json::json;
 
 use crate::node_kinds::contract::{Promise, Weakness};
@@ -38,6 +37,13 @@ pub const OBSERVERS: &[Observer] = &[
     leader_follower::observer::LEADER_FOLLOWER,
     multi_leader::observer::MULTI_LEADER,
 ];
+
+/// The number of acknowledged writes that exist only on replicas that are down or unreachable at the end of the run.
+pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
+    leadership::stranded_writes(facts)
+        + quorum::observer::stranded_writes(facts)
+        + multi_leader::observer::stranded_writes(facts)
+}
 
 /// Returns the [`StoreMode`] implementation for a store's replication settings.
 pub fn of(replication: &Replication) -> &dyn StoreMode {

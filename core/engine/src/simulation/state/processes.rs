@@ -152,6 +152,11 @@ impl Processes {
                 unfinished.add_work(request, self[process].node);
             }
             unfinished.add_events(process, driver.map_or_else(Vec::new, Driver::stored_events));
+            let node = self[process].node;
+            if !unfinished.commits.contains_key(&node) {
+                let commits = driver.and_then(Driver::stored_commits);
+                unfinished.commits.extend(commits.map(|all| (node, all)));
+            }
             if !faults.process(process).is_running() || driver.is_some_and(Driver::is_recovering) {
                 unfinished.add_unready(process);
             }

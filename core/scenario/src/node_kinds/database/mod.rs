@@ -42,3 +42,9 @@ pub(crate) fn locks_rows(node: &NodeSettings) -> bool {
     node.machine_as::<settings::Settings>()
         .is_some_and(|own| !own.transactions.is_empty())
 }
+
+/// True if two transactions of a database leave the same row in either order, as increments do.
+pub(super) fn commute(node: &NodeSettings, one: u32, other: u32) -> bool {
+    node.machine_as::<settings::Settings>()
+        .is_none_or(|own| own.dry_run(&[one, other]).0 == own.dry_run(&[other, one]).0)
+}

@@ -211,6 +211,27 @@ fn resolve(statement: &params::Statement, columns: &[&str]) -> Option<Statement>
     })
 }
 
+impl Settings {
+    /// The initial row after the writes of these transactions, and the columns that they write.
+    pub(super) fn dry_run(&self, transactions: &[u32]) -> (Vec<i64>, SortedSet<usize>) {
+        let (mut row, mut written) = (self.start.clone(), SortedSet::new());
+        let all = transactions.iter();
+        let all = all.filter_map(|index| self.transactions.get(*index as usize));
+        for planned in all.flatten() {
+            let Statement::Write(assignments) = &planned.statement else {
+                continue;
+            };
+            let before = row.clone();
+            for (column, formula) in assignments {
+                let value = formula.evaluate(|column| before[column as usize]);
+                row[*column as usize] = value.unwrap_or(i64::MAX);
+                written.insert(*column as usize);
+            }
+        }
+        (row, written)
+    }
+}
+
 impl MachineSettings for Settings {
     fn driver(&self, number: u32, processes: u32) -> Box<dyn Driver> {
         Box::new(DatabaseDriver::new(self.clone(), number, processes))
@@ -235,23 +256,7 @@ impl MachineSettings for Settings {
     }
 
     fn column_changes(&self, transaction: u32) -> Vec<(u32, i64)> {
-        let (mut row, mut written) = (self.start.clone(), SortedSet::new());
-        for planned in self
-            .transactions
-            .get(transaction as usize)
-            .into_iter()
-            .flatten()
-        {
-            let Statement::Write(assignments) = &planned.statement else {
-                continue;
-            };
-            let before = row.clone();
-            for (column, formula) in assignments {
-                let value = formula.evaluate(|column| before[column as usize]);
-                row[*column as usize] = value.unwrap_or(i64::MAX);
-                written.insert(*column as usize);
-            }
-        }
+        let (row, written) = self.dry_run(&[transaction]);
         let change = |column: usize| (column as u32, row[column].wrapping_sub(self.start[column]));
         written.into_iter().map(change).collect()
     }

@@ -15,6 +15,7 @@ use netsplit_machines::events::EventChange;
 use super::event_counts::EventCounts;
 use super::outbox_delay;
 use crate::node_kinds::database::nodes_with_rows;
+use crate::stores::leadership::unless_failing_over;
 
 /// The observer that compares rows with their events.
 pub(in crate::node_kinds) const ROWS: Observer = Observer {
@@ -61,7 +62,7 @@ pub(in crate::node_kinds) const ROWS: Observer = Observer {
         id: "rows-and-events",
         name: "Atomicity of rows and events",
         applies: has_both,
-        check,
+        check: |facts| unless_failing_over(facts, check(facts)),
     }],
     ..Observer::NONE
 };

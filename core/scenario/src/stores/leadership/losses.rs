@@ -1,10 +1,13 @@
-//! Acknowledged writes that were lost in a leader change.
+//! Acknowledged writes that were lost in a leader change, or that the next one may lose.
 
 use std::rc::Rc;
 
 use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::summary::Holds;
 use netsplit_base::topology::NodeShape;
-use netsplit_engine::observer::{Derived, Facts, Loss};
+use netsplit_engine::driver::Leadership;
+use netsplit_engine::internal::stored_commits;
+use netsplit_engine::observer::{Derived, Facts, Judgement, Loss};
 use netsplit_engine::protocols::LogEntry;
 use netsplit_engine::recording::{Observation, StoreCall};
 use netsplit_engine::vocabulary::{Observed, Outcome, ReplicaRole, TransactionChange};
@@ -17,37 +20,153 @@ pub(super) fn find(facts: &Facts<'_>) -> Vec<Loss> {
     stores.flat_map(|(store, _)| of(facts, store)).collect()
 }
 
+/// The log of a store's last leader at the end of the run.
+struct FinalLog {
+    entries: Rc<[LogEntry]>,
+    /// The number of entries that are on a replica that is running and can lead.
+    safe: usize,
+    /// True if the other entries can be lost in a failover, although they were acknowledged.
+    is_lossy: bool,
+}
+
 /// The final logs, by the first process of their store.
-struct FinalLogs(SortedMap<u32, Rc<[LogEntry]>>);
+struct FinalLogs(SortedMap<u32, FinalLog>);
 
 impl Derived for FinalLogs {
     fn of(facts: &Facts<'_>) -> Self {
-        let stores = facts.plan.led_stores();
-        Self(
-            stores
-                .filter_map(|(store, _)| Some((store.first, replay(facts, store)?)))
-                .collect(),
-        )
+        let log = |(store, leadership): (&NodeShape, Leadership)| {
+            Some((store.first, replay(facts, store, leadership)?))
+        };
+        Self(facts.plan.led_stores().filter_map(log).collect())
     }
 }
 
 /// The log of a store's last leader, if it ever had a leader.
 pub(crate) fn final_log(facts: &Facts<'_>, store: &NodeShape) -> Option<Rc<[LogEntry]>> {
-    facts.get::<FinalLogs>().0.get(&store.first).cloned()
+    let all = facts.get::<FinalLogs>();
+    all.0.get(&store.first).map(|log| Rc::clone(&log.entries))
 }
 
-fn replay(facts: &Facts<'_>, store: &NodeShape) -> Option<Rc<[LogEntry]>> {
+fn replay(facts: &Facts<'_>, store: &NodeShape, leadership: Leadership) -> Option<FinalLog> {
     let begins = facts.observations_of(store).filter_map(Begin::of);
     let last = begins.max_by_key(|begin| begin.term)?;
     let mut replicas = ReplicaLogs::of(store);
     for seen in facts.observations_of(store) {
         replicas.take(seen);
     }
-    Some(
-        replicas.all()[(last.process - store.first) as usize]
+    let log = |process: u32| &replicas.all()[(process - store.first) as usize].entries;
+    let is_lossy = leadership == Leadership::Appointed;
+    // A quorum of followers can commit an entry before the leader's fsync, so a crashed leader may lack its own last entries.
+    let mut longest = log(last.process);
+    for other in replicas.all().iter().filter(|_| !is_lossy) {
+        let is_newer = other
             .entries
-            .as_slice()
-            .into(),
+            .last()
+            .is_some_and(|own| own.term == last.term);
+        if is_newer && other.entries.len() > longest.len() && other.entries.starts_with(longest) {
+            longest = &other.entries;
+        }
+    }
+    let mut entries = longest.clone();
+    let mut candidates = candidates(facts, store, is_lossy);
+    if is_lossy && candidates.contains(&last.process) {
+        candidates = vec![last.process];
+    }
+    let shared = |process| {
+        let pairs = log(process).iter().zip(&entries);
+        pairs.take_while(|(own, other)| own == other).count()
+    };
+    let safe = candidates.into_iter().map(shared).max().unwrap_or(0);
+    erase_superseded(facts, store, &mut entries);
+    Some(FinalLog {
+        entries: entries.into(),
+        safe,
+        is_lossy,
+    })
+}
+
+/// The replicas that are running at the end of the run. A failover monitor also passes over those that it cannot reach.
+fn candidates(facts: &Facts<'_>, store: &NodeShape, has_monitor: bool) -> Vec<u32> {
+    let (plan, recording) = (facts.plan, facts.recording);
+    let monitor = store.first + store.members();
+    let is_up = |process: &u32| !recording.unfinished.is_unready(*process);
+    let running: Vec<_> = (store.first..monitor).filter(is_up).collect();
+    if !has_monitor {
+        return running;
+    }
+    let is_active = |fault: usize| {
+        let fault = &plan.faults[fault];
+        (fault.from..fault.to).contains(&recording.end)
+    };
+    let conditions = plan.conditions(is_active, &recording.resolved_targets);
+    let mut reachable = running.clone();
+    reachable.retain(|process| !conditions.processes[*process as usize].stands_still());
+    for (link, condition) in plan.shape.topology.links.iter().zip(&conditions.links) {
+        let ends = [link.from, link.to];
+        if condition.cut && ends.contains(&monitor) {
+            reachable.retain(|process| !ends.contains(process));
+        }
+    }
+    if reachable.is_empty() {
+        running
+    } else {
+        reachable
+    }
+}
+
+/// A database's log entry only points to a WAL record. It stands for no write if the primary's WAL lacks that record.
+fn erase_superseded(facts: &Facts<'_>, store: &NodeShape, entries: &mut [LogEntry]) {
+    let Some(commits) = stored_commits(facts.recording, node_of(facts, store)) else {
+        return;
+    };
+    let mut left: SortedMap<_, i64> = SortedMap::new();
+    for (key, value, _) in commits {
+        *left.entry((*key, *value)).or_default() += 1;
+    }
+    for entry in entries {
+        match left.get_mut(&(entry.key, entry.value)) {
+            Some(count) if *count > 0 => *count -= 1,
+            Some(_) | None => (entry.key, entry.value) = (0, 0),
+        }
+    }
+}
+
+fn node_of(facts: &Facts<'_>, store: &NodeShape) -> u16 {
+    facts.plan.shape.processes[store.first as usize].node
+}
+
+fn confirmed<'a>(facts: &Facts<'a>, store: &NodeShape) -> Vec<&'a StoreCall> {
+    let mut calls = facts.calls_of(node_of(facts, store).into());
+    calls.retain(|call| call.kind.mutates() && call.outcome == Some(Outcome::Success));
+    calls
+}
+
+/// The number of acknowledged writes that exist only on replicas that are down or unreachable at the end of the run.
+pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
+    let all = facts.get::<FinalLogs>();
+    let count = |(store, _): (&NodeShape, _)| {
+        let log = all.0.get(&store.first)?;
+        let tail = values(
+            log.entries
+                .get(log.safe..)
+                .filter(|tail| !tail.is_empty())?,
+        );
+        let calls = confirmed(facts, store).into_iter();
+        let stranded = calls.filter(|call| tail.contains(&(call.key, call.value)));
+        Some(stranded.count())
+    };
+    facts.plan.led_stores().filter_map(count).sum()
+}
+
+/// Withholds the pass of a check of the final data if a failover that is still to come may discard commits.
+pub(crate) fn unless_failing_over(facts: &Facts<'_>, result: Judgement) -> Judgement {
+    let is_at_risk = |log: &FinalLog| log.is_lossy && log.safe < log.entries.len();
+    if result.holds != Holds::Yes || !facts.get::<FinalLogs>().0.values().any(is_at_risk) {
+        return result;
+    }
+    Judgement::inconclusive(
+        "No violation was found, but some commits exist only on a leader that is down or unreachable at the end of the run, and a failover would lose them. Raise `duration`."
+            .to_owned(),
     )
 }
 
@@ -57,10 +176,7 @@ fn of(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
         return Vec::new();
     };
     let kept = values(&log);
-    let node = facts.plan.shape.processes[store.first as usize].node;
-    let calls = facts.calls_of(node as usize).into_iter();
-    let confirmed =
-        calls.filter(|call| call.kind.mutates() && call.outcome == Some(Outcome::Success));
+    let confirmed = confirmed(facts, store).into_iter();
     let (found, lost): (Vec<_>, Vec<_>) =
         confirmed.partition(|call| kept.contains(&(call.key, call.value)));
     let mut losses = since_when(facts, store, lost);

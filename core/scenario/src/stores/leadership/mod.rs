@@ -15,7 +15,7 @@ mod replica_log;
 
 pub(super) use guarantees::judge;
 pub(super) use invariants::InvariantChecker;
-pub(crate) use losses::final_log;
+pub(crate) use losses::{final_log, stranded_writes, unless_failing_over};
 pub use netsplit_engine::protocols::LogEntry;
 pub use replica_log::{ReplicaLog, ReplicaLogs};
 

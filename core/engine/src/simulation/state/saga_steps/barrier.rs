@@ -199,8 +199,13 @@ impl SagaSteps {
     }
 
     pub(crate) fn commit(&mut self, id: CallId, node: u16, commit: u32) {
-        if let Some(write) = self.write_mut(id) {
-            write.commits.push((node, commit));
+        match self.write_mut(id) {
+            // A second failover has brought back a lost commit.
+            Some(write) if commit > 0 && write.commits.contains(&(node, commit)) => {
+                write.lost = write.lost.saturating_sub(1);
+            }
+            Some(write) => write.commits.push((node, commit)),
+            None => {}
         }
     }
 

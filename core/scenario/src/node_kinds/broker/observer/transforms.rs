@@ -101,7 +101,7 @@ fn combine(outputs: Judgement, sinks: Judgement) -> Judgement {
     }
 }
 
-/// Each event must be handled once: neither lost nor repeated.
+/// Each event must be handled once: not lost, dead-lettered or repeated.
 fn check_sinks<'a>(facts: &Facts<'_>, all: impl Iterator<Item = &'a Journey> + Clone) -> Judgement {
     let repeated = all
         .clone()
@@ -110,13 +110,19 @@ fn check_sinks<'a>(facts: &Facts<'_>, all: impl Iterator<Item = &'a Journey> + C
         Fate::Lost(at) => Some((own, at, "was lost")),
         Fate::Handled | Fate::Dead | Fate::Waits => None,
     });
+    let dead = all.clone().filter(|own| is_abandoned(facts, own));
+    let dead = dead.filter_map(|own| Some((own, own.over()?, "was dead-lettered")));
     let handled = all.filter(|own| own.fate() == Fate::Handled).count();
     let (twice, never) = (repeated.clone().count(), lost.clone().count());
     let says = format!(
-        "Events that final subscribers processed once: {}; more than once: {twice}; lost: {never}.",
-        handled - twice
+        "Events that final subscribers processed once: {}; more than once: {twice}; lost: {never}; dead-lettered: {}.",
+        handled - twice,
+        dead.clone().count()
     );
-    let first = repeated.chain(lost).min_by_key(|(_, at, _)| *at);
+    let first = repeated
+        .chain(lost)
+        .chain(dead)
+        .min_by_key(|(_, at, _)| *at);
     let violation = first.map(|(own, at, what)| {
         let shape = &facts.plan.shape;
         let (event, to) = (
@@ -127,6 +133,12 @@ fn check_sinks<'a>(facts: &Facts<'_>, all: impl Iterator<Item = &'a Journey> + C
         guarantees::evidence(shape, own, at, vec![own.request], says)
     });
     Judgement::checked(handled, "processed events", says, violation)
+}
+
+/// True if an event was dead-lettered, and its subscriber is not still processing it.
+fn is_abandoned(facts: &Facts<'_>, own: &Journey) -> bool {
+    let subscriber = facts.plan.shape.routes[own.to as usize].to;
+    own.fate() == Fate::Dead && !facts.recording.unfinished.has_at(own.request, subscriber)
 }
 
 /// Each input event must lead to the events that its handler publishes, once.
@@ -145,8 +157,7 @@ fn check_transforms(facts: &Facts<'_>, journeys: &Journeys, transforms: &[Transf
         let handled = journeys.0.iter().filter(|own| {
             own.event.topic() == way.from
                 && own.to == way.by
-                // What waits, and what was put aside, has led to nothing yet.
-                && matches!(own.fate(), Fate::Handled | Fate::Lost(_))
+                && (matches!(own.fate(), Fate::Handled | Fate::Lost(_)) || is_abandoned(facts, own))
         });
         for own in handled {
             let count = |all: &SortedMap<u32, usize>| all.get(&own.request).copied().unwrap_or(0);

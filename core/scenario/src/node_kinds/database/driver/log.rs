@@ -226,6 +226,11 @@ impl Log {
         }
     }
 
+    pub(super) fn stored_commits(&self) -> Option<Vec<(u32, u32, u32)>> {
+        self.replication.as_ref()?;
+        self.wal().stored_commits()
+    }
+
     pub(super) fn records(&self) -> u64 {
         let own = self.replication.as_ref();
         own.map_or(self.disk.records(), |own| own.store().records())

@@ -338,6 +338,10 @@ impl Driver for DatabaseDriver {
         self.branches.arrivals()
     }
 
+    fn stored_commits(&self) -> Option<Vec<(u32, u32, u32)>> {
+        self.log.stored_commits()
+    }
+
     fn deferred_requests(&self) -> Vec<u32> {
         self.unpublished_requests()
     }

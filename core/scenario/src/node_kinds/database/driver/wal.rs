@@ -23,9 +23,9 @@ use netsplit_engine::payload::Payload;
 use netsplit_engine::protocols::saga::commands::Sender;
 use netsplit_engine::vocabulary::{Observed, TransactionChange};
 use netsplit_machines::transactions::database::{Commit, Version};
-use netsplit_machines::transactions::two_phase::Key;
+use netsplit_machines::transactions::two_phase::{Key, Turn};
 
-use crate::node_kinds::two_phase::branch::lost;
+use crate::node_kinds::two_phase::branch::{lost, reached};
 pub(super) use checkpoint::{Checkpoint, Subject};
 use timelines::Timelines;
 
@@ -115,6 +115,8 @@ pub(super) struct Wal {
     items: SortedMap<u32, Vec<(Lsn, Version)>>,
     /// The last acknowledged record of the newest timeline.
     acknowledged: Lsn,
+    /// The last record of the newest timeline.
+    tail: Lsn,
 }
 
 impl Wal {
@@ -149,14 +151,22 @@ impl Wal {
         }
     }
 
-    /// Starts a timeline. Exposed records after its head are lost.
+    /// Starts a timeline. The exposed records that its log lacks are lost.
+    ///
+    /// After two quick failovers, its head may belong to an older timeline, whose lost records then return.
     pub(super) fn fork(&mut self, head: Lsn, run: &mut dyn Runtime) -> usize {
+        let (dropped, returned) = (self.missing(self.tail, head), self.missing(head, self.tail));
+        for lsn in &returned {
+            let entry = &mut self.entries[lsn.0 as usize - 1];
+            entry.expose(false, run);
+        }
         self.expose(head, run);
         run.note_timeline(self.timelines.len() as u32);
         self.timelines
             .push(head, self.entry(head).map(|own| own.timeline));
-        self.acknowledged = head;
-        for entry in &mut self.entries[head.0 as usize..] {
+        (self.acknowledged, self.tail) = (head, head);
+        for lsn in dropped {
+            let entry = &mut self.entries[lsn.0 as usize - 1];
             if matches!(entry.status, Status::Exposed) {
                 entry.lose(run);
                 if let Some(branch) = entry.record.branch() {
@@ -164,7 +174,32 @@ impl Wal {
                 }
             }
         }
+        for lsn in returned {
+            if let Some(Record::Committed(own)) = self.record(lsn)
+                && let Some(branch) = own.branch
+            {
+                run.observe(reached(branch, Turn::Committed));
+            }
+        }
         self.timelines.len() - 1
+    }
+
+    /// The records of the log that ends at `head` that the log that ends at `other` lacks, oldest first.
+    fn missing(&self, head: Lsn, other: Lsn) -> Vec<Lsn> {
+        let is_missing = |lsn: &Lsn| *lsn > other || !self.contains(other, *lsn);
+        let all = self.backwards(head).map(|(lsn, _)| lsn);
+        let mut missing: Vec<_> = all.take_while(is_missing).collect();
+        missing.reverse();
+        missing
+    }
+
+    /// The commits of the newest timeline, if there has been a failover.
+    pub(super) fn stored_commits(&self) -> Option<Vec<(u32, u32, u32)>> {
+        let commit = |(_, entry): (Lsn, &Entry)| match &*entry.record {
+            Record::Committed(own) => Some((own.request.key, own.value.unwrap_or(0), own.commit)),
+            Record::Prepared(_) | Record::RolledBack(_) | Record::Relayed(_) => None,
+        };
+        (self.timelines.len() > 1).then(|| self.backwards(self.tail).filter_map(commit).collect())
     }
 
     pub(super) fn append(
@@ -184,6 +219,9 @@ impl Wal {
                 let versions = self.items.entry(item).or_default();
                 versions.push((lsn, Version { commit, value }));
             }
+        }
+        if timeline + 1 == self.timelines.len() {
+            self.tail = lsn;
         }
         self.entries.push(Entry {
             record,
@@ -205,20 +243,7 @@ impl Wal {
         for lsn in hidden.into_iter().rev() {
             let entry = &mut self.entries[lsn.0 as usize - 1];
             // The newest primary exposed its whole log when it started, so only a replaced one has such a record.
-            let is_stale = entry.timeline + 1 < newest;
-            if let Status::Hidden(mut all) = std::mem::replace(&mut entry.status, Status::Exposed) {
-                // The state of a 2PC branch is its state on the newest primary.
-                all.retain(|own| !(is_stale && matches!(own, Observed::Commitment { .. })));
-                for observed in all {
-                    run.observe(observed);
-                }
-            }
-            if let Record::Committed(own) = &*entry.record {
-                run.note_commit(&own.request, own.commit, false);
-            }
-            if is_stale {
-                entry.lose(run);
-            }
+            entry.expose(entry.timeline + 1 < newest, run);
         }
     }
 
@@ -272,6 +297,23 @@ impl Wal {
 }
 
 impl Entry {
+    /// `is_stale` is true if the newest primary does not have the record.
+    fn expose(&mut self, is_stale: bool, run: &mut dyn Runtime) {
+        if let Status::Hidden(mut all) = std::mem::replace(&mut self.status, Status::Exposed) {
+            // The state of a 2PC branch is its state on the newest primary.
+            all.retain(|own| !(is_stale && matches!(own, Observed::Commitment { .. })));
+            for observed in all {
+                run.observe(observed);
+            }
+        }
+        if let Record::Committed(own) = &*self.record {
+            run.note_commit(&own.request, own.commit, false);
+        }
+        if is_stale {
+            self.lose(run);
+        }
+    }
+
     fn lose(&mut self, run: &mut dyn Runtime) {
         self.status = Status::Lost;
         let Record::Committed(own) = &*self.record else {

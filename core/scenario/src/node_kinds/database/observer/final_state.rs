@@ -12,6 +12,7 @@ use super::fold::Transactions;
 use super::rules::{Row, breach, evidence, holds, written};
 use super::transactional;
 use crate::node_kinds::{broker, saga, two_phase};
+use crate::stores::leadership::unless_failing_over;
 
 /// The progress of a client request at the end of the run, with all the work that it caused.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -143,7 +144,8 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
         ),
     };
     let cases = "rows written by a finished request";
-    Judgement::checked(count, cases, says, first.map(evidence))
+    let result = Judgement::checked(count, cases, says, first.map(evidence));
+    unless_failing_over(facts, result)
         .unless_unfinished(unknown, "rows")
         .of_final_state(facts)
 }

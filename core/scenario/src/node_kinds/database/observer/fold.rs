@@ -2,6 +2,7 @@
 
 use netsplit_base::internal::SortedSet;
 use netsplit_base::time::Instant;
+use netsplit_engine::internal::stored_commits;
 use netsplit_engine::observer::{Derived, Facts};
 use netsplit_engine::vocabulary::{Observed, TransactionChange};
 use netsplit_machines::transactions::database::Abort;
@@ -95,8 +96,17 @@ impl Derived for Transactions {
                     is_lost: false,
                 });
             }
+            // After a failover the final log decides, because a lost commit can return.
+            let index = facts.plan.shape.processes[node.first as usize].node;
+            let stored = stored_commits(facts.recording, index);
+            let stored: Option<SortedSet<u32>> =
+                stored.map(|all| all.iter().map(|(.., commit)| *commit).collect());
+            let is_lost = |commit: u32| match &stored {
+                Some(stored) => commit > 0 && !stored.contains(&commit),
+                None => lost.contains(&commit),
+            };
             for one in &mut ended {
-                one.is_lost = one.commit().is_some_and(|commit| lost.contains(&commit));
+                one.is_lost = one.commit().is_some_and(is_lost);
             }
             ended
         });

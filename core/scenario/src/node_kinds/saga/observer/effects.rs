@@ -7,6 +7,7 @@
 //! | calls a service without transactions | the executions of its handlers |
 
 use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_engine::internal::transaction_index;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::protocols::saga::pairing::{Pairing, Pairings, Procedure, Scope, Undo};
@@ -15,7 +16,7 @@ use netsplit_engine::vocabulary::{Observed, SagaChange};
 use netsplit_machines::transactions::saga::{Effect, Key, SagaOutcome};
 
 use super::{Saga, SagaStep};
-use crate::node_kinds::database::surviving_commits;
+use crate::node_kinds::database::{commute, surviving_commits};
 use crate::node_kinds::saga::params::Moves;
 
 /// A way in which a step contradicts the outcome of its saga.
@@ -27,6 +28,8 @@ pub(super) enum Anomaly {
     Duplicated,
     /// The saga was rolled back or abandoned, and the step's effect remains.
     NotUndone,
+    /// The action took effect after its compensation, which therefore did not undo it.
+    Late,
     /// The compensation undid more than the step had done.
     Overcompensated,
     /// The action committed in part, and the compensation has no exact inverse of that part.
@@ -39,13 +42,28 @@ pub(super) struct Effects<'a> {
     recording: &'a Recording,
     pairings: Pairings,
     surviving: SortedSet<(u16, u32)>,
-    /// How often the action and the compensation of a call have run to their end.
-    executions: SortedMap<Key, (usize, usize)>,
+    executions: SortedMap<Key, Executions>,
+}
+
+/// How often the action and the compensation of a call have run to their end.
+#[derive(Clone, Copy, Default)]
+struct Executions {
+    done: usize,
+    undone: usize,
+    /// True if the action ended after the last compensation.
+    is_late: bool,
+}
+
+impl Executions {
+    /// Checks a rolled-back action without transactions, whose compensation took effect `undone` times.
+    fn check(self, undone: usize) -> Option<Anomaly> {
+        check_balance(self.done, undone).or(self.is_late.then_some(Anomaly::Late))
+    }
 }
 
 impl<'a> Effects<'a> {
     pub(super) fn of(facts: &Facts<'a>) -> Self {
-        let mut executions: SortedMap<_, (usize, usize)> = SortedMap::new();
+        let mut executions: SortedMap<_, Executions> = SortedMap::new();
         for seen in &facts.recording.observations {
             if let Observed::Saga { saga, change } = seen.what
                 && let SagaChange::Step {
@@ -55,8 +73,11 @@ impl<'a> Effects<'a> {
                 } = change
             {
                 let count = executions.entry(Key { saga, step }).or_default();
-                count.0 += usize::from(effect == Effect::Acted);
-                count.1 += usize::from(effect == Effect::Compensated);
+                count.done += usize::from(effect == Effect::Acted);
+                count.undone += usize::from(effect == Effect::Compensated);
+                if effect != Effect::Refused {
+                    count.is_late = effect == Effect::Acted && count.undone > 0;
+                }
             }
         }
         Self {
@@ -87,7 +108,7 @@ impl<'a> Effects<'a> {
             saga: saga.number,
             step,
         };
-        let (done, undone) = self.executions.get(&key).copied().unwrap_or_default();
+        let executions = self.executions.get(&key).copied().unwrap_or_default();
         let kind = self.recording.kinds.get(saga.request() as usize).copied();
         let all = self.recording.saga_writes();
         let from = &all[all.partition_point(|own| own.step < key)..];
@@ -95,20 +116,21 @@ impl<'a> Effects<'a> {
             pairing: self.pairings.get(self.plan, key, kind.unwrap_or_default()),
             writes: &from[..from.partition_point(|own| own.step == key)],
             surviving: &self.surviving,
-            executions: done,
+            executions,
         };
         let writes = !data.pairing.actions.is_empty();
         if is_completed && writes {
             let is_pending = self.recording.unfinished.has(saga.request());
             by_state.or(data.check_completed(is_pending))
         } else if !is_completed && (writes || !data.pairing.compensations.is_empty()) {
-            data.check_rolled_back()
+            let late = || data.is_late(self.plan).then_some(Anomaly::Late);
+            data.check_rolled_back().into_iter().chain(late()).min()
         } else if call.idempotent {
             by_state
         } else if is_completed {
-            by_state.or((done > 1).then_some(Anomaly::Duplicated))
+            by_state.or((executions.done > 1).then_some(Anomaly::Duplicated))
         } else {
-            check_balance(done, undone)
+            executions.check(executions.undone)
         }
     }
 }
@@ -140,8 +162,7 @@ struct StepData<'a> {
     pairing: &'a Pairing,
     writes: &'a [SagaWrite],
     surviving: &'a SortedSet<(u16, u32)>,
-    /// How often the action's handler has run to its end.
-    executions: usize,
+    executions: Executions,
 }
 
 impl StepData<'_> {
@@ -160,6 +181,26 @@ impl StepData<'_> {
         let selected =
             writes.filter(move |own| own.compensates == compensates && select(&own.procedure));
         selected.map(|own| self.kept(own))
+    }
+
+    /// True if a transaction of the action committed after a compensating one, and their order affects the row.
+    fn is_late(&self, plan: &Plan) -> bool {
+        let last = |compensates: bool| {
+            let writes = self.writes.iter();
+            let writes = writes.filter(move |own| own.compensates == compensates);
+            writes.filter_map(|own| {
+                let mut commits = own.commits.iter();
+                let last = commits.rfind(|commit| self.surviving.contains(commit))?;
+                Some((*last, transaction_index(own)))
+            })
+        };
+        last(false).any(|((node, commit), action)| {
+            let database = &plan.settings[0].nodes[usize::from(node)];
+            let conflicts =
+                last(true).filter(|(own, undo)| own.0 == node && !commute(database, action, *undo));
+            let undone = conflicts.map(|(own, _)| own.1).max();
+            undone.is_some_and(|undone| undone < commit)
+        })
     }
 
     fn has_lost_write(&self) -> bool {
@@ -203,10 +244,10 @@ impl StepData<'_> {
             .max()
             .unwrap_or(0);
         if undo.actions.is_empty() {
-            return check_balance(self.executions, undone);
+            return self.executions.check(undone);
         }
         let done: Vec<_> = done.collect();
-        let is_interrupted = self.executions == 0 && done.len() < undo.actions.len();
+        let is_interrupted = self.executions.done == 0 && done.len() < undo.actions.len();
         let is_partial = is_interrupted || done.iter().any(|count| *count != undone);
         let balance = check_balance(done.into_iter().max().unwrap_or(0), undone);
         balance.or((undone > 0 && is_partial).then_some(Anomaly::Unknown))

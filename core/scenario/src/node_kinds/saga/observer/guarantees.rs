@@ -15,6 +15,7 @@ use super::effects::{Anomaly, Effects};
 use super::{All, Saga, separated};
 use crate::node_kinds::saga::{OrchestratorSettings, ParticipantSettings};
 use crate::node_kinds::{ledger, two_phase};
+use crate::stores::leadership::unless_failing_over;
 
 pub(super) const VERDICTS: [VerdictDefinition; 3] = [
     VerdictDefinition {
@@ -67,7 +68,7 @@ fn unless_stalled(facts: &Facts<'_>, result: Judgement) -> Judgement {
     };
     let stalled = facts.get::<All>().0.iter().filter(is_stalled).count();
     if stalled == 0 {
-        return result;
+        return unless_failing_over(facts, result);
     }
     Judgement::inconclusive(format!(
         "No violation was found, but the run ended with stalled sagas that may be half done (sagas: {stalled}). To let them finish, end the faults earlier or raise `cool_down`."
@@ -117,6 +118,7 @@ fn describe(plan: &Plan, saga: &Saga, (anomaly, step): (Anomaly, u32)) -> String
         Anomaly::Missing => "never took effect, or its write was lost",
         Anomaly::Duplicated => "took effect more than once",
         Anomaly::NotUndone => "was not undone",
+        Anomaly::Late => "took effect after its compensation, so it was not undone",
         Anomaly::Overcompensated => "was compensated more often than it took effect",
         Anomaly::Unknown => {
             "had committed only some of its transactions. To check its compensation, give each transaction an inverse"

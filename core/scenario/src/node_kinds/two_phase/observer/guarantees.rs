@@ -8,13 +8,14 @@ use netsplit_machines::transactions::two_phase::{Decision, Turn};
 
 use super::fold::{Part, Transaction};
 use super::{All, has_transactions};
+use crate::stores::leadership::unless_failing_over;
 
 pub(super) const VERDICTS: [VerdictDefinition; 2] = [
     VerdictDefinition {
         id: "atomic",
         name: "Atomicity",
         applies: has_transactions,
-        check: |facts| atomic(facts.plan, &facts.get::<All>().0),
+        check: |facts| unless_failing_over(facts, atomic(facts.plan, &facts.get::<All>().0)),
     },
     VerdictDefinition {
         id: "nobody-in-doubt",

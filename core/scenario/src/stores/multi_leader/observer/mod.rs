@@ -6,6 +6,7 @@ mod table;
 mod updates;
 mod writes;
 
+use netsplit_base::internal::SortedSet;
 use netsplit_base::sort;
 use netsplit_base::summary::{Better, Line};
 use netsplit_base::time::{Instant, Span};
@@ -247,13 +248,7 @@ fn losses(facts: &Facts<'_>) -> Vec<Loss> {
 }
 
 fn lost(facts: &Facts<'_>, store: &Writes) -> Vec<Loss> {
-    let node = facts.plan.shape.processes[store.first as usize].node;
-    let calls = facts.calls_of(node as usize);
-    let confirmed = calls
-        .iter()
-        .filter(|call| call.kind.mutates() && call.outcome == Some(Outcome::Success));
-    let mut confirmed: Vec<_> = confirmed.map(|call| call.value).collect();
-    sort::ascending(&mut confirmed);
+    let confirmed = confirmed_values(facts, store);
     // Attempts of one request write the same value: it is there if any of them is.
     let mut by_value: Vec<&Made> = store.durable().map(|(_, own)| own).collect();
     sort::by_key(&mut by_value, |own| own.value);
@@ -271,4 +266,36 @@ fn lost(facts: &Facts<'_>, store: &Writes) -> Vec<Loss> {
         })
     });
     lost.collect()
+}
+
+/// The values of a store's acknowledged writes, sorted.
+fn confirmed_values(facts: &Facts<'_>, store: &Writes) -> Vec<u32> {
+    let node = facts.plan.shape.processes[store.first as usize].node;
+    let calls = facts.calls_of(node as usize);
+    let confirmed = calls
+        .iter()
+        .filter(|call| call.kind.mutates() && call.outcome == Some(Outcome::Success));
+    let mut confirmed: Vec<_> = confirmed.map(|call| call.value).collect();
+    sort::ascending(&mut confirmed);
+    confirmed
+}
+
+/// The number of acknowledged writes that exist only on replicas that are down at the end of the run.
+pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
+    let is_down = |process| facts.recording.unfinished.is_unready(process);
+    let count = |store: &Writes| {
+        let is_stranded = |(write, _): &(u32, &Made)| store.holders(*write).all(is_down);
+        let (stranded, safe): (Vec<_>, Vec<_>) = store.durable().partition(is_stranded);
+        if stranded.is_empty() {
+            return 0;
+        }
+        // A retry at another replica writes the same value.
+        let mut values: SortedSet<_> = stranded.iter().map(|(_, own)| own.value).collect();
+        for (_, own) in safe {
+            values.remove(&own.value);
+        }
+        let confirmed = confirmed_values(facts, store).into_iter();
+        confirmed.filter(|value| values.contains(value)).count()
+    };
+    facts.get::<AllWrites>().0.iter().map(count).sum()
 }

@@ -139,6 +139,12 @@ impl Writes {
         merged.max().unwrap_or(Instant::NEVER)
     }
 
+    /// The processes that have a write.
+    pub(super) fn holders(&self, write: u32) -> impl Iterator<Item = u32> {
+        let has = move |replica: &u32| self.merged_at(write, *replica).at != Instant::NEVER;
+        (0..self.members).filter(has).map(|own| self.first + own)
+    }
+
     /// A replica that does not have a write.
     pub(super) fn lacking(&self, write: u32) -> Option<u32> {
         (0..self.members).find(|replica| self.merged_at(write, *replica).at == Instant::NEVER)
