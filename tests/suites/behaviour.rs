@@ -1,15 +1,15 @@
 //! Small scenarios with results derived by hand, from the files in `tests/behaviour`.
 //!
 //! A case has a `name`, the derivation (`why`), a `scenario`, and either the objectives that must pass (`expect`) or part of
-//! the message that refuses it (`error`). It may also list verdicts that must find a violation (`fails`) or be
+//! the message that refuses it (`error`). It may also list verdicts or SLOs that must fail (`fails`) or be
 //! `inconclusive`, and part of a `notice` that the run must report. `zero` lists metrics that must be 0, for a run without a
-//! successful request: there, an objective on such a metric is inconclusive. The scenario's own `objectives` need not pass; they
-//! enable the verdicts that apply only on request.
+//! successful request: there, an objective on such a metric is inconclusive. So is an upper bound on a duration that the end of the run
+//! cuts off, which `at_most` gives instead. The scenario's own `objectives` need not pass; they enable the verdicts that apply only on request.
 
 use std::fs;
 
 use netsplit_core::experiment;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::{Holds, Summary};
 use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::{Value, json};
@@ -24,6 +24,16 @@ fn cases() -> Vec<Value> {
             .unwrap_or_else(|error| panic!("{}: {error}", path.display()))
     };
     files.flat_map(read).collect()
+}
+
+/// The metrics that are missing, or above their bound in `at_most`.
+fn exceeded(case: &Value, summary: &Summary) -> Vec<(String, String)> {
+    let bounds = case["at_most"].as_object().into_iter().flatten();
+    let check = |(id, bound): (&String, &Value)| {
+        let value = summary.metric(id).and_then(|metric| metric.value);
+        (value.is_none() || value > bound.as_f64()).then(|| (id.clone(), format!("{value:?}")))
+    };
+    bounds.filter_map(check).collect()
 }
 
 /// What is wrong with the result of a case, if anything.
@@ -56,7 +66,10 @@ fn problem(case: &Value) -> Option<String> {
             for (key, holds) in [("fails", Holds::No), ("inconclusive", Holds::Undecided)] {
                 for id in case[key].as_array().into_iter().flatten() {
                     let mut verdicts = run.summary.verdicts.iter();
-                    if !verdicts.any(|verdict| *id == verdict.id && verdict.holds == holds) {
+                    let mut slos = run.summary.objectives.iter();
+                    if !verdicts.any(|verdict| *id == verdict.id && verdict.holds == holds)
+                        && !slos.any(|slo| *id == slo.want && slo.holds == holds)
+                    {
                         broken.push((id.to_string(), format!("expected {holds:?}")));
                     }
                 }
@@ -68,6 +81,7 @@ fn problem(case: &Value) -> Option<String> {
                     broken.push((id.to_string(), "expected 0".to_owned()));
                 }
             }
+            broken.extend(exceeded(case, &run.summary));
             if let Some(notice) = case["notice"].as_str()
                 && !run.summary.notices.iter().any(|own| own.contains(notice))
             {

@@ -3,3 +3,4 @@
 pub use crate::collections::{Entry, OccupiedEntry, SortedMap, SortedSet, VacantEntry};
 pub use crate::csv::csv_cell;
 pub use crate::lanes::Lanes;
+pub use crate::warnings::{other_notices, slo_warnings, warning_notice};

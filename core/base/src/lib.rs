@@ -47,3 +47,4 @@ pub mod summary;
 pub mod time;
 pub mod topology;
 pub mod unit;
+mod warnings;

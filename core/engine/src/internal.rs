@@ -2,5 +2,7 @@
 
 pub use crate::plan::assumptions::Assumptions;
 pub use crate::plan::options::{PlanOptions, RouteOptions};
+pub use crate::recording::latency_set::LatencySet;
 pub use crate::recording::saga_writes::transaction_index;
+pub use crate::recording::totals::{BeforeFaults, RequestTotals, Second, TypeTotals, second_of};
 pub use crate::recording::unfinished::stored_commits;

@@ -2,6 +2,8 @@
 
 pub use crate::challenge::Locks;
 pub use crate::editing::{apply, change, changed};
+pub use crate::evaluation::incident::{Incident, may_cost_more};
+pub use crate::evaluation::warnings::{Caveats, RunCaveats, pooled_warnings};
 pub use crate::planner::fault_label::NOT_STARTED;
 pub use crate::runner::judge::is_unconfirmed_pass;
 pub use crate::scenario::extension::field::{put, take};
@@ -11,6 +13,11 @@ pub use crate::scenario::extension::{
 pub use crate::scenario::lab::{DIAGRAM, fault_starts};
 pub use crate::scenario::question::question;
 pub use crate::scenario::reserved::{RESERVED_NAMES, is_reserved};
+
+/// Detects growing backlogs.
+pub mod backlog {
+    pub use crate::evaluation::backlog::{Backlog, CHARTS, async_routes, growing, overflowing};
+}
 
 /// The index behind the log figure.
 pub mod log_history {

@@ -5,7 +5,7 @@ use super::{Finding, Source};
 
 /// The layers, from the bottom up.
 const LAYERS: [&[&str]; 7] = [
-    &["scenario"],
+    &["scenario", "censoring"],
     &["node_kinds", "stores", "policies"],
     &["planner"],
     &["assumptions"],

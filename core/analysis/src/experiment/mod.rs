@@ -10,11 +10,10 @@
 //! | `claims`, `improvement`, `tries`, `lint`, `leftovers` | checks of a lab or a scenario |
 //! | `challenge` | the grade of a solution |
 
-pub(crate) mod backlog;
 #[doc(hidden)]
 pub mod challenge;
 mod chance;
-mod claims;
+pub(crate) mod claims;
 mod improvement;
 mod inconclusive;
 pub mod inevitable;
@@ -40,6 +39,7 @@ pub use inconclusive::{Inconclusive, InconclusiveCause, InconclusiveCount, Incon
 pub(crate) use leftovers::drop_leftovers;
 pub use lint::lint;
 pub use mishaps::mishaps;
+pub(crate) use netsplit_model::internal::backlog;
 use netsplit_model::runner::record;
 pub use netsplit_model::runner::{
     Run, catalogue, judge, objective, plan, run, run_sampled, simulation, summarise, summarise_plan,

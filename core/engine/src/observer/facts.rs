@@ -141,9 +141,9 @@ impl<'a> Facts<'a> {
 }
 
 /// For a truncated run, its end minus the highest observed latency: later arrivals may not have had time to complete. Complete runs need no
-/// such bound, because they have a cool-down.
+/// such bound, because they have a cool-down. A sampled run has already counted those arrivals.
 fn known_until(recording: &Recording) -> Instant {
-    if recording.truncated.is_none() {
+    if recording.truncated.is_none() || recording.sampled > 0 {
         return Instant::NEVER;
     }
     let latencies = recording

@@ -9,7 +9,7 @@
 mod facts;
 mod judgement;
 mod moment;
-mod quantile;
+pub(crate) mod quantile;
 mod time_axis;
 
 pub use facts::{Derived, Facts, share};

@@ -12,13 +12,18 @@ pub fn quantiles<const N: usize>(values: &mut [Span], shares: [f64; N]) -> [Opti
     // Everything before this place is known to be smaller than what follows.
     let mut parted = 0;
     shares.map(|share| {
-        // The small step down keeps 0.99 * 100 from being rounded up to the hundredth rank.
-        let rank = (share * count as f64 - 1e-9).ceil().max(1.0) as usize;
+        let rank = nearest_rank(share, count as u64) as usize;
         let place = rank.min(count).checked_sub(1)?;
         let (_, found, _) = values[parted..].select_nth_unstable(place - parted);
         parted = place;
         Some(*found)
     })
+}
+
+/// The rank of a quantile among `count` values, from 1.
+pub(crate) fn nearest_rank(share: f64, count: u64) -> u64 {
+    // The small step down keeps 0.99 * 100 from being rounded up to the hundredth rank.
+    (share * count as f64 - 1e-9).ceil().max(1.0) as u64
 }
 
 /// The mean in seconds; `None` if there are no values.
@@ -35,18 +40,25 @@ const SHORTEST: f64 = 1e-9;
 
 /// A latency histogram with logarithmic bins.
 pub fn histogram(latencies: &[Span]) -> Histogram {
-    let (Some(first), Some(last)) = (latencies.iter().min(), latencies.iter().max()) else {
+    weighted_histogram(latencies.iter().map(|latency| (*latency, 1)))
+}
+
+/// Like [`histogram`], for latencies that each come with a count.
+pub(crate) fn weighted_histogram(all: impl Iterator<Item = (Span, u64)> + Clone) -> Histogram {
+    let ranges = all.clone().map(|(latency, _)| (latency, latency));
+    let range = ranges.reduce(|one, other| (one.0.min(other.0), one.1.max(other.1)));
+    let Some((first, last)) = range else {
         return Histogram::default();
     };
     let place =
         |span: Span| (libm::log10(span.as_secs().max(SHORTEST)) * PER_DECADE).floor() as i32;
     let bound = |place: i32| libm::pow(10.0, f64::from(place) / PER_DECADE);
-    let bounds: Vec<f64> = (place(*first)..=place(*last) + 1).map(bound).collect();
+    let bounds: Vec<f64> = (place(first)..=place(last) + 1).map(bound).collect();
     let mut counts = vec![0; bounds.len() - 1];
     let inner = &bounds[1..bounds.len() - 1];
-    for latency in latencies {
+    for (latency, count) in all {
         let seconds = latency.as_secs();
-        counts[inner.partition_point(|bound| *bound <= seconds)] += 1;
+        counts[inner.partition_point(|bound| *bound <= seconds)] += count;
     }
     Histogram { bounds, counts }
 }

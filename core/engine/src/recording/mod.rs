@@ -7,6 +7,7 @@ mod breaker_calls;
 mod cpu;
 mod digest;
 mod entry;
+pub(crate) mod latency_set;
 mod memory;
 mod messages;
 mod observation;
@@ -15,6 +16,7 @@ mod recorder;
 pub(crate) mod saga_writes;
 mod series;
 mod steps;
+pub(crate) mod totals;
 pub(crate) mod unfinished;
 mod unsampled;
 
@@ -97,8 +99,8 @@ pub enum Level {
     Full,
     /// Everything but the trace. Metrics and verdicts (correctness checks) are the same, but the run cannot be replayed.
     Totals,
-    /// Records one in this many client requests, plus totals, to save memory. Metrics are estimated from the sample, and correctness
-    /// checks are skipped.
+    /// Records one in this many client requests, plus totals, to save memory. Request metrics still count every request, with
+    /// percentiles from a histogram. Correctness checks are skipped.
     Sample(u32),
 }
 

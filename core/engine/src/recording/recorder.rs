@@ -5,7 +5,7 @@ use netsplit_base::time::{Instant, Span};
 use super::entry::{Entry, What};
 use super::memory::{ENTRY, OPERATION};
 use super::series::{Bins, NodeTotals, NodeWindow, ProcessSeries, RouteSeries};
-use super::unsampled::{Passing, Place};
+use super::unsampled::Sampled;
 use super::{
     Asked, Budget, ClientRequest, Guarded, Level, Observation, Recording, StoreCall, Told,
 };
@@ -29,7 +29,8 @@ pub struct Recorder {
     untraced: u64,
     /// Requests that were sent.
     sent: u32,
-    passing: Passing,
+    /// Set in a sampled run.
+    pub(super) sampled: Option<Box<Sampled>>,
     /// The measured window.
     pub(super) window: (Instant, Instant),
     /// Present queue of each node.
@@ -98,7 +99,7 @@ impl Recorder {
             untraced: 0,
             probe_time: vec![0; shape.processes.len()],
             sent: 0,
-            passing: Passing::default(),
+            sampled: (sampled > 0).then(|| Box::new(Sampled::new(plan))),
             window: plan.window,
             queues: vec![Queue::default(); shape.traits.len()],
             loads: vec![Load::default(); shape.processes.len()],
@@ -142,30 +143,22 @@ impl Recorder {
             outcome: None,
             endings: 0,
         };
-        match self.place_of(request) {
-            Place::Kept(place) => {
-                self.recording.operations.push(operation);
-                self.note_kind(place, of);
-            }
-            Place::Passing(_) => self.passing.add(operation),
+        if let Some(sampled) = &mut self.sampled {
+            sampled.add(request, operation, of);
         }
-        if !self.keeps_all() {
-            self.passing.note_kind(request, of);
+        if self.keeps_all() || request.is_multiple_of(self.recording.sampled) {
+            self.note_kind(self.recording.operations.len(), of);
+            self.recording.operations.push(operation);
         }
         request
     }
 
-    #[inline]
-    fn place_of(&self, request: u32) -> Place {
-        Place::of(request, self.recording.sampled)
-    }
-
-    /// A request that was sent; `None` if it has ended and was not kept.
+    /// A request that was sent; `None` if it has ended in a sampled run, and is forgotten.
     #[inline]
     fn request(&self, request: u32) -> Option<&ClientRequest> {
-        match self.place_of(request) {
-            Place::Kept(place) => self.recording.operations.get(place),
-            Place::Passing(place) => self.passing.get(place),
+        match &self.sampled {
+            Some(sampled) => sampled.get(request),
+            None => self.recording.operations.get(request as usize),
         }
     }
 
@@ -182,8 +175,8 @@ impl Recorder {
     /// The request type of the client request with this id; type 0 if the request is untyped.
     #[inline]
     pub fn kind_of(&self, request: u32) -> RequestKind {
-        if !self.keeps_all() {
-            return self.passing.kind_of(request);
+        if let Some(sampled) = &self.sampled {
+            return sampled.kind_of(request);
         }
         let kind = self.recording.kinds.get(request as usize);
         kind.copied().unwrap_or_default()
@@ -196,18 +189,22 @@ impl Recorder {
 
     /// Records the completion of a client request.
     pub fn complete(&mut self, now: Instant, request: u32, outcome: Outcome, value: u32) {
-        let operation = match self.place_of(request) {
-            Place::Kept(place) => self.recording.operations.get_mut(place),
-            Place::Passing(place) => self.passing.get_mut(place),
+        let end = |operation: &mut ClientRequest| {
+            operation.completed = now;
+            operation.outcome = Some(outcome);
+            operation.endings = operation.endings.saturating_add(1);
+            if operation.kind == Verb::Read {
+                operation.value = value;
+            }
         };
-        let Some(operation) = operation else {
-            return;
+        let (operations, factor) = (&mut self.recording.operations, self.recording.sampled);
+        let Some(sampled) = &mut self.sampled else {
+            return operations.get_mut(request as usize).map_or((), end);
         };
-        operation.completed = now;
-        operation.outcome = Some(outcome);
-        operation.endings = operation.endings.saturating_add(1);
-        if operation.kind == Verb::Read {
-            operation.value = value;
+        if let Some(ended) = sampled.complete(request, end)
+            && request.is_multiple_of(factor)
+        {
+            operations[(request / factor) as usize] = ended;
         }
     }
 
@@ -535,7 +532,8 @@ impl Recorder {
     /// The estimated bytes recorded so far. Omitted trace entries count too, so that a run is truncated at the same event with or without
     /// its trace.
     pub fn memory(&self) -> u64 {
-        self.recording.memory() + self.untraced * ENTRY + self.passing.count() as u64 * OPERATION
+        let tracked = self.sampled.as_ref().map_or(0, |own| own.count() as u64);
+        self.recording.memory() + self.untraced * ENTRY + tracked * OPERATION
     }
 
     /// Closes the time series at `end` and returns the finished recording.
@@ -560,13 +558,15 @@ impl Recorder {
                 window.queue_area += u128::from(bin.queue_area);
             }
         }
-        Recording {
+        let mut recording = Recording {
             end,
             truncated,
             events,
             in_flight,
             ..self.recording
-        }
+        };
+        recording.unfinished.totals = self.sampled.map(|own| own.close(&recording));
+        recording
     }
 }
 

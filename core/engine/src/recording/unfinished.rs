@@ -24,6 +24,8 @@ pub struct Unfinished {
     pub(crate) retried_writes: Vec<RetriedWrite>,
     /// See [`stored_commits`].
     pub(crate) commits: SortedMap<u16, Vec<(u32, u32, u32)>>,
+    /// The counts and latencies of all requests of a sampled run.
+    pub(crate) totals: Option<super::totals::RequestTotals>,
 }
 
 /// The final [`Driver::stored_commits`](crate::driver::Driver::stored_commits) of a node.

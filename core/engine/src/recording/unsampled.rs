@@ -1,85 +1,143 @@
-//! Requests outside the sample. Each is tracked until it and all earlier ones have ended.
-//!
-//! ```text
-//! number      0   1   2   3   4   5   6        of three requests one is kept
-//! kept        0           1           2        by its index among those that are kept
-//! passing         0   1       2   3            by its index among the others
-//! ```
+//! The requests of a sampled run. Each is tracked while it is in flight, and then only counted.
 
 use std::collections::VecDeque;
 
-use super::ClientRequest;
+use netsplit_base::internal::SortedMap;
+
+use super::totals::RequestTotals;
+use super::{ClientRequest, Recorder, Recording};
+use crate::observer::Course;
+use crate::plan::Plan;
 use crate::vocabulary::RequestKind;
 
-/// The recent requests that are outside the sample.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Passing {
-    /// Number of requests already dropped from the front.
-    gone: u32,
-    requests: VecDeque<ClientRequest>,
-    /// The type of every request, sampled or not, because a late attempt still needs it. Empty without request types.
+/// The most requests that wait in order behind one that has not completed.
+const MAX_RECENT: usize = 1 << 16;
+
+/// The number of latest requests whose types are always kept, for messages that outlive their call.
+const MIN_KINDS: usize = 1 << 20;
+
+/// The requests of a sampled run.
+#[derive(Clone, Debug)]
+pub(super) struct Sampled {
+    /// The id of the first request in `recent`.
+    first: u32,
+    recent: VecDeque<ClientRequest>,
+    /// Earlier requests that are still in flight.
+    stragglers: SortedMap<u32, ClientRequest>,
+    /// The id of the first request in `kinds`.
+    first_kind: u32,
+    /// The types of recent requests, because late work still needs them. Empty without request types.
     kinds: Vec<RequestKind>,
+    /// The length at which `kinds` is pruned next.
+    max_kinds: usize,
+    totals: RequestTotals,
 }
 
-/// The location of a request's record.
-#[derive(Clone, Copy)]
-pub(super) enum Place {
-    /// An index among the sampled requests.
-    Kept(usize),
-    /// An index among the other requests.
-    Passing(u32),
-}
-
-impl Place {
-    /// Locates a request when one in `sampled` is kept; 0 keeps all.
-    #[inline]
-    pub(super) fn of(request: u32, sampled: u32) -> Self {
-        match sampled {
-            0 => Self::Kept(request as usize),
-            _ if request.is_multiple_of(sampled) => Self::Kept((request / sampled) as usize),
-            _ => Self::Passing(request - request / sampled - 1),
+impl Sampled {
+    pub(super) fn new(plan: &Plan) -> Self {
+        Self {
+            first: 0,
+            recent: VecDeque::new(),
+            stragglers: SortedMap::new(),
+            first_kind: 0,
+            kinds: Vec::new(),
+            max_kinds: 2 * MIN_KINDS,
+            totals: RequestTotals::new(plan, plan.window, plan.bins().max(1), true),
         }
     }
-}
 
-impl Passing {
-    /// Remembers a request, and forgets those that have ended.
-    pub(super) fn add(&mut self, request: ClientRequest) {
-        while self.requests.front().is_some_and(|one| one.endings > 0) {
-            self.requests.pop_front();
-            self.gone += 1;
+    /// Tracks the next request, and forgets those that have completed.
+    pub(super) fn add(&mut self, id: u32, request: ClientRequest, kind: RequestKind) {
+        while let Some(front) = self.recent.front()
+            && (front.endings > 0 || self.recent.len() >= MAX_RECENT)
+        {
+            if front.endings == 0 {
+                self.stragglers.insert(self.first, *front);
+            }
+            self.recent.pop_front();
+            self.first += 1;
         }
-        self.requests.push_back(request);
-    }
-
-    /// Number of tracked requests.
-    pub(super) fn count(&self) -> usize {
-        self.requests.len()
-    }
-
-    /// The request at an index, unless it has been dropped.
-    pub(super) fn get(&self, place: u32) -> Option<&ClientRequest> {
-        let place = place.checked_sub(self.gone)?;
-        self.requests.get(place as usize)
-    }
-
-    /// Like [`Self::get`], but mutable.
-    pub(super) fn get_mut(&mut self, place: u32) -> Option<&mut ClientRequest> {
-        let place = place.checked_sub(self.gone)?;
-        self.requests.get_mut(place as usize)
-    }
-
-    /// Notes the type of a request, where there are types.
-    pub(super) fn note_kind(&mut self, request: u32, kind: RequestKind) {
+        self.recent.push_back(request);
+        self.totals.arrive(request.arrived);
         if kind != RequestKind::default() {
-            self.kinds.resize(request as usize, RequestKind::default());
+            // Other clients may send plain requests.
+            let index = (id - self.first_kind) as usize;
+            self.kinds.resize(index, RequestKind::default());
             self.kinds.push(kind);
         }
     }
 
+    /// Number of tracked requests.
+    pub(super) fn count(&self) -> usize {
+        self.recent.len() + self.stragglers.len()
+    }
+
+    /// A request, unless it has completed and is forgotten.
+    #[inline]
+    pub(super) fn get(&self, id: u32) -> Option<&ClientRequest> {
+        match id.checked_sub(self.first) {
+            Some(index) => self.recent.get(index as usize),
+            None => self.stragglers.get(&id),
+        }
+    }
+
+    /// Completes a request, counts it and returns it.
+    #[inline]
+    pub(super) fn complete(
+        &mut self,
+        id: u32,
+        end: impl Fn(&mut ClientRequest),
+    ) -> Option<ClientRequest> {
+        let mut straggler;
+        let request = if let Some(index) = id.checked_sub(self.first) {
+            self.recent.get_mut(index as usize)?
+        } else {
+            straggler = self.stragglers.remove(&id)?;
+            &mut straggler
+        };
+        end(request);
+        let request = *request;
+        self.totals.complete(&request, self.kind_of(id));
+        Some(request)
+    }
+
     /// The type of a request.
-    pub(super) fn kind_of(&self, request: u32) -> RequestKind {
-        let kind = self.kinds.get(request as usize);
+    #[inline]
+    pub(super) fn kind_of(&self, id: u32) -> RequestKind {
+        let kind = self.kinds.get(id.wrapping_sub(self.first_kind) as usize);
         kind.copied().unwrap_or_default()
+    }
+
+    /// The totals of the run that `recording` ends.
+    pub(super) fn close(self, recording: &Recording) -> RequestTotals {
+        let stragglers = self.stragglers.iter().map(|(id, request)| (*id, request));
+        let all = stragglers.chain((self.first..).zip(&self.recent));
+        let open = all.filter(|(_, request)| request.endings == 0);
+        let open: Vec<_> = open.map(|(id, own)| (*own, self.kind_of(id))).collect();
+        let mut totals = self.totals;
+        for (request, kind) in open {
+            totals.abandon(&request, kind, recording.end);
+        }
+        totals.truncate(Course::of(recording).bins());
+        totals
+    }
+}
+
+impl Recorder {
+    /// True if a sampled run should call [`Self::forget_kinds`].
+    pub(crate) fn has_old_kinds(&self) -> bool {
+        let sampled = self.sampled.as_ref();
+        sampled.is_some_and(|own| own.kinds.len() >= own.max_kinds)
+    }
+
+    /// Forgets the types of old requests, up to the oldest that still has work.
+    pub(crate) fn forget_kinds(&mut self, oldest: u32) {
+        if let Some(own) = &mut self.sampled {
+            let unused = oldest.saturating_sub(own.first_kind) as usize;
+            let count = unused.min(own.kinds.len().saturating_sub(MIN_KINDS));
+            own.kinds.drain(..count);
+            own.first_kind += count as u32;
+            own.max_kinds = own.kinds.len() + MIN_KINDS;
+        }
     }
 }

@@ -4,6 +4,8 @@
 //! sizes are upper bounds.
 
 use super::run::Simulation;
+use super::state::call::Call;
+use crate::plan::Traits;
 use crate::recording::Budget;
 
 /// Number of events between memory checks. It is small, because one event may start a thousand calls.
@@ -43,11 +45,29 @@ impl Simulation {
             self.truncated = Some(Budget::Events);
         } else if self.events >= self.next_memory_check {
             self.next_memory_check = (self.events + 1).next_multiple_of(NOW_AND_THEN);
+            if self.recorder.has_old_kinds() {
+                self.recorder.forget_kinds(self.oldest_request());
+            }
             if self.memory() > self.plan.limits.memory.0 {
                 self.truncated = Some(Budget::Memory);
             }
         }
         self.truncated
+    }
+
+    /// The lowest id of a client request that may still cause work; 0 if stored work or a held message may belong to any.
+    #[cold]
+    fn oldest_request(&self) -> u32 {
+        let defers = |traits: &Traits| traits.calls_later || traits.takes_events;
+        if self.shape.traits.iter().any(defers)
+            || !self.saga_steps.is_empty()
+            || self.faults.held_count() + self.transport.held_count() > 0
+        {
+            return 0;
+        }
+        let tasks = self.tasks.values().map(|task| task.request.request);
+        let calls = self.calls.values().map(Call::request);
+        tasks.chain(calls).min().unwrap_or(u32::MAX)
     }
 
     #[doc(hidden)]
@@ -78,7 +98,6 @@ mod tests {
     use crate::driver::TaskId;
 
     use crate::simulation::event::Event;
-    use crate::simulation::state::call::Call;
     use crate::simulation::state::task::Task;
 
     /// The size of one slot map entry.

@@ -194,6 +194,7 @@ impl Simulation {
             .recorder
             .close(end, self.events, in_flight, self.truncated);
         unfinished.annotations = recording.unfinished.annotations;
+        unfinished.totals = recording.unfinished.totals;
         Recording {
             unfinished,
             ..recording

@@ -18,11 +18,18 @@ use crate::scenario::{Document, Scenario};
 
 const FAILED_FIT: &str = "This model failed its fit: it does not match the traces that it was built from, so its results may be wrong. See the fit report of `netsplit model`.";
 
+const ASSUMED_CAPACITY: &str = "The result depends on assumed capacity";
+
+/// True if [`qualify`] has withheld a pass.
+pub(crate) fn is_qualified(result: &ObjectiveResult) -> bool {
+    result.says.starts_with(ASSUMED_CAPACITY)
+}
+
 /// Makes a pass on assumed capacity inconclusive, and marks an assumed SLO.
 pub(crate) fn qualify(own: &Assumptions, goal: &Goal, result: &mut ObjectiveResult) {
     if prevents_pass(own, goal) && result.holds == Holds::Yes {
         result.holds = Holds::Undecided;
-        result.says = format!("The result depends on assumed capacity: {}", result.says);
+        result.says = format!("{ASSUMED_CAPACITY}: {}", result.says);
     }
     if own.is_assumed_slo(&result.want) {
         result.says += " This SLO is assumed; replace it with your own.";

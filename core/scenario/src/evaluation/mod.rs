@@ -2,24 +2,30 @@
 //! node kinds and call policies.
 
 pub(crate) mod accounting;
+pub(crate) mod backlog;
+pub(crate) mod confidence;
 mod cost;
 mod deployments;
 mod duplicates;
 mod effects;
 mod forgery;
 mod health;
+pub(crate) mod incident;
 mod losses;
 mod missed_faults;
 mod processes;
+mod proportion;
 mod recovery;
 mod replica_counts;
 pub mod requests;
 pub(crate) mod stores;
 mod totals;
+pub(crate) mod warnings;
 
 #[doc(hidden)]
 pub(crate) use deployments::postponed_replicas;
 pub use missed_faults::missed_faults;
+pub(crate) use proportion::InFlight;
 #[doc(hidden)]
 pub use stores::{completion, deciding_history, session_history, users_of};
 pub use totals::{node_summaries, route_summaries};
@@ -40,12 +46,13 @@ const REQUESTS: &[Observer] = &[
     processes::PROCESSES,
     requests::REQUESTS,
     requests::ERROR_BUDGET,
+    incident::INCIDENT,
 ];
 
 /// Observers of prices and replica counts.
 const PRICES: &[Observer] = &[cost::COST, deployments::DEPLOYMENTS];
 
-/// Observers that need no more of a run than a sample of its requests.
+/// Observers that work on a sampled run.
 const OF_SAMPLES: [&[Observer]; 2] = [REQUESTS, PRICES];
 
 /// Every observer (a set of metric, check and chart definitions), in groups and in display order.
@@ -79,6 +86,23 @@ fn of(recording: &Recording) -> impl Iterator<Item = &'static Observer> + Clone 
         &OF_SAMPLES[..]
     };
     all.iter().copied().flatten()
+}
+
+/// True if the metric or verdict `id` applies to a run, but needs records that sampling has dropped.
+pub(crate) fn needs_all_requests(facts: &Facts<'_>, id: &str) -> bool {
+    let metrics = metrics().map(|own| (own.id, own.applies));
+    let mut all = metrics.chain(verdicts().map(|own| (own.id, own.applies)));
+    let mut counted = REQUESTS.iter().flat_map(|observer| observer.metrics);
+    facts.recording.sampled > 0
+        && all.any(|(own, applies)| own == id && applies(facts.plan))
+        && !counted.any(|own| own.id == id)
+}
+
+/// True if any request succeeded, measured or not.
+pub(crate) fn has_successes(facts: &Facts<'_>) -> bool {
+    let totals = facts.get::<requests::Totals>();
+    let mut bins = totals.0.types.iter().flat_map(|own| &own.ended);
+    bins.any(|(_, successes)| *successes > 0)
 }
 
 /// The metrics of some observers, in the order in which they are shown.
@@ -123,6 +147,7 @@ pub fn measure_only(facts: &Facts<'_>, ids: Option<&[&str]>) -> Vec<Metric> {
         .into_iter()
         .partition(|metric| facts.plan.wants(&metric.id));
     metrics.extend(others);
+    incident::mark_bounds(facts, &mut metrics);
     assumptions::mark_costs(facts.plan, &mut metrics);
     metrics
 }

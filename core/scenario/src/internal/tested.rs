@@ -94,3 +94,7 @@ pub mod plan {
 pub fn by_names(document: &crate::scenario::Document, path: &str) -> String {
     document.by_names(path)
 }
+
+pub mod confidence {
+    pub use crate::evaluation::confidence::{excludes, needed, upper_bound};
+}

@@ -33,6 +33,7 @@ pub(crate) mod two_phase;
 
 pub(crate) use broker::{feeds_group, limits_poll_interval};
 pub(crate) use cache::unconfirmed_flushes;
+pub(crate) use table::outbox_backlog;
 
 use netsplit_base::params::Issues;
 use netsplit_engine::observer::Observer;

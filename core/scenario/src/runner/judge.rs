@@ -3,14 +3,16 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::summary::{FaultSpan, Holds, Metric, ObjectiveResult, Summary, Verdict};
 use netsplit_base::time::Instant;
+use netsplit_base::unit::Unit;
 use netsplit_engine::ENGINE;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::{Goal, Plan};
-use netsplit_engine::recording::{Budget, ClientRequest, Recording};
+use netsplit_engine::recording::{Budget, Recording};
 use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 
 use crate::assumptions::{self, Assumptions};
-use crate::evaluation::{self, requests::Latencies};
+use crate::censoring::in_worst_case;
+use crate::evaluation::{self, InFlight, requests::Latencies};
 
 /// Evaluates a recording: computes its metrics, charts, verdicts (built-in checks) and SLO results.
 #[doc(alias = "evaluate")]
@@ -18,11 +20,14 @@ pub fn judge(plan: &Plan, recording: &Recording) -> Summary {
     let facts = Facts::new(plan, recording);
     let metrics = evaluation::measure(&facts);
     let verdicts = evaluation::check(&facts);
-    let objectives = plan
+    let objectives: Vec<_> = plan
         .goals
         .iter()
         .map(|(want, goal)| objective_of(&facts, want, goal, &metrics, &verdicts))
         .collect();
+    let charts = evaluation::charts(&facts);
+    let mut notices = notices(plan, recording);
+    notices.extend(evaluation::warnings::notices(&facts, &charts, &objectives));
     Summary {
         engine: ENGINE.to_owned(),
         topology: plan.shape.topology.clone(),
@@ -30,7 +35,7 @@ pub fn judge(plan: &Plan, recording: &Recording) -> Summary {
         window: (facts.window().0.as_secs(), facts.window().1.as_secs()),
         nodes: evaluation::node_summaries(&facts),
         routes: evaluation::route_summaries(&facts),
-        charts: evaluation::charts(&facts),
+        charts,
         curves: evaluation::curves(&facts),
         state_timelines: evaluation::timelines(&facts),
         latencies: facts.get::<Latencies>().histogram.clone(),
@@ -38,7 +43,7 @@ pub fn judge(plan: &Plan, recording: &Recording) -> Summary {
         verdicts,
         objectives,
         faults: fault_spans(plan, recording),
-        notices: notices(plan, recording),
+        notices,
         truncated: recording
             .truncated
             .map(|budget| truncation(budget, plan, recording)),
@@ -73,7 +78,7 @@ fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
     let planned = plan.notices.iter().chain(&missed).map(ToString::to_string);
     let sampled = (recording.sampled > 0).then(|| {
         format!(
-            "Only one request in {} was recorded (sampling). Request metrics are computed from the sampled requests, and correctness checks are skipped because they need every request.",
+            "Only one request in {} was recorded (sampling). Request metrics still count every request, and percentiles are at most 1.6 % too high. Correctness checks and the metrics of node kinds are skipped, because they need the record of every request.",
             recording.sampled
         )
     });
@@ -162,35 +167,61 @@ pub fn objective_of(
     result
 }
 
-/// A metric decides nothing if the run was truncated, nor by counting zero where no request succeeded.
+/// Makes a result inconclusive if the run does not support it, and says why.
 fn require_evidence(
     facts: &Facts<'_>,
     goal: &Goal,
     metrics: &[Metric],
-    result: ObjectiveResult,
+    mut result: ObjectiveResult,
 ) -> ObjectiveResult {
-    let Goal::Metric { id, .. } = goal else {
+    let (Goal::Metric { id, .. } | Goal::Verdict(id)) = goal;
+    if result.holds == Holds::Undecided && evaluation::needs_all_requests(facts, id) {
+        "This SLO needs the record of every request, which sampling drops. Run without sampling."
+            .clone_into(&mut result.says);
         return result;
-    };
-    let recording = facts.recording;
-    let is_zero = |metric: &Metric| metric.id == *id && metric.value == Some(0.0);
-    let is_idle = || {
-        let has_load = facts.plan.expected.requests > 0.0;
-        has_load && !recording.operations.iter().any(ClientRequest::is_success)
-    };
-    let reason = if recording.truncated.is_some() {
-        let end = recording.end.as_secs();
-        format!("The run was truncated at {end:.3} s. Up to then:")
-    } else if result.holds == Holds::Yes && metrics.iter().any(is_zero) && is_idle() {
-        "No request succeeded, so the result is inconclusive:".to_owned()
+    }
+    if matches!(goal, Goal::Verdict(_)) {
+        return result;
+    }
+    let metric = metrics.iter().find(|metric| metric.id == *id);
+    let (has_passed, says) = (result.holds == Holds::Yes, &result.says);
+    let is_zero = metric.is_some_and(|metric| metric.value == Some(0.0));
+    let is_idle = || facts.plan.expected.requests > 0.0 && !evaluation::has_successes(facts);
+    let says = if facts.recording.truncated.is_some() {
+        let end = facts.recording.end.as_secs();
+        format!("The run was truncated at {end:.3} s. Up to then: {says}")
+    } else if has_passed && is_zero && is_idle() {
+        format!("No request succeeded, so the result is inconclusive: {says}")
+    } else if result.holds == Holds::Undecided {
+        return result;
     } else {
-        return result;
+        match InFlight::of(facts, goal, has_passed) {
+            InFlight::Overdue => {
+                result.says += " The SLO fails because requests that are in flight at the end count as failed. If they are only slow, raise `cool_down`.";
+                return result;
+            }
+            InFlight::Irrelevant if !(has_passed && is_cut_off(facts, goal, metric)) => {
+                return result;
+            }
+            InFlight::Irrelevant | InFlight::Decisive => format!(
+                "The result depends on work that was unfinished at the end of the run. To let it finish, raise `cool_down` or set timeouts. Up to then: {says}"
+            ),
+        }
     };
     ObjectiveResult {
         holds: Holds::Undecided,
-        says: format!("{reason} {}", result.says),
+        says,
         ..result
     }
+}
+
+/// True if an upper bound on a duration would fail if unfinished work never ended.
+fn is_cut_off(facts: &Facts<'_>, goal: &Goal, metric: Option<&Metric>) -> bool {
+    let Some(metric) = metric.filter(|metric| metric.unit == Unit::Seconds) else {
+        return false;
+    };
+    let measure = || evaluation::measure_only(facts, Some(&[&metric.id]));
+    objective("", goal, &in_worst_case(facts, measure), &[]).holds == Holds::No
 }
 
 /// Evaluates the SLO `goal`, whose text is `want`, against computed metrics and check results. Unlike [`judge`], it ignores
@@ -239,10 +270,11 @@ pub fn objective(
 /// True if `run` met the SLO `plan.goals[index]`, which is inconclusive only because of [`Assumptions::capacity`].
 pub fn is_unconfirmed_pass(plan: &Plan, run: &Summary, index: usize) -> bool {
     let has_successes = || run.metric("availability").and_then(|own| own.value) > Some(0.0);
-    plan.goals.get(index).is_some_and(|(want, goal)| {
-        assumptions::prevents_pass(Assumptions::of(plan), goal)
-            && run.truncated.is_none()
-            && has_successes()
-            && objective(want, goal, &run.metrics, &run.verdicts).holds == Holds::Yes
-    })
+    let goal = plan.goals.get(index);
+    goal.is_some_and(|(_, goal)| assumptions::prevents_pass(Assumptions::of(plan), goal))
+        && run
+            .objectives
+            .get(index)
+            .is_some_and(assumptions::is_qualified)
+        && has_successes()
 }

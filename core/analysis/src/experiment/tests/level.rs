@@ -84,7 +84,7 @@ fn a_sample_tells_about_the_same_of_requests_in_little_memory() {
         })
     });
     for (full, sample) in full.into_iter().zip(sample) {
-        assert!((sample / full - 1.0).abs() < 0.1, "{sample}, not {full}");
+        assert!((sample / full - 1.0).abs() < 0.02, "{sample}, not {full}");
     }
     let memory = |plan: &Arc<Plan>| record(plan, 1, Level::Sample(1000)).memory();
     let long = memory(&load(20));

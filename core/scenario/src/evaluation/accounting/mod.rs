@@ -25,3 +25,8 @@ pub(super) const ACCOUNTING: Observer = Observer {
     ],
     ..Observer::NONE
 };
+
+/// True for a check of the simulator rather than of the design.
+pub(super) fn is_accounting(id: &str) -> bool {
+    ACCOUNTING.verdicts.iter().any(|verdict| verdict.id == id)
+}

@@ -40,7 +40,9 @@ pub(in crate::evaluation) const ERROR_BUDGET: Observer = Observer {
             line: Some(("burn_rate", "burn rate")),
             text: "Peak burn rate: the error rate in the worst second, divided by the error rate that the availability SLO allows. At a constant burn rate of 1, the error budget runs out exactly at the end of the SLO period.",
             applies: has_budget,
-            measure: |facts| Some((1.0 - super::worst_second(facts)?) / allowed(facts.plan)?),
+            measure: |facts| {
+                Some((1.0 - super::worst_second(facts)?) / allowed_failures(facts.plan)?)
+            },
             note: no_note,
         },
     ],
@@ -55,7 +57,7 @@ pub(in crate::evaluation) const ERROR_BUDGET: Observer = Observer {
 };
 
 /// The failure ratio that the availability SLO allows, if it is above zero.
-fn allowed(plan: &Plan) -> Option<f64> {
+pub(in crate::evaluation) fn allowed_failures(plan: &Plan) -> Option<f64> {
     plan.goals.iter().find_map(|(_, goal)| match goal {
         Goal::Metric {
             id,
@@ -67,15 +69,15 @@ fn allowed(plan: &Plan) -> Option<f64> {
 }
 
 fn has_budget(plan: &Plan) -> bool {
-    allowed(plan).is_some()
+    allowed_failures(plan).is_some()
 }
 
 fn used(facts: &Facts<'_>) -> Option<f64> {
-    Some(facts.get::<Counts>().failed()? / allowed(facts.plan)?)
+    Some(facts.get::<Counts>().failed()? / allowed_failures(facts.plan)?)
 }
 
 fn lines(facts: &Facts<'_>) -> Vec<Line> {
-    let Some(allowed) = allowed(facts.plan) else {
+    let Some(allowed) = allowed_failures(facts.plan) else {
         return Vec::new();
     };
     let ends = facts.get::<Ends>();

@@ -1,17 +1,17 @@
 //! Charts of requests, threads and attempts. A request is counted when it completes.
 
 use netsplit_base::summary::Line;
-use netsplit_base::time::{Instant, Span};
+use netsplit_base::time::Span;
 use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{
-    ChartDefinition, Course, Derived, Facts, always, quantiles, ratio,
-};
+use netsplit_engine::internal::{LatencySet, TypeTotals};
+use netsplit_engine::observer::{ChartDefinition, Course, Derived, Facts, always, ratio};
 use netsplit_engine::plan::{Capacity, Plan};
-use netsplit_engine::recording::{ClientRequest, ProcessBin, Recording};
+use netsplit_engine::recording::ProcessBin;
 
 use crate::evaluation::replica_counts;
 
+use super::counts::Totals;
 use super::of_types;
 
 pub(super) const CHARTS: [ChartDefinition; 7] = [
@@ -20,7 +20,7 @@ pub(super) const CHARTS: [ChartDefinition; 7] = [
         title: "Latency, including failures",
         unit: Unit::Seconds,
         applies: always,
-        lines: |facts| latency(facts.recording),
+        lines: latency,
     },
     ChartDefinition {
         id: "answers",
@@ -35,7 +35,7 @@ pub(super) const CHARTS: [ChartDefinition; 7] = [
         unit: Unit::Share,
         applies: always,
         lines: |facts| {
-            let all = Line::new("availability", availability(facts));
+            let all = Line::new("availability", facts.get::<Ends>().availability(facts));
             std::iter::once(all).chain(of_types::lines(facts)).collect()
         },
     },
@@ -74,22 +74,12 @@ pub(super) fn has_peers(plan: &Plan) -> bool {
     plan.shape.peer_routes.iter().any(Option::is_some)
 }
 
-/// The requests that have ended.
-fn ended(recording: &Recording) -> impl Iterator<Item = &ClientRequest> {
-    let all = recording.operations.iter();
-    all.filter(|request| request.completed != Instant::NEVER)
-}
-
-fn latency(recording: &Recording) -> Vec<Line> {
-    let course = Course::of(recording);
-    let mut bins = vec![Vec::new(); course.bins()];
-    for request in ended(recording) {
-        bins[course.bin_of(request.completed)].push(request.completed - request.arrived);
-    }
+fn latency(facts: &Facts<'_>) -> Vec<Line> {
+    let (course, totals) = (Course::of(facts.recording), facts.get::<Totals>());
     let (mut median, mut high) = (Vec::new(), Vec::new());
     for moment in course.moments() {
-        let mut window = bins[course.bins_before(moment)].concat();
-        let found = quantiles(&mut window, [0.5, 0.99]);
+        let mut window = LatencySet::merged(&totals.0.latencies[course.bins_before(moment)]);
+        let found = window.quantiles([0.5, 0.99]);
         let [p50, p99] = found.map(|found| found.map_or(f64::NAN, Span::as_secs));
         median.push(p50);
         high.push(p99);
@@ -98,53 +88,47 @@ fn latency(recording: &Recording) -> Vec<Line> {
 }
 
 /// Counts by bin of the requests that ended, and of those that succeeded.
-pub(super) struct Ends {
-    pub(super) all: Vec<u64>,
+pub(in crate::evaluation) struct Ends {
+    pub(in crate::evaluation) all: Vec<u64>,
     successes: Vec<u64>,
 }
 
 impl Ends {
+    pub(super) fn new(types: &[TypeTotals]) -> Self {
+        let bins = types.first().map_or(0, |own| own.ended.len());
+        let (mut all, mut successes) = (vec![0; bins], vec![0; bins]);
+        for (bin, ended) in types.iter().flat_map(|own| own.ended.iter().enumerate()) {
+            all[bin] += ended.0;
+            successes[bin] += ended.1;
+        }
+        Self { all, successes }
+    }
+
     /// Counts by bin of those that failed.
-    pub(super) fn failures(&self) -> impl Iterator<Item = u64> {
+    pub(in crate::evaluation) fn failures(&self) -> impl Iterator<Item = u64> {
         let bins = self.all.iter().zip(&self.successes);
         bins.map(|(all, successes)| all - successes)
+    }
+
+    pub(super) fn availability(&self, facts: &Facts<'_>) -> Vec<f64> {
+        Course::of(facts.recording).shares(&self.successes, &self.all)
     }
 }
 
 impl Derived for Ends {
     fn of(facts: &Facts<'_>) -> Self {
-        let course = Course::of(facts.recording);
-        let times = facts.recording.times();
-        let mut ends = Self {
-            all: vec![0; course.bins()],
-            successes: vec![0; course.bins()],
-        };
-        for request in ended(facts.recording) {
-            let bin = course.bin_of(request.completed);
-            ends.all[bin] += times;
-            ends.successes[bin] += times * u64::from(request.is_success());
-        }
-        ends
+        Self::new(&facts.get::<Totals>().0.types)
     }
-}
-
-pub(super) fn availability(facts: &Facts<'_>) -> Vec<f64> {
-    let ends = facts.get::<Ends>();
-    Course::of(facts.recording).shares(&ends.successes, &ends.all)
 }
 
 /// Rates of offered requests by arrival time, and of successes and failures by completion time.
 fn answers(facts: &Facts<'_>) -> Vec<Line> {
     let course = Course::of(facts.recording);
-    let operations = facts.recording.operations.iter();
-    let mut offered = course.count(operations.map(|request| request.arrived));
-    for count in &mut offered {
-        *count *= facts.recording.times();
-    }
+    let offered = &facts.get::<Totals>().0.offered;
     let ends = facts.get::<Ends>();
     let failures: Vec<_> = ends.failures().collect();
     vec![
-        Line::new("offered", course.rates(&offered)),
+        Line::new("offered", course.rates(offered)),
         Line::new("success", course.rates(&ends.successes)),
         Line::new("failure", course.rates(&failures)),
     ]

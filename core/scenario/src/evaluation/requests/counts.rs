@@ -1,64 +1,83 @@
-//! Requests of the measured window, counted by how they ended.
+//! The requests of the measurement window, counted by outcome: all together, and by request type.
 
+use std::cell::OnceCell;
+
+use netsplit_base::time::Span;
+use netsplit_engine::internal::{LatencySet, RequestTotals, TypeTotals};
 use netsplit_engine::observer::{Derived, Facts, share};
-use netsplit_engine::vocabulary::Outcome;
 
-/// Requests of the measured window.
-pub(super) struct Counts {
+use super::in_flight::Grace;
+use super::latency::Spread;
+
+/// The totals of a run's requests.
+pub(in crate::evaluation) struct Totals(pub(in crate::evaluation) RequestTotals);
+
+impl Derived for Totals {
+    fn of(facts: &Facts<'_>) -> Self {
+        Self(RequestTotals::of(facts))
+    }
+}
+
+/// Requests of the measurement window.
+#[derive(Default)]
+pub(in crate::evaluation) struct Counts {
     /// All requests.
-    pub(super) all: u64,
+    pub(in crate::evaluation) all: u64,
     /// Completed requests.
-    pub(super) ended: u64,
+    pub(in crate::evaluation) ended: u64,
     /// Successful requests, including fallbacks.
-    successes: u64,
-    /// Those that ended with a complete response: a success without a fallback, or a declined transaction.
-    pub(super) full: u64,
+    pub(in crate::evaluation) successes: u64,
     /// Requests that used a fallback.
-    fallbacks: u64,
-    /// The denominator of ratios: all requests, or only the completed ones in a truncated run.
-    judged: u64,
+    pub(in crate::evaluation) fallbacks: u64,
+    /// The denominator of ratios: all requests except those whose outcome is unknown.
+    pub(in crate::evaluation) judged: u64,
+    /// The ages of the unfinished requests that count as failed.
+    pub(in crate::evaluation) overdue: Vec<Span>,
+    /// The ages of the unfinished requests that are only as slow as usual.
+    pub(in crate::evaluation) pending: Vec<Span>,
+    /// Latencies of all requests. An unfinished request counts with its age.
+    pub(in crate::evaluation) latencies: LatencySet,
+    pub(in crate::evaluation) success_latencies: LatencySet,
+    pub(super) spreads: [OnceCell<Spread>; 2],
 }
 
 impl Derived for Counts {
     fn of(facts: &Facts<'_>) -> Self {
-        let mut counts = Self {
-            all: 0,
-            ended: 0,
-            successes: 0,
-            full: 0,
-            fallbacks: 0,
-            judged: 0,
-        };
-        for request in facts.measured() {
-            counts.all += 1;
-            counts.ended += u64::from(request.outcome.is_some());
-            counts.successes += u64::from(request.is_success());
-            counts.full +=
-                u64::from(request.is_full() || request.outcome == Some(Outcome::Declined));
-            counts.fallbacks += u64::from(request.outcome == Some(Outcome::Fallback));
-        }
-        for count in [
-            &mut counts.all,
-            &mut counts.ended,
-            &mut counts.successes,
-            &mut counts.full,
-        ] {
-            *count *= facts.recording.times();
-        }
-        counts.judged = match facts.recording.truncated {
-            Some(_) => counts.ended,
-            None => counts.all,
-        };
-        counts
+        Self::new(facts, &facts.get::<Totals>().0.types)
     }
 }
 
 impl Counts {
-    pub(super) fn availability(&self) -> Option<f64> {
+    pub(super) fn new(facts: &Facts<'_>, types: &[TypeTotals]) -> Self {
+        let mut counts = Self::default();
+        for own in types {
+            counts.success_latencies.merge(&own.successes);
+            counts.latencies.merge(&own.successes);
+            counts.latencies.merge(&own.failures);
+            counts.fallbacks += own.fallbacks;
+        }
+        counts.successes = counts.success_latencies.count();
+        counts.ended = counts.latencies.count();
+        counts.all = counts.ended;
+        for request in types.iter().flat_map(|own| &own.unfinished) {
+            let age = facts.recording.end - request.arrived;
+            counts.all += 1;
+            counts.latencies.push(age);
+            if facts.get::<Grace>().covers(age) {
+                counts.pending.push(age);
+            } else if facts.recording.truncated.is_none() {
+                counts.overdue.push(age);
+            }
+        }
+        counts.judged = counts.ended + counts.overdue.len() as u64;
+        counts
+    }
+
+    pub(in crate::evaluation) fn availability(&self) -> Option<f64> {
         share(self.successes, self.judged)
     }
 
-    pub(super) fn failed(&self) -> Option<f64> {
+    pub(in crate::evaluation) fn failed(&self) -> Option<f64> {
         share(self.judged - self.successes, self.judged)
     }
 
@@ -68,5 +87,19 @@ impl Counts {
 
     pub(super) fn unfinished(&self) -> u64 {
         self.all - self.ended
+    }
+
+    /// Complete responses per second: successes without a fallback, and declined transactions. Pending requests get as many as others.
+    pub(super) fn goodput(&self, facts: &Facts<'_>) -> Option<f64> {
+        let pending = share(self.pending.len() as u64, self.judged).unwrap_or(0.0);
+        Some(facts.rate(self.successes - self.fallbacks)? * (1.0 + pending))
+    }
+
+    /// The note on a metric that leaves out the pending requests.
+    pub(super) fn without_pending(&self) -> Option<String> {
+        let count = Some(self.pending.len()).filter(|count| *count > 0)?;
+        Some(format!(
+            "This excludes requests that were still in flight at the end and no slower than usual (requests: {count}). To include them, raise `cool_down`."
+        ))
     }
 }

@@ -3,10 +3,11 @@
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::{Load, NodeSettings, Plan};
-use netsplit_engine::recording::ClientRequest;
+
+use super::counts::Totals;
 
 /// True if any user sends a limited number of requests.
-pub(super) fn is_known(plan: &Plan) -> bool {
+pub(in crate::evaluation) fn is_known(plan: &Plan) -> bool {
     let mut nodes = plan.settings[0].nodes.iter();
     nodes.any(|node| all_requests(node).is_some())
 }
@@ -25,16 +26,13 @@ fn all_requests(node: &NodeSettings) -> Option<u64> {
 
 /// End of the last request of these users, if all have ended.
 pub(super) fn finished(facts: &Facts<'_>) -> Option<f64> {
-    let expected: Vec<_> = facts.plan.settings[0]
-        .nodes
-        .iter()
-        .map(all_requests)
-        .collect();
-    let limited = |operation: &&ClientRequest| expected[operation.client as usize].is_some();
-    let ends = facts.recording.operations.iter().filter(limited);
-    let ended = ends.clone().filter(|operation| operation.outcome.is_some());
-    let all: u64 = expected.iter().flatten().sum();
-    let last = ends.map(|operation| operation.completed).max();
-    last.filter(|_| ended.count() as u64 == all)
-        .map(Instant::as_secs)
+    let (totals, mut last) = (facts.get::<Totals>(), Instant::ZERO);
+    for (index, node) in facts.plan.settings[0].nodes.iter().enumerate() {
+        match all_requests(node) {
+            Some(all) if facts.recording.nodes[index].left < all => return None,
+            Some(_) => last = last.max(totals.0.last_completion[index]),
+            None => {}
+        }
+    }
+    (last > Instant::ZERO).then(|| last.as_secs())
 }

@@ -1,7 +1,7 @@
 //! Client request metrics: counts, outcomes and latency.
 //!
 //! A request is dated by its intended send time, and measured if that lies between warm-up and cool-down. Latency starts at that time, so
-//! it includes any wait before sending (Tene 2013, "How not to measure latency": no coordinated omission).
+//! it includes any wait before sending, and an open loop has no coordinated omission (Tene 2013, "How not to measure latency").
 //!
 //! `p99` covers all requests, because that is what users experience: a failed request counts with its time to failure. `p99_success`
 //! excludes failures, and an objective on it says so if there are many.
@@ -12,21 +12,26 @@ mod budget;
 mod charts;
 mod counts;
 mod finish;
+mod in_flight;
 mod latency;
 mod of_types;
 
-pub(super) use budget::ERROR_BUDGET;
-pub(super) use charts::is_between_machines;
+pub(super) use budget::{ERROR_BUDGET, allowed_failures};
+pub(super) use charts::{Ends, is_between_machines};
+pub(super) use counts::{Counts, Totals};
+pub(super) use finish::is_known as has_fixed_requests;
+pub(super) use in_flight::{Grace, UsualLatency};
+pub(super) use latency::PERCENTILES;
 pub use latency::{Latencies, of_successes};
+pub(super) use of_types::select;
 pub use of_types::{measured as measured_of_types, metrics as metrics_of_types};
 
 use netsplit_base::summary::Better;
-use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Facts, MetricDefinition, Observer, Shown, always, no_note};
+use netsplit_engine::internal::second_of;
+use netsplit_engine::observer::{Facts, MetricDefinition, Observer, Shown, always, no_note, share};
 
 use super::totals;
-use counts::Counts;
 
 /// The observer (metric, check and chart definitions) for client requests.
 pub const REQUESTS: Observer = Observer {
@@ -44,7 +49,7 @@ const P95: MetricDefinition = MetricDefinition {
     line: None,
     text: "95th percentile latency of all requests in the measurement window, including failures.",
     applies: always,
-    measure: |facts| facts.get::<Latencies>().all.quantile(2),
+    measure: |facts| facts.get::<Counts>().spread().quantile(2),
     note: latency::of_failures,
 };
 
@@ -56,10 +61,10 @@ const METRICS: [MetricDefinition; 21] = [
         better: Better::Higher,
         shown: Shown::First,
         line: Some(("availability", "availability")),
-        text: "Percentage of requests in the measurement window that succeeded. Fallback responses and declined transactions, such as a payment with insufficient funds, count as successful requests. A request that is still in flight at the end of the run counts as failed. If the run was truncated, requests still in flight are excluded from availability because their outcome is unknown.",
+        text: "Percentage of requests in the measurement window that succeeded. Fallback responses and declined transactions, such as a payment with insufficient funds, count as successful requests. A request that is still in flight at the end of the run counts as failed, unless the request is no slower than usual or the run was truncated. Such a request is excluded because its outcome is unknown.",
         applies: always,
         measure: |facts| facts.get::<Counts>().availability(),
-        note: no_note,
+        note: |facts| facts.get::<Counts>().without_pending(),
     },
     MetricDefinition {
         id: "goodput",
@@ -82,7 +87,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: Some(("latency", "p50")),
         text: "Median latency of all requests in the measurement window, including failures. Latency is measured from the time at which each request was scheduled to be sent. If a request is still in flight when the run ends, its latency is the time that it has waited so far.",
         applies: always,
-        measure: |facts| facts.get::<Latencies>().all.quantile(0),
+        measure: |facts| facts.get::<Counts>().spread().quantile(0),
         note: latency::of_failures,
     },
     MetricDefinition {
@@ -94,7 +99,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: Some(("latency", "p99")),
         text: "Tail latency: the 99th percentile latency of all requests in the measurement window, including failures. Latency is measured from the time at which each request was scheduled to be sent. If a request is still in flight when the run ends, its latency is the time that it has waited so far.",
         applies: always,
-        measure: |facts| facts.get::<Latencies>().all.quantile(3),
+        measure: |facts| facts.get::<Counts>().spread().quantile(3),
         note: latency::of_failures,
     },
     MetricDefinition {
@@ -154,7 +159,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "Mean latency of all requests in the measurement window, including failures.",
         applies: always,
-        measure: |facts| facts.get::<Latencies>().all.mean,
+        measure: |facts| facts.get::<Counts>().spread().mean,
         note: latency::of_failures,
     },
     MetricDefinition {
@@ -166,7 +171,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "90th percentile latency of all requests in the measurement window, including failures.",
         applies: always,
-        measure: |facts| facts.get::<Latencies>().all.quantile(1),
+        measure: |facts| facts.get::<Counts>().spread().quantile(1),
         note: latency::of_failures,
     },
     P95,
@@ -179,7 +184,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "99.9th percentile latency of all requests in the measurement window, including failures.",
         applies: always,
-        measure: |facts| facts.get::<Latencies>().all.quantile(4),
+        measure: |facts| facts.get::<Counts>().spread().quantile(4),
         note: latency::of_failures,
     },
     MetricDefinition {
@@ -191,7 +196,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "Mean latency of successful requests in the measurement window, measured from each request's scheduled send time.",
         applies: always,
-        measure: |facts| facts.get::<Latencies>().successes.mean,
+        measure: |facts| facts.get::<Counts>().success_spread().mean,
         note: latency::without_failures,
     },
     MetricDefinition {
@@ -203,7 +208,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "Median latency of successful requests in the measurement window.",
         applies: always,
-        measure: |facts| facts.get::<Latencies>().successes.quantile(0),
+        measure: |facts| facts.get::<Counts>().success_spread().quantile(0),
         note: latency::without_failures,
     },
     MetricDefinition {
@@ -215,7 +220,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "99th percentile latency of successful requests in the measurement window.",
         applies: always,
-        measure: |facts| facts.get::<Latencies>().successes.quantile(3),
+        measure: |facts| facts.get::<Counts>().success_spread().quantile(3),
         note: latency::without_failures,
     },
     MetricDefinition {
@@ -297,20 +302,18 @@ const METRICS: [MetricDefinition; 21] = [
 
 /// Requests per second that got a complete response.
 pub(super) fn goodput(facts: &Facts<'_>) -> Option<f64> {
-    facts.rate(facts.get::<Counts>().full)
+    facts.get::<Counts>().goodput(facts)
 }
 
 fn worst_second(facts: &Facts<'_>) -> Option<f64> {
-    let mut worst: Option<f64> = None;
-    let mut rest = facts.measured();
-    while let Some(first) = rest.first() {
-        let end = first.arrived + Span::from_millis(1000);
-        let (second, later) =
-            rest.split_at(rest.partition_point(|operation| operation.arrived < end));
-        let successes = second.iter().filter(|request| request.is_success());
-        let share = successes.count() as f64 / second.len() as f64;
-        worst = Some(worst.map_or(share, |worst| worst.min(share)));
-        rest = later;
+    let totals = &facts.get::<Totals>().0;
+    let mut seconds = totals.seconds.clone();
+    for request in totals.types.iter().flat_map(|own| &own.unfinished) {
+        let age = facts.recording.end - request.arrived;
+        if facts.get::<Grace>().covers(age) {
+            second_of(&mut seconds, request.arrived).requests -= 1;
+        }
     }
-    worst
+    let shares = seconds.iter().map(|own| share(own.successes, own.requests));
+    shares.flatten().reduce(f64::min)
 }

@@ -1,11 +1,12 @@
 //! Metrics per request type.
 
-use netsplit_base::summary::{Line, Metric};
-use netsplit_engine::observer::{Facts, MetricDefinition};
-use netsplit_engine::recording::Recording;
-use netsplit_engine::vocabulary::RequestKind;
+use std::rc::Rc;
 
-use super::charts::availability;
+use netsplit_base::summary::{Line, Metric};
+use netsplit_engine::observer::{Derived, Facts, MetricDefinition};
+
+use super::charts::Ends;
+use super::counts::{Counts, Totals};
 use super::{METRICS, P95};
 
 /// The metrics that are also measured per request type: availability, goodput, and the latencies p50, p99 and p95.
@@ -14,53 +15,69 @@ pub fn measured() -> &'static [MetricDefinition] {
     &MEASURED
 }
 
-/// A recording with only the client requests of one type, and nothing that they caused.
-fn only(facts: &Facts<'_>, kind: RequestKind) -> Recording {
-    let recording = facts.recording;
-    let kinds = recording.kinds.iter().zip(&recording.operations);
-    let own = kinds.filter(|(own, _)| **own == kind);
-    Recording {
-        end: recording.end,
-        truncated: recording.truncated,
-        bin: recording.bin,
-        sampled: recording.sampled,
-        operations: own.map(|(_, operation)| *operation).collect(),
-        ..Recording::default()
+/// The requests of each of the scenario's request types.
+struct ByType(Vec<Rc<Counts>>);
+
+impl Derived for ByType {
+    fn of(facts: &Facts<'_>) -> Self {
+        let totals = facts.get::<Totals>();
+        let types = totals.0.types[1..].chunks(1);
+        Self(types.map(|own| Rc::new(Counts::new(facts, own))).collect())
     }
 }
 
-/// The scenario's request types, each with its name.
-fn types<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (RequestKind, &'a str)> {
-    let names = facts.plan.request_types.iter().map(String::as_str);
-    (1..).map(RequestKind).zip(names)
+/// Splits a metric id such as `p99 of search` into its metric and the requests that it covers.
+pub(in crate::evaluation) fn select<'a>(
+    facts: &Facts<'_>,
+    id: &'a str,
+) -> Option<(&'a str, Rc<Counts>)> {
+    let Some((metric, name)) = id.split_once(" of ") else {
+        return Some((id, facts.get::<Counts>()));
+    };
+    let mut names = facts.plan.request_types.iter();
+    let index = names.position(|own| own == name)?;
+    Some((metric, Rc::clone(&facts.get::<ByType>().0[index])))
 }
 
 /// Computes the metrics of each request type, such as `p99 of search`.
 pub fn metrics(facts: &Facts<'_>) -> Vec<Metric> {
-    let of = |(kind, name)| {
-        let recording = only(facts, kind);
-        let facts = Facts::new(facts.plan, &recording);
-        let metric = |definition: &MetricDefinition| {
-            let metric = definition.of(&facts)?;
-            Some(Metric {
-                id: format!("{} of {name}", metric.id),
-                name: format!("{} ({name})", metric.name),
-                definition: format!("For `{name}` requests only. {}", metric.definition),
+    let mut metrics = Vec::new();
+    let types = facts.get::<ByType>();
+    for (name, counts) in facts.plan.request_types.iter().zip(&types.0) {
+        let latency = |index| (counts.spread().quantile(index), counts.with_failures());
+        let values = [
+            (counts.availability(), counts.without_pending()),
+            (counts.goodput(facts), None),
+            latency(0),
+            latency(3),
+            latency(2),
+        ];
+        for (definition, (value, note)) in measured().iter().zip(values) {
+            metrics.push(Metric {
+                id: format!("{} of {name}", definition.id),
+                name: format!("{} ({name})", definition.name),
+                value,
+                unit: definition.unit,
+                definition: format!("For `{name}` requests only. {}", definition.text),
+                better: definition.better,
+                note,
                 line: None,
-                ..metric
-            })
-        };
-        measured().iter().filter_map(metric).collect::<Vec<_>>()
-    };
-    types(facts).flat_map(of).collect()
+            });
+        }
+    }
+    metrics
 }
 
 /// The availability of each type over time.
 pub(super) fn lines(facts: &Facts<'_>) -> Vec<Line> {
-    let line = |(kind, name)| {
-        let recording = only(facts, kind);
-        let facts = Facts::new(facts.plan, &recording);
-        Line::new(name, availability(&facts))
-    };
-    types(facts).map(line).collect()
+    let totals = facts.get::<Totals>();
+    let types = totals.0.types[1..].chunks(1);
+    let line = |(name, own)| Line::new(name, Ends::new(own).availability(facts));
+    facts
+        .plan
+        .request_types
+        .iter()
+        .zip(types)
+        .map(line)
+        .collect()
 }

@@ -5,6 +5,8 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::{Facts, quantiles};
 use netsplit_engine::vocabulary::{Outcome, RequestKind};
 
+use crate::censoring::cut_off;
+
 /// The p99 time from a write's acknowledgement until every store has it, in seconds.
 pub(super) fn p99(facts: &Facts<'_>) -> Option<f64> {
     let written = written(facts);
@@ -14,6 +16,7 @@ pub(super) fn p99(facts: &Facts<'_>) -> Option<f64> {
     let measured = operations.filter(|(_, own)| {
         own.kind.mutates() && own.is_success() && (from..to).contains(&own.arrived)
     });
+    let end = cut_off(facts);
     let spans = measured.map(|(request, own)| {
         let reached = written.range((request, 0)..=(request, u16::MAX));
         let (count, last) = reached.fold((0, own.completed), |(count, last), (_, ended)| {
@@ -21,7 +24,7 @@ pub(super) fn p99(facts: &Facts<'_>) -> Option<f64> {
         });
         let is_done = count >= stores.get(&kind(facts, request)).map_or(0, SortedSet::len);
         let until = if is_done { last } else { Instant::NEVER };
-        until.min(facts.recording.end) - own.completed
+        until.min(end) - own.completed
     });
     let [p99] = quantiles(&mut spans.collect::<Vec<_>>(), [0.99]);
     p99.map(Span::as_secs)

@@ -9,3 +9,4 @@ pub mod params;
 mod plan;
 
 pub(super) use observer::ROWS;
+pub(crate) use outbox_delay::outbox_backlog;

@@ -5,10 +5,13 @@ use netsplit_base::summary::Better;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Facts, MetricDefinition, Shown, no_note, quantiles};
+use netsplit_engine::observer::{
+    Course, Derived, Facts, MetricDefinition, Shown, levels, no_note, quantiles,
+};
 use netsplit_engine::vocabulary::{Observed, RequestKind, written_by};
 use netsplit_machines::events::EventChange;
 
+use crate::censoring::cut_off;
 use crate::node_kinds::database::outboxes;
 
 pub(super) const P99: MetricDefinition = MetricDefinition {
@@ -25,14 +28,40 @@ pub(super) const P99: MetricDefinition = MetricDefinition {
 };
 
 fn p99(facts: &Facts<'_>) -> Option<f64> {
-    let all = outboxes(facts.plan).flat_map(|(node, topic)| delays(facts, node, topic));
-    let mut spans: Vec<Span> = all.collect();
+    let ((from, to), end) = (facts.window(), cut_off(facts));
+    let all = facts.get::<OutboxStays>();
+    let measured = all.0.iter().filter(|own| (from..to).contains(&own.0));
+    let mut spans: Vec<Span> = measured.map(|own| own.1.min(end) - own.0).collect();
     let [delay] = quantiles(&mut spans, [0.99]);
     delay.map(Span::as_secs)
 }
 
-/// The delays in one outbox. A commit that was lost before its event was published has none.
-fn delays(facts: &Facts<'_>, node: &NodeShape, topic: RequestKind) -> Vec<Span> {
+/// When each event entered an outbox, and when it left; [`Instant::NEVER`] if it is still there. A commit that was lost before its event
+/// was published is left out.
+struct OutboxStays(Vec<(Instant, Instant)>);
+
+impl Derived for OutboxStays {
+    fn of(facts: &Facts<'_>) -> Self {
+        let all = outboxes(facts.plan).flat_map(|(node, topic)| stays(facts, node, topic));
+        Self(all.collect())
+    }
+}
+
+/// The number of events in outboxes at each sample point; empty if there never are any.
+pub(crate) fn outbox_backlog(facts: &Facts<'_>) -> Vec<f64> {
+    let (course, stays) = (Course::of(facts.recording), facts.get::<OutboxStays>());
+    if stays.0.is_empty() {
+        return Vec::new();
+    }
+    let mut changes = vec![0; course.bins()];
+    for (entered, left) in &stays.0 {
+        changes[course.bin_of(*entered)] += 1;
+        changes[course.bin_of(*left)] -= i64::from(*left != Instant::NEVER);
+    }
+    levels(0, &changes)
+}
+
+fn stays(facts: &Facts<'_>, node: &NodeShape, topic: RequestKind) -> Vec<(Instant, Instant)> {
     let recording = facts.recording;
     let mut commits: SortedMap<u32, (Instant, Option<Instant>)> = SortedMap::new();
     for seen in &recording.observations {
@@ -52,11 +81,9 @@ fn delays(facts: &Facts<'_>, node: &NodeShape, topic: RequestKind) -> Vec<Span> 
             _ => {}
         }
     }
-    let (from, to) = facts.window();
-    let delay = |(request, (committed, published)): (u32, (Instant, Option<Instant>))| {
-        let pending = recording.unfinished.has(request).then_some(recording.end);
-        let end = published.or(pending)?;
-        (from..to).contains(&committed).then(|| end - committed)
+    let stay = |(request, (committed, published)): (u32, (Instant, Option<Instant>))| {
+        let pending = recording.unfinished.has(request).then_some(Instant::NEVER);
+        Some((committed, published.or(pending)?))
     };
-    commits.into_iter().filter_map(delay).collect()
+    commits.into_iter().filter_map(stay).collect()
 }

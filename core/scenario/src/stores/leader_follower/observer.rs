@@ -12,6 +12,8 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, ReplicaRole};
 use netsplit_machines::replication::leader_follower::LeaderFollowerSettings;
 
+use crate::censoring::cut_off;
+
 /// Stores with a leader and followers.
 pub(in crate::stores) const LEADER_FOLLOWER: Observer = Observer {
     metrics: &[MetricDefinition {
@@ -27,7 +29,15 @@ pub(in crate::stores) const LEADER_FOLLOWER: Observer = Observer {
             let (from, to) = facts.window();
             let measured = |lag: &&Lag| (from..to).contains(&lag.led);
             let lags = facts.get::<Lags>();
-            let mut spans: Vec<_> = lags.0.iter().filter(measured).map(Lag::span).collect();
+            let (end, cut_off) = (facts.recording.end, cut_off(facts));
+            let span = |lag: &Lag| {
+                if lag.followed == end {
+                    cut_off - lag.led
+                } else {
+                    lag.span()
+                }
+            };
+            let mut spans: Vec<_> = lags.0.iter().filter(measured).map(span).collect();
             let [p99] = quantiles(&mut spans, [0.99]);
             p99.map(Span::as_secs)
         },

@@ -11,6 +11,7 @@ use netsplit_engine::vocabulary::{RequestKind, Verb};
 
 use super::journeys::{Fate, Journey, Journeys};
 use super::transforms::{published, transforms};
+use crate::censoring::cut_off;
 use crate::node_kinds::broker::plan::Settings;
 
 pub(super) const METRICS: [MetricDefinition; 3] = [
@@ -64,7 +65,7 @@ fn has_several(plan: &Plan) -> bool {
 
 /// Time from the first event of each request of the measured window until all of its events were handled.
 fn chains(facts: &Facts<'_>) -> Vec<Span> {
-    let ((from, to), end) = (facts.window(), facts.recording.end);
+    let ((from, to), end) = (facts.window(), cut_off(facts));
     let over = |own: &Journey| match own.fate() {
         Fate::Handled => own.handled[0],
         Fate::Waits => Some(end),

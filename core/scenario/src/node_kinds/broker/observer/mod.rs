@@ -27,6 +27,8 @@ use super::plan::Settings;
 pub(in crate::node_kinds) use journeys::is_pending;
 use journeys::{Fate, Journey, Journeys};
 
+use crate::censoring::cut_off;
+
 /// The observer of event delivery.
 pub(in crate::node_kinds) const EVENTS: Observer = Observer {
     metrics: &METRICS,
@@ -182,7 +184,7 @@ fn count(facts: &Facts<'_>, which: impl Fn(&Journey) -> bool) -> f64 {
 
 /// Time until each event of the measured window was handled, or until the end of the run for those that still wait.
 fn waits(facts: &Facts<'_>) -> Vec<Span> {
-    let ((from, to), end) = (facts.window(), facts.recording.end);
+    let ((from, to), end) = (facts.window(), cut_off(facts));
     let all = facts.get::<Journeys>();
     let measured = all
         .0

@@ -11,6 +11,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::events::SourceChange;
 
+use crate::censoring::cut_off;
 use crate::node_kinds::event_store::plan::{ProjectionSettings, Settings};
 
 /// Projections of event stores.
@@ -181,7 +182,7 @@ impl Follower {
 
 /// Time until each event of the measured window was shown, or until the end of the run for those that were not.
 fn waits(facts: &Facts<'_>) -> Vec<Span> {
-    let ((from, to), end) = (facts.window(), facts.recording.end);
+    let ((from, to), end) = (facts.window(), cut_off(facts));
     let views = facts.get::<Views>();
     let of_follower = |own: &Follower| {
         let appended = views.appended[own.store].iter().enumerate();

@@ -23,6 +23,8 @@ use netsplit_machines::replication::multi_leader::{Data, MultiLeaderSettings};
 use updates::Undone;
 use writes::{AllWrites, Made, Writes};
 
+use crate::censoring::cut_off;
+
 /// Stores with several leaders.
 pub(in crate::stores) const MULTI_LEADER: Observer = Observer {
     metrics: &METRICS,
@@ -183,14 +185,14 @@ fn conflicts(facts: &Facts<'_>) -> (u64, u64, u64) {
 }
 
 fn everywhere(facts: &Facts<'_>) -> Option<f64> {
-    let (from, to) = facts.window();
+    let ((from, to), end) = (facts.window(), cut_off(facts));
     let mut spans = Vec::new();
     for store in &facts.get::<AllWrites>().0 {
         let measured = store
             .durable()
             .filter(|(_, own)| (from..to).contains(&own.at));
         spans.extend(measured.map(|(write, own)| {
-            let until = store.everywhere(write).min(facts.recording.end);
+            let until = store.everywhere(write).min(end);
             until - own.at
         }));
     }

@@ -9,6 +9,7 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::Observed;
 
 use super::stores;
+use crate::censoring::cut_off;
 
 /// A write, or a newer one of its key, that a spare keeps for a replica.
 struct Hint {
@@ -83,7 +84,8 @@ pub(super) fn p99(facts: &Facts<'_>) -> Option<f64> {
         .0
         .iter()
         .filter(|hint| (from..to).contains(&hint.from));
-    let spans = measured.map(|hint| hint.to.min(facts.recording.end) - hint.from);
+    let end = cut_off(facts);
+    let spans = measured.map(|hint| hint.to.min(end) - hint.from);
     let [p99] = quantiles(&mut spans.collect::<Vec<_>>(), [0.99]);
     p99.map(Span::as_secs)
 }

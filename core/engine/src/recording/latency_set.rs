@@ -1,0 +1,164 @@
+//! A set of latencies: every value, or a histogram of fixed size for a sampled run.
+
+use netsplit_base::summary::Histogram;
+use netsplit_base::time::Span;
+
+use crate::observer::quantile::{nearest_rank, weighted_histogram};
+use crate::observer::quantiles;
+
+/// Each power of two has `1 << PRECISION` buckets, as in an HDR histogram, so a bucket is at most 1.6 % wide.
+const PRECISION: u32 = 6;
+
+/// A set of latencies.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct LatencySet {
+    is_histogram: bool,
+    values: Vec<Span>,
+    /// The highest latency of each bucket, and its count. A quantile is therefore never too low, and a constant latency is exact.
+    buckets: Vec<(Span, u64)>,
+    /// The sum of the latencies in `buckets`, in nanoseconds.
+    bucket_sum: u128,
+}
+
+impl LatencySet {
+    pub(super) fn new(is_histogram: bool) -> Self {
+        Self {
+            is_histogram,
+            ..Self::default()
+        }
+    }
+
+    /// Adds a latency.
+    #[inline]
+    pub fn push(&mut self, latency: Span) {
+        if self.is_histogram {
+            self.bucket_sum += u128::from(latency.0);
+            self.count_in_bucket(latency, 1);
+        } else {
+            self.values.push(latency);
+        }
+    }
+
+    #[inline]
+    fn count_in_bucket(&mut self, latency: Span, count: u64) {
+        let shift = (latency.0 | 1 << PRECISION).ilog2() - PRECISION;
+        let index = ((shift as usize) << PRECISION) + (latency.0 >> shift) as usize;
+        if index >= self.buckets.len() {
+            self.buckets.resize(index + 1, (Span::ZERO, 0));
+        }
+        let bucket = &mut self.buckets[index];
+        *bucket = (bucket.0.max(latency), bucket.1 + count);
+    }
+
+    /// The latencies of several sets of the same run.
+    pub fn merged(sets: &[Self]) -> Self {
+        let mut all = Self::default();
+        let count = sets.iter().map(|own| own.values.len()).sum();
+        all.values.reserve(count);
+        for own in sets {
+            all.merge(own);
+        }
+        all
+    }
+
+    /// Adds the latencies of another set of the same run.
+    pub fn merge(&mut self, other: &Self) {
+        self.is_histogram = other.is_histogram;
+        self.values.extend_from_slice(&other.values);
+        self.bucket_sum += other.bucket_sum;
+        for (latency, count) in other.used_buckets() {
+            self.count_in_bucket(latency, count);
+        }
+    }
+
+    fn used_buckets(&self) -> impl Iterator<Item = (Span, u64)> + Clone {
+        self.buckets.iter().copied().filter(|(_, count)| *count > 0)
+    }
+
+    fn weighted(&self) -> impl Iterator<Item = (Span, u64)> + Clone {
+        let values = self.values.iter().map(|value| (*value, 1));
+        values.chain(self.used_buckets())
+    }
+
+    /// The number of latencies.
+    pub fn count(&self) -> u64 {
+        self.values.len() as u64 + self.buckets.iter().map(|own| own.1).sum::<u64>()
+    }
+
+    /// The number of latencies above `limit`, and their sum in seconds.
+    pub fn above(&self, limit: Span) -> (u64, f64) {
+        let slow = self.weighted().filter(|(latency, _)| *latency > limit);
+        slow.fold((0, 0.0), |(all, sum), (latency, count)| {
+            (all + count, sum + latency.as_secs() * count as f64)
+        })
+    }
+
+    /// The mean in seconds; `None` if the set is empty.
+    pub fn mean(&self) -> Option<f64> {
+        let sum: u128 = self.values.iter().map(|value| u128::from(value.0)).sum();
+        let count = self.count();
+        (count > 0).then(|| (sum + self.bucket_sum) as f64 / count as f64 / 1e9)
+    }
+
+    /// See [`quantiles`].
+    pub fn quantiles<const N: usize>(&mut self, shares: [f64; N]) -> [Option<Span>; N] {
+        if self.is_histogram {
+            shares.map(|share| self.bucket_quantile(share))
+        } else {
+            quantiles(&mut self.values, shares)
+        }
+    }
+
+    fn bucket_quantile(&self, share: f64) -> Option<Span> {
+        let (rank, mut seen) = (nearest_rank(share, self.count()), 0);
+        self.used_buckets().find_map(|(latency, count)| {
+            seen += count;
+            (seen >= rank).then_some(latency)
+        })
+    }
+
+    /// The histogram that a summary shows.
+    pub fn histogram(&self) -> Histogram {
+        weighted_histogram(self.weighted())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn both(values: &[u64]) -> [LatencySet; 2] {
+        [false, true].map(|is_histogram| {
+            let mut set = LatencySet::new(is_histogram);
+            for value in values {
+                set.push(Span(*value));
+            }
+            set
+        })
+    }
+
+    #[test]
+    fn a_histogram_never_understates_a_quantile_and_is_within_two_percent() {
+        let cubes: Vec<_> = (0..20_000_u64).map(|index| index.pow(3)).collect();
+        let [mut exact, mut histogram] = both(&cubes);
+        let shares = [0.0, 0.001, 0.5, 0.9, 0.99, 0.999, 1.0];
+        let pairs = exact.quantiles(shares).into_iter();
+        for (exact, found) in pairs.zip(histogram.quantiles(shares)) {
+            let (exact, found) = (exact.unwrap().0, found.unwrap().0);
+            assert!((exact..=exact + exact / 64).contains(&found), "{found}");
+        }
+        assert_eq!(exact.mean(), histogram.mean());
+        assert_eq!(exact.count(), histogram.count());
+    }
+
+    #[test]
+    fn a_constant_latency_stays_exact_through_a_merge() {
+        let [_, part] = both(&[10_000_001; 50]);
+        let mut all = LatencySet::default();
+        all.merge(&part);
+        all.merge(&part);
+        assert_eq!(all.quantiles([0.99]), [Some(Span(10_000_001))]);
+        assert_eq!(all.above(Span(10_000_000)).0, 100);
+        assert_eq!(all.above(Span(10_000_001)).0, 0);
+    }
+}

@@ -1,0 +1,222 @@
+//! Counts and latencies of all client requests, from which the request metrics are computed.
+//!
+//! A sampled run adds each request as it completes, because it does not keep them. Other runs add theirs afterwards.
+
+use netsplit_base::time::{Instant, SECOND, Span};
+
+use super::ClientRequest;
+use super::latency_set::LatencySet;
+use crate::observer::{Course, Facts};
+use crate::plan::{Load, Plan};
+use crate::vocabulary::{Outcome, RequestKind};
+
+/// The requests of one type. A request is *measured* if it arrived in the measurement window.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct TypeTotals {
+    /// Latencies of the measured requests that succeeded.
+    pub successes: LatencySet,
+    /// Latencies of the measured requests that failed.
+    pub failures: LatencySet,
+    /// Measured requests that succeeded with a fallback.
+    pub fallbacks: u64,
+    /// The measured requests that are in flight at the end.
+    pub unfinished: Vec<ClientRequest>,
+    /// The requests that completed in each bin, measured or not: all, and the successes.
+    pub ended: Vec<(u64, u64)>,
+}
+
+/// The measured requests that completed before the first fault. Up to there, the run is identical to the fault-free run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct BeforeFaults {
+    /// Their number.
+    pub requests: u64,
+    /// The number that failed.
+    pub failures: u64,
+    /// The highest latency of a success.
+    pub slowest: Span,
+}
+
+/// The measured requests that arrived within a second of the first of them.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Second {
+    /// The end of the interval.
+    pub end: Instant,
+    /// Their number.
+    pub requests: u64,
+    /// The number that succeeded.
+    pub successes: u64,
+}
+
+/// All client requests of a run.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct RequestTotals {
+    window: (Instant, Instant),
+    bin: Span,
+    first_fault: Instant,
+    /// By node: true for a closed-loop client.
+    is_closed: Vec<bool>,
+    /// By [`RequestKind`].
+    pub types: Vec<TypeTotals>,
+    /// The number of arrivals in each bin.
+    pub offered: Vec<u64>,
+    /// The latencies of the requests that completed in each bin.
+    pub latencies: Vec<LatencySet>,
+    /// The measurement window, second by second.
+    pub seconds: Vec<Second>,
+    /// The baseline.
+    pub before_faults: BeforeFaults,
+    /// How long closed-loop users waited for each request, after the warm-up and until the end of the run at most.
+    pub closed_loop: LatencySet,
+    /// By node: the time at which a client's last request completed.
+    pub last_completion: Vec<Instant>,
+}
+
+impl RequestTotals {
+    /// The totals of a run.
+    pub fn of(facts: &Facts<'_>) -> Self {
+        let recording = facts.recording;
+        if let Some(totals) = &recording.unfinished.totals {
+            return totals.clone();
+        }
+        let bins = Course::of(recording).bins();
+        let mut totals = Self::new(facts.plan, facts.window(), bins, false);
+        for (index, request) in recording.operations.iter().enumerate() {
+            let kind = recording.kinds.get(index).copied().unwrap_or_default();
+            totals.arrive(request.arrived);
+            if request.outcome.is_some() {
+                totals.complete(request, kind);
+            } else {
+                totals.abandon(request, kind, recording.end);
+            }
+        }
+        totals
+    }
+
+    pub(super) fn new(
+        plan: &Plan,
+        window: (Instant, Instant),
+        bins: usize,
+        is_sampled: bool,
+    ) -> Self {
+        let empty = LatencySet::new(is_sampled);
+        let of_type = TypeTotals {
+            successes: empty.clone(),
+            failures: empty.clone(),
+            ended: vec![(0, 0); bins],
+            ..TypeTotals::default()
+        };
+        let nodes = &plan.settings[0].nodes;
+        let loads = nodes.iter().map(|node| Some(&node.workload.as_ref()?.load));
+        let faults = plan.faults.iter().filter(|fault| fault.does_something());
+        let first_fault = faults.map(|fault| fault.from).min();
+        Self {
+            window,
+            bin: plan.bin,
+            first_fault: first_fault.unwrap_or(Instant::NEVER),
+            is_closed: loads
+                .map(|load| matches!(load, Some(Load::Closed { .. })))
+                .collect(),
+            types: vec![of_type; plan.request_types.len() + 1],
+            offered: vec![0; bins],
+            latencies: vec![empty.clone(); bins],
+            seconds: Vec::new(),
+            before_faults: BeforeFaults::default(),
+            closed_loop: empty,
+            last_completion: vec![Instant::ZERO; nodes.len()],
+        }
+    }
+
+    #[inline]
+    fn bin_of(&self, at: Instant) -> usize {
+        ((at.0 / self.bin.0) as usize).min(self.offered.len() - 1)
+    }
+
+    #[inline]
+    fn is_measured(&self, arrived: Instant) -> bool {
+        self.window.0 <= arrived && arrived < self.window.1
+    }
+
+    /// Counts an arrival. Arrivals come in time order.
+    #[inline]
+    pub(super) fn arrive(&mut self, at: Instant) {
+        let bin = self.bin_of(at);
+        self.offered[bin] += 1;
+        if !self.is_measured(at) {
+            return;
+        }
+        match self.seconds.last_mut() {
+            Some(second) if at < second.end => second.requests += 1,
+            Some(_) | None => self.seconds.push(Second {
+                end: at + Span(SECOND),
+                requests: 1,
+                successes: 0,
+            }),
+        }
+    }
+
+    /// Counts a completed request.
+    pub(super) fn complete(&mut self, request: &ClientRequest, kind: RequestKind) {
+        let (latency, is_success) = (request.completed - request.arrived, request.is_success());
+        let (bin, is_measured) = (
+            self.bin_of(request.completed),
+            self.is_measured(request.arrived),
+        );
+        let (own, client) = (
+            &mut self.types[usize::from(kind.0)],
+            usize::from(request.client),
+        );
+        own.ended[bin].0 += 1;
+        own.ended[bin].1 += u64::from(is_success);
+        self.latencies[bin].push(latency);
+        self.last_completion[client] = self.last_completion[client].max(request.completed);
+        if self.is_closed[client] && request.arrived < self.window.1 {
+            let waited = request.completed.since(request.arrived.max(self.window.0));
+            self.closed_loop.push(waited);
+        }
+        if !is_measured {
+            return;
+        }
+        if is_success {
+            own.successes.push(latency);
+            own.fallbacks += u64::from(request.outcome == Some(Outcome::Fallback));
+            let is_own = |second: &&mut Second| second.end.0 - SECOND <= request.arrived.0;
+            match self.seconds.last_mut().filter(is_own) {
+                Some(second) => second.successes += 1,
+                None => second_of(&mut self.seconds, request.arrived).successes += 1,
+            }
+        } else {
+            own.failures.push(latency);
+        }
+        if request.completed < self.first_fault {
+            let before = &mut self.before_faults;
+            before.requests += 1;
+            before.failures += u64::from(!is_success);
+            before.slowest = before.slowest.max(latency * u64::from(is_success));
+        }
+    }
+
+    /// Counts a request that is in flight at the end of the run.
+    pub(super) fn abandon(&mut self, request: &ClientRequest, kind: RequestKind, end: Instant) {
+        if self.is_measured(request.arrived) {
+            self.types[usize::from(kind.0)].unfinished.push(*request);
+        }
+        if self.is_closed[usize::from(request.client)] && request.arrived < self.window.1 {
+            let waited = end.since(request.arrived.max(self.window.0));
+            self.closed_loop.push(waited);
+        }
+    }
+
+    /// Drops the bins that a truncated run did not reach.
+    pub(super) fn truncate(&mut self, bins: usize) {
+        self.offered.truncate(bins);
+        self.latencies.truncate(bins);
+        for own in &mut self.types {
+            own.ended.truncate(bins);
+        }
+    }
+}
+
+/// The interval in which a measured request arrived.
+pub fn second_of(seconds: &mut [Second], arrived: Instant) -> &mut Second {
+    &mut seconds[seconds.partition_point(|second| second.end <= arrived)]
+}

@@ -1,0 +1,33 @@
+//! Durations that the end of a run cuts off (right censoring), such as the latency of an event that is still waiting.
+//!
+//! A metric counts such a duration until the end of the run, which makes it a lower bound. An SLO must also hold in the worst case.
+
+use std::cell::Cell;
+
+use netsplit_base::time::{Instant, SECOND, Span};
+use netsplit_engine::observer::{Derived, Facts};
+
+/// A wait that exceeds any SLO: about three years.
+const FOREVER: Span = Span(100_000_000 * SECOND);
+
+struct WorstCase(Cell<bool>);
+
+impl Derived for WorstCase {
+    fn of(_: &Facts<'_>) -> Self {
+        Self(Cell::new(false))
+    }
+}
+
+/// The time at which unfinished work is taken to end. [`Derived`] data must not depend on it.
+pub(crate) fn cut_off(facts: &Facts<'_>) -> Instant {
+    let is_worst_case = facts.get::<WorstCase>().0.get();
+    facts.recording.end + FOREVER * u64::from(is_worst_case)
+}
+
+/// Measures as if unfinished work never ended.
+pub(crate) fn in_worst_case<T>(facts: &Facts<'_>, measure: impl FnOnce() -> T) -> T {
+    facts.get::<WorstCase>().0.set(true);
+    let result = measure();
+    facts.get::<WorstCase>().0.set(false);
+    result
+}

@@ -1,0 +1,285 @@
+//! Detects a backlog that is still growing when a run ends, or that overflows its queue. Request SLOs miss it if the work is asynchronous.
+
+use std::fmt;
+
+use netsplit_base::internal::SortedSet;
+use netsplit_base::summary::Chart;
+use netsplit_base::topology::NodeShape;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{Course, Facts, ratio};
+use netsplit_engine::plan::{Load, Op, Plan, Program};
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::Outcome;
+
+use super::requests::Totals;
+use crate::node_kinds::outbox_backlog;
+
+/// The charts that show backlogs: consumer lag, the queues of nodes, and their thread utilisation.
+pub const CHARTS: [&str; 3] = ["backlog", "queue", "utilisation"];
+
+/// A node with this mean utilisation in the second half of a run has no capacity left to catch up.
+const SATURATED: f64 = 0.99;
+
+/// The line of the consumer lag chart that sums the others.
+const TOTAL: &str = "all";
+
+/// A smaller increase, in requests or events, is not a backlog.
+const MIN_INCREASE: f64 = 10.0;
+
+/// A backlog that ends below this ratio of its peak is draining.
+const DRAINING: f64 = 0.8;
+
+/// A queue overflows if it rejects this ratio of the asynchronous calls to it.
+const MIN_REJECTED: f64 = 0.05;
+
+/// A backlog that keeps growing, or that would if its queue were unbounded.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Backlog {
+    /// The label of the node, `all` for the only subscription, or the name of the call that overflows.
+    name: String,
+    kind: Kind,
+    /// Its growth per second in the second half of the run, or the rejected calls per second.
+    pub growth: f64,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Kind {
+    Queue,
+    ConsumerLag,
+    /// Work in a node that waits outside its queue: for a connection, a lock, the CPU or delivery.
+    InFlight,
+    /// A backlog that its name describes in full.
+    Named,
+    /// In seconds.
+    ReplicationLag,
+    /// With the number of rejected calls.
+    Overflow(u64),
+}
+
+impl fmt::Display for Backlog {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let name = &self.name;
+        match self.kind {
+            Kind::Queue => write!(f, "the backlog in the queue of {name}")?,
+            Kind::ConsumerLag if name == TOTAL => f.write_str("the backlog (consumer lag)")?,
+            Kind::ConsumerLag => write!(f, "the backlog (consumer lag) of {name}")?,
+            Kind::InFlight => write!(f, "the backlog of unfinished work in {name}")?,
+            Kind::Named => f.write_str(name)?,
+            Kind::ReplicationLag => {
+                let growth = Unit::Seconds.print(self.growth);
+                return write!(
+                    f,
+                    "the replication lag keeps growing, by {growth} per second"
+                );
+            }
+            Kind::Overflow(calls) => {
+                return write!(
+                    f,
+                    "{calls} asynchronous calls on {name} are rejected and lost"
+                );
+            }
+        }
+        write!(
+            f,
+            " keeps growing, by {}",
+            Unit::PerSecond.print(self.growth)
+        )
+    }
+}
+
+impl Backlog {
+    /// True if it counts rejected calls. The count covers the whole run.
+    pub fn is_overflow(&self) -> bool {
+        matches!(self.kind, Kind::Overflow(_))
+    }
+}
+
+/// A queue that rejects asynchronous calls during the run.
+pub fn overflowing(plan: &Plan, recording: &Recording) -> Option<Backlog> {
+    let overflow = |route: u16| {
+        let series = &recording.routes[usize::from(route)];
+        let [rejected, served] =
+            [Outcome::Rejected, Outcome::Success].map(|own| series.outcomes[own as usize]);
+        // A retry may still deliver a rejected call.
+        let lost = rejected.min(series.originals.saturating_sub(served));
+        (lost as f64 > MIN_INCREASE.max(MIN_REJECTED * series.originals as f64)).then(|| Backlog {
+            name: plan.shape.topology.routes[usize::from(route)].name.clone(),
+            kind: Kind::Overflow(lost),
+            growth: lost as f64 / plan.duration.as_secs(),
+        })
+    };
+    async_routes(plan).into_iter().find_map(overflow)
+}
+
+/// The routes that an `async` step calls.
+pub fn async_routes(plan: &Plan) -> SortedSet<u16> {
+    let nodes = plan.settings[0].nodes.iter();
+    let programs = nodes.flat_map(|node| node.handlers.all());
+    programs
+        .flat_map(Program::used_ops)
+        .filter(|(op, usage)| usage.is_async || matches!(op, Op::Async(_)))
+        .flat_map(|(op, _)| op.routes().iter().copied())
+        .collect()
+}
+
+/// The backlog that grows fastest, if any is still growing at the end.
+pub fn growing(charts: &[Chart]) -> Option<Backlog> {
+    let utilisation = charts.iter().filter(|chart| chart.id == CHARTS[2]);
+    let is_saturated = utilisation.flat_map(|chart| &chart.lines).any(|line| {
+        let late = &line.values[line.values.len() / 2..];
+        late.iter().sum::<f64>() > SATURATED * late.len() as f64
+    });
+    let charts = charts
+        .iter()
+        .filter(|chart| CHARTS[..2].contains(&&*chart.id));
+    let all = charts.flat_map(|chart| {
+        let is_consumer_lag = chart.id == CHARTS[0];
+        let has_total = is_consumer_lag && chart.lines.len() > 1;
+        let lines = chart.lines.iter().skip(usize::from(has_total));
+        lines.filter_map(move |line| {
+            Some(Backlog {
+                growth: growth(chart, &line.values, is_consumer_lag && is_saturated)?,
+                name: line.name.clone(),
+                kind: if is_consumer_lag {
+                    Kind::ConsumerLag
+                } else {
+                    Kind::Queue
+                },
+            })
+        })
+    });
+    all.max_by(|one, other| one.growth.total_cmp(&other.growth))
+}
+
+/// The growth of a line per second, if it exceeds the drift of a random walk with the same steps, and has not stopped.
+/// Behind a saturated node, slower growth counts too.
+fn growth(chart: &Chart, values: &[f64], is_saturated: bool) -> Option<f64> {
+    let values: Vec<_> = values.iter().map(|value| value.max(0.0)).collect();
+    let [first, second, third, fourth] = quarters(&values)?;
+    // Values within one window are smoothed, so steps are a window apart.
+    let stride = ((chart.window / chart.bin).round() as usize).max(1);
+    let steps = values
+        .windows(stride + 1)
+        .map(|part| part[stride] - part[0]);
+    let drift = (steps.map(|step| step * step).sum::<f64>() / stride as f64).sqrt();
+    let (last, peak) = (*values.last()?, values.iter().copied().fold(0.0, f64::max));
+    let increase = last - first.min(second);
+    let has_stopped = fourth - third < 0.1 * increase || last < fourth || last < DRAINING * peak;
+    let is_stuck =
+        is_saturated && increase > MIN_INCREASE && fourth > third && last >= DRAINING * peak;
+    (is_stuck || increase > drift + MIN_INCREASE && !has_stopped)
+        .then(|| (fourth - third) / ((values.len() / 4) as f64 * chart.bin))
+}
+
+/// The mean of each quarter of a series.
+fn quarters(values: &[f64]) -> Option<[f64; 4]> {
+    let length = Some(values.len() / 4).filter(|length| *length > 1)?;
+    let mean = |part: &[f64]| part.iter().map(|own| own.max(0.0)).sum::<f64>() / length as f64;
+    let mut means = values.rchunks_exact(length).map(mean);
+    let (fourth, third, second) = (means.next()?, means.next()?, means.next()?);
+    Some([means.next()?, second, third, fourth])
+}
+
+/// True for the charts that [`unsteady`] reads.
+pub(super) fn is_needed(id: &str) -> bool {
+    CHARTS.contains(&id) || ["projections", "lag"].contains(&id)
+}
+
+/// Any backlog that shows that a run has not reached a steady state.
+pub(super) fn unsteady(facts: &Facts<'_>, charts: &[Chart]) -> Option<Backlog> {
+    let chart = |id| charts.iter().find(|chart| chart.id == id);
+    let queues = chart(CHARTS[1])?;
+    let values = |id| chart(id).and_then(|chart| Some(chart.lines.first()?.values.clone()));
+    // `step` is the amount that counts as one request does in a queue.
+    let named = |name: &str, kind, mut values: Vec<f64>, step: f64| {
+        for value in &mut values {
+            *value /= step;
+        }
+        let growth = growth(queues, &values, false)? * step;
+        let name = name.to_owned();
+        Some(Backlog { name, kind, growth })
+    };
+    growing(charts)
+        .or_else(|| saturated(facts, queues, chart(CHARTS[2])?))
+        .or_else(|| {
+            named(
+                "the outbox backlog",
+                Kind::Named,
+                outbox_backlog(facts),
+                1.0,
+            )
+        })
+        .or_else(|| {
+            named(
+                "the projection backlog",
+                Kind::Named,
+                values("projections")?,
+                1.0,
+            )
+        })
+        .or_else(|| named("", Kind::ReplicationLag, values("lag")?, 0.05))
+        .or_else(|| in_flight(facts, queues))
+        .or_else(|| overflowing(facts.plan, facts.recording))
+}
+
+/// The queue of a node that an open loop overloads so slightly that its growth looks like a random walk.
+fn saturated(facts: &Facts<'_>, queues: &Chart, utilisation: &Chart) -> Option<Backlog> {
+    const MIN_RISE: f64 = 1.2;
+    let nodes = facts.plan.settings[0].nodes.iter();
+    let mut loads = nodes.filter_map(|node| node.workload.as_ref());
+    loads.find(|own| matches!(own.load, Load::Open { .. }))?;
+    let mut lines = queues.lines.iter().zip(&utilisation.lines);
+    lines.find_map(|(queue, threads)| {
+        let [.., late, last] = quarters(&threads.values)?;
+        let [first, second, _, fourth] = quarters(&queue.values)?;
+        let peak = queue.values.iter().copied().fold(0.0, f64::max);
+        let is_growing = fourth > MIN_RISE * f64::midpoint(first, second) + MIN_INCREASE
+            && *queue.values.last()? > peak / 2.0;
+        let seconds = 0.75 * queue.values.len() as f64 * queues.bin;
+        (late.min(last) > SATURATED && is_growing && fourth > first).then(|| Backlog {
+            name: queue.name.clone(),
+            kind: Kind::Queue,
+            growth: (fourth - first) / seconds,
+        })
+    })
+}
+
+/// The node whose unfinished work grows faster than the load. Its callers' work grows with it, so the last such node is the cause.
+fn in_flight(facts: &Facts<'_>, axis: &Chart) -> Option<Backlog> {
+    const MIN_RISE: f64 = 1.5;
+    let (shape, course) = (&facts.plan.shape, Course::of(facts.recording));
+    let offered = quarters(&course.rates(&facts.get::<Totals>().0.offered))?;
+    let rise = MIN_RISE * (offered[3] / offered[1]).max(1.0);
+    let grows = |node: &NodeShape| {
+        let mut areas = vec![0; course.bins()];
+        for process in node.processes() {
+            let bins = &facts.recording.processes[process as usize].bins;
+            for (sum, bin) in areas.iter_mut().zip(bins) {
+                *sum += bin.busy_area + bin.queue_area;
+            }
+        }
+        let level = |(bin, area): (usize, &u64)| {
+            let width = facts.recording.bin.0;
+            let time = width.min(facts.recording.end.0.saturating_sub(bin as u64 * width));
+            ratio(*area as f64, time as f64)
+        };
+        let values: Vec<_> = areas.iter().enumerate().map(level).collect();
+        quarters(&values).filter(|own| own[3] > rise * own[1].max(MIN_INCREASE))?;
+        growth(axis, &values, false)
+    };
+    let rates: Vec<_> = shape.topology.nodes.iter().map(grows).collect();
+    let has_growing_callee = |node: usize| {
+        let mut callees = shape.routes_of[node].iter();
+        callees.any(|route| {
+            let callee = usize::from(shape.routes[*route as usize].to);
+            callee != node && rates[callee].is_some()
+        })
+    };
+    let growing = (0..rates.len()).filter(|node| rates[*node].is_some());
+    let node = growing.min_by_key(|node| has_growing_callee(*node))?;
+    Some(Backlog {
+        name: shape.topology.nodes[node].label.clone(),
+        kind: Kind::InFlight,
+        growth: rates[node]?,
+    })
+}

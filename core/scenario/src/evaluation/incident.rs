@@ -1,0 +1,152 @@
+//! The cost of an incident. It connects a run, which simulates one incident, with an availability SLO, which covers a year.
+//!
+//! ```text
+//! cost, in seconds of full outage = (failure ratio - fault-free failure ratio) x measured seconds
+//! incidents a year                = (allowed failure ratio - fault-free failure ratio) x one year / cost
+//! ```
+
+use netsplit_base::summary::{Better, Metric};
+use netsplit_base::time::{Instant, SECOND};
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{Course, Facts, MetricDefinition, Observer, Shown, share};
+use netsplit_engine::plan::{Load, Plan, PlannedFault};
+use serde::Serialize;
+
+use super::requests::{Counts, Ends, Totals, allowed_failures};
+
+/// 365 days, in seconds.
+const YEAR: f64 = 31_536_000.0;
+
+/// The fewest requests before the first fault that give a fault-free failure ratio.
+const MIN_BASELINE: u64 = 20;
+
+pub(super) const INCIDENT: Observer = Observer {
+    metrics: &[
+        MetricDefinition {
+            id: "incident_cost",
+            name: "Full outage per incident",
+            unit: Unit::Seconds,
+            better: Better::Lower,
+            shown: Shown::Later,
+            line: None,
+            text: "The cost of the run's faults, taken as one incident, in seconds of full outage: the failed requests beyond the failure rate before the first fault, divided by the request rate. The cost assumes that a real fault lasts as long as the simulated one. The cost is a lower bound if the system has not recovered by the end of the run, or if the workload is a closed loop.",
+            applies,
+            measure: |facts| Some(Incident::of(facts)?.outage_seconds),
+            note,
+        },
+        MetricDefinition {
+            id: "incidents_per_year",
+            name: "Incidents a year within the SLO",
+            unit: Unit::Count,
+            better: Better::Higher,
+            shown: Shown::Later,
+            line: None,
+            text: "Number of incidents like this run's that the availability SLO allows in a year: the yearly error budget, less the failures that occur without faults, divided by `incident_cost`. The number assumes that a real fault lasts as long as the simulated one. There is no limit, and no value, if the incident makes no request fail.",
+            applies,
+            measure: |facts| Incident::of(facts)?.incidents_per_year,
+            note,
+        },
+    ],
+    ..Observer::NONE
+};
+
+fn applies(plan: &Plan) -> bool {
+    let is_incident = |fault: &PlannedFault| fault.does_something() && fault.from > plan.window.0;
+    allowed_failures(plan).is_some() && plan.faults.iter().any(is_incident)
+}
+
+fn note(facts: &Facts<'_>) -> Option<String> {
+    Some(Incident::of(facts)?.sentence())
+}
+
+/// What one incident costs.
+#[derive(Clone, Copy, PartialEq, Debug, Serialize)]
+pub struct Incident {
+    /// The length of a full outage with as many failures.
+    pub outage_seconds: f64,
+    /// The number of such incidents that the SLO allows in a year; `None` if there is no limit.
+    pub incidents_per_year: Option<f64>,
+    /// True if the incident may cost more.
+    pub is_lower_bound: bool,
+}
+
+impl Incident {
+    /// From three failure ratios: without faults, in a run that measures `seconds`, and as the SLO allows.
+    pub fn new([usual, failed, allowed]: [f64; 3], seconds: f64, is_lower_bound: bool) -> Self {
+        let outage_seconds = (failed - usual).max(0.0) * seconds;
+        let budget = (allowed - usual) * YEAR;
+        Self {
+            outage_seconds,
+            incidents_per_year: if budget <= 0.0 {
+                Some(0.0)
+            } else {
+                (outage_seconds > 0.0).then(|| (budget / outage_seconds).floor())
+            },
+            is_lower_bound,
+        }
+    }
+
+    fn of(facts: &Facts<'_>) -> Option<Self> {
+        let ratios = [
+            usual_failures(facts)?,
+            facts.get::<Counts>().failed()?,
+            allowed_failures(facts.plan)?,
+        ];
+        Some(Self::new(ratios, facts.seconds(), may_cost_more(facts)))
+    }
+
+    /// The cost and its assumption, in words.
+    pub fn sentence(&self) -> String {
+        let (at_least, at_most) = if self.is_lower_bound {
+            ("at least ", "at most ")
+        } else {
+            ("", "")
+        };
+        let limit = match self.incidents_per_year {
+            Some(count) if count > 0.0 => {
+                let count = Unit::Count.print(count);
+                format!("the SLO allows {at_most}{count} such incidents a year")
+            }
+            Some(_) => "the SLO's yearly error budget has no room for it".to_owned(),
+            None => "this run shows no limit on such incidents".to_owned(),
+        };
+        format!(
+            "The incident costs {at_least}{} of full outage, and {limit}. This assumes that the fault lasts as long as simulated.",
+            Unit::Seconds.print(self.outage_seconds)
+        )
+    }
+}
+
+/// The failure ratio before the first fault.
+fn usual_failures(facts: &Facts<'_>) -> Option<f64> {
+    let before = facts.get::<Totals>().0.before_faults;
+    share(before.failures, before.requests).filter(|_| before.requests >= MIN_BASELINE)
+}
+
+/// True if the failures of the measurement window understate an incident: it has not ended, or blocked users sent fewer requests.
+pub fn may_cost_more(facts: &Facts<'_>) -> bool {
+    let nodes = facts.plan.settings[0].nodes.iter();
+    let mut loads = nodes.filter_map(|node| node.workload.as_ref());
+    let (ends, last_second) = (
+        facts.get::<Ends>(),
+        facts.window().1.0.saturating_sub(SECOND),
+    );
+    let first = Course::of(facts.recording).bin_of(Instant(last_second));
+    let overdue = facts.get::<Counts>().overdue.len() as u64;
+    let failures = ends.failures().skip(first).sum::<u64>() + overdue;
+    let expected =
+        usual_failures(facts).unwrap_or(0.0) * ends.all[first..].iter().sum::<u64>() as f64;
+    failures as f64 > expected + 3.0 * expected.sqrt()
+        || facts.recording.truncated.is_some()
+        || loads.any(|own| matches!(own.load, Load::Closed { .. }))
+}
+
+/// Marks the metrics of an incident that may cost more. The mark is in the name, which every table and tile shows.
+pub(super) fn mark_bounds(facts: &Facts<'_>, metrics: &mut [Metric]) {
+    for (definition, mark) in INCIDENT.metrics.iter().zip([" (at least)", " (at most)"]) {
+        let metric = metrics.iter_mut().find(|metric| metric.id == definition.id);
+        if let Some(metric) = metric.filter(|own| own.value.is_some() && may_cost_more(facts)) {
+            metric.name += mark;
+        }
+    }
+}

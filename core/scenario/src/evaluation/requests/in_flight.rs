@@ -1,0 +1,77 @@
+//! Tells slow requests from hung ones among those that are in flight at the end of a run.
+//!
+//! A healthy service that is slower than the cool-down always leaves measured requests unfinished. They are *pending*, and count as
+//! neither successes nor failures. All other unfinished requests are *overdue*, and count as failed.
+
+use netsplit_base::time::Span;
+use netsplit_engine::internal::LatencySet;
+use netsplit_engine::observer::{Course, Derived, Facts};
+
+use super::counts::Totals;
+
+/// The factor by which a healthy request may be slower than all before it, and by which a steady concurrency may rise.
+const MARGIN: f64 = 1.25;
+
+/// The highest latency that is usual in a run: that of the slowest success before the first fault. An early fault leaves few of those, so
+/// it is at least the p90 of all successes.
+pub(in crate::evaluation) struct UsualLatency(pub(in crate::evaluation) Span);
+
+impl Derived for UsualLatency {
+    fn of(facts: &Facts<'_>) -> Self {
+        let slowest = facts.get::<Totals>().0.before_faults.slowest;
+        Self(slowest.max(success_quantile(facts, 0.9)))
+    }
+}
+
+fn success_quantile(facts: &Facts<'_>, share: f64) -> Span {
+    let mut successes = LatencySet::default();
+    for own in &facts.get::<Totals>().0.types {
+        successes.merge(&own.successes);
+    }
+    let [quantile] = successes.quantiles([share]);
+    quantile.unwrap_or(Span::ZERO)
+}
+
+/// The ages up to which an unfinished request may just be slow. Both are zero if the system is falling behind.
+#[derive(Default)]
+pub(in crate::evaluation) struct Grace {
+    /// A younger request is pending. It is zero if a late fault may have hit such requests.
+    pub(in crate::evaluation) pending: Span,
+    /// A younger request may yet succeed, because others have.
+    pub(in crate::evaluation) possible: Span,
+}
+
+impl Derived for Grace {
+    fn of(facts: &Facts<'_>) -> Self {
+        let end = facts.recording.end;
+        if facts.recording.truncated.is_some() || !is_steady(facts) {
+            return Self::default();
+        }
+        let usual = facts.get::<UsualLatency>().0.scaled(MARGIN);
+        let mut faults = facts.plan.faults.iter().filter(|own| own.does_something());
+        let has_late_fault = faults.any(|own| own.from < end && end - own.from <= usual);
+        Self {
+            pending: if has_late_fault { Span::ZERO } else { usual },
+            possible: usual.max(success_quantile(facts, 1.0).scaled(MARGIN)),
+        }
+    }
+}
+
+impl Grace {
+    pub(super) fn covers(&self, age: Span) -> bool {
+        age < self.pending
+    }
+}
+
+/// True if about as many requests are in flight at the end as in the middle half of the run. An overload doubles their number.
+fn is_steady(facts: &Facts<'_>) -> bool {
+    let (recording, shape) = (facts.recording, &facts.plan.shape);
+    let bins = Course::of(recording).bins();
+    let middle = bins / 4..bins - bins / 4;
+    let processes = shape.processes.iter().zip(&recording.processes);
+    let clients = processes.filter(|(own, _)| shape.traits[usize::from(own.node)].sends);
+    let bins = clients.flat_map(|(_, series)| &series.bins[middle.clone()]);
+    let area: f64 = bins.map(|bin| bin.busy_area as f64).sum();
+    let usual = area / (recording.bin.0 as f64 * middle.len() as f64);
+    recording.in_flight as f64 <= MARGIN * usual + 3.0 * usual.sqrt() + 1.0
+}
