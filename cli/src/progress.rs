@@ -123,6 +123,13 @@ impl Progress {
         self.0.println(crate::output::one_line(line));
     }
 
+    /// Prints a line on standard error in place of the bar, if the bar is not drawn. An embedded command prints none.
+    pub(crate) fn log(&self, line: &str) {
+        if self.0.is_hidden() && embedded::with(|_| ()).is_none() {
+            crate::output::note(line);
+        }
+    }
+
     /// Erases the bar permanently.
     pub(crate) fn clear(&self) {
         if !self.0.is_finished() {

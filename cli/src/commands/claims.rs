@@ -3,6 +3,7 @@
 mod documents;
 
 use netsplit_core::experiment::{ClaimGroup, ClaimResult, ClaimRun, claim_results};
+use netsplit_core::internal::{pooled_warnings, run_claims};
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::scenario::Document;
 use netsplit_core::summary::Holds;
@@ -28,6 +29,8 @@ struct Tested {
     seeds: u32,
     undecided: u32,
     default_seed_agrees: bool,
+    /// From the runs of all seeds together.
+    warnings: Vec<String>,
 }
 
 /// Tests claims. Returns true if all hold.
@@ -53,7 +56,11 @@ fn check_labs(scenario: Option<&str>, claims: &Claims) -> Result<bool, Issues> {
     for (lab, link) in labs {
         let results = test(&lab, &link.document, claims.seeds)?;
         let first = all.len();
-        all.extend(results.into_iter().map(|result| tested(&lab, result)));
+        all.extend(
+            results
+                .into_iter()
+                .map(|(result, warnings)| tested(&lab, result, warnings)),
+        );
         if !claims.json {
             let lines: String = all[first..].iter().map(line).collect();
             let said = heading(&lab, all.len() - first) + &lines;
@@ -80,18 +87,24 @@ fn heading(lab: &str, claims: usize) -> String {
     }
 }
 
-/// Runs every group of claims on every seed, on all cores; of each run only its answers are kept.
-fn test(lab: &str, document: &Document, seeds: Option<u32>) -> Result<Vec<ClaimResult>, Issues> {
+/// Runs every group of claims on every seed, on all cores; of each run only its answers are kept. Returns each claim's result
+/// and warnings.
+fn test(
+    lab: &str,
+    document: &Document,
+    seeds: Option<u32>,
+) -> Result<Vec<(ClaimResult, Vec<String>)>, Issues> {
     let groups = ClaimGroup::all(document, |claim| seeds.unwrap_or(claim.seeds))?;
     let tasks: Vec<_> = groups
         .iter()
         .flat_map(|group| group.seeds().map(move |seed| (group, seed)))
         .collect();
     let progress = Progress::bar(lab, tasks.len(), "runs");
-    let run = |(group, seed): &(&ClaimGroup, u32)| progress.step(|| group.run(*seed));
-    let runs: Vec<_> = tasks.par_iter().flat_map_iter(run).collect();
+    let run = |(group, seed): &(&ClaimGroup, u32)| progress.step(|| run_claims(group, *seed));
+    let (runs, caveats): (Vec<_>, Vec<_>) = tasks.par_iter().map(run).unzip();
     drop(progress);
-    let results = claim_results(&document.scenario()?.claims, &runs);
+    let (runs, claims) = (runs.concat(), &document.scenario()?.claims);
+    let results = claim_results(claims, &runs);
     for (claim, result) in results.iter().enumerate().filter(|(_, one)| !one.holds) {
         let is_failure = |run: &&ClaimRun| run.claim == claim && run.holds == Holds::No;
         let Some(run) = runs.iter().find(is_failure) else {
@@ -101,11 +114,23 @@ fn test(lab: &str, document: &Document, seeds: Option<u32>) -> Result<Vec<ClaimR
             output::note(&format!("{} On seed {}, {reason}.", result.says, run.seed));
         }
     }
-    Ok(results)
+    let with_warnings = |(index, result): (usize, ClaimResult)| {
+        let is_pass = result.holds && claims[index].holds.is_some();
+        let own = caveats.iter().flatten();
+        let own = own.filter_map(|(claim, own)| (is_pass && *claim == index).then_some(own));
+        (result, pooled_warnings(&own.collect::<Vec<_>>()))
+    };
+    Ok(results.into_iter().enumerate().map(with_warnings).collect())
 }
 
-fn tested(lab: &str, result: ClaimResult) -> Tested {
+fn warning_lines(warnings: &[String]) -> String {
+    let line = |warning: &String| format!("      warning: {}\n", output::one_line(warning));
+    warnings.iter().map(line).collect()
+}
+
+fn tested(lab: &str, result: ClaimResult, warnings: Vec<String>) -> Tested {
     Tested {
+        warnings,
         lab: lab.to_owned(),
         outcome: result.outcome(),
         says: result.says,
@@ -131,9 +156,10 @@ fn line(tested: &Tested) -> String {
     let share = Unit::Share.print(tested.share);
     let seeds = crate::report::counted(tested.seeds as usize, "seed");
     format!(
-        "  {word}  {share} of {seeds}{}  {}\n",
+        "  {word}  {share} of {seeds}{}  {}\n{}",
         why(tested),
-        output::one_line(&tested.says)
+        output::one_line(&tested.says),
+        warning_lines(&tested.warnings)
     )
 }
 
@@ -172,7 +198,7 @@ mod tests {
             undecided: 2,
         };
         assert_eq!(
-            line(&tested("start", result)),
+            line(&tested("start", result, Vec::new())),
             "  failed  50.0 % of 10 seeds (needs 95.00 %, inconclusive on 2, not on seed 1)  It holds.\n"
         );
     }

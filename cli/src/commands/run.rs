@@ -88,13 +88,43 @@ fn simulate(plan: &Plan, simulation: Simulation, limit: Option<Duration>) -> (Su
 fn record(mut simulation: Simulation, limit: Option<Duration>) -> Recording {
     let progress = Progress::percent("simulating");
     let is_over = stopwatch(limit);
+    let mut log = ProgressLog::default();
     while simulation.advance(SLICE) == simulation::Progress::Running {
         progress.set_fraction(simulation.progress());
+        if let Some(line) = log.next(simulation.progress()) {
+            progress.log(&line);
+        }
         if is_over() {
             simulation.cut_short();
         }
     }
     simulation.finish()
+}
+
+/// Decides when a long run without a progress bar says that it is working: after two million events, then at each tenth.
+#[derive(Default)]
+struct ProgressLog {
+    slices: u32,
+    tenths: Option<u32>,
+}
+
+impl ProgressLog {
+    /// The slices of a run that is too short for a line.
+    const QUIET: u32 = 20;
+
+    /// The most slices between two lines.
+    const MAX_GAP: u32 = 300;
+
+    /// Counts a slice, and returns the line that is due.
+    fn next(&mut self, fraction: f64) -> Option<String> {
+        self.slices += 1;
+        let tenths = Some((fraction * 10.0) as u32);
+        if self.slices < Self::QUIET || tenths == self.tenths && self.slices < Self::MAX_GAP {
+            return None;
+        }
+        (self.slices, self.tenths) = (0, tenths);
+        Some(format!("Still simulating: {:.0} % done.", fraction * 100.0))
+    }
 }
 
 /// Returns a function that is true once a time limit from now on is over.
@@ -116,6 +146,19 @@ mod tests {
     fn simulated(document: &Document, seed: u32, limit: Option<Duration>) -> (Summary, Digest) {
         let plan = Arc::new(experiment::plan(document).unwrap());
         simulate(&plan, experiment::simulation(&plan, seed, None), limit)
+    }
+
+    #[test]
+    fn only_a_long_run_says_that_it_is_working() {
+        let lines = |slices: u32| -> Vec<_> {
+            let mut log = ProgressLog::default();
+            let fractions = (1..slices).map(|slice| f64::from(slice) / f64::from(slices));
+            fractions.filter_map(|own| log.next(own)).collect()
+        };
+        assert_eq!(lines(20), [""; 0]);
+        assert_eq!(lines(40), ["Still simulating: 50 % done."]);
+        assert_eq!(lines(2000).len(), 10);
+        assert!(lines(100_000).len() >= 100);
     }
 
     #[test]

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use netsplit_core::internal::slo_warnings;
 use netsplit_core::summary::{
     Evidence, NodeSummary, ObjectiveResult, RouteSummary, Summary, Verdict,
 };
@@ -22,13 +23,28 @@ pub(crate) struct Shape<'a> {
     routes: Vec<Value>,
     curves: BTreeMap<&'a str, &'a [(f64, f64)]>,
     verdicts: Vec<Value>,
-    objectives: &'a [ObjectiveResult],
+    objectives: Vec<Objective<'a>>,
     notices: &'a [String],
     digest: String,
     truncated: Option<&'a str>,
     events: u64,
     seed: u32,
     engine: &'a str,
+}
+
+/// The result of an SLO, with the reasons why its pass may mislead.
+#[derive(Serialize)]
+struct Objective<'a> {
+    #[serde(flatten)]
+    result: &'a ObjectiveResult,
+    warnings: Vec<&'a str>,
+}
+
+impl<'a> Objective<'a> {
+    fn new(summary: &'a Summary, result: &'a ObjectiveResult) -> Self {
+        let warnings = slo_warnings(summary, &result.want).collect();
+        Self { result, warnings }
+    }
 }
 
 /// A run as JSON.
@@ -38,6 +54,7 @@ pub(crate) fn json(report: &Report) -> Shape<'_> {
     for metric in &summary.metrics {
         metrics.insert(metric.id.as_str(), metric.value);
     }
+    let objective = |result| Objective::new(summary, result);
     Shape {
         summary: metrics,
         nodes: &summary.nodes,
@@ -48,7 +65,7 @@ pub(crate) fn json(report: &Report) -> Shape<'_> {
             .map(|curve| (curve.id.as_str(), curve.points.as_slice()))
             .collect(),
         verdicts: verdicts(summary),
-        objectives: &summary.objectives,
+        objectives: summary.objectives.iter().map(objective).collect(),
         notices: &summary.notices,
         digest: report.digest.to_string(),
         truncated: summary.truncated.as_deref(),

@@ -1,6 +1,7 @@
 //! `JUnit` XML: what build servers show as tests. It has a failure or an error exactly if `run` exits with 1.
 
-use netsplit_core::summary::{Holds, Summary, Verdict};
+use netsplit_core::internal::slo_warnings;
+use netsplit_core::summary::{Holds, ObjectiveResult, Summary, Verdict};
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 
 use super::Report;
@@ -8,7 +9,7 @@ use super::Report;
 /// The report as `JUnit` XML.
 pub(crate) fn junit(report: &Report) -> String {
     let objectives = report.summary.objectives.iter();
-    let objectives = objectives.map(|one| case(&one.want, one.holds, &one.says));
+    let objectives = objectives.map(|one| slo_case(one, &report.summary));
     let truncated = report.summary.truncated.iter();
     let objectives =
         objectives.chain(truncated.map(|why| case("the run completes", Holds::Undecided, why)));
@@ -27,6 +28,19 @@ fn suite(name: String, cases: impl Iterator<Item = TestCase>) -> TestSuite {
     let mut suite = TestSuite::new(name);
     suite.add_test_cases(cases);
     suite
+}
+
+/// A warning does not fail the test. It is a property, and the output that build servers show beside the test.
+fn slo_case(slo: &ObjectiveResult, summary: &Summary) -> TestCase {
+    let (mut case, mut output) = (case(&slo.want, slo.holds, &slo.says), Vec::new());
+    for warning in slo_warnings(summary, &slo.want) {
+        case.add_property(("warning", warning));
+        output.push(format!("Warning: {warning}"));
+    }
+    if !output.is_empty() {
+        case.set_system_out(output.join("\n"));
+    }
+    case
 }
 
 /// Only an objective decides the exit code, so any other verdict that did not pass is skipped, with its result as the message.

@@ -1,5 +1,8 @@
 //! A run as text.
 
+use std::fmt::Write as _;
+
+use netsplit_core::internal::{other_notices, slo_warnings};
 use netsplit_core::summary::{
     Evidence, Holds, Metric, NodeSummary, RouteSummary, Summary, Verdict,
 };
@@ -20,6 +23,7 @@ pub(crate) fn text(report: &Report, verbose: bool) -> String {
         ("SLOs", objectives(summary)),
         ("Failed verdicts", verdicts(summary, &failed)),
         ("Key metrics", metrics(&key, verbose)),
+        ("Incident", incident(summary)),
         ("Notices", notices(summary)),
         ("Verdicts", verdicts(summary, &rest)),
         ("Other metrics", metrics(&other, verbose)),
@@ -209,11 +213,26 @@ fn objectives(summary: &Summary) -> String {
     for objective in &summary.objectives {
         table.row(&[word(objective.holds), &objective.want, &objective.says]);
     }
-    table.text()
+    let mut text = String::new();
+    for (line, objective) in table.lines().into_iter().zip(&summary.objectives) {
+        let _ = writeln!(text, "{line}");
+        for warning in slo_warnings(summary, &objective.want) {
+            let _ = writeln!(text, "{DEEPER}warning: {}", one_line(warning));
+        }
+    }
+    text
+}
+
+/// The cost of the run's faults, with its assumption.
+fn incident(summary: &Summary) -> String {
+    let note = summary
+        .metric("incident_cost")
+        .and_then(|own| own.note.as_ref());
+    note.map(|note| format!("  {note}\n")).unwrap_or_default()
 }
 
 fn notices(summary: &Summary) -> String {
-    let all = summary.truncated.iter().chain(&summary.notices);
+    let all = summary.truncated.iter().chain(other_notices(summary));
     let lines: Vec<_> = all
         .map(|notice| format!("  {}\n", one_line(notice)))
         .collect();

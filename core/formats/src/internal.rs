@@ -4,4 +4,5 @@
 pub mod yaml {
     pub use crate::input::yaml::*;
 }
+pub use crate::caveats::run_case;
 pub use crate::input::refusal::ambiguous;

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use netsplit_core::block::{Block, BlockError, Case, Resolved, Source};
+use netsplit_core::internal::{Caveats, pooled_warnings, run_case};
 use netsplit_core::params::{Issue, Issues, unknown};
 use netsplit_core::presets;
 use netsplit_core::scenario::RunLimits;
@@ -10,7 +11,7 @@ use netsplit_core::summary::{Holds, ObjectiveResult, Summary};
 use rayon::prelude::*;
 use serde::Serialize;
 
-use super::outcome_word;
+use super::{outcome_word, warning_lines};
 use crate::arguments::{Claims, run_limits};
 use crate::markdown::Fences;
 use crate::progress::Progress;
@@ -35,6 +36,8 @@ struct Checked<'a> {
     seed: u32,
     /// The measurement on that seed.
     found: String,
+    /// From the runs of all seeds together.
+    warnings: Vec<String>,
 }
 
 /// Returns true if every expectation holds on every seed.
@@ -124,19 +127,22 @@ fn check_case<'a>(
     seeds: u32,
     limits: RunLimits,
 ) -> Vec<Checked<'a>> {
-    let first = case.run(block.link.seed, limits);
+    let (first, caveats) = run_case(case, block.link.seed, limits);
     let results = |summary: &Summary| -> Vec<_> {
         case.expectations
             .iter()
             .map(|one| one.check(summary))
             .collect()
     };
-    let mut runs = vec![results(&first)];
+    let mut runs = vec![(results(&first), caveats)];
     if !case.expectations.is_empty() {
-        let run = |offset| results(&case.run(block.link.seed.wrapping_add(offset), limits));
+        let run = |offset| {
+            let (summary, caveats) = run_case(case, block.link.seed.wrapping_add(offset), limits);
+            (results(&summary), caveats)
+        };
         runs.par_extend((1..seeds).into_par_iter().map(run));
     }
-    let combine = |line, results: Vec<&ObjectiveResult>| {
+    let combine = |line, results: Vec<&ObjectiveResult>, caveats: Vec<&Caveats>| {
         let find = |holds| results.iter().position(|result| result.holds == holds);
         let worst = find(Holds::No).or(find(Holds::Undecided)).unwrap_or(0);
         Checked {
@@ -150,6 +156,10 @@ fn check_case<'a>(
             passed: results.iter().filter(|one| one.holds == Holds::Yes).count(),
             seed: block.link.seed.wrapping_add(worst as u32),
             found: results[worst].says.clone(),
+            warnings: match results[worst].holds {
+                Holds::Yes => pooled_warnings(&caveats),
+                Holds::No | Holds::Undecided => Vec::new(),
+            },
         }
     };
     let ran = completion(
@@ -157,10 +167,13 @@ fn check_case<'a>(
         block.link.shown("chart").filter(|_| case.step.is_none()),
     );
     let is_listed = case.expectations.is_empty() || ran.holds != Holds::Yes;
-    let ran = is_listed.then(|| combine(case.line, vec![&ran]));
+    let ran = is_listed.then(|| combine(case.line, vec![&ran], Vec::new()));
     let expected = case.expectations.iter().enumerate();
-    let expected = expected
-        .map(|(index, one)| combine(one.line, runs.iter().map(|run| &run[index]).collect()));
+    let expected = expected.map(|(index, one)| {
+        let own = runs.iter().map(|run| (&run.0[index], &run.1[index]));
+        let (results, caveats) = own.unzip();
+        combine(one.line, results, caveats)
+    });
     ran.into_iter().chain(expected).collect()
 }
 
@@ -199,5 +212,7 @@ fn line(checked: &Checked<'_>) -> String {
     } else {
         format!("(true on {passed} of {seeds}). Seed {seed}: {found}")
     };
-    output::one_line(&format!("{file}:{line}: {word}: {step}{says} {detail}")) + "\n"
+    output::one_line(&format!("{file}:{line}: {word}: {step}{says} {detail}"))
+        + "\n"
+        + &warning_lines(&checked.warnings)
 }

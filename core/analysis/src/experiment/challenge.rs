@@ -3,6 +3,7 @@
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::Holds;
 use netsplit_engine::plan::Goal;
+use netsplit_model::internal::{Caveats, pooled_warnings};
 use netsplit_model::presets;
 use netsplit_model::scenario::Document;
 use serde::Serialize;
@@ -29,6 +30,8 @@ pub struct Requirement {
     pub name: String,
     /// One entry per seed, starting at seed 1: the outcome, and the formatted value of the SLO's metric, if any.
     pub runs: Vec<(Holds, Option<String>)>,
+    /// The reasons why a pass on every seed may mislead, such as too few requests in all seeds together.
+    pub warnings: Vec<String>,
 }
 
 /// Grades `solution` by the rules of `challenge`, and calls `on_run` with the seed before each run.
@@ -56,10 +59,10 @@ pub fn grade(
         on_run(seed);
         design.run_for_grade(seed)
     };
-    let runs: Vec<_> = (1..=seeds).map(run).collect();
+    let (runs, caveats): (Vec<_>, Vec<_>) = (1..=seeds).map(run).unzip();
     let slos = design.plan().goals.iter().enumerate();
     let requirements: Vec<_> = slos
-        .map(|(index, (name, goal))| slo(index, name, goal, &runs))
+        .map(|(index, (name, goal))| slo(index, name, goal, &runs, &caveats))
         .chain(unmet("The run completes", Answers::is_truncated, &runs))
         .chain(unmet(
             "Every fault hits an instance",
@@ -74,7 +77,16 @@ pub fn grade(
     })
 }
 
-fn slo(index: usize, name: &str, goal: &Goal, runs: &[Answers]) -> Requirement {
+fn slo(
+    index: usize,
+    name: &str,
+    goal: &Goal,
+    runs: &[Answers],
+    caveats: &[Vec<Caveats>],
+) -> Requirement {
+    let has_passed = runs.iter().all(|run| run.holds[index].1 == Holds::Yes);
+    let caveats = caveats.iter().filter(|_| has_passed);
+    let caveats: Vec<_> = caveats.map(|run| &run[index]).collect();
     let value = |run: &Answers| {
         let id = bounded_metric(goal)?;
         let metric = run.metrics.iter().find(|metric| metric.id == id)?;
@@ -86,6 +98,7 @@ fn slo(index: usize, name: &str, goal: &Goal, runs: &[Answers]) -> Requirement {
             .iter()
             .map(|run| (run.holds[index].1, value(run)))
             .collect(),
+        warnings: pooled_warnings(&caveats),
     }
 }
 
@@ -101,5 +114,6 @@ fn unmet(name: &str, violates: fn(&Answers) -> bool, runs: &[Answers]) -> Option
     runs.iter().any(violates).then(|| Requirement {
         name: name.to_owned(),
         runs: runs.iter().map(|run| (outcome(run), None)).collect(),
+        warnings: Vec::new(),
     })
 }

@@ -9,6 +9,7 @@ use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::{Goal, Plan};
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_model::evaluation;
+use netsplit_model::internal::Caveats;
 use netsplit_model::runner::{objective_of, record};
 use netsplit_model::scenario::{Document, change};
 use serde::{Deserialize, Serialize};
@@ -94,8 +95,8 @@ impl Design {
         ids
     }
 
-    /// Like [`Self::run`], but a fault that finds no leader to hit counts as missed too.
-    pub(super) fn run_for_grade(&self, seed: u32) -> Answers {
+    /// Like [`Self::run`], but a fault that finds no leader to hit counts as missed too. Also returns the caveats of each SLO.
+    pub(super) fn run_for_grade(&self, seed: u32) -> (Answers, Vec<Caveats>) {
         let recording = record(&self.0, seed, Level::Totals);
         let mut answers = self.evaluate(&recording, None);
         let mut leaders = recording.resolved_targets.iter().flat_map(|one| &one.found);
@@ -103,7 +104,7 @@ impl Design {
             let missed = (FAULTS_HIT.to_owned(), Holds::Undecided);
             answers.holds.push(missed);
         }
-        answers
+        (answers, Caveats::of_slos(&Facts::new(&self.0, &recording)))
     }
 
     fn answer(&self, seed: u32, ids: Option<&[&str]>) -> Answers {

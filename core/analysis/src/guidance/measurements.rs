@@ -4,8 +4,10 @@ use std::ops::Range;
 
 use netsplit_base::summary::{Chart, Line, Summary};
 use netsplit_base::time::Instant;
+use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{ClientRequest, Recording};
+use netsplit_model::internal::may_cost_more;
 
 use crate::experiment::backlog::{self, Backlog};
 
@@ -22,6 +24,8 @@ pub(super) struct Measurements {
     pub(super) middle: Period,
     /// By index of the node.
     pub(super) nodes: Vec<NodeLoad>,
+    /// True if the run's failures understate the cost of its faults.
+    pub(super) may_cost_more: bool,
 }
 
 /// What clients and consumers saw in a time range.
@@ -88,6 +92,7 @@ impl Measurements {
                 backlog: backlog::growing(&clipped).or(overflow),
             },
             nodes: nodes.map(|node| load(plan, recording, node)).collect(),
+            may_cost_more: may_cost_more(&Facts::new(plan, recording)),
         }
     }
 }

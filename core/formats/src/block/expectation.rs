@@ -23,7 +23,7 @@ pub struct Case {
     /// The `expect` assertions to check on this case.
     pub expectations: Vec<Expectation>,
     /// Has an SLO for each statement, because some verdicts are computed only on request.
-    plan: Plan,
+    pub(crate) plan: Plan,
 }
 
 /// One assertion in a block's `expect` list: an SLO that must pass or, if prefixed with `not`, must fail.

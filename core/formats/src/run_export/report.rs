@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use netsplit_base::internal::slo_warnings;
 use netsplit_base::summary::{Holds, Summary};
 
 use super::account;
@@ -17,11 +18,12 @@ pub fn report(title: &str, seed: u32, summary: &Summary) -> String {
     }
     text += "| Result | SLO | Details |\n|---|---|---|\n";
     for one in &summary.objectives {
-        let (mark, want, says) = (
-            mark(one.holds),
-            markdown_text(&one.want),
-            markdown_text(&one.says),
-        );
+        let (mut mark, mut says) = (mark(one.holds), markdown_text(&one.says));
+        for warning in slo_warnings(summary, &one.want) {
+            mark = "passed, with a **warning**";
+            let _ = write!(says, " **Warning:** {}", markdown_text(warning));
+        }
+        let want = markdown_text(&one.want);
         let _ = writeln!(text, "| {mark} | {want} | {says} |");
     }
     text += "\n| Metric | Value |\n|---|---|\n";
@@ -29,6 +31,12 @@ pub fn report(title: &str, seed: u32, summary: &Summary) -> String {
         let value = metric.value.map(|value| metric.unit.print(value));
         let value = value.unwrap_or_else(|| "no data".to_owned());
         let _ = writeln!(text, "| {} | {value} |", markdown_text(&metric.name));
+    }
+    if let Some(note) = summary
+        .metric("incident_cost")
+        .and_then(|own| own.note.as_ref())
+    {
+        let _ = writeln!(text, "\n{}", markdown_text(note));
     }
     for (index, (at, says)) in account(summary).into_iter().enumerate() {
         if index == 0 {

@@ -4,7 +4,9 @@ use std::cmp::{Ordering, Reverse};
 
 use netsplit_base::summary::{RouteSummary, Summary};
 use netsplit_base::unit::Unit;
+use netsplit_engine::plan::{self, Goal};
 use netsplit_model::assumptions::Assumptions;
+use netsplit_model::internal;
 use netsplit_model::scenario::Document;
 use serde::Serialize;
 
@@ -83,6 +85,8 @@ pub struct Finding {
     pub assumed_slos: Vec<String>,
     /// The load at which a bottleneck degrades the system, as a multiple of the scenario's configured load; `None` for other weaknesses.
     pub load: Option<f64>,
+    /// The cost of one such incident; `None` without an availability SLO.
+    incident: Option<IncidentCost>,
     #[serde(skip)]
     pub(super) resource: Option<Resource>,
     /// The most availability that an endpoint lost.
@@ -92,6 +96,44 @@ pub struct Finding {
     baseline: Document,
     #[serde(skip)]
     comparison: Comparison,
+}
+
+/// The cost of a finding against one availability SLO.
+#[derive(Clone, Debug, Serialize)]
+struct IncidentCost {
+    slo: String,
+    #[serde(flatten)]
+    cost: internal::Incident,
+}
+
+impl IncidentCost {
+    /// The cost against the availability SLO that allows the fewest such incidents.
+    fn of(comparison: Comparison, baseline: &Sample, after: &Run) -> Option<Self> {
+        // An overload lasts until the end of the run.
+        let is_lower_bound = comparison == Comparison::Load || after.measurements.may_cost_more;
+        let cost = |(slo, goal): &(String, Goal)| match goal {
+            Goal::Metric {
+                id,
+                comparison: plan::Comparison::AtLeast,
+                bound,
+            } if id.split(' ').next() == Some("availability") => {
+                let failed = |run: &Run| Some(1.0 - run.metric(id)?.value?);
+                let ratios = [failed(&baseline.runs[0])?, failed(after)?, 1.0 - bound];
+                let seconds = after.window.1 - after.window.0;
+                Some(Self {
+                    slo: slo.clone(),
+                    cost: internal::Incident::new(ratios, seconds, is_lower_bound),
+                })
+            }
+            Goal::Metric { .. } | Goal::Verdict(_) => None,
+        };
+        let all = baseline.plan.goals.iter().filter_map(cost);
+        all.min_by_key(|own| {
+            own.cost
+                .incidents_per_year
+                .map_or(u64::MAX, |own| own as u64)
+        })
+    }
 }
 
 impl Finding {
@@ -137,6 +179,7 @@ impl Finding {
             amplification: None,
             document: experiment.document,
             load: None,
+            incident: IncidentCost::of(experiment.comparison, baseline, after),
             resource: None,
             lost: harm.lost,
             baseline: baseline.document.clone(),
@@ -170,7 +213,8 @@ impl Finding {
         }
     }
 
-    /// Describes the finding for display: one sentence per violated SLO, followed by the measurements in [`Self::evidence`].
+    /// Describes the finding for display: one sentence per violated SLO, followed by the measurements in [`Self::evidence`] and the
+    /// cost of one such incident.
     pub fn sentences(&self) -> Vec<String> {
         let broken = self.broken.iter().map(|slo| {
             let mark = if self.assumed_slos.contains(slo) {
@@ -180,7 +224,10 @@ impl Finding {
             };
             format!("Breaks the SLO {slo}{mark}.")
         });
-        broken.chain(self.evidence.iter().cloned()).collect()
+        let cost = self.incident.iter();
+        let cost = cost.map(|own| format!("Against {}: {}", own.slo, own.cost.sentence()));
+        let evidence = self.evidence.iter().cloned();
+        broken.chain(evidence).chain(cost).collect()
     }
 
     /// Orders by how likely the event is, then by its harm.
