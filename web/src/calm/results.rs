@@ -1,13 +1,15 @@
 //! The numbers of the calm view, its sentence, and the outcome of all checks in one line.
 
+use netsplit_base::internal::other_notices;
 use netsplit_base::summary::{Holds, Summary};
 use netsplit_base::time::Span;
 use netsplit_model::scenario::Editor;
-use netsplit_session::internal::{Check, Point, checks, outcome_word};
+use netsplit_session::internal::{Check, Point, checks};
 use yew::prelude::*;
 
 use crate::evidence::change;
 use crate::evidence::tiles::old_and_new;
+use crate::evidence::verdicts::warnings;
 use crate::store::target::Target;
 use crate::store::{State, Tab};
 use crate::ui::icon::Icon;
@@ -130,9 +132,11 @@ fn prompt(state: &State) -> Html {
 /// The worst outcome. It opens the list of all checks and notices.
 fn outcome(summary: &Summary, baseline: Option<&Summary>, is_open: bool) -> Html {
     let (all, before) = (checks(summary), baseline.map(checks).unwrap_or_default());
-    let notices = &summary.notices;
+    let notices: Vec<_> = other_notices(summary).collect();
     let first = |holds| all.iter().find(|check| check.holds == holds);
-    let worst = first(Holds::No).or_else(|| first(Holds::Undecided));
+    let worst = first(Holds::No)
+        .or_else(|| first(Holds::Undecided))
+        .or_else(|| all.iter().find(|check| !check.is_plain_pass()));
     let (class, icon) = match worst.map(|check| check.holds) {
         Some(Holds::No) => ("c-failed", Icon::Bad),
         None if !all.is_empty() => ("c-passed", Icon::Good),
@@ -141,8 +145,10 @@ fn outcome(summary: &Summary, baseline: Option<&Summary>, is_open: bool) -> Html
     };
     let (name, mut status) = match worst {
         Some(worst) => {
-            let alike = all.iter().filter(|check| check.holds == worst.holds);
-            let status = match (alike.count() - 1, outcome_word(worst.holds)) {
+            let alike = all
+                .iter()
+                .filter(|check| check.outcome() == worst.outcome());
+            let status = match (alike.count() - 1, worst.outcome()) {
                 (0, word) => format!(": {word}"),
                 (more, word) => format!(" and {more} more: {word}"),
             };
@@ -156,8 +162,8 @@ fn outcome(summary: &Summary, baseline: Option<&Summary>, is_open: bool) -> Html
     }
     let line = |check: &Check<'_>| {
         let before = before.iter().find(|other| other.name == check.name);
-        let before = before.map(|other| format!(" (A: {})", outcome_word(other.holds)));
-        html! { <li><b>{ format!("{}: {}", check.name, outcome_word(check.holds)) }{ before }</b>{ check.says }</li> }
+        let before = before.map(|other| format!(" (A: {})", other.outcome()));
+        html! { <li><b>{ format!("{}: {}", check.name, check.outcome()) }{ before }</b>{ check.says }{ warnings(&check.warnings) }</li> }
     };
     html! {
         <details class="c-checks" open={is_open}>

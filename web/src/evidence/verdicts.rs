@@ -40,6 +40,8 @@ struct Badge<'a> {
     key: String,
     name: String,
     holds: Holds,
+    outcome: &'static str,
+    warnings: Vec<&'a str>,
     /// The baseline's outcome, if it differs.
     before: Option<Holds>,
     is_highlighted: bool,
@@ -48,9 +50,12 @@ struct Badge<'a> {
 }
 
 impl Badge<'_> {
-    /// True if the check passed, is not highlighted and does not differ from the baseline.
+    /// True if the check passed without a warning, is not highlighted and does not differ from the baseline.
     fn is_quiet(&self) -> bool {
-        self.holds == Holds::Yes && self.before.is_none() && !self.is_highlighted
+        self.holds == Holds::Yes
+            && self.warnings.is_empty()
+            && self.before.is_none()
+            && !self.is_highlighted
     }
 
     /// Records the baseline's outcome, if it differs.
@@ -169,7 +174,8 @@ fn details(badge: &Badge<'_>, props: &VerdictsProps) -> Html {
     html! {
         <div class="evidence">
             <div role="status">
-                <p><b>{ &badge.name }{ ": " }{ outcome_word(badge.holds) }{ ". " }</b>{ badge.says }</p>
+                <p><b>{ &badge.name }{ ": " }{ badge.outcome }{ ". " }</b>{ badge.says }</p>
+                { warnings(&badge.warnings) }
                 if let Some(evidence) = badge.evidence.filter(|evidence| !badge.says.contains(&evidence.says)) {
                     <p>{ &evidence.says }</p>
                 }
@@ -177,6 +183,11 @@ fn details(badge: &Badge<'_>, props: &VerdictsProps) -> Html {
             { slo_editor(badge, props).unwrap_or_default() }
         </div>
     }
+}
+
+/// The warnings of an SLO, to show below its result.
+pub(crate) fn warnings(all: &[&str]) -> Html {
+    html! { { for all.iter().map(|text| html! { <p class="caution">{ crate::ui::notice(text) }</p> }) } }
 }
 
 fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {
@@ -205,9 +216,9 @@ pub(crate) fn slo_badge_name(summary: &Summary, want: &str) -> Option<String> {
 
 fn draw(badge: &Badge<'_>, open: Option<&str>, props: &VerdictsProps) -> Html {
     let (class, icon) = match badge.holds {
-        Holds::Yes => ("badge ok", Icon::Good),
+        Holds::Yes if badge.warnings.is_empty() => ("badge ok", Icon::Good),
         Holds::No => ("badge bad", Icon::Bad),
-        Holds::Undecided => ("badge warn", Icon::Unknown),
+        Holds::Yes | Holds::Undecided => ("badge warn", Icon::Unknown),
     };
     let expanded = open == Some(badge.key.as_str());
     let act = {
@@ -226,7 +237,7 @@ fn draw(badge: &Badge<'_>, open: Option<&str>, props: &VerdictsProps) -> Html {
             <button type="button" class={classes!(class, badge.is_highlighted.then_some("pointed"))} aria-expanded={expanded.to_string()} onclick={act}>
                 { icon.draw() }
                 <span>
-                    { &badge.name }{ ": " }{ outcome_word(badge.holds) }
+                    { &badge.name }{ ": " }{ badge.outcome }
                     if let Some(evidence) = badge.evidence.filter(|_| badge.holds == Holds::No) {
                         { " " }<u>{ "at " }{ moment(evidence.at) }</u>
                     }
@@ -246,6 +257,8 @@ fn badges(summary: &Summary) -> Vec<Badge<'_>> {
         } else {
             check.id.to_owned()
         },
+        outcome: check.outcome(),
+        warnings: check.warnings,
         name: check.name,
         holds: check.holds,
         before: None,

@@ -1,5 +1,6 @@
 //! The SLOs and verdicts of a run in one list, with the names that readers see.
 
+use netsplit_base::internal::slo_warnings;
 use netsplit_base::summary::{Evidence, Holds, Summary};
 
 /// Verdicts that test the simulator, not the design.
@@ -20,6 +21,8 @@ pub struct Check<'a> {
     pub says: &'a str,
     /// The violation, if the verdict has found one.
     pub evidence: Option<&'a Evidence>,
+    /// The reasons why the pass of an SLO may mislead.
+    pub warnings: Vec<&'a str>,
 }
 
 /// The SLOs, then the other verdicts. A self-check is listed only if it fails, or leaves an SLO inconclusive.
@@ -34,6 +37,7 @@ pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
             holds: slo.holds,
             says: &slo.says,
             evidence: verdict.and_then(|own| own.evidence.as_ref()),
+            warnings: slo_warnings(summary, &slo.want).collect(),
         });
     }
     for verdict in &summary.verdicts {
@@ -45,6 +49,7 @@ pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
                 holds: verdict.holds,
                 says: &verdict.says,
                 evidence: verdict.evidence.as_ref(),
+                warnings: Vec::new(),
             });
         }
     }
@@ -60,6 +65,20 @@ impl Check<'_> {
     /// The id of the metric that an SLO bounds; the id of a verdict.
     pub fn subject(&self) -> &str {
         split(self.id).0
+    }
+
+    /// True if it passed without a warning. Only such a check is shown in green.
+    pub fn is_plain_pass(&self) -> bool {
+        self.holds == Holds::Yes && self.warnings.is_empty()
+    }
+
+    /// The outcome in words.
+    pub fn outcome(&self) -> &'static str {
+        if self.warnings.is_empty() {
+            outcome_word(self.holds)
+        } else {
+            "passed with a warning"
+        }
     }
 }
 
@@ -82,5 +101,40 @@ pub fn outcome_word(holds: Holds) -> &'static str {
         Holds::Yes => "passed",
         Holds::No => "failed",
         Holds::Undecided => "inconclusive",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use netsplit_analysis::experiment;
+    use netsplit_model::scenario::Document;
+    use serde_json::json;
+
+    use super::super::curves::Point;
+    use super::*;
+
+    /// The results of 500 successful requests.
+    fn summary(slo: &str) -> Summary {
+        let scenario = json!({
+            "v": 1, "duration": "6s",
+            "nodes": { "users": { "kind": "client" }, "app": { "kind": "service" } },
+            "workload": { "users": { "loop": "open", "to": "app", "rate": "100/s" } },
+            "slos": [{ "want": slo }],
+        });
+        experiment::summarise(&Document::from_value(scenario).unwrap(), 1).unwrap()
+    }
+
+    #[test]
+    fn a_pass_with_a_warning_is_not_green() {
+        for (slo, outcome, is_green) in [
+            ("availability >= 99%", "passed", true),
+            ("availability >= 99.99%", "passed with a warning", false),
+        ] {
+            let summary = summary(slo);
+            let (check, point) = (&checks(&summary)[0], Point::of(&summary));
+            assert_eq!((check.holds, check.outcome()), (Holds::Yes, outcome));
+            assert_eq!((check.is_plain_pass(), point.passes), (is_green, is_green));
+            assert!(point.failed.is_empty());
+        }
     }
 }

@@ -8,7 +8,7 @@ use netsplit_model::scenario::{ControlState, Document, Editor};
 use serde::{Deserialize, Serialize};
 
 use super::calm::{default_controls, default_metrics, opening_controls};
-use super::checks::checks;
+use super::checks::{Check, checks};
 use super::scale::Scale;
 use super::{Design, Intention};
 
@@ -19,7 +19,7 @@ pub struct Point {
     pub metrics: Vec<(String, Option<f64>)>,
     /// The names of the checks that fail.
     pub failed: Vec<String>,
-    /// True if the run has checks, and all of them pass.
+    /// True if the run has checks, and all of them pass without a warning.
     pub passes: bool,
 }
 
@@ -37,7 +37,7 @@ impl Point {
             failed: failed.map(|check| check.name.clone()).collect(),
             passes: summary.truncated.is_none()
                 && !checks.is_empty()
-                && checks.iter().all(|check| check.holds == Holds::Yes),
+                && checks.iter().all(Check::is_plain_pass),
         }
     }
 
