@@ -15,6 +15,11 @@ fn graded(challenge: &Document, solution: &Document) -> Result<Grade, Issues> {
     grade(challenge, solution, &|_| ())
 }
 
+fn has_warning(grade: &Grade) -> bool {
+    let mut requirements = grade.requirements.iter();
+    grade.passed && requirements.any(|one| !one.warnings.is_empty())
+}
+
 /// Applies a setting or a workspace edit.
 fn after_step(document: &Document, step: &str) -> Result<Document, Issues> {
     if let Some((name, value)) = step.split_once('=') {
@@ -140,7 +145,10 @@ fn only_solutions_pass_when_their_links_are_graded() {
                     let link = Link::follow(&link.address())?;
                     graded(&link.original, &link.document)
                 });
-                if !result.as_ref().is_ok_and(|grade| grade.passed == passes) {
+                if !result
+                    .as_ref()
+                    .is_ok_and(|grade| grade.passed == passes && !has_warning(grade))
+                {
                     wrong.push(format!("{id}, {steps}: {result:?}"));
                 }
             }

@@ -1,10 +1,12 @@
 //! Things to try in the labs have the effects that they announce.
 
 use netsplit_core::experiment::{lint, validate_tries};
+use netsplit_core::internal::slo_warnings;
 use netsplit_core::presets;
 use netsplit_core::scenario::{Document, Shown, Try, changed};
 use netsplit_core::summary::{Holds, Summary, Verdict};
 use netsplit_tests::labs;
+use rayon::prelude::*;
 use serde_json::json;
 
 /// Results of a try on the default seed, before and after it.
@@ -79,6 +81,36 @@ fn is_cure(name: &str, summary: &Summary) -> bool {
     !has(Holds::No)
 }
 
+/// A lab may show a warning only if one of its answers explains warnings.
+fn check_warnings(name: &str, summary: &Summary, tries: &[Try]) {
+    let is_lesson = tries.iter().any(|one| one.answer.contains("warning"));
+    for slo in &summary.objectives {
+        let warning = slo_warnings(summary, &slo.want).next();
+        assert!(is_lesson || warning.is_none(), "{name}: {warning:?}");
+    }
+}
+
+/// Takes the two labs whose SLOs are closest to their cures, or all labs under `--full`.
+#[test]
+fn a_cure_passes_on_19_of_20_seeds() {
+    let mut all = crate::claims::labs();
+    let closest = ["multi-region", "service-discovery"];
+    all.retain(|lab| netsplit_tests::is_full() || closest.contains(&lab.id));
+    let mut flaky = Vec::new();
+    for preset in all {
+        let document = preset.document();
+        for one in &document.scenario().expect("a preset").story.tries.0 {
+            let design = changed(&document, &one.set).expect("the settings are allowed");
+            let passes = |seed: &u32| labs::broken(&labs::run(&design, *seed)).is_empty();
+            if !one.set.is_empty() && passes(&1) {
+                let count = (1..=20).into_par_iter().filter(passes).count();
+                flaky.extend((count < 19).then(|| format!("{}, {count}: {}", preset.id, one.says)));
+            }
+        }
+    }
+    assert!(flaky.is_empty(), "{flaky:#?}");
+}
+
 #[test]
 fn tries_have_their_effects_and_one_meets_every_slo() {
     for preset in crate::claims::labs() {
@@ -88,11 +120,13 @@ fn tries_have_their_effects_and_one_meets_every_slo() {
         let scenario = document.scenario().expect("a preset");
         let tries = &scenario.story.tries.0;
         assert!(tries.iter().any(|one| !one.set.is_empty()), "{}", preset.id);
+        check_warnings(preset.id, &before, tries);
         let mut has_cure = false;
         for one in tries {
             let name = format!("{}: {}", preset.id, one.says);
             let done = Done::of(&document, &before, one);
             check(&name, &done, one);
+            check_warnings(&name, &done.after, tries);
             has_cure |= is_cure(&name, &done.after);
         }
         assert!(has_cure, "{}: no try meets every SLO", preset.id);

@@ -50,7 +50,7 @@ pub fn design(guide: &Guide, title: &str, given: &Answers) -> Result<Document, I
     Document::from_value(json!({
         "v": 1,
         "title": title,
-        "duration": "22s", "warm_up": "1s", "cool_down": "2s",
+        "duration": "40s", "warm_up": "1s", "cool_down": "2s",
         "nodes": design.nodes,
         "calls": design.calls,
         "network": { "latency": "lognormal(p50=0.5ms, p99=2ms)", "zones": "lognormal(p50=1ms, p99=4ms)", "wide": "40ms" },

@@ -70,7 +70,10 @@ fn each_design_keeps_its_objectives() {
         .map(|answers| (design(&guide, "Mine", &answers).unwrap().text(), answers))
         .collect();
     let missed = designs.into_iter().map(|(text, answers)| {
-        let missed = missed(&Document::parse(&text).unwrap(), 1);
+        // The faults are over by then, and the rest of the run only adds successes.
+        let mut design = Document::parse(&text).unwrap();
+        design.set("duration", json!("22s")).unwrap();
+        let missed = missed(&design, 1);
         (answers, missed)
     });
     let failures: Vec<_> = missed.filter(|(_, missed)| !missed.is_empty()).collect();
@@ -87,4 +90,14 @@ fn each_place_to_begin_keeps_its_objectives_on_many_seeds() {
         failures.extend(all.filter(|(.., missed)| !missed.is_empty()));
     }
     assert!(failures.is_empty(), "{failures:?}");
+}
+
+#[test]
+fn each_template_runs_long_enough_to_need_no_warning() {
+    let guide = guide::guide();
+    for path in &guide.paths {
+        let design = design(&guide, &path.title, &path.answers).unwrap();
+        let notices = experiment::summarise(&design, 1).unwrap().notices;
+        assert!(notices.is_empty(), "{}: {notices:?}", path.id);
+    }
 }
