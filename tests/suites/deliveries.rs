@@ -53,7 +53,7 @@ const ONCE: &str = "no-event-twice";
 /// No order is in the log twice.
 const TAKEN_ONCE: &str = "published_twice <= 0";
 
-/// Each order that is paid leads to one event for shipping.
+/// Each order leads to one event for shipping. A dead-lettered order leads to none.
 const TOLD_ONCE: &str = "exactly-once";
 
 /// Orders of one customer are paid in their order.
@@ -106,7 +106,7 @@ const TABLE: [(Faults, &str, [Promise; WAYS.len()]); 40] = [
     (Faults::Poison,       WHOLE,      [Broken,  Kept,     Kept,       Kept]),
     (Faults::Poison,       ONCE,       [Kept,    Kept,     Kept,       Kept]),
     (Faults::Poison,       TAKEN_ONCE, [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Poison,       TOLD_ONCE,  [Broken,  Kept,     Kept,       Kept]),
+    (Faults::Poison,       TOLD_ONCE,  [Broken,  Broken,   Broken,     Broken]),
     (Faults::Poison,       IN_ORDER,   [Kept,    Kept,     Kept,       Kept]),
 ];
 

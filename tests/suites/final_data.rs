@@ -1,10 +1,11 @@
 //! Verdicts on sagas, two-phase commit and outboxes agree with the final data of seeded designs.
 //!
 //! Each design runs three times: until it is idle, for the verdicts; beyond that, to read the data back; and only until the middle of its
-//! traffic, where work in flight must raise no alarm. `NETSPLIT_SEEDS=100` tries 2,000 designs.
+//! traffic, where work in flight must raise no alarm. `NETSPLIT_SEEDS=100` tries 2,000 designs. [`stores`] does the same for durability.
 
 mod audit;
 mod design;
+mod stores;
 
 use std::collections::BTreeMap;
 
@@ -149,7 +150,7 @@ fn check_seed(seed: u32) -> Report {
 
 #[test]
 fn verdicts_agree_with_the_final_data() {
-    let designs = netsplit_tests::seeds(3).max(3) * DESIGNS_PER_SEED;
+    let designs = netsplit_tests::seeds(7).max(7) * DESIGNS_PER_SEED;
     let reports: Vec<_> = (1..=designs).into_par_iter().map(check_seed).collect();
     let mut counts = BTreeMap::<_, BTreeMap<_, u32>>::new();
     for (id, agreement) in reports.iter().flat_map(|report| &report.agreements) {
@@ -199,4 +200,11 @@ fn verdicts_agree_with_the_final_data() {
             "{id} never fails"
         );
     }
+}
+
+/// An asynchronous failover loses a branch's commit, and the next failover brings it back.
+#[test]
+fn a_lost_commit_that_returns_is_atomic() {
+    let report = check_seed(326);
+    assert!(report.agreements.contains(&("atomic", Agreement::TruePass)));
 }

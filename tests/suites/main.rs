@@ -32,6 +32,8 @@ mod controls;
 #[cfg(not(target_arch = "wasm32"))]
 mod deliveries;
 #[cfg(not(target_arch = "wasm32"))]
+mod evidence;
+#[cfg(not(target_arch = "wasm32"))]
 mod explanations;
 #[cfg(not(target_arch = "wasm32"))]
 mod faults;
@@ -59,6 +61,8 @@ mod ordinary_designs;
 mod outcomes;
 #[cfg(not(target_arch = "wasm32"))]
 mod pairs;
+#[cfg(not(target_arch = "wasm32"))]
+mod planted_bugs;
 #[cfg(not(target_arch = "wasm32"))]
 mod pods;
 #[cfg(not(target_arch = "wasm32"))]

@@ -32,4 +32,5 @@ mod seeds;
 mod shared_data;
 mod unused_settings;
 mod validate;
+mod warnings;
 mod workloads;

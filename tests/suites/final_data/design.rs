@@ -45,6 +45,30 @@ pub(super) fn push(list: &mut Value, item: Value) {
     list.as_array_mut().expect("a list").push(item);
 }
 
+/// A temporary fault that begins by `latest`, in milliseconds.
+pub(super) fn disruption(dice: &mut Dice, target: &str, latest: u32) -> Value {
+    let mut fault = dice.pick(&[
+        json!({ "fault": "crash", "target": target }),
+        json!({ "fault": "crash", "target": target, "scope": "host" }),
+        json!({ "fault": "pause", "target": target }),
+        json!({ "fault": "cut", "from": [target] }),
+        json!({ "fault": "cut", "from": [target], "one_way": true }),
+    ]);
+    fault["at"] = millis(dice.between(600, latest));
+    fault["lasts"] = millis(dice.between(100, 1500));
+    fault
+}
+
+/// Two quick leader changes: a leader keeps entries that it cannot replicate, and its successor crashes soon after its election.
+pub(super) fn leader_burst(dice: &mut Dice, leader: &str) -> [Value; 2] {
+    let at = dice.between(600, 2400);
+    let crash = millis(at + dice.between(250, 550));
+    [
+        json!({ "fault": "cut", "from": [leader], "one_way": true, "at": millis(at), "lasts": "400ms" }),
+        json!({ "fault": "crash", "target": leader, "at": crash, "lasts": "700ms" }),
+    ]
+}
+
 pub(super) fn generate(seed: u32) -> Design {
     let mut dice = Dice::new(u64::from(seed));
     let scenario = json!({
@@ -78,6 +102,8 @@ pub(super) fn generate(seed: u32) -> Design {
     generator.users();
     generator.invariants();
     generator.faults();
+    generator.leader_bursts();
+    generator.slow_steps();
     generator.auditors();
     generator.design
 }
@@ -404,15 +430,7 @@ impl Generator {
     }
 
     fn disrupt(&mut self, target: &str) {
-        let mut fault = self.dice.pick(&[
-            json!({ "fault": "crash", "target": target }),
-            json!({ "fault": "crash", "target": target, "scope": "host" }),
-            json!({ "fault": "pause", "target": target }),
-            json!({ "fault": "cut", "from": [target] }),
-            json!({ "fault": "cut", "from": [target], "one_way": true }),
-        ]);
-        fault["at"] = millis(self.dice.between(600, 3200));
-        fault["lasts"] = millis(self.dice.between(100, 1500));
+        let fault = disruption(&mut self.dice, target, 3200);
         self.fault(fault);
     }
 
@@ -424,11 +442,39 @@ impl Generator {
         let target = self.dice.pick(&self.fault_targets);
         if target.starts_with("leader:") && self.dice.chance(0.5) {
             let at = millis(self.dice.between(1000, 3200));
-            self.fault(json!({ "fault": "crash", "target": target, "at": at }));
+            let scope = self.dice.pick(&["process", "host"]);
+            self.fault(json!({ "fault": "crash", "target": target, "at": at, "scope": scope }));
         }
         if self.design.loses_orchestrator {
             let at = millis(self.dice.between(2000, 3000));
             self.fault(json!({ "fault": "crash", "target": "order", "at": at }));
+        }
+    }
+
+    fn leader_bursts(&mut self) {
+        let mut leaders = self.fault_targets.clone();
+        leaders.retain(|target| target.starts_with("leader:"));
+        leaders.dedup();
+        for leader in leaders {
+            if self.dice.chance(0.4) {
+                for fault in leader_burst(&mut self.dice, &leader) {
+                    self.fault(fault);
+                }
+            }
+        }
+    }
+
+    /// Makes some actions outlast every timeout, so that they commit after their retry or their compensation.
+    fn slow_steps(&mut self) {
+        let nodes = self.design.scenario["nodes"].as_object_mut();
+        for node in nodes.expect("nodes").values_mut() {
+            if let Some(steps) = node
+                .pointer_mut("/handlers/do")
+                .and_then(Value::as_array_mut)
+                && self.dice.chance(0.3)
+            {
+                steps.insert(0, json!({ "wait": "mix(85%: 1ms, 15%: 700ms)" }));
+            }
         }
     }
 

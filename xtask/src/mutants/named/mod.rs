@@ -59,6 +59,8 @@ enum Seen {
     Deliveries,
     /// Sagas and commit protocols under faults.
     Commits,
+    /// The comparison of verdicts with the final data.
+    FinalData,
     /// The claims of this lab.
     Claims(&'static str),
     /// The published figures of this topic.
@@ -197,6 +199,7 @@ impl Seen {
             Self::Promises(mode) => ("promises::".to_string(), Some(("NETSPLIT_MODE", mode))),
             Self::Deliveries => ("deliveries::".to_string(), None),
             Self::Commits => ("commits::".to_string(), None),
+            Self::FinalData => ("final_data::".to_string(), None),
             Self::Claims(lab) => ("claims::".to_string(), Some(("NETSPLIT_LAB", lab))),
             Self::Figures(topic) => (format!("validation::{topic}"), None),
         }

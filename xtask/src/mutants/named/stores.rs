@@ -1,9 +1,16 @@
 //! Mistakes in replicated, partitioned and transactional stores.
 
 use super::Mutant;
-use super::Seen::{Claims, Figures, Promises};
+use super::Seen::{Claims, Figures, FinalData, Promises};
 
 pub(super) static MUTANTS: &[Mutant] = &[
+    Mutant {
+        name: "Multi-Paxos applies a deposed leader's entry after those of its successor",
+        file: "machines/src/consensus/multi_paxos/candidate.rs",
+        from: "Some(entry.proposed) < newest",
+        to: "false",
+        seen_by: FinalData,
+    },
     Mutant {
         name: "W + R <= N counts as strong: a read asks one replica fewer",
         file: "machines/src/replication/quorum/coordinator.rs",

@@ -1,0 +1,118 @@
+//! Warnings on a pass and the cost of an incident, in every output format.
+
+use std::fs;
+
+use serde_json::json;
+
+use crate::doc_pages::pages;
+use crate::said::{Said, changed, file, netsplit, scenario, with_input};
+
+const TOO_SMALL: &str = "The sample is too small to confirm this SLO.";
+
+/// Runs a command on the small scenario, whose 100 requests cannot confirm 99 %.
+fn small(arguments: &[&str]) -> Said {
+    with_input(arguments, scenario().to_string().as_bytes())
+}
+
+#[test]
+fn a_warning_stands_beside_its_slo_and_keeps_the_exit_code() {
+    let [junit, markdown] = ["warning.xml", "warning.md"].map(|name| file(name, b""));
+    let text = small(&["run", "-", "--junit", &junit, "--markdown", &markdown]);
+    assert_eq!(text.code, 0, "{}", text.err);
+    let mut lines = text.out.lines();
+    lines.find(|line| line.contains("passed  availability >= 99%"));
+    let below = lines.next().expect("a line follows").trim_start();
+    assert!(
+        below.starts_with(&format!("warning: {TOO_SMALL}")),
+        "{}",
+        text.out
+    );
+
+    let slo = &small(&["run", "-", "--json"]).json()["objectives"][0];
+    assert_eq!(slo["holds"], "yes");
+    assert!(slo["warnings"][0].as_str().unwrap().starts_with(TOO_SMALL));
+
+    let junit = fs::read_to_string(junit).unwrap();
+    assert!(
+        junit.contains(&format!("<system-out>Warning: {TOO_SMALL}")),
+        "{junit}"
+    );
+    assert!(!junit.contains("<failure") && !junit.contains("<error"));
+
+    let markdown = fs::read_to_string(markdown).unwrap();
+    let mut rows = markdown.lines();
+    let row = rows.find(|row| row.starts_with("| passed, with a **warning** | availability"));
+    assert!(
+        row.is_some_and(|row| row.contains("too small")),
+        "{markdown}"
+    );
+}
+
+#[test]
+fn claims_pool_their_seeds() {
+    // Confirming 99 % takes 299 requests without a failure.
+    let warnings =
+        |seeds| small(&["claims", "-", "--json", "--seeds", seeds]).json()[0]["warnings"].clone();
+    assert!(warnings("2")[0].as_str().unwrap().ends_with(" seeds."));
+    assert_eq!(warnings("5"), json!([]));
+}
+
+#[test]
+fn report_gives_the_cost_of_each_finding() {
+    let scenario = changed("/duration", json!("10s"));
+    let report = |flags: &[&str]| {
+        with_input(
+            &[&["report", "-", "--fixes", "0"], flags].concat(),
+            scenario.as_bytes(),
+        )
+    };
+    let json = report(&["--json"]).json();
+    let findings = json["findings"].as_array().unwrap();
+    assert!(!findings.is_empty());
+    for finding in findings {
+        assert_eq!(finding["incident"]["slo"], "availability >= 99%");
+    }
+    // One of two replicas is down for a third of the 9 s that are measured.
+    let cost = findings[0]["incident"]["outage_seconds"].as_f64().unwrap();
+    assert!((1.2..1.8).contains(&cost), "{cost}");
+    let text = report(&[]).out;
+    assert!(text.contains("such incidents a year"), "{text}");
+}
+
+#[test]
+fn the_scenarios_of_the_manual_get_no_warning() {
+    for page in pages() {
+        for (_, text) in page.blocks.iter().filter(|block| block.0 == "json") {
+            let said = with_input(&["run", "-"], text.as_bytes());
+            assert!(
+                !said.out.contains("warning:"),
+                "{}: {}",
+                page.path,
+                said.out
+            );
+        }
+    }
+}
+
+/// The design takes 20 million events, so only `--full` runs it at its full load.
+#[test]
+fn the_full_size_design_gives_the_documented_counts() {
+    let pages = pages();
+    let page = pages.iter().find(|page| page.path == "docs/limits.md");
+    let mut blocks = page.unwrap().blocks.iter();
+    let design = blocks
+        .find(|block| block.1.contains("rate: 50000/s"))
+        .unwrap();
+    let path = file("full-size.yaml", design.1.as_bytes());
+    let mut arguments = vec!["run", &path, "--sample", "1000"];
+    let is_full = std::env::var_os("NETSPLIT_FULL").is_some();
+    if !is_full {
+        arguments.extend(["--set", "global.load=0.01"]);
+    }
+    let said = netsplit(&arguments);
+    assert_eq!(said.code, 0, "{}{}", said.out, said.err);
+    assert_eq!(said.err.contains("Still simulating"), is_full);
+    for line in blocks.next().unwrap().1.lines().filter(|_| is_full) {
+        assert!(said.out.contains(line), "{line}\n{}", said.out);
+    }
+}

@@ -1,0 +1,212 @@
+//! A pass says how much it knows: confidence bounds, warnings, sampled runs and the cost of an incident.
+
+use netsplit_core::experiment;
+use netsplit_core::internal::slo_warnings;
+use netsplit_core::internal::tested::confidence;
+use netsplit_core::summary::{Holds, Summary};
+use netsplit_tests::dice::Dice;
+use netsplit_tests::labs;
+use rayon::prelude::*;
+use serde_json::{Value, json};
+
+/// One service under an open loop of 100 requests per second, measured for 20 s.
+fn service(steps: &Value, slo: &str) -> Value {
+    json!({
+        "v": 1, "duration": "21s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "app": { "kind": "service", "concurrency": 1000, "handlers": { "any": steps } },
+        },
+        "calls": { "users->app": { "timeout": "500ms" } },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "100/s", "arrivals": "constant" } },
+        "objectives": [{ "want": slo }],
+    })
+}
+
+fn summary(scenario: &Value, seed: u32) -> Summary {
+    experiment::summarise(&labs::document(scenario.clone()), seed).expect("a valid scenario")
+}
+
+fn value(summary: &Summary, id: &str) -> f64 {
+    let value = summary.metric(id).and_then(|metric| metric.value);
+    value.unwrap_or_else(|| panic!("{id} has no value"))
+}
+
+fn warnings(summary: &Summary) -> Vec<&str> {
+    let slos = summary.objectives.iter();
+    slos.flat_map(|slo| slo_warnings(summary, &slo.want))
+        .collect()
+}
+
+#[test]
+fn confidence_bounds_match_the_binomial_distribution() {
+    let is_close = |found: f64, expected: f64| (found / expected - 1.0).abs() < 0.001;
+    // Without a miss, (1 - bound)^n = 5 %.
+    for requests in [10, 611, 1_000_000] {
+        let expected = 1.0 - libm::pow(0.05, 1.0 / requests as f64);
+        assert!(is_close(confidence::upper_bound(requests, 0), expected));
+    }
+    assert!(is_close(confidence::upper_bound(100, 5), 0.10225));
+    // The Poisson limit: 10 events exclude a mean of 16.962.
+    assert!(is_close(confidence::upper_bound(1_000_000, 10), 16.962e-6));
+    let needed = confidence::needed(611, 0, 1e-4).expect("a run can be long enough");
+    assert!(is_close(needed, libm::log(0.05) / libm::log(1.0 - 1e-4)));
+    assert_eq!(confidence::needed(1000, 10, 0.01), None);
+}
+
+#[test]
+fn a_design_that_just_misses_its_slo_rarely_passes_without_a_warning() {
+    let scenario = service(
+        &json!([{ "fail": { "500": "1.1%" } }]),
+        "availability >= 99%",
+    );
+    let runs: Vec<_> = (1..=100_u32)
+        .into_par_iter()
+        .map(|seed| summary(&scenario, seed))
+        .collect();
+    let passes = runs
+        .iter()
+        .filter(|run| run.objectives[0].holds == Holds::Yes);
+    assert!(passes.clone().count() >= 25);
+    assert!(passes.filter(|run| warnings(run).is_empty()).count() <= 5);
+}
+
+#[test]
+fn the_advised_duration_removes_the_warning() {
+    let mut scenario = service(&json!([{ "work": "5ms" }]), "availability >= 99.9%");
+    let short = summary(&scenario, 1);
+    assert!(
+        warnings(&short)[0].ends_with("raise `duration` to 31 s."),
+        "{:?}",
+        short.notices
+    );
+    scenario["duration"] = json!("31s");
+    assert_eq!(warnings(&summary(&scenario, 1)), [""; 0]);
+}
+
+/// Up to three tiers at 30 % to 80 % utilisation, above a store, a broker or nothing.
+fn healthy_design(seed: u32) -> Value {
+    let mut dice = Dice::new(u64::from(seed));
+    let rate = dice.pick(&[100, 150, 250]);
+    let mut nodes = json!({ "users": { "kind": "client" } });
+    let (mut call, mut millis) = match dice.between(0, 2) {
+        0 => (json!({ "work": "1ms" }), 1),
+        1 => {
+            let mode = dice.pick(&["single", "raft", "leader-follower"]);
+            nodes["db"] = json!({ "kind": "store", "replication": { "mode": mode } });
+            (json!({ "call": "db" }), 10)
+        }
+        _ => {
+            let work = format!("exp({}ms)", dice.between(1000, 5000) / rate);
+            nodes["bus"] = json!({ "kind": "broker", "topics": { "sent": { "to": ["mail"], "partitions": 8 } } });
+            nodes["mail"] = json!({ "kind": "service", "handlers": { "any": [{ "work": work }] } });
+            (json!({ "publish": "sent", "to": "bus" }), 5)
+        }
+    };
+    for tier in (1..=dice.between(1, 3)).rev() {
+        let mean = dice.pick(&[2, 5, 20, 60]);
+        let work = dice.pick(&[
+            format!("{mean}ms"),
+            format!("exp({mean}ms)"),
+            format!("lognormal(p50={}us, p99={}ms)", mean * 800, mean * 4),
+        ]);
+        millis += mean + 1;
+        let (name, threads) = (
+            format!("tier{tier}"),
+            rate * millis / 10 / dice.between(30, 80) + 1,
+        );
+        nodes[&name] = json!({ "kind": "service", "concurrency": threads, "handlers": { "any": [{ "work": work }, call] } });
+        call = json!({ "call": name });
+    }
+    let workload = if dice.chance(0.3) {
+        json!({ "loop": "closed", "to": "tier1", "users": rate * (millis + 100) / 1000, "think_time": "exp(100ms)" })
+    } else {
+        json!({ "loop": "open", "to": "tier1", "rate": format!("{rate}/s") })
+    };
+    json!({
+        "v": 1, "duration": "14s", "warm_up": "1s", "nodes": nodes, "workload": { "users": workload },
+        "objectives": [{ "want": "availability >= 99%" }, { "want": "p99 <= 3s" }],
+    })
+}
+
+#[test]
+fn at_most_two_percent_of_healthy_designs_get_a_warning() {
+    let doubt = |seed| {
+        let run = summary(&healthy_design(seed), seed);
+        let passes = run.objectives.iter().all(|slo| slo.holds == Holds::Yes);
+        let warnings = warnings(&run);
+        (!passes || !warnings.is_empty())
+            .then(|| format!("{seed}: {warnings:?} {:?}", run.objectives))
+    };
+    let doubted: Vec<_> = (1..=200_u32).into_par_iter().filter_map(doubt).collect();
+    println!("{} of 200 designs: {doubted:#?}", doubted.len());
+    assert!(doubted.len() <= 4);
+}
+
+#[test]
+fn a_sampled_run_counts_every_request() {
+    let steps = json!([{ "work": "exp(5ms)" }, { "fail": { "500": "0.1%" } }]);
+    let mut scenario = service(&steps, "availability >= 99.99%");
+    scenario["requests"] = json!({ "search": { "share": 9 }, "order": { "share": 1 } });
+    scenario["workload"]["users"] = json!({ "loop": "open", "to": "app", "rate": "3000/s", "mix": { "requests": ["search", "order"] } });
+    scenario["objectives"] =
+        json!([{ "want": "availability >= 99.99%" }, { "want": "conservation" }]);
+    let document = labs::document(scenario);
+    let [full, sampled] = [None, Some(1000)].map(|sample| {
+        let run = experiment::run_sampled(&document, 1, sample);
+        run.expect("a valid scenario").summary
+    });
+    for id in [
+        "availability",
+        "availability of order",
+        "goodput",
+        "offered",
+        "worst_second",
+        "mean",
+    ] {
+        assert_eq!(value(&sampled, id), value(&full, id), "{id}");
+    }
+    for id in ["p50", "p99", "p999", "p99_success", "p99 of order"] {
+        let ratio = value(&sampled, id) / value(&full, id);
+        assert!((1.0..1.02).contains(&ratio), "{id}: {ratio}");
+    }
+    let (availability, verdict) = (&sampled.objectives[0], &sampled.objectives[1]);
+    assert_eq!(
+        (availability.holds, verdict.holds),
+        (Holds::No, Holds::Undecided)
+    );
+    assert!(verdict.says.contains("sampling"), "{}", verdict.says);
+}
+
+/// The only instance is down from 10 s on.
+fn incident(errors: &str, lasts: &str) -> Summary {
+    let mut scenario = service(
+        &json!([{ "fail": { "500": errors } }]),
+        "availability >= 90%",
+    );
+    scenario["faults"] =
+        json!([{ "fault": "crash", "target": "app", "at": "10s", "lasts": lasts }]);
+    summary(&scenario, 1)
+}
+
+#[test]
+fn an_incident_costs_the_time_for_which_everything_fails() {
+    // 90 % allows a tenth of a year: 3,153,600 s.
+    let clean = incident("0%", "5s");
+    assert!((value(&clean, "incident_cost") - 5.0).abs() < 0.03);
+    assert!((value(&clean, "incidents_per_year") / 630_720.0 - 1.0).abs() < 0.01);
+    // 5 % of the requests would have failed anyway, and such failures use half of the budget.
+    let noisy = incident("5%", "5s");
+    assert!((value(&noisy, "incident_cost") - 4.75).abs() < 0.3);
+    assert!((value(&noisy, "incidents_per_year") / 332_000.0 - 1.0).abs() < 0.3);
+    let lasting = incident("0%", "1h");
+    assert!((value(&lasting, "incident_cost") - 10.0).abs() < 0.03);
+    for (run, is_lower_bound) in [(clean, false), (lasting, true)] {
+        let note = run
+            .metric("incident_cost")
+            .and_then(|own| own.note.as_ref());
+        let note = note.expect("it states its assumption");
+        assert!(note.contains("lasts as long as simulated"), "{note}");
+        assert_eq!(note.contains("at least"), is_lower_bound, "{note}");
+    }
+}

@@ -1,0 +1,196 @@
+//! `nothing-lost` agrees with the final data of every store mode, after the faults have ended and in the middle of them.
+//!
+//! Users write each key once. Long after the faults, one auditor for each key reads it back.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use netsplit_core::evaluation;
+use netsplit_core::observer::Facts;
+use netsplit_core::recording::{ClientRequest, Recording};
+use netsplit_core::summary::Holds;
+use netsplit_core::vocabulary::Verb;
+use netsplit_tests::dice::Dice;
+use netsplit_tests::labs;
+use rayon::prelude::*;
+use serde_json::{Value, json};
+
+use super::Agreement;
+use super::design::{disruption, leader_burst, millis, push};
+
+/// Traffic stops and every fault has begun by then, in milliseconds.
+const TRAFFIC: u32 = 3000;
+/// The start of the audit.
+const AUDIT: u32 = 7000;
+
+const MODES: [&str; 11] = [
+    r#"{ "mode": "single" }"#,
+    r#"{ "mode": "single", "durability": "memory" }"#,
+    r#"{ "mode": "leader-follower", "heartbeat": "100ms", "timeout": "400ms", "lag": "300ms" }"#,
+    r#"{ "mode": "leader-follower", "heartbeat": "100ms", "timeout": "400ms", "acknowledge": "semi-sync" }"#,
+    r#"{ "mode": "leader-follower", "heartbeat": "100ms", "timeout": "400ms", "acknowledge": "sync", "fencing": true }"#,
+    r#"{ "mode": "raft" }"#,
+    r#"{ "mode": "multi-paxos" }"#,
+    r#"{ "mode": "paxos" }"#,
+    r#"{ "mode": "quorum", "write": 2, "read": 2 }"#,
+    r#"{ "mode": "quorum", "write": 1, "read": 2, "anti_entropy": "200ms" }"#,
+    r#"{ "mode": "multi-leader", "exchange": "200ms" }"#,
+];
+
+fn design(seed: u32) -> Value {
+    let mut dice = Dice::new(u64::from(seed));
+    let mode: Value = serde_json::from_str(MODES[seed as usize % MODES.len()]).expect("JSON");
+    let name = mode["mode"].as_str().expect("a mode");
+    let has_leader = ["leader-follower", "raft", "multi-paxos"].contains(&name);
+    let targets: &[&str] = match name {
+        "single" => &["db"],
+        _ if has_leader => &["db/1", "db/2", "db/3", "leader:db", "leader:db"],
+        _ => &["db/1", "db/2", "db/3"],
+    };
+    let is_database = has_leader && dice.chance(0.5);
+    let kind = if is_database { "database" } else { "store" };
+    let mut scenario = json!({
+        "v": 1, "warm_up": "0s", "cool_down": "0s", "faults": [],
+        "nodes": {
+            "db": { "kind": kind, "replication": mode, "fsync": "exp(10ms)" },
+            // The verdict covers an unreplicated or a Paxos store only beside a store such as this one.
+            "other": { "kind": "store", "replication": { "mode": "quorum" } },
+            "users": { "kind": "client" },
+        },
+        "network": { "latency": "exp(3ms)" },
+        "calls": { "users->db": { "timeout": "300ms" } },
+        "workload": { "users": {
+            "loop": "open", "to": "db", "rate": "0.001/s", "spike": { "rate": "20/s", "at": "0s", "lasts": millis(TRAFFIC) },
+            "mix": { "reads": "0%", "keys": 100_000 },
+        } },
+        "objectives": [{ "want": "nothing-lost" }],
+    });
+    let faults = &mut scenario["faults"];
+    for _ in 0..dice.between(1, 3) {
+        let target = dice.pick(targets);
+        push(faults, disruption(&mut dice, target, TRAFFIC - 100));
+    }
+    if has_leader && dice.chance(0.6) {
+        for fault in leader_burst(&mut dice, "leader:db") {
+            push(faults, fault);
+        }
+    }
+    if dice.chance(0.3) {
+        let (target, at) = (dice.pick(targets), millis(dice.between(1500, TRAFFIC - 50)));
+        let lost_host = json!({ "fault": "crash", "scope": "host", "target": target, "at": at });
+        push(faults, lost_host);
+    }
+    scenario
+}
+
+fn add_auditor(scenario: &mut Value, key: u32) {
+    let name = format!("auditor{key}");
+    scenario["nodes"][&name] = json!({ "kind": "client" });
+    scenario["calls"][format!("{name}->db")] =
+        json!({ "timeout": "300ms", "retry": { "attempts": 3 } });
+    scenario["workload"][name] = json!({
+        "loop": "open", "to": "db", "rate": "0.001/s", "arrivals": "constant",
+        "spike": { "rate": "3/s", "at": millis(AUDIT), "lasts": "1s" },
+        "mix": { "reads": "100%", "keys": 1, "first": key },
+    });
+}
+
+/// The recording of a run that ends at `end`, and its verdict.
+fn run(scenario: &Value, seed: u32, end: u32) -> (Recording, Holds) {
+    let mut scenario = scenario.clone();
+    scenario["duration"] = millis(end);
+    let document = labs::document(scenario);
+    let plan = labs::plan(&document).expect("a valid scenario");
+    let recording = labs::record(&document, seed);
+    let verdicts =
+        evaluation::check_only(&Facts::new(&plan, &recording), &|id| id == "nothing-lost");
+    (recording, verdicts[0].holds)
+}
+
+fn writes(recording: &Recording) -> impl Iterator<Item = &ClientRequest> {
+    let all = recording.operations.iter();
+    all.filter(|request| request.kind != Verb::Read)
+}
+
+fn compare(holds: Holds, [judged, audit]: [&Recording; 2], is_replicated: bool) -> Agreement {
+    let mut found = BTreeMap::<u32, BTreeSet<u32>>::new();
+    for request in &audit.operations {
+        let is_late = request.arrived.0 >= u64::from(AUDIT) * 1_000_000;
+        if request.kind == Verb::Read && request.is_success() && is_late {
+            found.entry(request.key).or_default().insert(request.value);
+        }
+    }
+    let (mut is_lost, mut is_unknown) = (false, false);
+    for write in writes(judged).filter(|write| write.is_success()) {
+        let is_only = writes(audit).filter(|other| other.key == write.key).count() == 1;
+        match found.get(&write.key) {
+            Some(values) if is_only => is_lost |= !values.contains(&write.value),
+            // A replicated store may have the data and no leader. Another that no auditor can read has lost its only host.
+            None if found.is_empty() && !is_replicated => is_lost = true,
+            Some(_) | None => is_unknown = true,
+        }
+    }
+    match (holds, is_lost) {
+        (Holds::Undecided, _) => Agreement::Inconclusive,
+        (_, false) if found.is_empty() => Agreement::Unverified,
+        (Holds::Yes, false) => Agreement::TruePass,
+        (Holds::Yes, true) => Agreement::FalsePass,
+        (Holds::No, true) => Agreement::TrueAlarm,
+        (Holds::No, false) if is_unknown => Agreement::Unverified,
+        (Holds::No, false) => Agreement::FalseAlarm,
+    }
+}
+
+/// Checks the design of a seed at the end of its traffic and once it is idle, and prints a reproduction if it fails.
+fn check(seed: u32) -> [Agreement; 2] {
+    let mut scenario = design(seed);
+    let (traffic, _) = run(&scenario, seed, TRAFFIC);
+    for write in writes(&traffic) {
+        add_auditor(&mut scenario, write.key);
+    }
+    let (audit, _) = run(&scenario, seed, AUDIT + 2000);
+    let is_replicated = scenario["nodes"]["db"]["replication"]["mode"] != "single";
+    [TRAFFIC, AUDIT].map(|end| {
+        let (judged, holds) = run(&scenario, seed, end);
+        let agreement = compare(holds, [&judged, &audit], is_replicated);
+        if matches!(agreement, Agreement::FalsePass | Agreement::FalseAlarm) {
+            println!("seed {seed}, {end} ms: {agreement:?}\n{}", design(seed));
+        }
+        agreement
+    })
+}
+
+#[test]
+fn durability_agrees_with_the_final_data_of_every_store_mode() {
+    let designs = netsplit_tests::seeds(3).max(3) * 2 * MODES.len() as u32;
+    let results: Vec<_> = (1..=designs).into_par_iter().flat_map_iter(check).collect();
+    let count = |wanted| results.iter().filter(|own| **own == wanted).count();
+    let [
+        passes,
+        alarms,
+        inconclusive,
+        unverified,
+        false_passes,
+        false_alarms,
+    ] = [
+        Agreement::TruePass,
+        Agreement::TrueAlarm,
+        Agreement::Inconclusive,
+        Agreement::Unverified,
+        Agreement::FalsePass,
+        Agreement::FalseAlarm,
+    ]
+    .map(count);
+    println!(
+        "{designs} designs: {passes} passes, {alarms} alarms, {inconclusive} inconclusive, {unverified} unverified"
+    );
+    assert_eq!((false_passes, false_alarms), (0, 0));
+    assert!(passes >= results.len() / 2, "too few designs end right");
+    assert!(alarms >= results.len() / 20, "too few designs end wrong");
+    assert!(inconclusive + unverified <= results.len() / 5);
+}
+
+/// The leader acknowledges a write that both followers have, and loses its host before its own fsync.
+#[test]
+fn a_write_that_only_the_followers_of_a_raft_leader_have_is_kept() {
+    assert_eq!(check(841), [Agreement::TruePass; 2]);
+}

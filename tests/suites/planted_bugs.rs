@@ -1,0 +1,166 @@
+//! Every safety verdict fails when its guarantee is broken.
+//!
+//! A lab's claim breaks most of them with a design mistake, and the suite `claims` checks that. No setting breaks the others, such as
+//! Raft's election safety, so their bugs are planted in the recording of a run that passes.
+
+use std::collections::BTreeSet;
+
+use netsplit_core::observer::Facts;
+use netsplit_core::recording::Recording;
+use netsplit_core::scenario::{self, Document};
+use netsplit_core::summary::Holds;
+use netsplit_core::vocabulary::{Observed, Verb};
+use netsplit_core::{evaluation, presets};
+use netsplit_tests::labs;
+use serde_json::json;
+
+/// A verdict, a lab with the value of its control `model` if that is not the default, and a bug.
+type Bug = (
+    &'static str,
+    &'static str,
+    Option<&'static str>,
+    fn(&mut Recording),
+);
+
+const BUGS: [Bug; 9] = [
+    ("election-safety", "raft-election", None, reuse_terms),
+    ("log-matching", "raft-election", None, corrupt_entries),
+    ("one-value", "paxos", None, reuse_slots),
+    ("one-shard-a-key", "partitioning", None, ignore_owners),
+    (
+        "bounded-staleness",
+        "consistency-spectrum",
+        Some("bounded staleness"),
+        forget_writes,
+    ),
+    (
+        "causal-reads",
+        "consistency-spectrum",
+        Some("causal"),
+        forget_writes,
+    ),
+    ("breaker-legal", "circuit-breaker", None, skip_opening),
+    ("conservation", "start", None, |run| {
+        run.operations[0].endings = 2;
+    }),
+    ("littles-law", "start", None, |run| run.nodes[0].area += 1),
+];
+
+/// Verdicts that a lab's design breaks, although it has no such claim.
+const MISTAKES: [(&str, &str); 2] = [
+    ("no-event-twice", "out-of-order-events"),
+    ("events-in-order", "out-of-order-events"),
+];
+
+/// The suite `pairs` breaks the first. The others are liveness properties.
+const EXEMPT: [&str; 4] = [
+    "both-or-neither",
+    "complete",
+    "converges",
+    "projections-whole",
+];
+
+fn reuse_terms(run: &mut Recording) {
+    for seen in &mut run.observations {
+        if let Observed::Became { term, .. } = &mut seen.what {
+            *term = 1;
+        }
+    }
+}
+
+fn corrupt_entries(run: &mut Recording) {
+    for seen in &mut run.observations {
+        if let Observed::Appended { key, .. } = &mut seen.what {
+            *key += seen.process;
+        }
+    }
+}
+
+fn reuse_slots(run: &mut Recording) {
+    for seen in &mut run.observations {
+        if let Observed::Decree { decree, .. } = &mut seen.what {
+            *decree = (*decree).min(1);
+        }
+    }
+}
+
+/// Every shard accepts writes to one key.
+fn ignore_owners(run: &mut Recording) {
+    for call in &mut run.store_calls {
+        call.key = 0;
+    }
+}
+
+/// In the second half of the run, reads return the initial value.
+fn forget_writes(run: &mut Recording) {
+    let middle = run.end.0 / 2;
+    for call in &mut run.store_calls {
+        if call.kind == Verb::Read && call.invoked.0 > middle {
+            call.value = 0;
+        }
+    }
+    for request in &mut run.operations {
+        if request.kind == Verb::Read && request.arrived.0 > middle {
+            request.value = 0;
+        }
+    }
+}
+
+fn skip_opening(run: &mut Recording) {
+    let mut all = run.observations.iter();
+    let first = all.position(|seen| matches!(seen.what, Observed::Breaker { .. }));
+    run.observations.remove(first.expect("the breaker opens"));
+}
+
+fn lab_with_slo(lab: &str, verdict: &str) -> Document {
+    let mut document = presets::named(lab).expect("a lab").document();
+    let slos = json!([{ "want": verdict }]);
+    document.set("objectives", slos).expect("a path");
+    document
+}
+
+fn check(document: &Document, recording: &Recording, verdict: &str) -> Holds {
+    let plan = labs::plan(document).expect("a lab");
+    evaluation::check_only(&Facts::new(&plan, recording), &|id| id == verdict)[0].holds
+}
+
+#[test]
+fn a_planted_bug_fails_its_verdict() {
+    let mut missed = Vec::new();
+    for (verdict, lab, model, plant) in BUGS {
+        let mut document = lab_with_slo(lab, verdict);
+        if let Some(model) = model {
+            scenario::apply(&mut document, "model", model).expect("a control");
+        }
+        let mut recording = labs::record(&document, 1);
+        let before = check(&document, &recording, verdict);
+        plant(&mut recording);
+        let outcomes = [before, check(&document, &recording, verdict)];
+        missed.extend((outcomes != [Holds::Yes, Holds::No]).then_some((verdict, outcomes)));
+    }
+    assert!(missed.is_empty(), "{missed:?}");
+    for (verdict, lab) in MISTAKES {
+        let document = lab_with_slo(lab, verdict);
+        let recording = labs::record(&document, 1);
+        assert_eq!(
+            check(&document, &recording, verdict),
+            Holds::No,
+            "{verdict}"
+        );
+    }
+}
+
+#[test]
+fn every_verdict_has_a_bug_that_fails_it() {
+    let mut untested: BTreeSet<_> = evaluation::verdicts().map(|verdict| verdict.id).collect();
+    let planted = BUGS.iter().map(|bug| bug.0);
+    for verdict in planted.chain(MISTAKES.map(|own| own.0)).chain(EXEMPT) {
+        assert!(untested.remove(verdict), "{verdict} is no verdict");
+    }
+    for lab in presets::all() {
+        for claim in &lab.document().scenario().expect("a lab").claims {
+            untested.remove(claim.violates.as_deref().unwrap_or_default());
+        }
+    }
+    assert!(untested.is_empty(), "{untested:?}");
+}
