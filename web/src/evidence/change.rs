@@ -2,8 +2,7 @@
 
 use gloo_timers::callback::Timeout;
 use netsplit_analysis::internal::Change;
-use netsplit_base::summary::Holds;
-use netsplit_session::internal::{Comparison, checks};
+use netsplit_session::internal::{Check, Comparison, checks};
 use yew::prelude::*;
 
 use crate::store::{Baseline, Handle, State};
@@ -78,11 +77,10 @@ pub(crate) fn draw(state: &State, otherwise: Html) -> Html {
         || state.queued_value().is_some();
     let change = explanation(state);
     let passes = || {
-        state.summary.iter().all(|summary| {
-            checks(summary)
-                .iter()
-                .all(|check| check.holds == Holds::Yes)
-        })
+        state
+            .summary
+            .iter()
+            .all(|summary| checks(summary).iter().all(Check::is_plain_pass))
     };
     let tone = match change.as_ref().map(|change| change.is_better) {
         Some(Some(true)) if passes() => "is-better",
