@@ -18,8 +18,8 @@ use serde::{Deserialize, Serialize};
 use super::Spent;
 pub use profile::{Profile, Profiler};
 
-/// The metrics that are explained after the focused ones, and before all others.
-const GENERAL: [&str; 4] = ["availability", "p50", "p99", "mean"];
+/// The metrics that are explained after the focused ones, and before all others. The mean leads the latencies, because it covers every request.
+const GENERAL: [&str; 4] = ["availability", "mean", "p99", "p50"];
 
 /// A smaller relative change of a metric is noise, or too small to have a single cause.
 const NOTICEABLE: f64 = 0.05;
