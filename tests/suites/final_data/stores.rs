@@ -8,7 +8,7 @@ use netsplit_core::evaluation;
 use netsplit_core::observer::Facts;
 use netsplit_core::recording::{ClientRequest, Recording};
 use netsplit_core::summary::Holds;
-use netsplit_core::vocabulary::Verb;
+use netsplit_core::vocabulary::{Observed, ReplicaRole, Verb};
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use rayon::prelude::*;
@@ -111,7 +111,24 @@ fn writes(recording: &Recording) -> impl Iterator<Item = &ClientRequest> {
     all.filter(|request| request.kind != Verb::Read)
 }
 
-fn compare(holds: Holds, [judged, audit]: [&Recording; 2], is_replicated: bool) -> Agreement {
+/// True if a failover monitor promotes a replica after the judged run has ended. That may be a deposed leader with its lost writes.
+fn may_revive(judged: &Recording, audit: &Recording) -> bool {
+    let mut later = audit
+        .observations
+        .iter()
+        .filter(|seen| seen.at > judged.end);
+    later.any(|seen| {
+        matches!(
+            seen.what,
+            Observed::Became {
+                role: ReplicaRole::Leader,
+                ..
+            }
+        )
+    })
+}
+
+fn compare(holds: Holds, [judged, audit]: [&Recording; 2], mode: &Value) -> Agreement {
     let mut found = BTreeMap::<u32, BTreeSet<u32>>::new();
     for request in &audit.operations {
         let is_late = request.arrived.0 >= u64::from(AUDIT) * 1_000_000;
@@ -125,7 +142,7 @@ fn compare(holds: Holds, [judged, audit]: [&Recording; 2], is_replicated: bool) 
         match found.get(&write.key) {
             Some(values) if is_only => is_lost |= !values.contains(&write.value),
             // A replicated store may have the data and no leader. Another that no auditor can read has lost its only host.
-            None if found.is_empty() && !is_replicated => is_lost = true,
+            None if found.is_empty() && mode == "single" => is_lost = true,
             Some(_) | None => is_unknown = true,
         }
     }
@@ -135,7 +152,11 @@ fn compare(holds: Holds, [judged, audit]: [&Recording; 2], is_replicated: bool) 
         (Holds::Yes, false) => Agreement::TruePass,
         (Holds::Yes, true) => Agreement::FalsePass,
         (Holds::No, true) => Agreement::TrueAlarm,
-        (Holds::No, false) if is_unknown => Agreement::Unverified,
+        (Holds::No, false)
+            if is_unknown || mode == "leader-follower" && may_revive(judged, audit) =>
+        {
+            Agreement::Unverified
+        }
         (Holds::No, false) => Agreement::FalseAlarm,
     }
 }
@@ -148,10 +169,10 @@ fn check(seed: u32) -> [Agreement; 2] {
         add_auditor(&mut scenario, write.key);
     }
     let (audit, _) = run(&scenario, seed, AUDIT + 2000);
-    let is_replicated = scenario["nodes"]["db"]["replication"]["mode"] != "single";
+    let mode = &scenario["nodes"]["db"]["replication"]["mode"];
     [TRAFFIC, AUDIT].map(|end| {
         let (judged, holds) = run(&scenario, seed, end);
-        let agreement = compare(holds, [&judged, &audit], is_replicated);
+        let agreement = compare(holds, [&judged, &audit], mode);
         if matches!(agreement, Agreement::FalsePass | Agreement::FalseAlarm) {
             println!("seed {seed}, {end} ms: {agreement:?}\n{}", design(seed));
         }
@@ -193,4 +214,14 @@ fn durability_agrees_with_the_final_data_of_every_store_mode() {
 #[test]
 fn a_write_that_only_the_followers_of_a_raft_leader_have_is_kept() {
     assert_eq!(check(841), [Agreement::TruePass; 2]);
+}
+
+#[test]
+fn a_write_whose_reply_never_arrived_is_not_lost() {
+    assert_eq!(check(1750), [Agreement::TruePass; 2]);
+}
+
+#[test]
+fn the_audit_cannot_judge_a_loss_that_a_later_failover_undoes() {
+    assert_eq!(check(1927)[0], Agreement::Unverified);
 }

@@ -1,5 +1,6 @@
 //! Lost acknowledged writes. Each pattern that can lose writes supplies its own detector.
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::summary::{Better, Evidence};
 use netsplit_base::topology::NodeShape;
@@ -77,8 +78,13 @@ fn on_lost_hosts(facts: &Facts<'_>) -> usize {
 
 /// Writes that an unreplicated store or database acknowledged before the fsync, and lost in a crash.
 fn unsynced(facts: &Facts<'_>) -> Vec<Loss> {
-    let seen = unreplicated(facts.plan).flat_map(|(_, node)| facts.observations_of(node));
-    let losses = seen.filter_map(|seen| {
+    unreplicated(facts.plan)
+        .flat_map(|(index, node)| unsynced_at(facts, index, node))
+        .collect()
+}
+
+fn unsynced_at(facts: &Facts<'_>, index: usize, node: &NodeShape) -> Vec<Loss> {
+    let losses = facts.observations_of(node).filter_map(|seen| {
         let (key, value) = match seen.what {
             Observed::Lost { key, value } => (key, value),
             Observed::Transaction {
@@ -97,7 +103,22 @@ fn unsynced(facts: &Facts<'_>) -> Vec<Loss> {
             value,
         })
     });
-    losses.collect()
+    let mut losses: Vec<_> = losses.collect();
+    if losses.is_empty() {
+        return losses;
+    }
+    // A reply that a crash or a timeout has cut off acknowledges nothing.
+    let mut is_acknowledged = SortedMap::<_, bool>::new();
+    for call in facts
+        .calls_of(index)
+        .into_iter()
+        .filter(|call| call.kind.mutates())
+    {
+        *is_acknowledged.entry((call.value, call.key)).or_default() |=
+            call.outcome == Some(Outcome::Success);
+    }
+    losses.retain(|loss| is_acknowledged.get(&(loss.value, loss.key)) != Some(&false));
+    losses
 }
 
 /// Number of writes that a store confirmed, or that a client saw succeed (a write-behind cache confirms before any store).
