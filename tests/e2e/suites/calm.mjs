@@ -1,8 +1,9 @@
 // The calm view, as a newcomer meets it.
 
 import assert from "node:assert/strict";
+import { deflateRawSync } from "node:zlib";
 import { firefoxCannot } from "../harness.mjs";
-import { BUTTON, afterRun, button, control, cursor, dialog, metrics, openGallery, settled, shared, shows, slider, typed, violations } from "../page.mjs";
+import { BUTTON, afterRun, button, control, cursor, dialog, metrics, openGallery, settled, shared, shows, slider, small, typed, violations } from "../page.mjs";
 import { SCREENS } from "../steps.mjs";
 
 const sentence = (page) => page.locator(".because");
@@ -78,6 +79,15 @@ export const tests = {
     assert.equal(await latency.locator(".c-passes").count(), 0, "the crash fails the SLO at every latency");
     await afterRun(page, () => slider(page, "attempts").press("ArrowRight"));
     for (const part of [".c-ghost", ".c-passes", ".c-fails"]) await latency.locator(part).first().waitFor({ state: "attached" });
+  },
+
+  "a pass on too few requests is amber, and says why": async (world) => {
+    const scenario = { ...small(), slos: [{ want: "availability >= 99.99%" }] };
+    const page = await world.open(`?t=1s#s1=${deflateRawSync(JSON.stringify(scenario)).toString("base64url")}`);
+    await page.locator(".c-inconclusive").filter({ hasText: "passed with a warning" }).click();
+    assert.match(await page.locator(".c-checks .caution").innerText(), /requests/);
+    await button(page, "Explore").click();
+    await page.locator(".badge.warn").filter({ hasText: "passed with a warning" }).waitFor();
   },
 
   "only a pause puts the time into a link, which then gives a still": async (world) => {

@@ -1,5 +1,6 @@
 //! Connects an embed to `<netsplit-lab>`: attribute changes come in, and results go out.
 
+use netsplit_base::internal::slo_warnings;
 use netsplit_base::summary::Summary;
 use netsplit_base::time::Span;
 use netsplit_model::link::{RESERVED_NAMES, VIEW_NAMES};
@@ -57,7 +58,7 @@ fn action(name: String, text: String) -> Option<Action> {
 /// The `detail` of the `result` event.
 fn result(state: &State, summary: &Summary) -> Value {
     let mut result = Value::Null;
-    for key in ["metrics", "verdicts", "objectives", "controls"] {
+    for key in ["metrics", "verdicts", "objectives", "warnings", "controls"] {
         result[key] = Value::Object(serde_json::Map::new());
     }
     for metric in &summary.metrics {
@@ -71,6 +72,7 @@ fn result(state: &State, summary: &Summary) -> Value {
     }
     for slo in &summary.objectives {
         result["objectives"][slo.want.as_str()] = outcome_word(slo.holds).into();
+        result["warnings"][slo.want.as_str()] = slo_warnings(summary, &slo.want).collect();
     }
     for control in all_controls(state.design()) {
         result["controls"][control.name.as_str()] = control.text.as_str().into();
