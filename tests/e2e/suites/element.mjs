@@ -9,7 +9,7 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { deflateRawSync } from "node:zlib";
 import { FULL, PREFIX, RELEASE, SITE } from "../harness.mjs";
-import { BUTTON, button, cursor, cursor, metrics, small, violations } from "../page.mjs";
+import { BUTTON, button, cursor, metrics, small, violations } from "../page.mjs";
 
 /** @typedef {import("../harness.mjs").World} World */
 /** @typedef {import("playwright-core").Page} Page */

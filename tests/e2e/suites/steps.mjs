@@ -47,7 +47,7 @@ export const tests = {
     await page.waitForURL(/step=3/);
     const copied = `${page.url()}&t=13s`;
     // One undoes the step's move, and one the step.
-    for (const _ of [1, 2]) await button(page, BUTTON.undo).click().then(() => settled(page));
+    for (let undone = 0; undone < 2; undone += 1) await button(page, BUTTON.undo).click().then(() => settled(page));
     await atStep(page, 2);
     assert.deepEqual(await metrics(page), second);
     await page.goto(copied);
