@@ -61,9 +61,12 @@ impl<'a> Samples<'a> {
                     (below.last(), above, "from"),
                     (above.first(), below, "up to"),
                 ];
+                // Beside a position that has not been run, the cliff may be elsewhere.
+                let is_edge =
+                    |other: &(u32, &str, &Point)| other.0.abs_diff(position) == 1 && !fails(other);
                 for (_, beyond, extent) in sides
                     .into_iter()
-                    .filter(|(neighbour, ..)| neighbour.is_some_and(|other| !fails(other)))
+                    .filter(|(neighbour, ..)| neighbour.is_some_and(is_edge))
                 {
                     let is_lasting = !beyond.is_empty() && beyond.iter().all(fails);
                     all.push(Cliff {
@@ -229,6 +232,7 @@ mod tests {
         assert_eq!(noted("xx...", "", 4).unwrap(), "SLO fails up to 2");
         assert_eq!(noted(".x.xx", "", 0).unwrap(), "SLO fails at 2");
         assert_eq!(noted(".x.xx", "", 4).unwrap(), "SLO fails from 4");
+        assert_eq!(noted(".??xx", "", 0), None);
         assert_eq!(noted("xxxxx", "", 0).unwrap(), "Fails at every value");
         assert_eq!(
             [noted("x?x?x", "", 0), noted(".....", "..xxx", 0)],
