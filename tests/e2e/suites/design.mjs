@@ -9,7 +9,7 @@ const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile:
 const editor = (page) => page.getByRole("region", { name: "Edit the design" });
 const node = (page, name) => page.locator(`[data-node="${name}"]`);
 const add = (page, title) => editor(page).getByRole("button", { name: title, exact: true });
-const told = (page) => editor(page).getByRole("status").and(page.locator("ul"));
+const told = (page) => editor(page).getByRole("status").and(page.locator(":not(.because)"));
 
 /** All calls of the diagram. */
 const calls = (page) =>

@@ -133,7 +133,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
 fn use_step(state: &Handle, client: SessionClient) -> Callback<bool> {
     let (moment, state) = ((state.runs.shown, state.playback.cursor), state.clone());
     use_callback(moment, move |forward, _| {
-        requests::step(&state, &client, forward)
+        requests::step(&state, &client, forward);
     })
 }
 

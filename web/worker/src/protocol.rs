@@ -1,6 +1,6 @@
 //! The messages between the page and every worker.
 //!
-//! The page first sends the [program](super::program), then requests. Each message of a worker has one of these fields:
+//! The page first sends the program, then requests. Each message of a worker has one of these fields:
 //!
 //! | field | meaning |
 //! |---|---|

@@ -1,4 +1,4 @@
-//! The worker's end of the [protocol](super::protocol).
+//! The worker's end of the protocol.
 
 use js_sys::Array;
 use serde::Serialize;

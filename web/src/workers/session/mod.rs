@@ -1,5 +1,5 @@
 //! The client of the simulation worker, which it restarts after a failure. A run cancels the one before it; all other requests take
-//! turns in their [`Lane`]. Without a worker, scenario changes are applied on the main thread so that none is lost.
+//! turns in their lane. Without a worker, scenario changes are applied on the main thread so that none is lost.
 
 mod codec;
 mod lane;

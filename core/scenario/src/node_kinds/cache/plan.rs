@@ -21,7 +21,7 @@ pub struct Settings {
     pub cache: CacheSettings,
     /// Time that writes wait for the store, if they are written behind.
     pub delay: Option<Span>,
-    /// The keys that the instances start with, see [`Cache::warm_keys`].
+    /// The keys that the instances start with, see `Cache::warm_keys`.
     pub warm: Arc<[Vec<u32>]>,
 }
 
