@@ -31,6 +31,8 @@ fn an_address_that_was_written_is_read_again() {
 
 #[wasm_bindgen_test]
 async fn the_page_shows_the_title_of_its_lab() {
+    // The bare address would open the home page, which has a title of its own.
+    address::replace("?lab=start");
     let place = browser::document().create_element("div").expect("a div");
     place.set_id("app");
     let body = browser::document().body().expect("a body");

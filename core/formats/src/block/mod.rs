@@ -4,7 +4,7 @@
 //! [`Block::resolve`] gives a link that the page opens. The steps of the block become the `story.tries` of the link's scenario.
 //!
 //! ```
-//! use netsplit_interop::block::Block;
+//! use netsplit_formats::block::Block;
 //!
 //! let block = Block::parse("lab: start\nset: { attempts: 2 }").unwrap();
 //! let resolved = block.resolve(netsplit_model::presets::first().text).unwrap();

@@ -13,7 +13,7 @@ use super::{Refusal, yaml};
 ///
 /// ```
 /// let yaml = "v: 1\nnodes:\n  users: { kind: client }\n  db: { kind: shop }\nworkload: {}\n";
-/// let issues = netsplit_interop::input::scenario(yaml).unwrap_err();
+/// let issues = netsplit_formats::input::scenario(yaml).unwrap_err();
 /// assert!(issues.to_string().contains("(line 4, column 9)"));
 /// ```
 ///

@@ -29,7 +29,7 @@ use syntax::Source;
 /// surrounding style. A removed entry takes only the comments on its own lines with it. A YAML alias stays while it has the right value.
 ///
 /// ```
-/// use netsplit_interop::input::{scenario, update_source};
+/// use netsplit_formats::input::{scenario, update_source};
 ///
 /// let text = "v: 1\nduration: '5s' # keep it short\nnodes: {}\nworkload: {}\n";
 /// let mut document = scenario(text).unwrap();
