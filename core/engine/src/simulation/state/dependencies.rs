@@ -14,7 +14,7 @@
 //! Sources: Terry et al. 1994, "Session guarantees for weakly consistent replicated data", section 4 (read sets and write sets); Lloyd et al.
 //! 2011, "Don't settle for eventual", section 4.2 (the context of a client).
 
-use netsplit_base::internal::SortedMap;
+use std::collections::BTreeMap;
 
 use crate::vocabulary::written_by;
 
@@ -31,17 +31,17 @@ fn context((client, user): User) -> User {
 /// Increasing versions of a key, each paired with the latest request that had started when it was seen.
 type History = Vec<(u32, u64)>;
 
-/// The dependencies of the writes of all users.
+/// The dependencies of the writes of all users. Its maps grow with the run and take random inserts, so they are B-trees.
 #[derive(Default)]
 pub(super) struct Dependencies {
     /// The user of each request.
-    users: SortedMap<u32, User>,
+    users: BTreeMap<u32, User>,
     /// By user, key and store.
-    histories: SortedMap<(User, u32, u16), History>,
+    histories: BTreeMap<(User, u32, u16), History>,
     /// By reader and author: the request of the newest write that was read, or on which one that was read depends.
-    read: SortedMap<User, SortedMap<User, u32>>,
+    read: BTreeMap<User, BTreeMap<User, u32>>,
     /// By reader: each new dependency, paired with the latest request that had started when it was read.
-    news: SortedMap<User, Vec<(u32, u32)>>,
+    news: BTreeMap<User, Vec<(u32, u32)>>,
 }
 
 impl Dependencies {
