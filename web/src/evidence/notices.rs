@@ -1,5 +1,6 @@
 //! Notices about the run, and the reasons why a scenario is invalid.
 
+use netsplit_base::internal::other_notices;
 use yew::prelude::*;
 
 use crate::store::State;
@@ -50,7 +51,11 @@ pub(crate) fn notices(state: &State) -> Html {
     let Some(summary) = &state.summary else {
         return Html::default();
     };
-    let text: Vec<_> = summary.truncated.iter().chain(&summary.notices).collect();
+    let text: Vec<_> = summary
+        .truncated
+        .iter()
+        .chain(other_notices(summary))
+        .collect();
     if text.is_empty() {
         return Html::default();
     }
