@@ -90,7 +90,7 @@ fn check_warnings(name: &str, summary: &Summary, tries: &[Try]) {
     }
 }
 
-/// Takes the two labs whose SLOs are closest to their cures, or all labs under `--full`.
+/// Takes the two labs whose cures meet their SLOs with the least margin, or all labs under `--full`.
 #[test]
 fn a_cure_passes_on_19_of_20_seeds() {
     let mut all = crate::claims::labs();

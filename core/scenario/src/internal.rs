@@ -2,6 +2,7 @@
 
 pub use crate::challenge::Locks;
 pub use crate::editing::{apply, change, changed};
+pub use crate::evaluation::accounting::is_accounting;
 pub use crate::evaluation::incident::{Incident, may_cost_more};
 pub use crate::evaluation::warnings::{Caveats, RunCaveats, pooled_warnings};
 pub use crate::planner::fault_label::NOT_STARTED;

@@ -63,7 +63,7 @@ pub struct RequestTotals {
     pub latencies: Vec<LatencySet>,
     /// The measurement window, second by second.
     pub seconds: Vec<Second>,
-    /// The baseline.
+    /// Stands in for the fault-free run.
     pub before_faults: BeforeFaults,
     /// How long closed-loop users waited for each request, after the warm-up and until the end of the run at most.
     pub closed_loop: LatencySet,
@@ -72,7 +72,7 @@ pub struct RequestTotals {
 }
 
 impl RequestTotals {
-    /// The totals of a run.
+    /// Adds up the recorded requests, unless a sampled run has already done so.
     pub fn of(facts: &Facts<'_>) -> Self {
         let recording = facts.recording;
         if let Some(totals) = &recording.unfinished.totals {

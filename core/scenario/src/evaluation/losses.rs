@@ -9,6 +9,7 @@ use netsplit_engine::observer::{
     Derived, Facts, Judgement, Loss, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
 };
 use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::{Observed, Outcome, TransactionChange, written_by};
 
 use crate::node_kinds::unconfirmed_flushes;
@@ -71,9 +72,7 @@ fn on_lost_hosts(facts: &Facts<'_>) -> usize {
     let stores = unreplicated(facts.plan);
     let down = stores.filter(|(_, node)| facts.recording.unfinished.is_unready(node.first));
     let calls = down.flat_map(|(index, _)| facts.calls_of(index));
-    calls
-        .filter(|call| call.kind.mutates() && call.outcome == Some(Outcome::Success))
-        .count()
+    calls.filter(|call| is_acknowledged_write(call)).count()
 }
 
 /// Writes that an unreplicated store or database acknowledged before the fsync, and lost in a crash.
@@ -122,6 +121,11 @@ fn unsynced_at(facts: &Facts<'_>, index: usize, node: &NodeShape) -> Vec<Loss> {
 }
 
 /// Number of writes that a store confirmed, or that a client saw succeed (a write-behind cache confirms before any store).
+/// True for a write that the store has reported as successful.
+pub(crate) fn is_acknowledged_write(call: &StoreCall) -> bool {
+    call.kind.mutates() && call.outcome == Some(Outcome::Success)
+}
+
 fn confirmed_writes(facts: &Facts<'_>) -> usize {
     let calls = facts.recording.store_calls.iter();
     let calls = calls.map(|call| (call.kind, call.outcome));

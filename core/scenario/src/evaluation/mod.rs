@@ -11,7 +11,7 @@ mod effects;
 mod forgery;
 mod health;
 pub(crate) mod incident;
-mod losses;
+pub(crate) mod losses;
 mod missed_faults;
 mod processes;
 mod proportion;
@@ -52,7 +52,7 @@ const REQUESTS: &[Observer] = &[
 /// Observers of prices and replica counts.
 const PRICES: &[Observer] = &[cost::COST, deployments::DEPLOYMENTS];
 
-/// Observers that work on a sampled run.
+/// Observers of request totals and prices, which sampling leaves exact.
 const OF_SAMPLES: [&[Observer]; 2] = [REQUESTS, PRICES];
 
 /// Every observer (a set of metric, check and chart definitions), in groups and in display order.

@@ -2,9 +2,7 @@
 
 use netsplit_base::internal::slo_warnings;
 use netsplit_base::summary::{Evidence, Holds, Summary};
-
-/// Verdicts that test the simulator, not the design.
-const SELF_CHECKS: [&str; 2] = ["conservation", "littles-law"];
+use netsplit_model::internal::is_accounting;
 
 /// An SLO or a verdict.
 #[derive(Clone, Debug)]
@@ -54,7 +52,7 @@ pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
         }
     }
     all.retain(|check| {
-        !SELF_CHECKS.contains(&check.id)
+        !is_accounting(check.id)
             || check.holds == Holds::No
             || check.is_slo && check.holds == Holds::Undecided
     });

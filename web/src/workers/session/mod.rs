@@ -140,7 +140,7 @@ impl SessionClient {
         state.watch();
     }
 
-    /// Tells the worker what to expect. With the number of a run, each change in the hint yields a point of a curve.
+    /// Sends the worker a prefetch hint. With the number of a run, each change in the hint yields a point of a curve.
     pub fn hint(&self, hint: &Hint, curves_of: Option<u32>) {
         self.0.borrow().send(&Input::Hint(hint, curves_of));
     }

@@ -27,6 +27,6 @@ pub(super) const ACCOUNTING: Observer = Observer {
 };
 
 /// True for a check of the simulator rather than of the design.
-pub(super) fn is_accounting(id: &str) -> bool {
+pub fn is_accounting(id: &str) -> bool {
     ACCOUNTING.verdicts.iter().any(|verdict| verdict.id == id)
 }

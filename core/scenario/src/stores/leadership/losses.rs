@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use crate::evaluation::losses::is_acknowledged_write;
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::summary::Holds;
 use netsplit_base::topology::NodeShape;
@@ -10,7 +11,7 @@ use netsplit_engine::internal::stored_commits;
 use netsplit_engine::observer::{Derived, Facts, Judgement, Loss};
 use netsplit_engine::protocols::LogEntry;
 use netsplit_engine::recording::{Observation, StoreCall};
-use netsplit_engine::vocabulary::{Observed, Outcome, ReplicaRole, TransactionChange};
+use netsplit_engine::vocabulary::{Observed, ReplicaRole, TransactionChange};
 
 use super::ReplicaLogs;
 
@@ -137,7 +138,7 @@ fn node_of(facts: &Facts<'_>, store: &NodeShape) -> u16 {
 
 fn confirmed<'a>(facts: &Facts<'a>, store: &NodeShape) -> Vec<&'a StoreCall> {
     let mut calls = facts.calls_of(node_of(facts, store).into());
-    calls.retain(|call| call.kind.mutates() && call.outcome == Some(Outcome::Success));
+    calls.retain(|call| is_acknowledged_write(call));
     calls
 }
 

@@ -6,6 +6,7 @@ mod table;
 mod updates;
 mod writes;
 
+use crate::evaluation::losses::is_acknowledged_write;
 use netsplit_base::internal::SortedSet;
 use netsplit_base::sort;
 use netsplit_base::summary::{Better, Line};
@@ -17,7 +18,6 @@ use netsplit_engine::observer::{
     VerdictDefinition, no_note, quantiles, share,
 };
 use netsplit_engine::plan::Plan;
-use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::replication::multi_leader::{Data, MultiLeaderSettings};
 
 use updates::Undone;
@@ -274,9 +274,7 @@ fn lost(facts: &Facts<'_>, store: &Writes) -> Vec<Loss> {
 fn confirmed_values(facts: &Facts<'_>, store: &Writes) -> Vec<u32> {
     let node = facts.plan.shape.processes[store.first as usize].node;
     let calls = facts.calls_of(node as usize);
-    let confirmed = calls
-        .iter()
-        .filter(|call| call.kind.mutates() && call.outcome == Some(Outcome::Success));
+    let confirmed = calls.iter().filter(|call| is_acknowledged_write(call));
     let mut confirmed: Vec<_> = confirmed.map(|call| call.value).collect();
     sort::ascending(&mut confirmed);
     confirmed

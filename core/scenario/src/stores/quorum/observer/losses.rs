@@ -3,12 +3,12 @@
 //! A later or concurrent write may replace a write. Under clock skew, last-write-wins can instead keep an earlier write, and discard the
 //! new one although it is acknowledged.
 
+use crate::evaluation::losses::is_acknowledged_write;
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::observer::{Facts, Loss};
 use netsplit_engine::recording::StoreCall;
-use netsplit_engine::vocabulary::Outcome;
 
 use super::stores;
 use super::under_replicated::{Version, stored_version};
@@ -17,7 +17,7 @@ use super::under_replicated::{Version, stored_version};
 fn acknowledged<'a>(facts: &Facts<'a>, store: &NodeShape) -> SortedMap<(u32, u32), &'a StoreCall> {
     let node = facts.plan.shape.processes[store.first as usize].node;
     let calls = facts.calls_of(node.into()).into_iter();
-    let writes = calls.filter(|call| call.kind.mutates() && call.outcome == Some(Outcome::Success));
+    let writes = calls.filter(|call| is_acknowledged_write(call));
     writes.map(|call| ((call.key, call.value), call)).collect()
 }
 
