@@ -9,11 +9,10 @@ use netsplit_engine::observer::{
     Derived, Facts, Judgement, Loss, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
 };
 use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::{Observed, Outcome, TransactionChange, written_by};
 
 use crate::node_kinds::unconfirmed_flushes;
-use crate::stores::stranded_writes;
+use crate::stores::{is_acknowledged_write, stranded_writes};
 
 /// The observer of lost writes, for all patterns.
 pub(super) const LOSSES: Observer = Observer {
@@ -118,12 +117,6 @@ fn unsynced_at(facts: &Facts<'_>, index: usize, node: &NodeShape) -> Vec<Loss> {
     }
     losses.retain(|loss| is_acknowledged.get(&(loss.value, loss.key)) != Some(&false));
     losses
-}
-
-/// Number of writes that a store confirmed, or that a client saw succeed (a write-behind cache confirms before any store).
-/// True for a write that the store has reported as successful.
-pub(crate) fn is_acknowledged_write(call: &StoreCall) -> bool {
-    call.kind.mutates() && call.outcome == Some(Outcome::Success)
 }
 
 fn confirmed_writes(facts: &Facts<'_>) -> usize {

@@ -11,7 +11,7 @@ mod effects;
 mod forgery;
 mod health;
 pub(crate) mod incident;
-pub(crate) mod losses;
+mod losses;
 mod missed_faults;
 mod processes;
 mod proportion;

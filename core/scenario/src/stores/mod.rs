@@ -23,10 +23,18 @@ pub(crate) use single::keys::Keys;
 pub(crate) use single::params::{Durability, Idempotency};
 
 use netsplit_engine::observer::{Facts, Observer};
+use netsplit_engine::recording::StoreCall;
+use netsplit_engine::vocabulary::Outcome;
 use serde_json::json;
 
 use crate::node_kinds::contract::{Promise, Weakness};
 use crate::scenario::Replication;
+
+/// Number of writes that a store confirmed, or that a client saw succeed (a write-behind cache confirms before any store).
+/// True for a write that the store has reported as successful.
+pub(crate) fn is_acknowledged_write(call: &StoreCall) -> bool {
+    call.kind.mutates() && call.outcome == Some(Outcome::Success)
+}
 
 /// The observers (metric, check and chart definitions) of all replication modes.
 pub const OBSERVERS: &[Observer] = &[

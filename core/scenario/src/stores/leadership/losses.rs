@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use crate::evaluation::losses::is_acknowledged_write;
+use crate::stores::is_acknowledged_write;
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::summary::Holds;
 use netsplit_base::topology::NodeShape;

@@ -6,7 +6,7 @@ mod table;
 mod updates;
 mod writes;
 
-use crate::evaluation::losses::is_acknowledged_write;
+use crate::stores::is_acknowledged_write;
 use netsplit_base::internal::SortedSet;
 use netsplit_base::sort;
 use netsplit_base::summary::{Better, Line};

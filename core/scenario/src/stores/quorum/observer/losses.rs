@@ -3,7 +3,7 @@
 //! A later or concurrent write may replace a write. Under clock skew, last-write-wins can instead keep an earlier write, and discard the
 //! new one although it is acknowledged.
 
-use crate::evaluation::losses::is_acknowledged_write;
+use crate::stores::is_acknowledged_write;
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
