@@ -29,7 +29,7 @@ pub(super) const EFFECTS: Observer = Observer {
             text: "Time from the end of the last fault until availability recovers. For a permanent fault, recovery time is measured from the start of the fault. The system counts as recovered once its availability stays at or above 95 % of the pre-fault level, allowing for sampling error. Recovery time is not reported if the system never recovers.",
             applies: |plan| recovery::is_observable(plan) || plan.wants("recovery"),
             measure: recovery::time,
-            note: no_note,
+            note: recovery::note,
         },
         MetricDefinition {
             id: "duplicates",

@@ -5,6 +5,7 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::{Facts, Judgement};
 use netsplit_engine::plan::{Plan, PlannedFault};
 use netsplit_engine::recording::ClientRequest;
+use netsplit_engine::vocabulary::Outcome;
 
 /// Time after the last fault that the measured window needs to show a recovery.
 const MIN_OBSERVED: Span = Span::from_millis(2_000);
@@ -214,6 +215,17 @@ pub(super) fn time(facts: &Facts<'_>) -> Option<f64> {
         Recovery::After(span) => Some(span.as_secs()),
         Recovery::Never | Recovery::Unknown(_) => None,
     }
+}
+
+/// A fallback can hide an outage that goes on behind it.
+pub(super) fn note(facts: &Facts<'_>) -> Option<String> {
+    let since = Disruption::of(facts.plan)?.last_change;
+    let is_fallback = |one: &&ClientRequest| one.outcome == Some(Outcome::Fallback);
+    let last = facts.measured().iter().rfind(is_fallback)?.arrived;
+    (last.since(since).as_secs() > time(facts)? + 1.0).then(|| {
+        let seconds = last.since(since).as_secs();
+        format!("Fallbacks count as successes; the last one comes {seconds:.1} s after the fault.")
+    })
 }
 
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {

@@ -26,6 +26,7 @@ pub(super) fn label(fault: &Fault, scenario: &Scenario, shape: &Shape) -> String
         }
         FaultKind::Crash(fault) => match fault.scope {
             Scope::Process => format!("{} crashes", spoken(&fault.target)),
+            Scope::Host if fault.target.contains(':') => format!("{} down", spoken(&fault.target)),
             Scope::Host => format!("host of {} down", spoken(&fault.target)),
         },
         FaultKind::Restart(fault) => format!("{} restarts", spoken(&fault.target)),

@@ -305,10 +305,15 @@ impl Finder<'_> {
             .into_iter()
             .partition(|process| target::is_client(self.shape, *process));
         if !clients.is_empty() && servers.is_empty() {
-            let problem = format!(
-                "expected a node that serves requests, found the client {}",
-                shorten(target)
-            );
+            let problem = match shorten(target).split_once(':') {
+                Some((kind, name)) => format!(
+                    "expected a server in {kind} {name}, which this fault hits, found only clients; place a replica there"
+                ),
+                None => format!(
+                    "expected a node that serves requests, found the client {}",
+                    shorten(target)
+                ),
+            };
             self.issues.add(&self.path.child("target"), problem);
         }
         self.hit_processes(effect, servers)

@@ -169,7 +169,11 @@ const METRICS: [MetricDefinition; 8] = [
         text: "Duplicate processing: the number of events that a subscriber processed more than once because the acknowledgement was lost or late, over the whole run.",
         applies: has_brokers,
         measure: |facts| Some(count(facts, |own| own.handled[1].is_some())),
-        note: no_note,
+        note: |facts| {
+            let is_cut_short = |own: &Journey| own.deliveries > 1 && own.handled[1].is_none();
+            (count(facts, is_cut_short) > 0.0)
+                .then(|| "Counts only handlers that ran to their end twice.".to_owned())
+        },
     },
 ];
 
